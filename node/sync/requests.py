@@ -190,40 +190,39 @@ class Sync:
 
     async def _catch_up(self, peer: int | None, only: str = "") -> None:
         """Fetch until no peer has more. A silent peer is passed over, and so is one whose answer
-        brought nothing although there must be something. With `only` no other peer is asked.
-
-        If a full answer commits nothing, the same peer is asked for what follows it. After a miss
-        the request begins at the committed tip again: the next peer may be on another branch.
-        """
-        replica = self._replica
+        brought nothing although there must be something. With `only` no other peer is asked."""
         misses_max = 1 if peer is None and not only else CHAIN_MISSES_MAX
-        first = [] if peer is None else [peer]
-        misses, above, source, turn_ends = 0, replica.height, "", 0.0
+        misses, first = 0, [] if peer is None else [peer]
         while misses < misses_max and self.driver is not None:
-            committed, targets = replica.height, [source]
-            if not source:
-                targets, first = [only] if only else self._targets(first), []
-                turn_ends = trio.current_time() + CHAIN_TURN_MS_MAX / 1_000
-            found = await self._ask_chain(targets, above)
-            if found is None:
-                if not source:
-                    return
-                misses, above, source = misses + 1, replica.height, ""
-                continue
-            source, answer = found
+            height = self._replica.height
+            found = await self._ask_chain([only] if only else self._targets(first), height)
+            if found is None or await self._follow(self.driver, *found, height):
+                return
+            misses, first = 0 if self._replica.height > height else misses + 1, []
+
+    async def _follow(self, driver: Driver, peer: str, answer: ChainAnswer, above: int) -> bool:
+        """Take one peer's answers for as long as its turn lasts; whether it has no more blocks.
+
+        If a full answer commits nothing, the peer is asked for what follows it. The next peer is
+        asked from the committed tip again: it may be on another branch.
+        """
+        replica, committed = self._replica, above
+        turn_ends = trio.current_time() + CHAIN_TURN_MS_MAX / 1_000
+        while True:
             self._counts["blocks"] += len(answer.blocks)
-            self.driver.post(ChainArrived(tuple(answer.blocks), answer.high_qc, answer.more))
+            driver.post(ChainArrived(tuple(answer.blocks), answer.high_qc, answer.more))
             await trio.sleep(CHAIN_PAUSE_MS / 1_000)
             if replica.height > committed:
-                if not answer.more:
-                    return
-                misses, above = 0, replica.height
-                if trio.current_time() > turn_ends:
-                    source = ""
+                if not answer.more or trio.current_time() > turn_ends:
+                    return not answer.more
+                committed = above = replica.height
             elif answer.more and (held := replica.height_of(answer.high_qc.block)) > above:
                 above = held
             else:
-                misses, above, source = misses + 1, replica.height, ""
+                return False
+            if (found := await self._ask_chain([peer], above)) is None:
+                return False
+            _, answer = found
 
     async def _ask_chain(self, targets: list[str], height: int) -> tuple[str, ChainAnswer] | None:
         """The first of these peers that answers, and its answer."""
