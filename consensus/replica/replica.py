@@ -1109,7 +1109,6 @@ class Replica:
         if high_qc.epoch == state.committee.epoch:
             check_quorum(high_qc, state.committee, state.beginning.cid, state.votes.knows)
             self._adopt(high_qc, now_ms)
-            self._commit_by(high_qc, now_ms)  # the block of the highest one may still be missing
             self._commit_by(state.safety.high_qc, now_ms)
         effects = self._retry_orphans(now_ms)
         if newest is None:

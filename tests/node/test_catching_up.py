@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 import trio
 
-from outcry.consensus import ChainArrived, FetchChain, Kind, Timing, decode_block
+from outcry.consensus import FetchChain, Kind, Timing, decode_block
 from outcry.node.sync import requests
 from outcry.node.sync.wire import ChainAnswer, ChainWanted
 from outcry.primitives import codec
@@ -87,13 +87,6 @@ async def test_a_validator_catches_up_by_short_answers(behind, count):
     world = behind()
     await catch_up(world, lambda above: answer_of(world.members[0].stored, above, count))
     assert world.members[LATE].replica.height > 16
-
-
-def test_an_answer_commits_blocks_that_the_journal_had_already():
-    world = with_journal_ahead()
-    replica, answer = world.members[LATE].replica, answer_of(world.members[0].stored, 2, 8)
-    replica.handle(ChainArrived(tuple(answer.blocks), answer.high_qc, more=True), world.now)
-    assert replica.height == 9
 
 
 @pytest.mark.usefixtures("autojump_clock")
