@@ -57,7 +57,7 @@ POLL_MS = 200  # how often a node that is no validator asks for new blocks
 QUIET_MS_MAX = 2_000  # a validator to which nothing became final for so long asks, too
 FALLBACK_PEERS_MAX = 8  # peers that are no validators, asked when the others brought nothing
 CHAIN_PAUSE_MS = 50  # between two requests for blocks
-CHAIN_TURN_MS_MAX = 5_000  # one peer is asked so long; after the next commit, another one
+CHAIN_TURN_MS_MAX = 5_000  # one peer is asked so long; then another one
 CHAIN_MISSES_MAX = 3  # answers in a row that brought no block forward; then a new cause is awaited
 RETRY_PAUSE_MS = 250  # after a request that brought nothing
 REQUESTS_PER_SECOND = 200.0  # of one peer and protocol; more are refused
@@ -117,6 +117,7 @@ class Sync:
         self._wanted: FetchChain | None = None
         self._wake = trio.Event()
         self._turn = 0
+        self._reached: dict[str, int] = {}  # by peer: its uncommitted blocks are held so far
         self._serving = trio.CapacityLimiter(SERVING_THREADS_MAX)
         self._serving_strangers = trio.CapacityLimiter(STRANGERS_THREADS_MAX)
         self._fetching: set[bytes] = set()
@@ -195,43 +196,45 @@ class Sync:
         misses, first = 0, [] if peer is None else [peer]
         while misses < misses_max and self.driver is not None:
             height = self._replica.height
-            found = await self._ask_chain([only] if only else self._targets(first), height)
-            if found is None or await self._follow(self.driver, *found, height):
+            found = await self._ask_chain([only] if only else self._targets(first))
+            if found is None or await self._follow(self.driver, *found):
                 return
             misses, first = 0 if self._replica.height > height else misses + 1, []
 
-    async def _follow(self, driver: Driver, peer: str, answer: ChainAnswer, above: int) -> bool:
+    async def _follow(self, driver: Driver, peer: str, above: int, answer: ChainAnswer) -> bool:
         """Take one peer's answers for as long as its turn lasts; whether it has no more blocks.
 
-        If a full answer commits nothing, the peer is asked for what follows it. The next peer is
-        asked from the committed tip again: it may be on another branch.
+        If a full answer commits nothing, the peer is asked for what follows it, also in its next
+        turn. Other peers are asked from the committed tip: they may be on another branch.
         """
-        replica, committed = self._replica, above
+        replica = self._replica
         turn_ends = trio.current_time() + CHAIN_TURN_MS_MAX / 1_000
         while True:
+            committed = min(above, replica.height)
             self._counts["blocks"] += len(answer.blocks)
             driver.post(ChainArrived(tuple(answer.blocks), answer.high_qc, answer.more))
             await trio.sleep(CHAIN_PAUSE_MS / 1_000)
             if replica.height > committed:
-                if not answer.more or trio.current_time() > turn_ends:
-                    return not answer.more
-                committed = above = replica.height
+                self._reached.clear()
+                if not answer.more:
+                    return True
             elif answer.more and (held := replica.height_of(answer.high_qc.block)) > above:
-                above = held
+                self._reached[peer] = held
             else:
                 return False
-            if (found := await self._ask_chain([peer], above)) is None:
+            if trio.current_time() > turn_ends or (found := await self._ask_chain([peer])) is None:
                 return False
-            _, answer = found
+            _, above, answer = found
 
-    async def _ask_chain(self, targets: list[str], height: int) -> tuple[str, ChainAnswer] | None:
-        """The first of these peers that answers, and its answer."""
+    async def _ask_chain(self, targets: list[str]) -> tuple[str, int, ChainAnswer] | None:
+        """The first of these peers that answers, the height that it was asked for, its answer."""
         self._counts["chain_requests"] += 1
-        wire = codec.encode(ChainWanted(height))
         for target in targets:
+            above = max(self._replica.height, self._reached.pop(target, 0))
+            wire = codec.encode(ChainWanted(above))
             answer: ChainAnswer | None = await self._ask(target, PROTOCOL_CHAIN, wire, ChainAnswer)
             if answer is not None:
-                return target, answer
+                return target, above, answer
         return None
 
     async def _serve_chain(self, peer: str, request: bytes) -> bytes:

@@ -111,3 +111,11 @@ async def test_a_peer_that_sends_few_blocks_slowly_loses_its_turn():
     answer = partial(answer_of, world.members[0].stored, count=2)
     await catch_up(world, answer, answer, answer, first_ms=4_000, ms=20_000)
     assert world.members[LATE].replica.height > 16
+
+
+@pytest.mark.usefixtures("autojump_clock")
+async def test_a_slow_peer_goes_on_where_its_last_turn_ended():
+    world = with_journal_ahead()
+    answer = partial(answer_of, world.members[0].stored, count=2)
+    await catch_up(world, answer, first_ms=4_000, ms=60_000)
+    assert world.members[LATE].replica.height > 16

@@ -52,7 +52,7 @@ _LARGEST = len(codec.encode(Evidence(Slot.VOTE, 2**63 - 1, 2**63 - 1, 31, _SAID,
 FIGURES = [
     f"another gateway every {QUIET_MS_MAX // 1_000} s",
     f"at most {CHAIN_BLOCKS_ITEMS_MAX} blocks or {CHAIN_BYTES_MAX // 2**20} MiB",
-    f"the first commit after {CHAIN_TURN_MS_MAX // 1_000} s",
+    f"its first answer after {CHAIN_TURN_MS_MAX // 1_000} s",
     f"more than {SKIPPED_AHEAD_MS_MAX // 3_600_000} hours beyond",
     f"at most the next {UNSETTLED_ITEMS_MAX + 1}, and one more",
     f"{EVERY[USUAL.resend_ms]} while the round lasts",
