@@ -9,6 +9,7 @@ from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Accounts
 from outcry.exchange.money.system_accounts import fee_collector_address
 from outcry.exchange.reasons import Reasons
+from outcry.exchange.types.faults import UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, Market
 from outcry.exchange.types.network import ValidatorGenesis
 
@@ -84,6 +85,16 @@ class ExchangeContext:
         for feature in self.features.values():
             feature.open_market(number, market)
         return number
+
+    def check_token(self, token: int) -> None:
+        """Check that the network has a token with this id. Errors: `UnknownToken`."""
+        if token >= len(self.supply):
+            raise UnknownToken(f"there is no token {token}; tokens are 0..{len(self.supply) - 1}")
+
+    def size_units(self, token: int) -> int:
+        """The amount of a token by which deposits in different tokens are compared."""
+        terms = self.genesis.tokens[token]
+        return terms.void_bond_units or max(1, int(10**terms.decimals) // 100)
 
     def add(self, kind: type[F]) -> F:
         """Create a feature, which may use those that were added before it."""

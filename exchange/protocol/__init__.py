@@ -16,6 +16,7 @@ from outcry.exchange.protocol import (
     version_4,
     version_5,
     version_6,
+    version_7,
 )
 from outcry.exchange.protocol.rules import Rules
 
@@ -26,6 +27,7 @@ VERSIONS: Final[tuple[Rules, ...]] = (
     version_4.RULES,
     version_5.RULES,
     version_6.RULES,
+    version_7.RULES,
 )
 """All that this program knows, ascending from 1 without a gap."""
 

@@ -1,0 +1,13 @@
+"""Version 7: liquidity pools inside the order books, and tokens after genesis."""
+
+from typing import Final
+
+from outcry.exchange.protocol.rules import Rules
+
+RULES: Final = Rules(
+    7,
+    "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
+    "conversions over several markets; groups can trade, and take flash loans; "
+    "operators admit tokens and list perpetual markets by resolution",
+    (),
+)
