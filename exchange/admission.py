@@ -35,6 +35,7 @@ from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     Action,
     CloseAccount,
+    TokenId,
     needs_wide_markets,
 )
 from outcry.exchange.types.faults import (
@@ -45,6 +46,7 @@ from outcry.exchange.types.faults import (
     SealedWrongly,
     WrongNetwork,
 )
+from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX
 from outcry.primitives import codec, ed25519, secp256k1
 from outcry.primitives.codec import Malformed, Oversized
 from outcry.primitives.evm.eip712 import Domain
@@ -53,6 +55,7 @@ from outcry.primitives.text.mismatch import record_mismatch
 
 REGISTRATIONS_PER_ENVELOPE_MAX: Final = 1  # their proofs cost milliseconds; more: E101
 WIDE_MARKETS_VERSION: Final = 2  # before it no action can name a market beyond the first 64
+WIDE_TOKENS_VERSION: Final = 7  # nor, before this one, a token beyond the first 16
 
 SINCE: Final[Mapping[type[Action], int]] = {
     action: rules.number
@@ -61,6 +64,13 @@ SINCE: Final[Mapping[type[Action], int]] = {
     for action in feature.actions
 }
 """All actions, each with the first version of the protocol that knows it."""
+
+_TOKEN_FIELDS: Final = {
+    action: [name for name, kind in action.__annotations__.items() if kind == TokenId]
+    for action in SINCE
+}
+_BY_TOKENS: Final = codec.AMOUNT_MAX  # for a version that depends on the tokens that are named
+_VERSIONS: Final = {kind: _BY_TOKENS if _TOKEN_FIELDS[kind] else SINCE[kind] for kind in SINCE}
 
 _SCOPES: Final = {action: int(action.scope) for action in SINCE}  # flags themselves are slow
 
@@ -221,10 +231,19 @@ def check_actions(actions: Sequence[Action]) -> None:
 
 def version_of(actions: Sequence[Action]) -> int:
     """The first version of the protocol that knows all of these."""
-    version = max([SINCE[type(action)] for action in actions], default=1)
+    version = max([_VERSIONS[type(action)] for action in actions], default=1)
+    if version == _BY_TOKENS:
+        version = max(map(_version_by_tokens, actions))
     if version < WIDE_MARKETS_VERSION and any(map(needs_wide_markets, actions)):
         return WIDE_MARKETS_VERSION
     return version
+
+
+def _version_by_tokens(action: Action) -> int:
+    """The first version of the protocol that knows such an action, and the ids of its tokens."""
+    kind = type(action)
+    is_wide = any(getattr(action, name) >= TOKENS_ITEMS_MAX for name in _TOKEN_FIELDS[kind])
+    return max(SINCE[kind], WIDE_TOKENS_VERSION if is_wide else 1)
 
 
 def _version_of_kind(transaction: Transaction) -> int:

@@ -12,6 +12,7 @@ from outcry.exchange.reasons import Reasons
 from outcry.exchange.types.faults import UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, Market
 from outcry.exchange.types.network import ValidatorGenesis
+from outcry.exchange.types.tokens import AdmittedToken
 
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature
@@ -65,6 +66,9 @@ class ExchangeContext:
             number for number, market in enumerate(self.markets) if market.rules.cancels_first
         ]
         self.supply = [0] * len(genesis.tokens)
+        self.tokens = dict(enumerate(genesis.tokens))
+        """All by their id. Lists by token also have a place for the id that is left out."""
+        self.later_tokens: dict[int, AdmittedToken] = {}
         self.verdicts: Mapping[bytes, bool] = {}
         """On proofs, as far as the block has brought them."""
         self.reasons = Reasons()
@@ -86,14 +90,29 @@ class ExchangeContext:
             feature.open_market(number, market)
         return number
 
+    def add_token(self, admitted: AdmittedToken) -> None:
+        """Add a token behind all others, and notify all features."""
+        self.tokens[admitted.id], self.later_tokens[admitted.id] = admitted.token, admitted
+        self.accounts.widen(admitted.id + 1)
+        self.widen(self.supply, self.engine.collected)
+        for feature in self.features.values():
+            feature.add_token()
+
+    def widen(self, *by_token: list[int]) -> None:
+        """Append zeros to these lists until they have a place for each token."""
+        for units in by_token:
+            units.extend([0] * (len(self.fee_collector.wallets) - len(units)))
+
     def check_token(self, token: int) -> None:
         """Check that the network has a token with this id. Errors: `UnknownToken`."""
-        if token >= len(self.supply):
-            raise UnknownToken(f"there is no token {token}; tokens are 0..{len(self.supply) - 1}")
+        if token not in self.tokens:
+            raise UnknownToken(f"there is no token {token}; outcry token list shows all")
 
     def size_units(self, token: int) -> int:
         """The amount of a token by which deposits in different tokens are compared."""
-        terms = self.genesis.tokens[token]
+        if token in self.later_tokens:
+            return self.later_tokens[token].size_units
+        terms = self.tokens[token]
         return terms.void_bond_units or max(1, int(10**terms.decimals) // 100)
 
     def add(self, kind: type[F]) -> F:

@@ -157,6 +157,7 @@ def _kept_key(public: bytes, key: TradingKey) -> KeptKey:
 
 def restore_accounts(accounts: Accounts, record: AccountsRecord) -> None:
     """Let there be these accounts; those that a genesis opens are there already."""
+    accounts.widen(len(record.accounts[0].wallets))
     found = [accounts.open(kept.address) for kept in record.accounts]
     for account, kept in zip(found, record.accounts, strict=True):
         account.owner, account.number = found[kept.owner], kept.number

@@ -30,7 +30,8 @@ An owner's name is in the leaf of its main account. Which names rest follows fro
 
 Where there is an oracle, a block is encoded with its price reports. Marks follow from these, and
 margins and positions from their events. An open pool of private notes is in the counters, and so
-are its lenders. What is paused follows from `Paused`, `Resumed` and the votes.
+are its lenders. What is paused follows from `Paused`, `Resumed` and the votes. Later tokens and
+their proposals follow from their events and the votes.
 """
 
 from collections.abc import Iterable, Sequence
@@ -167,9 +168,7 @@ class Exchange(Queries):
         self._begin(block)
         context, hooks = self.context, self._hooks
         self._observe(block.observations)
-        for hear in hooks.hear_prices:
-            for reported in block.prices:
-                hear(reported)
+        self._hear(block)
         for begin in hooks.begin_block:
             begin()
         requests = self._take_entries()
@@ -283,6 +282,15 @@ class Exchange(Queries):
                     observe(validator, observation)
             except EntryMismatch:
                 continue  # counted by the inbox; the report is the validator's own fault
+
+    def _hear(self, block: BlockInput) -> None:
+        """Take over validators' prices, and their trials of tokens."""
+        for hear in self._hooks.hear_prices:
+            for reported in block.prices:
+                hear(reported)
+        for hear in self._hooks.hear_trial:
+            for validator, report in block.trials:
+                hear(validator, report)
 
     def _take_entries(self) -> list[Entry]:
         """Credit the deposits that two thirds have seen; the requests among the entries."""

@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.events import Event
     from outcry.exchange.types.faults import ActionFault
     from outcry.exchange.types.genesis import ExchangeGenesis, Market
+    from outcry.exchange.types.tokens import TrialReport
     from outcry.primitives.sections import Form
 
 
@@ -38,6 +39,8 @@ class Feature:
 
     actions  what it carries out; the class of each says what a key needs for it
     form     how its state is kept; None if all that it knows follows from other parts
+
+    If it `defines_markets`, by their tokens or terms, it is restored before the books.
 
     How it is paused if a block fails (`exchange.recovery`):
 
@@ -50,6 +53,7 @@ class Feature:
 
     actions: ClassVar[tuple[type[Action], ...]] = ()
     form: ClassVar[Form[Any] | None] = None
+    defines_markets: ClassVar[bool] = False
     needs: ClassVar[tuple[str, ...]] = ()
     coupled: ClassVar[tuple[type[Action], ...]] = ()
     paused_by_owner: ClassVar[tuple[type[Action], ...]] = ()
@@ -79,6 +83,9 @@ class Feature:
 
     def hear_prices(self, reported: Reported) -> None:
         """Take over the prices that a validator reports."""
+
+    def hear_trial(self, validator: int, report: TrialReport) -> None:
+        """Take over what the validator at a place reports on a proposed token."""
 
     def begin_block(self) -> None:
         """Do what is due before anybody acts."""
@@ -112,6 +119,9 @@ class Feature:
 
     def open_market(self, number: int, market: Market) -> None:
         """There is one more market, behind all others; its book is there."""
+
+    def add_token(self) -> None:
+        """There is one more token: `ExchangeContext.widen` the lists that are by token."""
 
     # ---- pauses, see `exchange.pauses` ---------------------------------------------------------
 

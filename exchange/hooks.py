@@ -14,6 +14,7 @@ SCHEDULED: Final = (
     "begin_epoch",
     "observe",
     "hear_prices",
+    "hear_trial",
     "begin_block",
     "resume",
     "end_block",
@@ -35,6 +36,7 @@ class Hooks:
         self.begin_epoch = _methods("begin_epoch", running if EPOCHS in pauses else current)
         self.observe = _methods("observe", running)
         self.hear_prices = _methods("hear_prices", running)
+        self.hear_trial = _methods("hear_trial", running)
         self.begin_block = _methods("begin_block", running)
         self.resume = _methods("resume", running)
         self.end_block = _methods("end_block", running)

@@ -23,6 +23,7 @@ from outcry.exchange.core_state import (
     restore_books,
 )
 from outcry.exchange.exchange import Exchange
+from outcry.exchange.feature import Feature
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.network import ValidatorGenesis
@@ -86,12 +87,10 @@ def restored(
             raise Unreadable("it lacks the accounts, the books, or the time")
         restore_accounts(exchange.accounts, accounts)
         exchange.upgrade_to(time.version)  # whose features find the accounts that they have opened
+        _restore_features([one for one in exchange.features if one.defines_markets], kept)
         exchange.begin_again(time)
         restore_books(exchange.context, books)
-        for feature in exchange.features:
-            record = None if feature.form is None else feature.form.unpack(kept)
-            if record is not None:
-                feature.restore(record)
+        _restore_features([one for one in exchange.features if not one.defines_markets], kept)
         is_whole = exchange.complete()
     except Unreadable as error:
         raise SnapshotUnreadable(str(error)) from None
@@ -100,3 +99,10 @@ def restored(
     if not is_whole:
         raise SnapshotUnreadable("the snapshot's accounts are not those of its state root")
     return exchange
+
+
+def _restore_features(features: Sequence[Feature], kept: Mapping[str, Section]) -> None:
+    for feature in features:
+        record = None if feature.form is None else feature.form.unpack(kept)
+        if record is not None:
+            feature.restore(record)

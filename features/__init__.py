@@ -26,6 +26,7 @@ NAMES: Final = (
     "notes",
     "loans",
     "listings",
+    "tokens",
     "staking",
     "leases",
     "names",

@@ -176,6 +176,7 @@ class Account:
         "address",
         "bonded",
         "clients",
+        "genesis_tokens",
         "index",
         "keys",
         "name",
@@ -201,6 +202,7 @@ class Account:
         self.number = 0
         self.name = ""
         self.subaccounts: dict[int, Account] = {}
+        self.genesis_tokens = tokens
         self.wallets = tuple(Wallet() for _ in range(tokens))
         self.orders: defaultdict[int, dict[int, Order]] = defaultdict(dict)
         self.open_count = 0
@@ -214,6 +216,10 @@ class Account:
         self.unbonding = 0
         self.staked = 0
         self.published: Leaf = (b"", (0,) * tokens)
+
+    def widen(self, tokens: int) -> None:
+        """Add empty wallets until there are this many."""
+        self.wallets += tuple(Wallet() for _ in range(len(self.wallets), tokens))
 
     @property
     def markets(self) -> list[int]:
@@ -300,8 +306,13 @@ class Account:
     def content(self, has_stakes: bool) -> bytes:
         """Everything in the account but its open orders.
 
-        Stakes are part of it where the network has any, and a name where the owner has one.
+        Stakes are part of it where the network has any, and a name where the owner has one. Later
+        tokens count up to the last one that it holds, so a new token changes no leaf.
         """
+        wallets, end = self.wallets, len(self.wallets)
+        while end > self.genesis_tokens and not wallets[end - 1].free + wallets[end - 1].reserved:
+            end -= 1
+        wallets = wallets[:end]
         keys = [
             (
                 public,
@@ -321,8 +332,8 @@ class Account:
             self.index,
             self.owner.address,
             self.number,
-            [wallet.free for wallet in self.wallets],
-            [wallet.reserved for wallet in self.wallets],
+            [wallet.free for wallet in wallets],
+            [wallet.reserved for wallet in wallets],
             self.sequence + 1,
             self.withdrawals,
             keys,
@@ -389,6 +400,7 @@ class Accounts:
         self._network = network
         self._has_stakes = has_stakes
         self._tokens = tokens
+        self._wallets = tokens
         self._by_address: dict[bytes, Account] = {}
         self.by_index: list[Account] = []
         self.fees = self.open(fee_account)
@@ -421,9 +433,17 @@ class Accounts:
         account = self._by_address.get(address)
         if account is None:
             account = Account(len(self.by_index), address, self._tokens)
+            account.widen(self._wallets)
             self._by_address[address] = account
             self.by_index.append(account)
         return account
+
+    def widen(self, tokens: int) -> None:
+        """Give every account, also future ones, at least this many wallets."""
+        if tokens > self._wallets:
+            self._wallets = tokens
+            for account in self.by_index:
+                account.widen(tokens)
 
     def leaf(self, account: Account) -> bytes:
         """The leaf of `account` in the state tree."""

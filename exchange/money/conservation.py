@@ -36,6 +36,7 @@ class Conservation:
         Errors: `StateCorrupt`.
         """
         context, held = self._context, self._held
+        context.widen(held)
         day, balances = context.time_ms // DAY_MS, list[OpeningBalance]()
         for account in context.touched:
             for token, wallet in enumerate(account.wallets):

@@ -16,12 +16,12 @@ class Deposits(Feature):
     def credit(self, deposit: Entry) -> None:
         """Credit a consumed deposit.
 
-        One of a token that genesis does not know, or that would bring more units into the
+        One of a token that the network lacks, or that would bring more units into the
         exchange than an amount can say, is consumed without credit: the running hash goes on.
         """
         context, token, units = self.context, deposit.token, deposit.units
         supply, waiting = context.supply, context.the(WithdrawalQueue).units
-        if token >= len(supply) or not context.accounts.can_open(deposit.account):
+        if token not in context.tokens or not context.accounts.can_open(deposit.account):
             return
         if supply[token] + waiting[token] + units > AMOUNT_MAX:
             return

@@ -100,6 +100,9 @@ class Fees(Feature):
         """What owners have traded."""
         return self.context.the(Volumes)
 
+    def add_token(self) -> None:
+        self.context.widen(self._owed, self._traders, self._to_pool, self._to_fund)
+
     def collect(self, token: int, units: int) -> None:
         """Put a fee into the fee collector that no trade has brought; its units are in no
         wallet."""

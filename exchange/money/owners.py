@@ -168,7 +168,7 @@ class Owners(Feature):
 
     def _withdraw(self, request: ActionContext, action: Withdraw) -> None:
         """Withdraw so many units, or all if it says 0, as far as there are any; orders give way."""
-        if action.token >= len(request.account.wallets):
+        if action.token not in self.context.tokens:
             return
         wallet = request.account.wallets[action.token]
         held = request.account, action.token

@@ -19,7 +19,8 @@ with a later rollup block. So all of them add up to what the vault owes besides.
 subaccount is its owner's to take, that of accounts that belong to nobody the company's.
 
 What is in private notes is no account's. From the first of them on, each rollup block has a pool
-commitment (`primitives.evm.pool_commitment`), whose `hidden` counts among what the vault owes.
+commitment (`primitives.evm.pool_commitment`), whose `hidden` counts among what the vault owes. It
+also names later tokens, which the vault takes only from there.
 
 The tree of balances is brought up to date only here: most changes between two rollup blocks are
 overwritten before anybody asks. It is not the tree of the state root, whose proofs would cost the
@@ -27,8 +28,12 @@ vault four times as much input.
 """
 
 from collections import Counter
+from collections.abc import Iterable, Sequence
+from itertools import zip_longest
 from operator import add
 from typing import Protocol
+
+from msgspec.structs import replace
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
@@ -48,9 +53,22 @@ from outcry.exchange.types.faults import StateCorrupt
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import withdrawal_leaf
-from outcry.primitives.evm.balances import Leaf, balance_leaf, balance_root, encode_changes
+from outcry.primitives.evm.balances import (
+    Leaf,
+    balance_leaf,
+    balance_root,
+    encode_changes,
+    leaf_units,
+)
 from outcry.primitives.evm.keccak_tree import KeccakTree
-from outcry.primitives.evm.pool_commitment import PoolCommitment, encode_pool_update
+from outcry.primitives.evm.pool_commitment import (
+    NOTHING,
+    WITHOUT_NOTES,
+    LaterToken,
+    PoolCommitment,
+    encode_pool_update,
+    tokens_hash,
+)
 from outcry.primitives.sections import Form
 
 CHANGED_ITEMS_MAX = 10_000  # more wait no longer than withdrawals do
@@ -104,7 +122,18 @@ class Rollups(Feature):
         self._last_ms: int | None = None
         self._custodians: list[Custodian] = []
         self._keeper: PoolPublisher | None = None
+        self._tokens_hash = NOTHING
+        self.named: list[LaterToken] = []
+        """The later tokens that the last rollup block names."""
         self.number = 0
+
+    def add_token(self) -> None:
+        self.context.widen(self._owed)
+
+    def name_tokens(self, count: int) -> None:
+        """Let the pool commitment name the first `count` later tokens."""
+        self.named = [one.for_vault() for one in self.context.later_tokens.values()][:count]
+        self._tokens_hash = tokens_hash(self.named)
 
     def ask(self, custodian: Custodian, own: Account) -> None:
         """From now on count what a feature keeps for accounts; its `own` one belongs to nobody."""
@@ -117,13 +146,20 @@ class Rollups(Feature):
         self._keeper = keeper
 
     @property
-    def _commitment(self) -> PoolCommitment | None:
-        return None if self._keeper is None else self._keeper.commitment
+    def commitment(self) -> PoolCommitment | None:
+        """That of the last rollup block; None without notes and later tokens."""
+        found = None if self._keeper is None else self._keeper.commitment
+        return replace(found or WITHOUT_NOTES, tokens=self._tokens_hash) if self.named else found
+
+    @property
+    def accounts_root(self) -> bytes:
+        """The root over the accounts alone, which proves the `commitment`."""
+        return self._tree.root
 
     @property
     def balance_root(self) -> bytes:
         """The root over the balances that the last rollup block has published."""
-        return balance_root(self._tree.root, self._commitment)
+        return balance_root(self._tree.root, self.commitment)
 
     def note(self) -> None:
         """Remember who was touched in this block."""
@@ -145,6 +181,7 @@ class Rollups(Feature):
             return NEVER
         is_urgent = self.context.the(WithdrawalQueue).urgent > 0
         is_wanted = is_urgent or len(self._changed) > CHANGED_ITEMS_MAX
+        is_wanted = is_wanted or len(self.named) < len(self.context.later_tokens)
         is_wanted = is_wanted or any(item.wants_rollup() for item in self._custodians)
         is_wanted = is_wanted or (self._keeper is not None and self._keeper.wants_rollup())
         return self._last_ms + min(SILENCE_MS_MAX, self._interval_ms if is_wanted else NEVER)
@@ -159,6 +196,7 @@ class Rollups(Feature):
         self.number += 1
         withdrawals = self.context.the(WithdrawalQueue).take()
         self.note()
+        self.name_tokens(len(self.context.later_tokens))
         changes = self._publish() + self._publish_commitment()
         self._check_owed()
         leaves = [
@@ -190,30 +228,34 @@ class Rollups(Feature):
             if now != before:
                 account.published = now
                 changed.append((index, before, now))
-                for token, units in enumerate(now[1]):
-                    self._owed[token] += units - before[1][token]
+                for token, (old, new) in enumerate(zip_longest(before[1], now[1], fillvalue=0)):
+                    self._owed[token] += new - old
         self._changed.clear()
         self._tree.update({index: balance_leaf(index, *now) for index, _, now in changed})
-        return encode_changes(changed)
+        return encode_changes(changed, len(self.context.genesis.tokens))
 
     def _publish_commitment(self) -> bytes:
         """Update the pool commitment; return its encoding, which is empty before there is one."""
         entries = [] if self._keeper is None else self._keeper.publish()
-        return b"" if self._commitment is None else encode_pool_update(self._commitment, entries)
+        return b"" if self.commitment is None else encode_pool_update(self.commitment, entries)
 
     def _check_owed(self) -> None:
         """Errors: `StateCorrupt` if what is published is not what the vault owes."""
         owed = list(map(add, self.context.supply, self.context.the(WithdrawalQueue).units))
-        published = (
-            self._owed
-            if self._commitment is None
-            else list(map(add, self._owed, self._commitment.hidden))
-        )
+        hidden = [] if self.commitment is None else self.commitment.hidden
+        without_shares = hidden[: len(self.context.genesis.tokens)]
+        published = self._sums([self._owed, without_shares])
         if published != owed:
             raise StateCorrupt(
                 f"rollup block {self.number} would say that accounts and notes have {published} "
                 f"units by token, and the vault owes them {owed}"
             )
+
+    def _sums(self, rows: Iterable[Sequence[int]]) -> list[int]:
+        """The sum for each token over rows that may end early."""
+        sums = [sum(units) for units in zip_longest(*rows, fillvalue=0)]
+        self.context.widen(sums)
+        return sums
 
     def _outdated(self) -> set[int]:
         """The indexes of all accounts whose leaves may have to change."""
@@ -232,7 +274,7 @@ class Rollups(Feature):
             for token, held in custodian.holdings(account).items():
                 units[token] += held
         payee = self.context.accounts.fees if account.address in self._nobodys else account.owner
-        return payee.address, tuple(units)
+        return payee.address, leaf_units(units, account.genesis_tokens)
 
     def replant(self) -> None:
         """Make the tree anew from what was published."""
@@ -250,7 +292,7 @@ class Rollups(Feature):
         self.number, self._last_ms = record.number, record.last_ms
         self._changed = set(record.changed)
         published = (item.published[1] for item in self.context.accounts.by_index)
-        self._owed = [sum(units) for units in zip(*published, strict=True)]
+        self._owed = self._sums(published)
         self.replant()
 
     def audit(self) -> None:
@@ -260,7 +302,7 @@ class Rollups(Feature):
             self.context.the(WithdrawalQueue).by_account(),
         )
         published = [account.published[1] for account in accounts]
-        if self._owed != [sum(units) for units in zip(*published, strict=True)]:
+        if self._owed != self._sums(published):
             raise StateCorrupt("the published balances do not add up to what the vault owed")
         outdated = self._outdated()
         for account in accounts:

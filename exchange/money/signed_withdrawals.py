@@ -44,7 +44,6 @@ class SignedWithdrawals(Feature):
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        self._tokens = {token.symbol: number for number, token in enumerate(context.genesis.tokens)}
         self._nonces: dict[bytes, list[int]] = {}
 
     def check(self, account: Account, request: SignedWithdrawal) -> None:
@@ -87,12 +86,13 @@ class SignedWithdrawals(Feature):
 
     def _action(self, request: SignedWithdrawal) -> Withdraw:
         """The withdrawal in the exchange's units. Errors: `InvalidWithdrawal`."""
-        number = self._tokens.get(request.token)
+        ids = {token.symbol: number for number, token in self.context.tokens.items()}
+        number = ids.get(request.token)
         if number is None:
             raise InvalidWithdrawal(
-                f"there is no token {request.token!r}; name one of {', '.join(self._tokens)}"
+                f"there is no token {request.token!r}; name one of {', '.join(ids)}"
             )
-        token = self.context.genesis.tokens[number]
+        token = self.context.tokens[number]
         units, fee = _units(request.amount, token), _units(request.fee, token)
         if not units:
             raise InvalidWithdrawal("the amount is zero; sign a withdrawal of more")

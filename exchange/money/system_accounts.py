@@ -13,6 +13,11 @@ def pool_address(network: bytes) -> bytes:
     return digest("outcry/rewards-pool/1", network)[:20]
 
 
+def burn_address(network: bytes) -> bytes:
+    """The account that gets what is burnt. Nobody can take it out, even after the vault stops."""
+    return digest("outcry/burnt/1", network)[:20]
+
+
 def reserve_address(network: bytes) -> bytes:
     """The account that rewards are emitted from; deposits to it fund them."""
     return digest("outcry/reserve/1", network)[:20]

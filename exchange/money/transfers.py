@@ -13,7 +13,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Pay, Transfer
 from outcry.exchange.types.events import Transferred
-from outcry.exchange.types.faults import StateCorrupt, UnknownRecipient, UnknownToken
+from outcry.exchange.types.faults import StateCorrupt, UnknownRecipient
 from outcry.exchange.types.subaccounts import subaccount_address
 
 
@@ -33,10 +33,7 @@ class Transfers(Feature):
         account, action = request.account, request.action
         assert isinstance(action, Transfer | Pay)
         token, units = action.token, action.units
-        if token >= len(account.wallets):
-            raise UnknownToken(
-                f"there is no token {token}; tokens are 0..{len(account.wallets) - 1}"
-            )
+        self.context.check_token(token)
         self.context.money.check_free(account, token, units, "the transfer")
         if isinstance(action, Pay):
             recipient = self.context.accounts.get(action.to)

@@ -20,12 +20,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.block import Withdrawal
 from outcry.exchange.types.events import Withdrawn
-from outcry.exchange.types.faults import (
-    FeeTooHigh,
-    TooManyWithdrawals,
-    UnknownRecipient,
-    UnknownToken,
-)
+from outcry.exchange.types.faults import FeeTooHigh, TooManyWithdrawals, UnknownRecipient
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.sections import Form
@@ -64,7 +59,6 @@ class WithdrawalQueue(Feature):
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        self._fees = [token.payout_fee_units or 0 for token in context.genesis.tokens]
         self.urgent = 0
         self._insisting: _Queue = {}
         self._waiting: _Queue = {}
@@ -74,6 +68,9 @@ class WithdrawalQueue(Feature):
 
     def __len__(self) -> int:
         return self._count
+
+    def add_token(self) -> None:
+        self.context.widen(self.units)
 
     def act(self, request: ActionContext) -> None:
         """Take units out of an account, and let them wait for the next rollup block.
@@ -87,9 +84,7 @@ class WithdrawalQueue(Feature):
         account, action = request.account, request.action
         assert isinstance(action, Withdraw)
         token, units = action.token, action.units
-        tokens = len(self.units)
-        if token >= tokens:
-            raise UnknownToken(f"there is no token {token}; tokens are 0..{tokens - 1}")
+        self.context.check_token(token)
         self.context.money.check_free(account, token, units, "the withdrawal")
         if 2 * action.fee > units:
             raise FeeTooHigh(
@@ -158,7 +153,7 @@ class WithdrawalQueue(Feature):
 
     def _pays(self, withdrawal: Withdrawal) -> bool:
         """Whether its fee is what its token's network asks for, if that asks for any."""
-        return withdrawal.fee >= self._fees[withdrawal.token]
+        return withdrawal.fee >= (self.context.tokens[withdrawal.token].payout_fee_units or 0)
 
     def _put(self, queue: _Queue, request: ActionContext, action: Withdraw) -> None:
         account, token, units = request.account, action.token, action.units

@@ -3,11 +3,13 @@
 from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
+from outcry.features.tokens.rules.admission import Tokens
+from outcry.features.tokens.rules.perpetuals import PerpetualListings
 
 RULES: Final = Rules(
     7,
     "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
     "conversions over several markets; groups can trade, and take flash loans; "
     "operators admit tokens and list perpetual markets by resolution",
-    (),
+    (Tokens, PerpetualListings),
 )

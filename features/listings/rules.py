@@ -182,7 +182,7 @@ class Listings(StakedFeature):
 
     def _check(self, action: OpenMarket) -> None:
         """Errors: `MarketRefused`."""
-        check_terms(action, self.context.genesis)
+        check_terms(action, self.context.genesis, self.context.tokens)
         if action.symbol in self._names:
             raise MarketRefused(
                 f"a market {action.symbol} exists or existed before; take another number"

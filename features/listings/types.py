@@ -1,5 +1,6 @@
 """The actions, events and errors of markets that are opened after genesis."""
 
+from collections.abc import Mapping
 from decimal import Decimal
 from typing import Annotated
 
@@ -90,30 +91,34 @@ class MarketInUse(ActionFault, code="E288"):
     advice = "close it after some epochs without a trade, unless it is of the genesis"
 
 
-def is_possible(market: Market, genesis: ExchangeGenesis) -> bool:
+def is_possible(
+    market: Market, genesis: ExchangeGenesis, tokens: Mapping[int, Token] | None = None
+) -> bool:
     """Whether somebody could have opened this market in a network that began so."""
     terms = msgspec.structs.astuple(market)[:-1]
     try:
-        check_terms(OpenMarket(*terms), genesis)
+        check_terms(OpenMarket(*terms), genesis, tokens)
     except MarketRefused:
         return False
     return True
 
 
-def check_terms(action: OpenMarket, genesis: ExchangeGenesis) -> None:
-    """Whether a network that began so could have such a market.
+def check_terms(
+    action: OpenMarket, genesis: ExchangeGenesis, tokens: Mapping[int, Token] | None = None
+) -> None:
+    """Whether a network that began so could have such a market, with these `tokens` by now.
 
     Errors: `MarketRefused`.
     """
-    tokens, markets = genesis.tokens, genesis.markets
-    if action.base == action.quote or max(action.base, action.quote) >= len(tokens):
-        raise MarketRefused(f"a market needs two different tokens of 0..{len(tokens) - 1}")
+    tokens, markets = tokens or dict(enumerate(genesis.tokens)), genesis.markets
+    if action.base == action.quote or action.base not in tokens or action.quote not in tokens:
+        raise MarketRefused("a market needs two different tokens; outcry token list shows all")
     base, quote = tokens[action.base], tokens[action.quote]
     pair = f"{base.symbol}-{quote.symbol}"
     number = action.symbol.removeprefix(pair)
     if number == action.symbol or (number and not number.isdecimal()):
         raise MarketRefused(f"this market is called {pair}, or {pair}2 if that exists")
-    if number and f"{quote.symbol}{number}" in {token.symbol for token in tokens}:
+    if number and f"{quote.symbol}{number}" in {token.symbol for token in tokens.values()}:
         raise MarketRefused(f"{action.symbol} would name other tokens; take another number")
     _check_steps(action, base, quote)
     for who, ppm, known in (

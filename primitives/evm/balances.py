@@ -12,10 +12,13 @@ money, and the units by token. `changes` has an entry for each account whose lea
 before, by ascending index:
 
     varint    how many accounts lie between it and that of the entry before
-    varint    one bit for each token whose units changed, then one for the owner
+    varint    one bit for each token of the genesis whose units changed, then one for the owner,
+              then one that is set if those of later tokens changed
     20 bytes  the owner, if it changed
-    varint    the units, for each token whose units changed
+    varint    the units, for each token of the genesis whose units changed
+    varints   if later tokens changed: how many, then the id and the units of each, ascending
 
+A leaf has all tokens of the genesis, and later ones up to the last that the account holds.
 An account that is not there yet has no owner and no units, and gets the next index. There is one
 encoding of all that changed. Only a pool commitment can follow (`primitives.evm.pool_commitment`).
 
@@ -23,7 +26,8 @@ RemoteFault
   ChangesInvalid  E005  the published changes do not continue these balances
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from itertools import chain, zip_longest
 from operator import ne
 from typing import TypeAlias
 
@@ -40,6 +44,7 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs import varint
 
 OWNER_BYTES = 20
+TOKENS_MAX = 256  # of a leaf, as in the vault; changes of a higher id: E005
 
 Leaf: TypeAlias = tuple[bytes, tuple[int, ...]]  # the owner, the units by token
 
@@ -57,19 +62,29 @@ def balance_leaf(index: int, owner: bytes, units: Iterable[int]) -> bytes:
     return keccak(_LEAF + word(index) + word(owner) + b"".join(map(word, units)))
 
 
-def encode_changes(accounts: Iterable[tuple[int, Leaf, Leaf]]) -> bytes:
+def leaf_units(units: Sequence[int], tokens: int) -> tuple[int, ...]:
+    """Units by token as a leaf has them, if the genesis has this many `tokens`."""
+    end = len(units)
+    while end > tokens and not units[end - 1]:
+        end -= 1
+    return tuple(units[:end])
+
+
+def encode_changes(accounts: Iterable[tuple[int, Leaf, Leaf]], tokens: int = TOKENS_MAX) -> bytes:
     """What a rollup block publishes of accounts that may have changed, by ascending index.
 
     Each is given with its leaf before and now; before its first one an account has (b"", (0, ...)).
+    The first `tokens` of a leaf are those of the genesis.
     """
     out, following = bytearray(), 0
     for index, before, now in accounts:
-        mask = _changed(before, now)
+        mask = _changed(before, now, tokens)
         if mask:
             out += varint.encode(index - following) + varint.encode(mask)
             out += now[0] if before[0] != now[0] else b""
-            for old, new in zip(before[1], now[1], strict=True):
+            for old, new in zip(before[1][:tokens], now[1][:tokens], strict=True):
                 out += varint.encode(new) if old != new else b""
+            out += _encode_later(before[1], now[1], tokens)
             following = index + 1
     return bytes(out)
 
@@ -140,7 +155,7 @@ class Balances:
     def _read(self, changes: bytes) -> tuple[dict[int, Leaf], PoolUpdate | None]:
         """The leaves that are others now, and what follows them. Errors: ValueError."""
         leaves: dict[int, Leaf] = {}
-        at, index, count = 0, -1, len(self)
+        at, index, count, tokens = 0, -1, len(self), len(self._nothing[1])
         while at < len(changes):
             if changes.startswith(MARK, at):
                 return leaves, decode_pool_update(changes[at:])
@@ -151,20 +166,47 @@ class Balances:
                 raise ValueError(f"account {index} changed, but there are only {count}")
             before = self._leaves[index] if index < len(self) else self._nothing
             owner, units = before[0], list(before[1])
-            if mask >> len(units):
+            if mask >> tokens & 1:
                 owner = changes[at : at + OWNER_BYTES]
                 at += OWNER_BYTES
-            for token in range(len(units)):
+            for token in range(tokens):
                 if mask >> token & 1:
                     units[token], at = varint.decode(changes, at)
-            leaves[index] = owner, tuple(units)
-            if not mask or mask != _changed(before, leaves[index]) or len(owner) != OWNER_BYTES:
+            if mask >> tokens + 1:
+                units, at = _decode_later(changes, at, units, tokens)
+            now = leaves[index] = owner, leaf_units(units, tokens)
+            if not mask or mask != _changed(before, now, tokens) or len(owner) != OWNER_BYTES:
                 raise ValueError(f"the entry of account {index} is not that of a change")
             count = max(count, index + 1)
         return leaves, None
 
 
-def _changed(before: Leaf, now: Leaf) -> int:
-    """The bits of what differs: token by token, then the owner."""
-    differs = [*map(ne, before[1], now[1]), before[0] != now[0]]
+def _encode_later(before: Sequence[int], now: Sequence[int], tokens: int) -> bytes:
+    """The part of an entry for later tokens; empty if none has changed."""
+    if before[tokens:] == now[tokens:]:
+        return b""
+    pairs = enumerate(zip_longest(before, now, fillvalue=0))
+    changed = [(token, new) for token, (old, new) in pairs if token >= tokens and old != new]
+    return b"".join(map(varint.encode, chain([len(changed)], *changed)))
+
+
+def _decode_later(data: bytes, start: int, before: list[int], tokens: int) -> tuple[list[int], int]:
+    """The units after the part for later tokens at `start`, and its end. Errors: ValueError."""
+    units = list(before)
+    count, at = varint.decode(data, start)
+    for _ in range(min(count, TOKENS_MAX)):
+        token, at = varint.decode(data, at)
+        if token >= TOKENS_MAX:
+            raise ValueError(f"there is no token {token}")
+        units += [0] * (token + 1 - len(units))
+        units[token], at = varint.decode(data, at)
+    if data[start:at] != _encode_later(before, units, tokens):
+        raise ValueError("the later tokens of an entry are not those of a change")
+    return units, at
+
+
+def _changed(before: Leaf, now: Leaf, tokens: int) -> int:
+    """The bits of what differs: the genesis' tokens one by one, the owner, any later token."""
+    old, new = before[1], now[1]
+    differs = [*map(ne, old[:tokens], new), before[0] != now[0], old[tokens:] != new[tokens:]]
     return sum(1 << bit for bit, is_set in enumerate(differs) if is_set)

@@ -5,7 +5,7 @@
 
 This pool commitment is the right half of the balance tree. So validators sign, send and dispute a
 rollup block with a pool commitment like one without, and the vault reads it only when somebody
-needs it. A network has none until somebody shields money.
+needs it. A network has none until somebody shields money, or operators admit a token.
 
 In what is published it follows the last account, as two zero bytes (no account's entry begins so,
 because it would change nothing), the 32 bytes of its leaf, and a `PoolUpdate` to the end.
@@ -87,6 +87,10 @@ class PoolCommitment(Record):
     def leaf(self) -> bytes:
         """The 32 bytes that stand for it in the balance tree, as the vault computes them."""
         return keccak(b"".join([_LEAF, *self.hashes(), *map(word, self.hidden)]))
+
+
+WITHOUT_NOTES: Final = PoolCommitment(NOTHING, NOTHING, NOTHING, [])
+"""The commitment to which a network adds its later tokens while nobody has shielded money."""
 
 
 class PoolUpdate(Record):

@@ -68,7 +68,9 @@ class Loans(LoanFeature):
         self.terms = terms
         self._notes = context.the(Notes)
         self._notes.publisher.lending = self
-        self._counted = [0] * len(context.supply)  # `owned` when conservation was last checked
+        self._counted = [0] * len(
+            context.genesis.tokens
+        )  # `owned` when conservation was last checked
         self._assemble(Lenders())
         context.the(Perpetuals).mark_users.append(self._needs_prices)
 

@@ -9,7 +9,7 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry.aliases import keep_released_names
-from outcry.exchange.types.actions import Action, TokenId
+from outcry.exchange.types.actions import Action, GenesisTokenId
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.scopes import Scope
 from outcry.features.notes.types.actions import Spend
@@ -113,7 +113,7 @@ class Bid(Action, tag=67):
     to the index or cheaper. It replaces the account's bid for that token; with 0 units there is
     none."""
 
-    token: TokenId
+    token: GenesisTokenId
     discount_ppm: Annotated[int, msgspec.Meta(ge=0, le=DISCOUNT_PPM_MAX)]
     units: Unsigned
 

@@ -86,7 +86,7 @@ class Notes(Feature):
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        tokens = len(context.supply)
+        tokens = len(context.genesis.tokens)
         self.terms: PoolTerms | None = None
         self.log = Log(tokens)
         self.verifier = Verifier(context)
@@ -159,7 +159,7 @@ class Notes(Feature):
         """In units. Errors: `PoolClosed`, `UnknownToken`."""
         fees = self.open_terms().fee_units
         if token >= len(fees):
-            raise UnknownToken(f"there is no token {token}; tokens are 0..{len(fees) - 1}")
+            raise UnknownToken(f"notes cannot hold token {token}; use a token of the genesis")
         return fees[token]
 
     # ---- a block ------------------------------------------------------------------------------

@@ -3,7 +3,7 @@
 `features.notes.rules` has the rules; `primitives.notes` says what the numbers mean.
 """
 
-from outcry.exchange.types.actions import Action, TokenId
+from outcry.exchange.types.actions import Action, GenesisTokenId
 from outcry.exchange.types.genesis import Units
 from outcry.exchange.types.scopes import Scope
 from outcry.primitives.bn254.field import from_word
@@ -17,7 +17,7 @@ class Shield(Action, tag=60):
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
 
-    token: TokenId
+    token: GenesisTokenId
     units: Units
     address: Bytes32
     box: ShieldBox
@@ -33,7 +33,7 @@ class Spend(Action, tag=61):
     scope = Scope.TRANSFER
 
     root: Bytes32
-    token: TokenId
+    token: GenesisTokenId
     out: Unsigned
     fee: Unsigned
     recipient: Bytes20

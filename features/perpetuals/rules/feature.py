@@ -59,7 +59,7 @@ from outcry.features.perpetuals.rules.order_entry import OrderEntry
 from outcry.features.perpetuals.rules.queries import PerpetualQueries, check_leverage
 from outcry.features.perpetuals.rules.records import PerpetualsRecord
 from outcry.features.perpetuals.rules.requirements import exposures, free
-from outcry.features.perpetuals.rules.terms import terms_of
+from outcry.features.perpetuals.rules.terms import Terms, terms_of
 from outcry.features.perpetuals.types.actions import (
     AddMargin,
     Backstop,
@@ -117,6 +117,10 @@ class Perpetuals(PerpetualQueries, Custodian):
         return NotPerpetual(
             "this network has no dollar token, and so no perpetual markets; trade in spot markets"
         )
+
+    def add_terms(self, terms: Terms) -> None:
+        """Know the terms of a further market, before it is opened."""
+        self._terms[terms.market] = terms
 
     def open_market(self, number: int, market: Market) -> None:
         if not market.is_perpetual:

@@ -136,7 +136,7 @@ class PerpetualQueries:
             elsewhere += sum(item.bonded + item.unbonding for item in accounts)
         if (notes := self.context.get(Notes)) is not None:
             elsewhere += notes.publisher.held()[token]
-        wallets = enumerate(clearing.insurance.wallets)
+        wallets = enumerate(clearing.insurance.wallets[: len(self.context.genesis.tokens)])
         return FundsView(
             token,
             clearing.insurance.address,

@@ -1,14 +1,14 @@
-"""The perpetual markets of a network, and their terms: all of it follows from the genesis.
+"""The perpetual markets of a network, and their terms.
 
     for terms in terms_of(genesis):
         terms.market                       # what its book needs; base and quote are the margin
         terms.lot, terms.collateral        # how much of the asset a lot is; the token that is it
 
-Nobody lists a market: a thin one is how other exchanges lost their insurance. A new one takes a
-version of the protocol, which four fifths of the power have to want.
+A thin market is how other exchanges lost their insurance. So those that do not follow from the
+genesis take a resolution of four fifths of the power, and get the stricter margin.
 """
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fractions import Fraction
 from typing import Final, NamedTuple
 
@@ -105,8 +105,21 @@ def terms_of(genesis: ExchangeGenesis) -> list[Terms]:
     return [terms for terms in found if terms.market.symbol not in taken]
 
 
+def listed_terms(genesis: ExchangeGenesis, asset: str, lot: Fraction, tick_units: int) -> Terms:
+    """The terms of a market that operators list in a network with a margin token."""
+    token = margin_token(genesis)
+    assert token is not None
+    tick_micros = Fraction(tick_units * _MICRO, 10 ** genesis.tokens[token].decimals)
+    return replace(_terms(genesis, token, asset, lot, tick_micros, _SMALL), collateral=None)
+
+
 def _terms(
-    genesis: ExchangeGenesis, token: int, asset: str, lot: Fraction, tick_micros: int, kind: _Class
+    genesis: ExchangeGenesis,
+    token: int,
+    asset: str,
+    lot: Fraction,
+    tick_micros: int | Fraction,
+    kind: _Class,
 ) -> Terms:
     dollar = 10 ** genesis.tokens[token].decimals
     tick_units = Fraction(tick_micros * dollar, _MICRO)

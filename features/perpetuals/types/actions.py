@@ -9,13 +9,13 @@ from outcry.exchange.types.actions import (
     Bracket,
     Conditional,
     Exits,
+    GenesisTokenId,
     Iceberg,
     MarketId,
     ParentAction,
     Place,
     PlaceUntil,
     Reduce,
-    TokenId,
 )
 from outcry.exchange.types.genesis import Units
 from outcry.exchange.types.scopes import Scope
@@ -31,14 +31,14 @@ OrderAction = Place | Reduce | PlaceUntil | Iceberg | Bracket | Conditional | Pa
 class AddMargin(Action, tag=50):
     """Move free `units` of `token` into the account's margin; of collateral in whole lots."""
 
-    token: TokenId
+    token: GenesisTokenId
     units: Units
 
 
 class RemoveMargin(Action, tag=51):
     """Move `units` of `token` from the margin to the free balance; with 0 all that may leave."""
 
-    token: TokenId
+    token: GenesisTokenId
     units: Unsigned
 
 

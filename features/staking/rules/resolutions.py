@@ -12,8 +12,9 @@ validators have named it, and promises a time until which they can leave in the 
 move can name another successor, but never an earlier time.
 """
 
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from typing import Final
+from typing import Final, TypeVar
 
 from msgspec.structs import astuple
 
@@ -32,6 +33,7 @@ from outcry.features.staking.types.resolutions import (
     Abstain,
     Abstained,
     AnyMotion,
+    Motion,
     MotionRefused,
     Move,
     Moving,
@@ -45,6 +47,8 @@ from outcry.primitives.sections import Form
 
 MAJORITY_PPM: Final = 800_000  # of the power, as for a version of the protocol
 
+M = TypeVar("M", bound=Motion)
+
 
 class ResolutionsRecord(Record):
     """The stored `Resolutions`: each vote with its operator, as cast; the last resolved move."""
@@ -57,7 +61,7 @@ class ResolutionsRecord(Record):
 class Support:
     """A motion that is not resolved, the operators who are for it, and their part of the power."""
 
-    motion: AnyMotion
+    motion: Motion
     operators: tuple[bytes, ...]
     ppm: int
 
@@ -71,7 +75,7 @@ class Resolutions(StakedFeature):
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        self._votes: dict[tuple[bytes, str], AnyMotion] = {}  # by operator and kind
+        self._votes: dict[tuple[bytes, str], Motion] = {}  # by operator and kind
         self.moving: Moving | None = None
 
     @property
@@ -91,20 +95,45 @@ class Resolutions(StakedFeature):
         Errors: `NoVote`, `MotionRefused`, those of `Notes.check_terms`; then nothing changed.
         """
         operator, motion = request.account.address, request.action
-        if operator not in self.context.the(Inbox).holders:
-            raise NoVote(f"0x{operator.hex()} operates no validator of this epoch; {NoVote.advice}")
-        if not isinstance(motion, AnyMotion):
-            self._votes = {key: vote for key, vote in self._votes.items() if key[0] != operator}
-            self.context.engine.emit(Abstained(request.source, operator))
+        if isinstance(motion, AnyMotion):
+            self.vote(request, motion, self._check, self._carry_out)
             return
-        self._check(motion)
+        self._check_operator(operator)
+        self._votes = {key: vote for key, vote in self._votes.items() if key[0] != operator}
+        self.context.engine.emit(Abstained(request.source, operator))
+
+    def vote(
+        self,
+        request: ActionContext,
+        motion: M,
+        check: Callable[[M], None],
+        carry_out: Callable[[M], None],
+    ) -> None:
+        """Count a vote for any feature's motion. Errors: `NoVote`, those of `check`."""
+        operator = request.account.address
+        self._check_operator(operator)
+        check(motion)
         self._votes[operator, motion.kind] = motion
         ppm = self._support(motion).ppm
         is_resolved = ppm >= MAJORITY_PPM
         if is_resolved:
-            self._carry_out(motion)
+            self._votes = {key: vote for key, vote in self._votes.items() if key[1] != motion.kind}
+            carry_out(motion)
         fields = motion.kind, motion.name(), ppm, is_resolved
         self.context.engine.emit(Voted(request.source, operator, *fields))
+
+    def votes_for(self, kind: type[M]) -> list[tuple[bytes, M]]:
+        """The votes of a kind with their operators, for the feature that stores them."""
+        return [(key[0], vote) for key, vote in self._votes.items() if isinstance(vote, kind)]
+
+    def restore_votes(self, votes: Iterable[tuple[bytes, Motion]]) -> None:
+        """Add votes that were stored."""
+        self._votes |= {(operator, vote.kind): vote for operator, vote in votes}
+
+    def _check_operator(self, operator: bytes) -> None:
+        """Errors: `NoVote`."""
+        if operator not in self.context.the(Inbox).holders:
+            raise NoVote(f"0x{operator.hex()} operates no validator of this epoch; {NoVote.advice}")
 
     def _check(self, motion: AnyMotion) -> None:
         """Errors: `MotionRefused`, those of `Notes.check_terms`."""
@@ -134,7 +163,6 @@ class Resolutions(StakedFeature):
         return notes
 
     def _carry_out(self, motion: AnyMotion) -> None:
-        self._votes = {key: vote for key, vote in self._votes.items() if key[1] != motion.kind}
         if isinstance(motion, OpenPool):
             self._notes().open(motion.terms)
         elif isinstance(motion, Resume):
@@ -145,10 +173,10 @@ class Resolutions(StakedFeature):
 
     def support(self) -> list[Support]:
         """All that somebody is for, the best supported first."""
-        motions: dict[bytes, AnyMotion] = {vote.name(): vote for vote in self._votes.values()}
+        motions: dict[bytes, Motion] = {vote.name(): vote for vote in self._votes.values()}
         return sorted(map(self._support, motions.values()), key=lambda found: -found.ppm)
 
-    def _support(self, motion: AnyMotion) -> Support:
+    def _support(self, motion: Motion) -> Support:
         """The part of the power is rounded down."""
         inbox = self.context.the(Inbox)
         powers = dict(zip(inbox.holders, inbox.powers, strict=True))
@@ -161,10 +189,11 @@ class Resolutions(StakedFeature):
         return () if self.moving is None else ((MOVED, *astuple(self.moving)),)
 
     def record(self) -> ResolutionsRecord:
-        return ResolutionsRecord([(key[0], vote) for key, vote in self._votes.items()], self.moving)
+        own = [(key[0], vote) for key, vote in self._votes.items() if isinstance(vote, AnyMotion)]
+        return ResolutionsRecord(own, self.moving)
 
     def restore(self, record: ResolutionsRecord) -> None:
-        self._votes = {(operator, vote.kind): vote for operator, vote in record.votes}
+        self.restore_votes(record.votes)
         self.moving = record.moving
 
 

@@ -8,15 +8,17 @@ from outcry.features.staking.types.resolution_responses import (
     MovingView,
     ResolutionsView,
 )
-from outcry.features.staking.types.resolutions import AnyMotion, Move, Moving, Resume
+from outcry.features.staking.types.resolutions import Motion, Move, Moving, OpenPool, Resume
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 
 
-def _subject(motion: AnyMotion) -> bytes:
+def _subject(motion: Motion) -> bytes:
     if isinstance(motion, Resume):
         return motion.height.to_bytes(32, "big")
-    return motion.network if isinstance(motion, Move) else motion.terms.keys.digest()
+    if isinstance(motion, OpenPool):
+        return motion.terms.keys.digest()
+    return motion.network if isinstance(motion, Move) else motion.name()
 
 
 def _motion_view(support: Support) -> MotionView:
@@ -27,6 +29,7 @@ def _motion_view(support: Support) -> MotionView:
         subject=hexed(_subject(motion)),
         operators=[hexed(operator) for operator in support.operators],
         support_ppm=support.ppm,
+        terms=motion.text(),
     )
 
 

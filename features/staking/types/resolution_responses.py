@@ -6,7 +6,7 @@ import msgspec
 
 from outcry.answers.texts import Hex20, Hex32, Number, one_of
 
-MotionKind = Literal["pool", "move", "resume"]
+MotionKind = Literal["pool", "move", "resume", "token", "perpetual"]
 
 
 class MotionView(msgspec.Struct, frozen=True):
@@ -14,7 +14,8 @@ class MotionView(msgspec.Struct, frozen=True):
 
     `subject` is the hash of the keys with which the pool would open, or the id of the network to
     which this one would move; for "resume" the height at which the pauses began, as a big-endian
-    number. It is resolved when `support_ppm` reaches 800,000.
+    number. Other kinds repeat `motion` there, and have their `terms` in words. It is resolved
+    when `support_ppm` reaches 800,000.
     """
 
     kind: Annotated[str, one_of(MotionKind)]
@@ -22,6 +23,7 @@ class MotionView(msgspec.Struct, frozen=True):
     subject: Hex32
     operators: list[Hex20]
     support_ppm: Number
+    terms: str = ""
 
 
 class MovingView(msgspec.Struct, frozen=True):

@@ -34,6 +34,10 @@ class Motion(Action):
         """32 bytes that are the same for all who vote for the same."""
         return digest(_MOTION, bytes(32), codec.encode(self))
 
+    def text(self) -> str:
+        """Its terms for people, with amounts in units; empty if its subject says enough."""
+        return ""
+
 
 class OpenPool(Motion, tag=62):
     """Let the pool of private notes open on these terms, whose keys a ceremony has made."""

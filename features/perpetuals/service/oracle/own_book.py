@@ -65,6 +65,8 @@ class OwnBook(Source):
     def _market_of(self, asset: str) -> int | None:
         exchange = self._exchange
         for number, market in enumerate(exchange.markets):
+            if market.base in exchange.context.later_tokens:
+                continue  # its symbol does not prove that it is the asset
             is_asset = exchange.genesis.tokens[market.base].symbol == asset
             if is_asset and market.quote == self._dollar and exchange.is_open(number):
                 return number

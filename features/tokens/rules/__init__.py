@@ -1,0 +1,1 @@
+"""The rules by which operators admit tokens and list perpetual markets."""

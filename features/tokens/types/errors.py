@@ -1,0 +1,27 @@
+"""The errors of later tokens and perpetual markets."""
+
+from outcry.exchange.types.faults.orders import ActionFault
+
+
+class TokenRefused(ActionFault, code="E690"):
+    """The network cannot take this token: it has the contract already, no room, or an old vault."""
+
+    advice = "see what there is with outcry token list and outcry token proposals"
+
+
+class SymbolTaken(ActionFault, code="E691"):
+    """The symbol is in use, or could be mistaken for one that is."""
+
+    advice = "choose a symbol that differs clearly from those of outcry token list"
+
+
+class UnknownProposal(ActionFault, code="E692"):
+    """No open proposal has this number, symbol and contract."""
+
+    advice = "compare them with outcry token proposals"
+
+
+class TrialNotPassed(ActionFault, code="E693"):
+    """Validators have found the token's contract unsound, or too few have tried it yet."""
+
+    advice = "read their reports with outcry token proposals"
