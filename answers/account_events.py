@@ -354,7 +354,10 @@ class RoomClosedView(msgspec.Struct, frozen=True, tag_field="type", tag="room_cl
 
 class OtherView(msgspec.Struct, frozen=True, tag_field="type", tag="other"):
     """An event that a later version of the protocol has added: its `name`, such as "market_opened",
-    and its `fields`. `record` is the event in the canonical encoding."""
+    and its `fields`. `record` is the event in the canonical encoding.
+
+    An event of another type that moves a later token also has this form, with its type as `name`
+    and no `record`."""
 
     envelope: Hex32
     name: str
@@ -427,3 +430,4 @@ class AccountUpdate(msgspec.Struct, frozen=True):
 
     balances: list[BalanceView]
     events: list[EventView]
+    later_balances: list[BalanceView] = []

@@ -70,6 +70,8 @@ class AccountView(msgspec.Struct, frozen=True):
     `owner` is the address of the main account, and `subaccount` the number of this one, 0 for the
     main account. `keys` can act for this account; the main account shows all keys. `name` is that
     of the owner, or empty; the owner can take back `resting_names`.
+
+    `balances` has the tokens of the genesis, and `later_balances` those admitted since.
     """
 
     address: Hex20
@@ -88,6 +90,7 @@ class AccountView(msgspec.Struct, frozen=True):
     fees: StandingView
     name: str
     resting_names: list[RestingNameView]
+    later_balances: list[BalanceView] = []
 
 
 class OwnAccounts(msgspec.Struct, frozen=True):
@@ -208,6 +211,7 @@ class RiskView(msgspec.Struct, frozen=True):
     sharpe_ratio: MeasureView
     maximum_drawdown: MeasureView
     days: list[AccountDayView]
+    later_holdings: list[HoldingView] = []
 
 
 class ValuePointView(msgspec.Struct, frozen=True):

@@ -21,10 +21,19 @@ class TokenView(msgspec.Struct, frozen=True):
     scale: Number
 
 
+class LaterTokenView(TokenView, frozen=True):
+    """A token that operators have admitted. Deposits in pools are sized in multiples of
+    `size_units`. Validators send withdrawals that offer `payout_fee_units`, none if it is null."""
+
+    size_units: Number
+    payout_fee_units: Number | None
+
+
 class Tokens(msgspec.Struct, frozen=True):
-    """All tokens of this network."""
+    """The `tokens` of the genesis, and the later ones. One id between them is left out."""
 
     tokens: list[TokenView]
+    later_tokens: list[LaterTokenView] = []
 
 
 class MarketView(msgspec.Struct, frozen=True):
@@ -60,9 +69,13 @@ class MarketView(msgspec.Struct, frozen=True):
 
 
 class Markets(msgspec.Struct, frozen=True):
-    """All markets of this network."""
+    """All spot markets: `markets` between tokens of the genesis, and `later_markets` with one of
+    the `later_tokens`. `perpetuals` counts the markets of /v1/perpetuals."""
 
     markets: list[MarketView]
+    later_markets: list[MarketView] = []
+    later_tokens: list[LaterTokenView] = []
+    perpetuals: Number = 0
 
 
 class AuctionView(msgspec.Struct, frozen=True):
@@ -172,6 +185,7 @@ class AllStatistics(msgspec.Struct, frozen=True):
     """The statistics of all markets, in the order of their ids."""
 
     statistics: list[StatisticsView]
+    later_statistics: list[StatisticsView] = []
 
 
 class TierView(msgspec.Struct, frozen=True):
@@ -217,6 +231,7 @@ class FeesView(msgspec.Struct, frozen=True):
     fund: Hex20 | None
     company: Hex20
     collected: list[CollectedView]
+    later_collected: list[CollectedView] = []
 
 
 class BookData(msgspec.Struct, frozen=True):

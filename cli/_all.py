@@ -20,12 +20,11 @@ async def free_amount(trader: "Trader", token: str, amount: str) -> str:
     Errors: `UnknownSymbol`; BadParameter if nothing is free.
     """
     from outcry.client import text
-    from outcry.client.genesis import find_token
 
     if not is_all(amount):
         return amount
-    number, parameters = find_token(trader.genesis, token)
-    free = sum(item.free for item in await trader.balances() if item.token == number)
+    number, parameters = trader.known_tokens.find(token)
+    free = sum(item.free for item in await trader.all_balances() if item.token == number)
     if not free:
         raise typer.BadParameter(
             f"this account has no free {parameters.symbol}; see what it holds with: outcry wallet "
@@ -42,12 +41,11 @@ async def owned_amount(trader: "Trader", token: str, amount: str) -> str:
     """
     from outcry.client import text
     from outcry.client.evm.chain import COIN
-    from outcry.client.genesis import find_token
 
     if not is_all(amount):
         return amount
-    number, parameters = find_token(trader.genesis, token)
-    contract = trader.genesis.contracts[number]
+    number, parameters = trader.known_tokens.find(token)
+    contract = trader.known_tokens.contracts[number]
     if contract.address == COIN:
         raise typer.BadParameter(
             f"{parameters.symbol} also pays for the gas, so that not all can be deposited; give an "
@@ -65,14 +63,13 @@ async def owned_amount(trader: "Trader", token: str, amount: str) -> str:
 async def left_behind(trader: "Trader", token: str, amount: str) -> dict[str, Any]:
     """For "all", the fields of a result that name the money which was not free; else none."""
     from outcry.client import text
-    from outcry.client.genesis import find_token
 
     if is_all(amount):
         with after_execution():
-            number, parameters = find_token(trader.genesis, token)
+            number, parameters = trader.known_tokens.find(token)
             account = await trader.account(trader.address)
             remarks = await money_elsewhere(trader, account)
-            if units := sum(item.reserved for item in account.balances if item.token == number):
+            if units := sum(item.reserved for item in account.all_balances if item.token == number):
                 reserved = text(units, parameters)
                 line = f"{reserved} {parameters.symbol} stay reserved; see: outcry order list"
                 remarks.insert(0, Remark("orders", line, {"reserved": reserved}))

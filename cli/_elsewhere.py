@@ -13,13 +13,13 @@ async def money_elsewhere(viewer: "Viewer", account: "AccountView") -> list[Rema
     """Remarks on an account's money outside its balances, and on all that its subaccounts have."""
     from outcry.client import parse_address, text
 
-    is_main, tokens = not account.subaccount, viewer.genesis.exchange.tokens
+    is_main, tokens = not account.subaccount, viewer.known_tokens
     others = (await viewer.accounts_of(parse_address(account.address)))[1:] if is_main else []
     remarks = await outside_balances(viewer, [account, *others])
     for other in others:
         totals = {
             item.symbol: text(item.free + item.reserved, tokens[item.token])
-            for item in other.balances
+            for item in other.all_balances
             if item.free or item.reserved
         }
         if held := ", ".join(f"{amount} {symbol}" for symbol, amount in totals.items()):

@@ -218,7 +218,7 @@ def _as_json(viewer: "Viewer", found: "AccountView") -> dict[str, Any]:
     from outcry.client import text
     from outcry.exchange.envelope import Scope
 
-    tokens = viewer.genesis.exchange.tokens
+    tokens = viewer.known_tokens
     return {
         "address": found.address,
         "owner": found.owner,
@@ -232,7 +232,7 @@ def _as_json(viewer: "Viewer", found: "AccountView") -> dict[str, Any]:
                 "free": text(item.free, tokens[item.token]),
                 "reserved": text(item.reserved, tokens[item.token]),
             }
-            for item in found.balances
+            for item in found.all_balances
         ],
         "cancel_at": instant(found.cancel_at_ms) if found.cancel_at_ms else None,
         "staked": viewer.stake_text(staked) if (staked := found.bonded + found.unbonding) else "0",

@@ -91,7 +91,7 @@ def refer(
 def _as_json(viewer: "Viewer", found: "FeesView") -> dict[str, Any]:
     from outcry.client import text
 
-    tokens = viewer.genesis.exchange.tokens
+    tokens = viewer.known_tokens
     return {
         "height": found.height,
         "company": found.company,
@@ -106,7 +106,7 @@ def _as_json(viewer: "Viewer", found: "FeesView") -> dict[str, Any]:
                 "company": text(item.company, tokens[item.token]),
                 "waiting": text(item.waiting, tokens[item.token]),
             }
-            for item in found.collected
+            for item in (*found.collected, *found.later_collected)
         ],
         "shares_percent": {
             "referral": ppm_percent(found.referral_ppm),

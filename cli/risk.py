@@ -73,7 +73,7 @@ def risk(
 def _as_json(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
     from outcry.client import text
 
-    tokens = viewer.genesis.exchange.tokens
+    tokens = viewer.known_tokens
     reference = next(token for token in tokens if token.symbol == found.reference)
 
     def worth(units: int | None) -> str | None:
@@ -96,7 +96,7 @@ def _as_json(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
                 if item.share_ppm is None
                 else round(ppm_percent(item.share_ppm), _PERCENT_DIGITS),
             }
-            for item in found.holdings
+            for item in (*found.holdings, *found.later_holdings)
         ],
         "value_at_risk": {
             "loss": None if at_risk is None else worth(round(at_risk * found.value)),

@@ -20,7 +20,7 @@ from outcry.client.faults import (
     Reverted,
     Unmined,
 )
-from outcry.client.genesis import check_receiver, check_receivers, find_token
+from outcry.client.genesis import check_receiver, check_receivers
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions
@@ -67,7 +67,7 @@ class Money(Withdrawing):
 
         Errors: `InsufficientFunds`; `UnknownRecipient` for a subaccount that is not open.
         """
-        number, parameters = find_token(self.genesis, token)
+        number, parameters = self.known_tokens.find(token)
         units = amounts.units(amount, parameters)
         check_receiver(self.genesis, self.address)
         if self._number and self._number not in [item.subaccount for item in await self.accounts()]:
@@ -82,8 +82,8 @@ class Money(Withdrawing):
 
     async def _check_owned(self, number: int, units: int) -> None:
         """Errors: `InsufficientFunds`."""
-        parameters = self.genesis.exchange.tokens[number]
-        owned = await self.chain.token_balance(number) // self.genesis.contracts[number].scale
+        parameters = self.known_tokens[number]
+        owned = await self.chain.token_balance(number) // self.known_tokens.contracts[number].scale
         if owned < units:
             raise InsufficientFunds(
                 f"{self.wallet.address} has {amounts.text(owned, parameters)} {parameters.symbol} "
@@ -185,7 +185,7 @@ class Money(Withdrawing):
         fee: Amount | None = None,
     ) -> Withdraw:
         """See `withdraw`."""
-        number, parameters = find_token(self.genesis, token)
+        number, parameters = self.known_tokens.find(token)
         units, offered = amounts.units(amount, parameters), parameters.payout_fee_units or 0
         if fee is not None:
             offered = amounts.units(fee, parameters) if str(fee) != "0" else 0
@@ -197,7 +197,7 @@ class Money(Withdrawing):
 
     def is_sent(self, item: Withdraw | ClaimView) -> bool:
         """Whether a withdrawal's fee is enough for the validators to send it."""
-        wanted = self.genesis.exchange.tokens[item.token].payout_fee_units
+        wanted = self.known_tokens[item.token].payout_fee_units
         return wanted is not None and item.fee >= wanted
 
     async def withdrawals(self, *, dust: bool = False) -> list[ClaimView]:

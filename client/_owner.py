@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
-from outcry.client.genesis import find_token
 from outcry.client.viewer import Viewer
 from outcry.client.views import AccountView
 from outcry.client.wallet import Wallet
@@ -33,12 +32,12 @@ class Owner(Viewer):
         """Move tokens to another account of this wallet by its number. The first transfer to a
         number opens that subaccount.
         """
-        number, parameters = find_token(self.genesis, token)
+        number, parameters = self.known_tokens.find(token)
         return await self.batch([Transfer(number, amounts.units(amount, parameters), to)])
 
     async def pay(self, token: str, amount: Amount, to: bytes) -> Submission:
         """Move tokens to another owner's account."""
-        number, parameters = find_token(self.genesis, token)
+        number, parameters = self.known_tokens.find(token)
         return await self.batch([Pay(number, amounts.units(amount, parameters), to)])
 
     async def close_account(self) -> Submission:

@@ -120,7 +120,7 @@ class Withdrawing(Owner, Renewing):
         time_ms = status.time_ms
         if self.genesis.exchange.chain_id not in DEVELOPMENT_CHAINS:  # there it may be virtual
             time_ms = min(time_ms, time.time_ns() // NS_PER_MS + BLOCK_TIME_AHEAD_MS_MAX)
-        token = self.genesis.exchange.tokens[action.token]
+        token = self.known_tokens[action.token]
         return sign_withdrawal(
             self.wallet.evm,
             self.genesis.domain(),

@@ -122,8 +122,8 @@ class Grid:
         known = known or KnownMarkets(genesis)
         self.market, parameters = known.find(symbol)
         self.symbol = parameters.symbol
-        self.base = genesis.exchange.tokens[parameters.base]
-        self.quote = genesis.exchange.tokens[parameters.quote]
+        self.base = known.tokens[parameters.base]
+        self.quote = known.tokens[parameters.quote]
         self.size_step = Decimal(parameters.lot_units).scaleb(-self.base.decimals, _EXACT)
         terms = known.terms(self.market)
         self.is_perpetual = terms is not None

@@ -95,6 +95,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     ) -> None:
         super().__init__(nodes, genesis)
         self._chain = chain
+        if chain is not None:
+            chain._contracts = self.known_tokens.contracts
         seals = self._seals if sealed else None
         self._submitter = Submitter(nodes, wallet, genesis, seals, self._bond_witnesses)
         self._submitter.is_perpetual = lambda market: self._known.terms(market) is not None
@@ -244,7 +246,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
             )
         commitment, reveal = hide(order, self.address, self.network, market)
         orders = await self.orders(limit=OPEN_ORDERS_PER_ACCOUNT_MAX)
-        check_order(order, market, await self.balances(), orders)
+        check_order(order, market, await self.all_balances(), orders)
         identity = await commit_to(self, commitment, self._submitter.lately.newest)
         on_committed(commitment)
         if not await wait_closed(self, market):
@@ -342,8 +344,12 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     # What the account has and did
 
     async def balances(self) -> list[BalanceView]:
-        """Free and reserved units by token."""
+        """Free and reserved units of the genesis' tokens; `all_balances` also has later ones."""
         return (await self.account(self.address)).balances
+
+    async def all_balances(self) -> list[BalanceView]:
+        """See `balances`."""
+        return (await self.account(self.address)).all_balances
 
     async def orders(
         self, market: str | None = None, *, closed: bool = False, limit: int = ROWS_DEFAULT

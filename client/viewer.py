@@ -46,12 +46,13 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.times import Time, read_time
 
 if TYPE_CHECKING:  # methods that need more than answers import it: see `client.glance`
-    from collections.abc import AsyncIterator, Sequence
+    from collections.abc import AsyncIterator, Iterable, Sequence
     from contextlib import AbstractAsyncContextManager
 
     from outcry.answers.queries import Query, Response
     from outcry.client.envelopes.sealing import Seals
     from outcry.client.files import Progress
+    from outcry.client.markets.known_tokens import KnownTokens
     from outcry.client.stream import Stream
     from outcry.client.transport.http import HttpStatistics, Nodes
     from outcry.exchange.types.genesis import StakingGenesis, Token
@@ -74,12 +75,14 @@ class Viewer(Listener, ViewerFeatures):
 
     genesis: NetworkGenesis
     network: bytes  # its id, 32 bytes
+    known_tokens: KnownTokens  # all by id, also those admitted after the genesis
 
     def __init__(self, nodes: Nodes, genesis: NetworkGenesis) -> None:
         self._nodes = nodes
         self.genesis = genesis
         self.network = genesis.network_id()
         self._known = KnownMarkets(genesis)
+        self.known_tokens = self._known.tokens
         self._grids: dict[str, Grid] = {}  # by symbol; a known market never changes
 
     @cached_property
@@ -180,10 +183,14 @@ class Viewer(Listener, ViewerFeatures):
 
     async def markets(self) -> list[views.MarketView]:
         """All spot markets that take orders. Call it before you trade in one that was opened after
-        you connected.
+        you connected, or use a token that was admitted since.
         """
-        found = (await self._nodes.get("/v1/markets", views.MarketList)).markets
+        listed = await self._nodes.get("/v1/markets", views.MarketList)
+        found = [*listed.markets, *listed.later_markets]
+        self._known.tokens.learn(listed.later_tokens)
         self._known.learn(found)
+        if listed.perpetuals > len(self._known.perpetual_symbols()):
+            await self.perpetuals()
         return [market for market in found if not market.closed]
 
     def symbols(self) -> list[str]:
@@ -195,7 +202,10 @@ class Viewer(Listener, ViewerFeatures):
         version = 1 if status.protocol is None else status.protocol.version
         if version > 1:
             await self.markets()
-        if version >= PERPETUALS_VERSION > self.genesis.version:
+        if (
+            version >= PERPETUALS_VERSION > self.genesis.version
+            and not self._known.perpetual_symbols()
+        ):
             await self.perpetuals()
 
     def rates(self, market: str) -> list[RateView]:
@@ -211,7 +221,8 @@ class Viewer(Listener, ViewerFeatures):
     async def market_statistics(self, market: str | None = None) -> list[StatisticsView]:
         """The last 24 hours of one market, or of all spot markets."""
         if market is None:
-            return (await self._nodes.get("/v1/markets/statistics", AllStatistics)).statistics
+            found = await self._nodes.get("/v1/markets/statistics", AllStatistics)
+            return [*found.statistics, *found.later_statistics]
         return [await self._nodes.get(f"{self._market(market)}/statistics", StatisticsView)]
 
     async def book(
@@ -261,7 +272,15 @@ class Viewer(Listener, ViewerFeatures):
 
     async def account(self, address: bytes) -> views.AccountView:
         """An account's balances, keys and nonces."""
-        return await self._nodes.get(f"/v1/accounts/{checksum_address(address)}", views.AccountView)
+        path = f"/v1/accounts/{checksum_address(address)}"
+        found = await self._nodes.get(path, views.AccountView)
+        await self._learn_tokens(item.token for item in found.later_balances)
+        return found
+
+    async def _learn_tokens(self, ids: Iterable[int]) -> None:
+        """Read the later tokens again if one of these is not known yet."""
+        if any(number not in self._known.tokens for number in ids):
+            await self.markets()
 
     async def accounts_of(self, owner: bytes) -> list[views.AccountView]:
         """All accounts of an owner, the main account first."""

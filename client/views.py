@@ -13,7 +13,7 @@ import msgspec
 from outcry.aliases import keep_released_names
 from outcry.answers.accounts import BalanceView, KeyView, RestingNameView, StandingView
 from outcry.answers.files import Files
-from outcry.answers.markets import CollectedView
+from outcry.answers.markets import CollectedView, LaterTokenView
 from outcry.answers.node import (
     CheckpointView,
     EvmView,
@@ -130,10 +130,16 @@ class AccountView(msgspec.Struct, frozen=True):
     fees: StandingView | None = None
     name: str = ""
     resting_names: list[RestingNameView] = []
+    later_balances: list[BalanceView] = []
+
+    @property
+    def all_balances(self) -> list[BalanceView]:
+        """The `balances`, which are those of the genesis' tokens, and the `later_balances`."""
+        return [*self.balances, *self.later_balances]
 
     def free(self, token: int) -> int:
         """The units of a token that nothing reserves."""
-        return next((item.free for item in self.balances if item.token == token), 0)
+        return next((item.free for item in self.all_balances if item.token == token), 0)
 
     def key(self, public: bytes) -> KeyView | None:
         """The account's entry for one trading key."""
@@ -226,6 +232,9 @@ class MarketView(msgspec.Struct, frozen=True):
 
 class MarketList(msgspec.Struct, frozen=True):
     markets: list[MarketView]
+    later_markets: list[MarketView] = []
+    later_tokens: list[LaterTokenView] = []
+    perpetuals: int = 0
 
 
 class FeesView(msgspec.Struct, frozen=True):
@@ -246,6 +255,7 @@ class FeesView(msgspec.Struct, frozen=True):
     fund: str | None
     company: str
     collected: list[CollectedView]
+    later_collected: list[CollectedView] = []
 
 
 keep_released_names(__name__)

@@ -102,7 +102,7 @@ async def chain_entries(
     from outcry.primitives.secp256k1 import checksum_address
 
     async for move in moves:
-        token = viewer.genesis.exchange.tokens[move.token]
+        token = viewer.known_tokens[move.token]
         units = text(move.units, token)
         account = accounts.get(move.account, "")
         entry = Entry(move.time_ms, move.kind, account, reference=move.tx)
@@ -127,11 +127,11 @@ def posted_entries(
     from outcry.client import text
     from outcry.exchange.types.events.base import PostingContext
 
-    rules = owner.viewer.genesis.exchange
+    rules, tokens = owner.viewer.genesis.exchange, owner.viewer.known_tokens
     postings = event.postings(PostingContext.of(rules, owner.viewer.network))
     kind = kind or _WORD.sub(" ", type(event).__name__).lower()
     for address, account in owner.accounts.items():
-        own = [(units, rules.tokens[token]) for to, token, units in postings if to == address]
+        own = [(units, tokens[token]) for to, token, units in postings if to == address]
         got = [(text(units, token), token.symbol) for units, token in own if units > 0]
         gave = [(text(-units, token), token.symbol) for units, token in own if units < 0]
         for (received, bought), (sent, sold) in zip_longest(got, gave, fillvalue=("", "")):

@@ -102,19 +102,19 @@ async def _balances(
     from outcry.client import RefusedByNode, plain, text
 
     try:
-        held = {item.token: item for item in await trader.balances()}
+        held = {item.token: item for item in await trader.all_balances()}
     except RefusedByNode as fault:
         if fault.code != "E108" or not with_chain:
             raise
         held = {}  # nothing was deposited yet, so only the chain has balances
     rows = []
-    for number, token in enumerate(trader.genesis.exchange.tokens):
+    for number, token in trader.known_tokens.items():
         item = held.get(number)
         row: dict[str, Any] = {"token": token.symbol, "chain": None}
         row["free"] = text(item.free if item else 0, token)
         row["reserved"] = text(item.reserved if item else 0, token)
         if with_chain:
-            scale = trader.genesis.contracts[number].scale
+            scale = trader.known_tokens.contracts[number].scale
             owned = Decimal(await trader.chain.token_balance(number)) / scale
             row["chain"] = plain(owned.scaleb(-token.decimals))
         rows.append(row)
@@ -209,7 +209,7 @@ def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) 
     async def work(trader: "Trader") -> list[dict[str, Any]]:
         with progress("claiming"):
             paid = await trader.claim(dust=dust)
-        tokens = trader.genesis.exchange.tokens
+        tokens = trader.known_tokens
         return [
             {
                 "rollup": item.rollup,
@@ -243,7 +243,7 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
     from outcry.primitives.secp256k1 import checksum_address
 
     async def work(trader: "Trader") -> tuple[list[dict[str, Any]], int]:
-        tokens = trader.genesis.exchange.tokens
+        tokens = trader.known_tokens
         found = [
             {
                 "amount": text(item.units, tokens[item.token]),

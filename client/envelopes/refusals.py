@@ -23,7 +23,7 @@ from outcry.exchange.types.actions import (
     Transfer,
     Withdraw,
 )
-from outcry.exchange.types.genesis import ExchangeGenesis
+from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.scopes import Scope
 from outcry.primitives.text.wording import account_name
 
@@ -81,7 +81,7 @@ def order_of(action: Action) -> Place | None:
 def funds_text(
     need: Need,
     balances: Sequence[BalanceView],
-    exchange: ExchangeGenesis,
+    token: Token,
     whose: str,
     removable: Removable | None = None,
 ) -> tuple[str, str]:
@@ -89,7 +89,6 @@ def funds_text(
 
     `whose` are the options that name the account in a command.
     """
-    token = exchange.tokens[need.token]
     held = next((item for item in balances if item.token == need.token), None)
     free, reserved = (held.free, held.reserved) if held else (0, 0)
     texts = [f"{amounts.text(units, token)} {token.symbol}" for units in (need.units, free)]

@@ -96,7 +96,7 @@ class Chain:
     """A wallet on the EVM chain that holds a network's money.
 
     Each call raises `ChainUnreachable` if no endpoint answers, and `ChainRefused` if they refuse.
-    A `token` is its number in the genesis, not its symbol. `units` are those of the exchange,
+    A `token` is its id, not its symbol. `units` are those of the exchange,
     unless a method says otherwise.
     """
 
@@ -104,6 +104,7 @@ class Chain:
         self._rpc = rpc
         self._wallet = wallet
         self._genesis = genesis
+        self._contracts = dict(enumerate(genesis.contracts))  # a trader adds later tokens
         self._network = genesis.network_id().hex()
         self._sending = Sending(rpc, wallet, genesis.exchange.chain_id)
         self._depositing = trio.Lock()
@@ -141,14 +142,14 @@ class Chain:
         """The wallet's balance on the chain, in wei or in the smallest unit of the token's
         contract.
         """
-        contract = self._genesis.contracts[token].address
+        contract = self._contracts[token].address
         if contract == COIN:
             return await self.balance()
         return await self._view(contract, BALANCE_OF, self._wallet.address)
 
     async def approve(self, token: int, units: int) -> Mined:
         """Allow the vault to take `units` of a token. `deposit` does this itself if needed."""
-        contract = self._genesis.contracts[token]
+        contract = self._contracts[token]
         vault = checksum_address(self._genesis.vault)
         data = calldata(APPROVE, vault, units * contract.scale)
         try:
@@ -172,7 +173,7 @@ class Chain:
         """Deposit `units` of a token for `account`, by default the wallet's; see
         `Trader.deposit`.
         """
-        contract = self._genesis.contracts[token]
+        contract = self._contracts[token]
         given = token, units, checksum_address(account or self._wallet.account)
         wanted = self._wanted("deposit", *given)
         async with self._depositing:  # what the vault may take is for one deposit

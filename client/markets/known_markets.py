@@ -6,12 +6,13 @@
 
 The genesis is proven by the network's id. For markets that were opened later, the node is trusted.
 The terms of perpetual markets follow from the genesis; if an upgrade has brought them, the node
-tells their numbers.
+tells their numbers. For those that operators have listed, it also tells the steps.
 """
 
 from collections.abc import Iterable, Mapping
 
 from outcry.client.faults import UnknownSymbol
+from outcry.client.markets.known_tokens import KnownTokens
 from outcry.client.markets.words import market_symbol
 from outcry.client.views import MarketView
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
@@ -27,7 +28,7 @@ class KnownMarkets:
     """The markets of one network, by number."""
 
     def __init__(self, genesis: NetworkGenesis) -> None:
-        self._tokens = [token.symbol for token in genesis.exchange.tokens]
+        self.tokens = KnownTokens(genesis)
         self._markets = dict(enumerate(genesis.exchange.markets))
         self._genesis = genesis.exchange
         self._terms: dict[int, Terms] = {}
@@ -66,26 +67,34 @@ class KnownMarkets:
         ):
             self._open(opened)
 
+    def learn_listed(self, number: int, terms: Terms) -> None:
+        """Take in a perpetual market that operators have listed, unless it poses as another."""
+        symbol = terms.market.symbol
+        is_taken = symbol in self or any(it.asset == terms.asset for it in terms_of(self._genesis))
+        if not is_taken and number not in self._markets and 0 <= number < MARKETS_EVER_ITEMS_MAX:
+            self._open({number: terms})
+
     def _open(self, opened: dict[int, Terms]) -> None:
-        self._terms = opened
+        self._terms |= opened
         self._markets |= {number: terms.market for number, terms in opened.items()}
 
     def learn(self, told: Iterable[MarketView]) -> None:
         """Take in what a node says of markets that are not known yet, if they can be what it says:
         none takes the name of another pair, or of a market in the genesis."""
         in_genesis = {market.symbol for market in self._genesis.markets}
+        symbols = set(self.tokens.symbols())
         for view in told:
-            if view.id in self._markets or not {view.base, view.quote} <= set(self._tokens):
+            if view.id in self._markets or not {view.base, view.quote} <= symbols:
                 continue
             market = self._market(view)
-            if market.symbol not in in_genesis and is_possible(market, self._genesis):
+            if market.symbol not in in_genesis and is_possible(market, self._genesis, self.tokens):
                 self._markets[view.id] = market
 
     def _market(self, view: MarketView) -> Market:
         return Market(
             view.symbol,
-            self._tokens.index(view.base),
-            self._tokens.index(view.quote),
+            self.tokens.find(view.base)[0],
+            self.tokens.find(view.quote)[0],
             view.lot_units,
             view.tick_units,
             view.maker_ppm,

@@ -285,10 +285,10 @@ class Outcomes(Renewing):
 
         It takes nothing from the feature that the units were to go `into`.
         """
-        balances = (await self.account(self.address)).balances
+        balances = (await self.account(self.address)).all_balances
         whose = subaccount_option(self._number)
         removable = await self._find_removable(token, into)
-        return funds_text(Need(token, units), balances, self.genesis.exchange, whose, removable)
+        return funds_text(Need(token, units), balances, self.known_tokens[token], whose, removable)
 
 
 def _id_of(sent: Submission | bytes | str) -> bytes:

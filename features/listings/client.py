@@ -6,7 +6,6 @@ from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid
-from outcry.client.genesis import find_token
 from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.faults import InsufficientFunds
@@ -28,13 +27,12 @@ class ListingsTrader(TraderNamespace):
         """Open a market, such as XOM-USD. Errors: `MarketRefused`; `InsufficientFunds` for the
         bond.
         """
-        symbol, tokens = market_symbol(market), self._client.genesis.exchange.tokens
+        await self._client.markets()
+        symbol, tokens = market_symbol(market), self._client.known_tokens
         base, _, quote = symbol.partition("-")
-        if quote not in [token.symbol for token in tokens]:
+        if quote not in tokens.symbols():
             quote = quote.rstrip(digits)
-        (base_id, lots), (quote_id, ticks) = [
-            find_token(self._client.genesis, name) for name in (base, quote)
-        ]
+        (base_id, lots), (quote_id, ticks) = [tokens.find(name) for name in (base, quote)]
         lot_units = amounts.units(size_step, lots)
         step = amounts.number(price_step, "price step") * amounts.number(size_step, "size step")
         try:
@@ -47,8 +45,7 @@ class ListingsTrader(TraderNamespace):
         first = self._client.genesis.exchange.markets[0]
         fees = _ppm(maker_percent, first.maker_ppm), _ppm(taker_percent, first.taker_ppm)
         action = OpenMarket(symbol, base_id, quote_id, lot_units, tick_units, *fees)
-        check_terms(action, self._client.genesis.exchange)
-        await self._client.markets()
+        check_terms(action, self._client.genesis.exchange, tokens)
         if symbol in self._client._known:
             raise MarketRefused(
                 f"there is, or was, a market {symbol}; add another number to the name"

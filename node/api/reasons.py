@@ -53,11 +53,11 @@ def in_decimals(node: NodeInterface, refusal: Refusal) -> Refusal:
 
 def _converted(node: NodeInterface, found: re.Match[str]) -> str:
     """A quantity for traders; unchanged if there is no such token or market."""
-    exchange, tokens = node.exchange, node.exchange.genesis.tokens
+    exchange, tokens = node.exchange, node.exchange.context.tokens
     count, unit = int(found["count"] or 0), found["unit"]
     if unit in ("ms", "epochs"):
         return duration_text(count * node.genesis.epoch_ms if unit == "epochs" else count)
-    if found["token"] and int(found["token"]) < len(tokens):
+    if found["token"] and int(found["token"]) in tokens:
         token = tokens[int(found["token"])]
         return _text(Fraction(count, 10**token.decimals), token.symbol) if unit else token.symbol
     if unit and found["market"] and int(found["market"]) < len(exchange.markets):
@@ -69,7 +69,7 @@ def _converted(node: NodeInterface, found: re.Match[str]) -> str:
 
 def _steps(exchange: Exchange, number: int) -> list[tuple[Fraction, str]]:
     """A lot and a tick of a market in whole tokens, each with the token's symbol."""
-    market, tokens = exchange.markets[number], exchange.genesis.tokens
+    market, tokens = exchange.markets[number], exchange.context.tokens
     base, quote = tokens[market.base], tokens[market.quote]
     lot, asset = Fraction(market.lot_units, 10**base.decimals), base.symbol
     if market.is_perpetual and exchange.perpetuals is not None:

@@ -38,6 +38,7 @@ from outcry.exchange import (
     unsealed,
 )
 from outcry.exchange.due import NOW
+from outcry.exchange.types.tokens import decode_trial
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
@@ -308,15 +309,17 @@ class Execution:
     def _input(self, block: Block, verdicts: Verdicts, proofs: Mapping[bytes, bool]) -> BlockInput:
         """What the exchange gets of the next block."""
         epoch = self.begin(block)
-        observations, prices = [], []
+        observations, prices, trials = [], [], []
         for link in block.links:
             observation = self._observation(link.observation)
             if observation is not None:
                 observations.append((link.author, observation))
             if link.answer and (reported := decode_prices(link.answer)):
                 prices.append(Reported(link.author, link.time_ms, reported))
+            elif link.answer and (trial := decode_trial(link.answer)):
+                trials.append((link.author, trial))
         fields = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
-        return BlockInput(block.height, block.time_ms, verdicts, *fields)
+        return BlockInput(block.height, block.time_ms, verdicts, *fields, trials=tuple(trials))
 
     def _rehearsed(self, given: BlockInput) -> BlockInput:
         """The same block with the pauses that it needs. Errors: those of `rehearse`."""

@@ -11,6 +11,7 @@ sends to the fee collector's own address ends there, too.
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from itertools import zip_longest
 from typing import NamedTuple
 
 from outcry.exchange import Event, Exchange
@@ -43,8 +44,8 @@ def fee_shares(
     found, genesis = Counter[tuple[bytes, int]](), exchange.genesis
     accounts = genesis.fees.fund, genesis.fee_account
     for account, old, new in zip(accounts, before, after, strict=True):
-        for token, units in enumerate(new):
-            found[account, token] += units - old[token]
+        for token, (earlier, units) in enumerate(zip_longest(old, new, fillvalue=0)):
+            found[account, token] += units - earlier
     for account, token, units in _movements(exchange, events):
         if account == exchange.context.fee_collector.address and units > 0:
             found[genesis.fee_account, token] += units

@@ -117,7 +117,7 @@ class TradingPanel:
         size, price = self._plain(size, price)
         needed = Decimal(size) * (Decimal(price) if is_buying and price else 1)
         token = self._grid.quote if is_buying else self._grid.base
-        number = trader.genesis.exchange.tokens.index(token)
+        number, _ = trader.known_tokens.find(token.symbol)
         has = text((await trader.account(trader.address)).free(number), token)
         return "" if Decimal(has) >= needed else f"; you have only {has} {token.symbol} free"
 

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+import re
+from fractions import Fraction
 
 from outcry.client.faults import NodeMisbehaved
 from outcry.client.namespace import Namespace
+from outcry.exchange.types.genesis import margin_token
+from outcry.features.perpetuals.rules.terms import Terms, listed_terms
 from outcry.features.perpetuals.types import queries, responses
 from outcry.primitives.secp256k1 import checksum_address
 
-if TYPE_CHECKING:
-    from outcry.features.perpetuals.rules.terms import Terms
-
 ROWS_DEFAULT = 100
+_ASSET = re.compile("[A-Z0-9]{1,12}")
+_LOT = re.compile(r"10{0,9}|0\.0{0,8}1")
 
 
 class PerpetualsViewer(Namespace):
@@ -24,14 +26,24 @@ class PerpetualsViewer(Namespace):
         """
         found = (await self._query(queries.PERPETUALS)).markets
         self._client._known.learn_perpetuals({view.symbol: view.id for view in found})
+        for view in found:
+            self._learn_listed(view)
         return [view for view in found if view.symbol in self._client._known.perpetual_symbols()]
+
+    def _learn_listed(self, view: responses.PerpetualView) -> None:
+        """Take in a market that a resolution can have listed."""
+        genesis = self._client.genesis.exchange
+        is_possible = _ASSET.fullmatch(view.asset) and _LOT.fullmatch(view.lot)
+        if is_possible and view.tick_units > 0 and margin_token(genesis) is not None:
+            terms = listed_terms(genesis, view.asset, Fraction(view.lot), view.tick_units)
+            self._client._known.learn_listed(view.id, terms)
 
     def symbols(self) -> list[str]:
         """The names of all known perpetual markets."""
         return self._client._known.perpetual_symbols()
 
     def terms(self, market: str) -> Terms:
-        """A perpetual market's tiers of margin, highest leverage and collateral, by the genesis."""
+        """A perpetual market's tiers of margin, highest leverage and collateral."""
         return self._client._known.find_perpetual(market)[1]
 
     async def market(self, market: str) -> responses.PerpetualView:

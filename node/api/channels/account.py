@@ -3,9 +3,15 @@
 from collections.abc import Collection, Iterator
 from itertools import chain
 
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
-from outcry.answers.account_events import AccountSnapshot, AccountUpdate, EventView, RejectedView
+from outcry.answers.account_events import (
+    AccountSnapshot,
+    AccountUpdate,
+    EventView,
+    OtherView,
+    RejectedView,
+)
 from outcry.exchange.types.events import Closed, Event, Filled, Placed
 from outcry.node.api.channels.account_events import notify_block, notify_fees
 from outcry.node.api.channels.event_table import Names
@@ -16,6 +22,7 @@ from outcry.node.api.reasons import reason_of
 from outcry.node.api.routes.account_state import (
     account_view,
     balances,
+    later_balances,
     open_orders,
     parent_orders,
     waiting_orders,
@@ -54,13 +61,22 @@ class AccountChannel(StatelessChannel):
         notifications = notify_block(events, update.refused, names)
         for address, view in chain(notifications, map(notify_fees, update.fees)):
             if address in found:
-                found[address].append(self._explained(view))
+                found[address].append(self._compatible(self._explained(view)))
         for address, views in found.items():
             account = self._node.exchange.account(address) if views else None
             if account is not None:
-                data = AccountUpdate(balances(self._node, account), views)
+                later = later_balances(self._node, account)
+                data = AccountUpdate(balances(self._node, account), views, later)
                 topic = Topic("account", account=hexed(address))
                 yield Change(topic, update.height, data, listed="events")
+
+    def _compatible(self, view: EventView) -> EventView:
+        """A view with a later token as `other`: released programs look tokens up in the genesis."""
+        if getattr(view, "token", None) not in self._node.exchange.context.later_tokens:
+            return view
+        fields = asdict(view)
+        envelope = fields.pop("envelope", hexed(bytes(32)))
+        return OtherView(envelope, str(view.__struct_config__.tag), fields)
 
     def _explained(self, view: EventView) -> EventView:
         """A rejection with its own reason in place of its code's meaning; others as they are."""

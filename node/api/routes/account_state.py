@@ -32,11 +32,19 @@ def broker_text(broker: bytes) -> Hex20 | None:
 
 
 def balances(node: NodeInterface, account: Account) -> list[accounts.BalanceView]:
-    """All tokens, also those of which the account has none."""
+    """All tokens of the genesis, also those of which the account has none."""
     tokens = node.genesis.exchange.tokens
     return [
         accounts.BalanceView(number, tokens[number].symbol, free, reserved)
-        for number, (free, reserved) in enumerate(account.balances)
+        for number, (free, reserved) in enumerate(account.balances[: len(tokens)])
+    ]
+
+
+def later_balances(node: NodeInterface, account: Account) -> list[accounts.BalanceView]:
+    """All later tokens. Released programs look up each of the `balances` in the genesis."""
+    return [
+        accounts.BalanceView(number, one.token.symbol, *account.balances[number])
+        for number, one in node.exchange.context.later_tokens.items()
     ]
 
 
@@ -71,6 +79,7 @@ def account_view(node: NodeInterface, account: Account) -> accounts.AccountView:
         fees=standing_view(node, account),
         name=account.name,
         resting_names=[accounts.RestingNameView(*item) for item in account.resting],
+        later_balances=later_balances(node, account),
     )
 
 

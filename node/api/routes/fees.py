@@ -28,6 +28,19 @@ async def read_fees(call: Call[Nothing, Nothing]) -> FeesView:
     exchange = call.node.exchange
     genesis, found = exchange.genesis, exchange.fees.statistics()
     rules, staking = genesis.fees, genesis.staking
+    collected = [
+        CollectedView(
+            token=number,
+            symbol=token.symbol,
+            collected=found.collected[number],
+            traders=found.traders[number],
+            validators=found.validators[number],
+            fund=found.fund[number],
+            company=found.company[number],
+            waiting=found.waiting[number],
+        )
+        for number, token in exchange.context.tokens.items()
+    ]
     return FeesView(
         height=exchange.height,
         volume_token=rules.volume_token,
@@ -38,19 +51,8 @@ async def read_fees(call: Call[Nothing, Nothing]) -> FeesView:
         fund_ppm=rules.fund_ppm,
         fund=hexed(rules.fund) if rules.fund_ppm else None,
         company=hexed(genesis.fee_account),
-        collected=[
-            CollectedView(
-                token=number,
-                symbol=token.symbol,
-                collected=found.collected[number],
-                traders=found.traders[number],
-                validators=found.validators[number],
-                fund=found.fund[number],
-                company=found.company[number],
-                waiting=found.waiting[number],
-            )
-            for number, token in enumerate(genesis.tokens)
-        ],
+        collected=collected[: len(genesis.tokens)],
+        later_collected=collected[len(genesis.tokens) :],
     )
 
 

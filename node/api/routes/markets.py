@@ -10,6 +10,7 @@ from outcry.answers.markets import (
     Candles,
     CandleView,
     Interval,
+    LaterTokenView,
     Markets,
     MarketView,
     Tokens,
@@ -88,6 +89,27 @@ def token_views(genesis: NetworkGenesis) -> list[TokenView]:
     ]
 
 
+def later_token_views(exchange: Exchange) -> list[LaterTokenView]:
+    return [
+        LaterTokenView(
+            one.id,
+            one.token.symbol,
+            one.token.decimals,
+            hexed(one.contract),
+            one.scale,
+            one.size_units,
+            one.token.payout_fee_units,
+        )
+        for one in exchange.context.later_tokens.values()
+    ]
+
+
+def has_later_token(exchange: Exchange, number: int) -> bool:
+    """Whether a market trades a token that released programs cannot look up."""
+    market = exchange.markets[number]
+    return max(market.base, market.quote) in exchange.context.later_tokens
+
+
 def rule_text(rules: MarketRules) -> str:
     """How a market matches, for people."""
     parts = ["continuous price-time"]
@@ -144,38 +166,43 @@ def candle_views(rows: list[CandleRow], market: Market) -> list[CandleView]:
 
 
 async def list_tokens(call: Call[Nothing, Nothing]) -> Tokens:
-    return Tokens(token_views(call.node.genesis))
+    return Tokens(token_views(call.node.genesis), later_token_views(call.node.exchange))
 
 
 async def list_markets(call: Call[Nothing, Nothing]) -> Markets:
     """Spot markets only: programs of the first release take all that is here for one."""
-    found, exchange = call.node.exchange, call.node.genesis.exchange
+    exchange = call.node.exchange
+    spot = [number for number, market in enumerate(exchange.markets) if not market.is_perpetual]
     return Markets(
-        [
-            MarketView(
-                id=number,
-                symbol=market.symbol,
-                base=exchange.tokens[market.base].symbol,
-                quote=exchange.tokens[market.quote].symbol,
-                base_token=market.base,
-                quote_token=market.quote,
-                lot_units=market.lot_units,
-                tick_units=market.tick_units,
-                maker_ppm=market.maker_ppm,
-                taker_ppm=market.taker_ppm,
-                rule=rule_text(market.rules),
-                auction_ms=market.rules.auction_ms,
-                cancels_first=market.rules.cancels_first,
-                reveal_ms=market.rules.reveal_ms,
-                bond_units=market.rules.bond_units,
-                band_ppm=market.rules.band_ppm,
-                halt_ms=market.rules.halt_ms,
-                opening_ms=market.rules.opening_ms,
-                closed=not found.is_open(number),
-            )
-            for number, market in enumerate(found.markets)
-            if not market.is_perpetual
-        ]
+        [_market_view(exchange, one) for one in spot if not has_later_token(exchange, one)],
+        [_market_view(exchange, one) for one in spot if has_later_token(exchange, one)],
+        later_token_views(exchange),
+        len(exchange.markets) - len(spot),
+    )
+
+
+def _market_view(exchange: Exchange, number: int) -> MarketView:
+    market, tokens = exchange.markets[number], exchange.context.tokens
+    return MarketView(
+        id=number,
+        symbol=market.symbol,
+        base=tokens[market.base].symbol,
+        quote=tokens[market.quote].symbol,
+        base_token=market.base,
+        quote_token=market.quote,
+        lot_units=market.lot_units,
+        tick_units=market.tick_units,
+        maker_ppm=market.maker_ppm,
+        taker_ppm=market.taker_ppm,
+        rule=rule_text(market.rules),
+        auction_ms=market.rules.auction_ms,
+        cancels_first=market.rules.cancels_first,
+        reveal_ms=market.rules.reveal_ms,
+        bond_units=market.rules.bond_units,
+        band_ppm=market.rules.band_ppm,
+        halt_ms=market.rules.halt_ms,
+        opening_ms=market.rules.opening_ms,
+        closed=not exchange.is_open(number),
     )
 
 

@@ -62,7 +62,17 @@ def holder_of(node: NodeInterface, address: bytes) -> Holder:
 
 
 def _view(node: NodeInterface, holder: Holder, found: Assessment, reference: int) -> RiskView:
-    tokens = node.genesis.exchange.tokens
+    tokens, later = node.exchange.context.tokens, node.exchange.context.later_tokens
+    holdings = [
+        HoldingView(
+            token=item.token,
+            symbol=tokens[item.token].symbol,
+            units=item.units,
+            value=None if item.value is None else _units(item.value),
+            share_ppm=None if item.value is None else int(item.value / found.value * PPM),
+        )
+        for item in found.holdings
+    ]
     return RiskView(
         address=hexed(holder.address),
         height=holder.height,
@@ -70,16 +80,8 @@ def _view(node: NodeInterface, holder: Holder, found: Assessment, reference: int
         value=_units(found.value),
         in_orders=_units(found.in_orders),
         exposure=_units(found.exposure),
-        holdings=[
-            HoldingView(
-                token=item.token,
-                symbol=tokens[item.token].symbol,
-                units=item.units,
-                value=None if item.value is None else _units(item.value),
-                share_ppm=None if item.value is None else int(item.value / found.value * PPM),
-            )
-            for item in found.holdings
-        ],
+        holdings=[item for item in holdings if item.token not in later],
+        later_holdings=[item for item in holdings if item.token in later],
         value_at_risk=_measure(found.value_at_risk),
         sharpe_ratio=_measure(found.sharpe_ratio),
         maximum_drawdown=_measure(found.maximum_drawdown),

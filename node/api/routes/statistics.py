@@ -10,7 +10,7 @@ from outcry.answers.parameters import GivenSymbol
 from outcry.answers.queries import Nothing
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route, Services
-from outcry.node.api.routes.markets import market_id, quote_units
+from outcry.node.api.routes.markets import has_later_token, market_id, quote_units
 from outcry.storage import CandleRow, Index, TradeRow, day_start
 
 PPM: Final = 1_000_000
@@ -88,7 +88,11 @@ async def list_statistics(call: Call[Nothing, Nothing]) -> AllStatistics:
         if exchange.is_open(number) and not market.is_perpetual
     ]
     _, found = await market_statistics(call.services, markets)
-    return AllStatistics(found)
+    answer = AllStatistics([], [])
+    for number, view in zip(markets, found, strict=True):
+        is_later = has_later_token(exchange, number)
+        (answer.later_statistics if is_later else answer.statistics).append(view)
+    return answer
 
 
 STATISTICS_ROUTES = [
