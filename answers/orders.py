@@ -209,6 +209,7 @@ class OfferList(msgspec.Struct, frozen=True):
 
     offers: list[OfferView]
     next: Number | None = None
+    later_offers: list[OfferView] = []
 
 
 class PrivateTradeView(msgspec.Struct, frozen=True):

@@ -95,9 +95,11 @@ class Claims(msgspec.Struct, frozen=True):
 
     `withdrawals` are paid to this account. `given` are those that its owner has asked to be paid to
     somebody else, from any of their accounts. If `next` is not null, there are more: ask again with
-    `before` = `next`.
+    `before` = `next`. Those of later tokens are in `later_withdrawals` and `later_given`.
     """
 
     withdrawals: list[ClaimView]
     given: list[ClaimView] = []
     next: Number | None = None
+    later_withdrawals: list[ClaimView] = []
+    later_given: list[ClaimView] = []

@@ -79,7 +79,7 @@ def withdraw(
 
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, evm, account=options.account) as trader:
-            before = await trader.withdrawals() if receive else []
+            before = await trader.withdrawals(later=True) if receive else []
             units = await free_amount(trader, token, amount)
             to = None if recipient is None else await receiver_of(trader, recipient)
             if receive and to not in (None, opened.account):
@@ -142,7 +142,7 @@ def _without_claim(
 async def _receive(trader: "Trader", before: "list[ClaimView]") -> dict[str, Any]:
     """Wait until the chain has paid a withdrawal that is not in `before`; what to report of it."""
     with after_execution(), progress("waiting for the rollup block"):
-        paid = await trader.receive(before=before)
+        paid = await trader.receive(before=before, later=True)
         hashes = ["0x" + mined.tx.hex() for _, mined in paid if mined.tx]
         return {"paid": hashes, "received": len(paid)}
     return {}

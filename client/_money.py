@@ -192,7 +192,7 @@ class Money(Withdrawing):
         elif 2 * offered > units:
             offered = 0  # no fee may be more than half
         receiver = recipient or self.wallet.account
-        check_receiver(self.genesis, receiver)
+        check_receiver(self.genesis, receiver, self.known_tokens)
         return Withdraw(number, units, receiver, offered)
 
     def is_sent(self, item: Withdraw | ClaimView) -> bool:
@@ -200,15 +200,15 @@ class Money(Withdrawing):
         wanted = self.known_tokens[item.token].payout_fee_units
         return wanted is not None and item.fee >= wanted
 
-    async def withdrawals(self, *, dust: bool = False) -> list[ClaimView]:
+    async def withdrawals(self, *, dust: bool = False, later: bool = False) -> list[ClaimView]:
         """Withdrawals that rollup blocks hold, with their proofs, newest first; `dust` as for
-        `claim`.
+        `claim`. With `later` also those of tokens that the genesis lacks.
         """
-        return await self.account_withdrawals(self.wallet.account, dust=dust)
+        return await self.account_withdrawals(self.wallet.account, dust=dust, later=later)
 
-    async def withdrawals_to_others(self) -> list[ClaimView]:
+    async def withdrawals_to_others(self, *, later: bool = False) -> list[ClaimView]:
         """Withdrawals that the owner had paid to other addresses, newest first."""
-        return await self.account_withdrawals_to_others(self.wallet.account)
+        return await self.account_withdrawals_to_others(self.wallet.account, later=later)
 
     async def receive(
         self,
@@ -216,9 +216,10 @@ class Money(Withdrawing):
         *,
         before: Sequence[ClaimView] = (),
         deadline_s: float = RECEIVED_DEADLINE_S,
+        later: bool = False,
     ) -> list[tuple[ClaimView, Mined]]:
         """Wait until `count` withdrawals, without those in `before`, are paid, and return each with
-        its transaction. It claims those that validators do not send.
+        its transaction. It claims those that validators do not send. `later` as for `withdrawals`.
         """
         known = {(item.rollup, item.index) for item in before}
         settled: list[ClaimView] = []
@@ -227,16 +228,19 @@ class Money(Withdrawing):
             nonlocal settled
             settled = [
                 item
-                for item in await self.withdrawals()
+                for item in await self.withdrawals(later=later)
                 if item.state in ("payable", "paid") and (item.rollup, item.index) not in known
             ]
             return settled if len(settled) >= count else None
 
         await poll(ask, deadline_s)
+        await self._learn_tokens(item.token for item in settled)
         for item in settled:
             if self.is_sent(item):
                 await self._wait_claimed(item)
-        claimed = {(item.rollup, item.index): mined for item, mined in await self.claim()}
+        claimed = {
+            (item.rollup, item.index): mined for item, mined in await self.claim(later=later)
+        }
         paid = []
         for item in settled:
             place = item.rollup, item.index
@@ -262,12 +266,15 @@ class Money(Withdrawing):
 
         await poll(ask, PAYOUT_S)
 
-    async def claim(self, *, dust: bool = False) -> list[tuple[ClaimView, Mined]]:
+    async def claim(
+        self, *, dust: bool = False, later: bool = False
+    ) -> list[tuple[ClaimView, Mined]]:
         """Claim all withdrawals that can be claimed, and return each with its transaction. With
-        `dust` also those that others asked for, and that are not worth their gas.
+        `dust` also those that others asked for, and that are not worth their gas. `later` as
+        for `withdrawals`.
         """
         paid: list[tuple[ClaimView, Mined]] = []
-        for item in await self.withdrawals(dust=dust):
+        for item in await self.withdrawals(dust=dust, later=later):
             place = item.rollup, item.index
             if item.state != "payable" or await self.chain.is_claimed(*place):
                 continue

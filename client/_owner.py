@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
+from outcry.client.genesis import check_receiver
 from outcry.client.viewer import Viewer
 from outcry.client.views import AccountView
 from outcry.client.wallet import Wallet
@@ -38,6 +39,7 @@ class Owner(Viewer):
     async def pay(self, token: str, amount: Amount, to: bytes) -> Submission:
         """Move tokens to another owner's account."""
         number, parameters = self.known_tokens.find(token)
+        check_receiver(self.genesis, to, self.known_tokens)
         return await self.batch([Pay(number, amounts.units(amount, parameters), to)])
 
     async def close_account(self) -> Submission:

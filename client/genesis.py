@@ -10,7 +10,8 @@ what it shows shows another network.
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
-from outcry.client.faults import NetworkMismatch, NodeMisbehaved, PaidToNobody, UnknownSymbol
+from outcry.client.faults import NetworkMismatch, NodeMisbehaved, PaidToNobody
+from outcry.client.markets.known_tokens import KnownTokens
 from outcry.client.views import Status
 from outcry.exchange.types.actions import Action, Pay, Withdraw
 from outcry.exchange.types.genesis import Token
@@ -64,11 +65,8 @@ async def verified_genesis(nodes: "Nodes", expected: bytes | None) -> tuple[Netw
 
 
 def find_token(genesis: NetworkGenesis, symbol: str) -> tuple[int, Token]:
-    """Id and parameters of a token, upper or lower case. Errors: `UnknownSymbol`."""
-    for number, token in enumerate(genesis.exchange.tokens):
-        if token.symbol == symbol.strip().upper():
-            return number, token
-    raise UnknownSymbol("token", symbol, [item.symbol for item in genesis.exchange.tokens])
+    """Id and parameters of a token of the genesis, in any case. Errors: `UnknownSymbol`."""
+    return KnownTokens(genesis).find(symbol)
 
 
 def check_receivers(genesis: NetworkGenesis, actions: Iterable[Action]) -> None:
@@ -80,13 +78,16 @@ def check_receivers(genesis: NetworkGenesis, actions: Iterable[Action]) -> None:
             check_receiver(genesis, action.to)
 
 
-def check_receiver(genesis: NetworkGenesis, address: bytes) -> None:
+def check_receiver(
+    genesis: NetworkGenesis, address: bytes, tokens: KnownTokens | None = None
+) -> None:
     """Errors: `PaidToNobody` for the zero address, the vault, and the contracts of tokens."""
     whose = "the zero address" if address == _NOBODY else ""
     if address == genesis.vault:
         whose = "the exchange's own vault"
-    for token, contract in zip(genesis.exchange.tokens, genesis.contracts, strict=True):
+    tokens = tokens or KnownTokens(genesis)
+    for number, contract in tokens.contracts.items():
         if address == contract.address != _NOBODY:
-            whose = f"the contract of {token.symbol}"
+            whose = f"the contract of {tokens[number].symbol}"
     if whose:
         raise PaidToNobody(checksum_address(address), whose)

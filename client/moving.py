@@ -136,7 +136,7 @@ async def move(
     if progress.parts is None:
         on_step("waiting until the old vault pays")
         withdrawals = await _payable(old, progress)
-        await old.claim()
+        await old.claim(later=True)
         arrived = await _arrived(old, withdrawals, progress.owned)
         progress.parts = [_split(old, new, *paid) for paid in arrived.items() if paid[1]]
         _save(path, progress)
@@ -154,13 +154,13 @@ async def move(
 
 
 async def _begun(old: Trader, named: Moving) -> _Progress:
-    owned = [await old.chain.token_balance(token) for token in range(len(old.genesis.contracts))]
+    owned = [await old.chain.token_balance(token) for token in old.known_tokens]
     paid = {
         (item.rollup, item.index)
-        for item in await old.withdrawals()
+        for item in await old.withdrawals(later=True)
         if item.state == "paid" or await old.chain.is_claimed(item.rollup, item.index)
     }
-    held = {item.token for one in await old.accounts() for item in one.balances if item.free}
+    held = {item.token for one in await old.accounts() for item in one.all_balances if item.free}
     return _Progress(named.network.hex(), paid, len(held), owned)
 
 
@@ -186,7 +186,7 @@ async def _payable(old: Trader, progress: _Progress) -> list[ClaimView]:
 
     async def ask() -> list[ClaimView] | None:
         waiting = (await old.account(old.address)).waiting_withdrawals
-        found = await old.withdrawals()
+        found = await old.withdrawals(later=True)
         left = [item for item in found if (item.rollup, item.index) not in progress.done]
         are_final = all(item.state in ("payable", "paid") for item in left)
         return left if are_final and not waiting and len(left) >= progress.awaited else None
@@ -206,10 +206,10 @@ async def _arrived(old: Trader, withdrawals: list[ClaimView], owned: list[int]) 
     for withdrawal in withdrawals:
         reported[withdrawal.token] += withdrawal.units - withdrawal.fee
     arrived = {}
-    for number, contract in enumerate(old.genesis.contracts):
-        gained = max(0, await old.chain.token_balance(number) - owned[number]) // contract.scale
+    for (number, contract), before in zip(old.known_tokens.contracts.items(), owned, strict=False):
+        gained = max(0, await old.chain.token_balance(number) - before) // contract.scale
         if gained < reported[number] and contract.address != COIN:
-            token = old.genesis.exchange.tokens[number]
+            token = old.known_tokens[number]
             raise MoveUnpaid(
                 f"the node says that the vault has paid {amounts.text(reported[number], token)} "
                 f"{token.symbol}, and the wallet has gained {amounts.text(gained, token)}; ask "
@@ -221,8 +221,10 @@ async def _arrived(old: Trader, withdrawals: list[ClaimView], owned: list[int]) 
 
 def _split(old: Trader, new: Trader, number: int, units: int) -> Moved:
     """What the successor takes of a token's units: whole ones of the same contract."""
-    contract, token = old.genesis.contracts[number], old.genesis.exchange.tokens[number]
-    for there, known in zip(new.genesis.contracts, new.genesis.exchange.tokens, strict=True):
+    contract, token = old.known_tokens.contracts[number], old.known_tokens[number]
+    for there, known in zip(
+        new.known_tokens.contracts.values(), new.known_tokens.values(), strict=True
+    ):
         taken, rest = divmod(units * contract.scale, there.scale)
         if there.address == contract.address and taken:
             kept = amounts.text(rest // contract.scale, token) if rest else ""

@@ -385,15 +385,20 @@ class Viewer(Listener, ViewerFeatures):
             ]
         return found.fills
 
-    async def account_withdrawals(self, address: bytes, *, dust: bool = False) -> list[ClaimView]:
+    async def account_withdrawals(
+        self, address: bytes, *, dust: bool = False, later: bool = False
+    ) -> list[ClaimView]:
         """Withdrawals that rollup blocks hold, with their proofs, newest first. With `dust` also
-        those that others asked for, and that are not worth the gas of a claim.
+        those that others asked for, and that are not worth the gas of a claim. With `later` also
+        those of tokens that the genesis lacks.
         """
-        return (await all_claims(self._nodes, address, dust=dust)).withdrawals
+        return (await all_claims(self._nodes, address, dust=dust, later=later)).withdrawals
 
-    async def account_withdrawals_to_others(self, address: bytes) -> list[ClaimView]:
+    async def account_withdrawals_to_others(
+        self, address: bytes, *, later: bool = False
+    ) -> list[ClaimView]:
         """Withdrawals that the owner had paid to other addresses, newest first."""
-        return (await all_claims(self._nodes, address, dust=False)).given
+        return (await all_claims(self._nodes, address, dust=False, later=later)).given
 
     async def envelope(self, identity: bytes | str) -> views.EnvelopeView:
         """The status of an envelope. Errors: E404 if the node does not know it."""

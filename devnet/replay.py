@@ -76,6 +76,7 @@ def replay(archive: Path, genesis: NetworkGenesis, *further: Path) -> Replayed:
         count += len(batch.envelopes)
         result = _execute(execution, commit, batch, genesis.network_id())
         roots[commit.block.height] = result.root
+        exchange.context.widen(supply)
         _count_supply(supply, result)
     if not roots:
         raise CheckFailed(f"{archive} contains no batch that can be executed")

@@ -299,8 +299,7 @@ class Node:
 
     async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
         """A page of an account's withdrawals, or an overview. Errors: `ChainFault`."""
-        tokens = self.genesis.exchange.tokens
-        return await claims_of(self.index, self.anchor, tokens, address, page)
+        return await claims_of(self.index, self.anchor, self.exchange, address, page)
 
     async def metrics(self) -> list[Metric]:
         """Every number that a part of this node keeps, for Prometheus."""

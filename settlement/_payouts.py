@@ -62,7 +62,8 @@ class PayoutPlanner:
     def receiver_code(self, place: int) -> bytes:
         """The receiver's code that this payment runs; only coins run any."""
         one = self._withdrawals[place]
-        is_coin = self._deployment.tokens[one.token].is_coin
+        tokens = self._deployment.tokens  # no later token is the coin
+        is_coin = one.token < len(tokens) and tokens[one.token].is_coin
         return read_code(self._web3, one.account) if is_coin else b""
 
     def batches(self, codes: dict[int, bytes]) -> list[Batch]:

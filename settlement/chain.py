@@ -18,6 +18,7 @@ from typing import Any, TypeVar
 import msgspec
 import structlog
 import trio
+from web3 import Web3
 from web3.exceptions import ContractLogicError, Web3Exception, Web3RPCError
 
 from outcry.primitives import bls
@@ -220,6 +221,10 @@ class Chain:
             return await self.gas_balance(account)
         contract, function = self.deployment.tokens[token].address, "balanceOf(address)(uint256)"
         return int(await self._run(partial(view, self._web3, contract, function, account)))
+
+    async def inspect(self, work: Callable[[Web3], T]) -> T:
+        """The result of a function of `settlement.deploying` that only reads the chain."""
+        return await self._run(partial(work, self._web3))
 
     async def gas_balance(self, account: bytes) -> int:
         """Wei of `account`."""

@@ -9,14 +9,14 @@ Synchronous: run it in a thread. Anybody may send the calls; the vault pays the 
 """
 
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import ExitStack
 from itertools import chain, groupby, zip_longest
 from typing import Any, Literal
 
 import msgspec
 
-from outcry.primitives.evm.balances import Balances
+from outcry.primitives.evm.balances import TOKENS_MAX, Balances
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
 from outcry.primitives.runtime.closing import Closing
@@ -25,7 +25,8 @@ from outcry.settlement._calls import arguments
 from outcry.settlement._claimed import read_claimed
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import read_balance, read_block, view
-from outcry.settlement.deploying.discovery import discover
+from outcry.settlement.deploying.discovery import discover, later_token
+from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.faults import PaymentUnknown
 from outcry.settlement.pool import OPEN, TAKE, Pool, pool_address
 from outcry.settlement.rebuild import Rebuild
@@ -103,6 +104,7 @@ class Exits(Closing):
             self.deployment = discover(self._web3, self._vault)
             unless_opened.pop_all()
         self._rebuild = Rebuild(self._web3, self.deployment, owner)
+        self._tokens = dict(enumerate(self.deployment.tokens))
         place = self.deployment.chain_id, self.deployment.vault_bytes
         self._separator = vault_separator(*place)
 
@@ -129,6 +131,26 @@ class Exits(Closing):
     def pool(self) -> Pool:
         """The contract that pays private notes; the first version of the vault has none."""
         return Pool(self._web3, self.deployment.vault_bytes)
+
+    def tokens(self, wanted: Iterable[int] = ()) -> dict[int, TokenDeployment]:
+        """The vault's tokens by id: those of its founding, and the `wanted` later ones that it has.
+
+        Errors: those of `standing`.
+        """
+        for number in sorted(set(wanted) - self._tokens.keys()):
+            if found := later_token(self._web3, self._vault, number):
+                taken = {token.symbol.upper() for token in self._tokens.values()}
+                if found.symbol.upper() in taken or not found.symbol.isascii():
+                    found = msgspec.structs.replace(found, symbol=f"token{number}")
+                self._tokens[number] = found
+        return dict(self._tokens)
+
+    def all_tokens(self) -> dict[int, TokenDeployment]:
+        """`tokens`, with the later ones up to the first id that the vault lacks."""
+        for number in range(len(self.deployment.tokens) + 1, TOKENS_MAX):
+            if number not in self.tokens([number]):
+                break
+        return self.tokens()
 
     def last_root(self) -> bytes:
         """The balance root that the vault has now. Errors: those of `standing`."""

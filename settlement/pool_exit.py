@@ -15,7 +15,7 @@ from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.evm.balances import Balances, balance_root
-from outcry.primitives.evm.pool_commitment import PoolCommitment
+from outcry.primitives.evm.pool_commitment import WITHOUT_NOTES, PoolCommitment
 from outcry.primitives.notes.claims import TransactionClaim, exit_context, vault_keys_hash
 from outcry.primitives.notes.entries import decode_entry, nullifiers_of
 from outcry.primitives.notes.keys import VerifyingKeys
@@ -37,7 +37,7 @@ class LastPool(Record):
     @classmethod
     def of(cls, balances: Balances) -> Self | None:
         """That which the rollup blocks have published; None if nobody has shielded money."""
-        if balances.annex is None:
+        if balances.annex is None or balances.annex.notes == WITHOUT_NOTES.notes:
             return None
         return cls(balances.accounts_root, balances.annex, balances.entries)
 

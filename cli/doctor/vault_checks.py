@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
+from outcry.cli.exits.vault import OLD_KITS
 from outcry.client import text
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.system_accounts import reserve_address
@@ -61,6 +62,8 @@ def _check_contents(genesis: NetworkGenesis, found: Inspection) -> Iterator[Find
     if found.version < genesis.exchange.vault_version:
         what = f"the vault is of version {found.version}, and could pay no private notes"
         yield fail("version", what, _LEAVE_IT)
+    if found.has_later_tokens:
+        yield ok("exit kits", OLD_KITS)
     for symbol, why in found.unsound.items():
         yield fail("token", f"a vault cannot hold {symbol}: {why}", _LEAVE_IT)
     if found.deployment.block != genesis.vault_block:

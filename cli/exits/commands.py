@@ -27,6 +27,7 @@ from outcry.cli._output import (
 from outcry.cli.exits.holdings import ExitRequest
 from outcry.cli.exits.vault import (
     KIT_DEFAULT,
+    OLD_KITS,
     POOL_FILE,
     UNSENT,
     KeysOption,
@@ -36,9 +37,9 @@ from outcry.cli.exits.vault import (
     amount_text,
     folder_of,
     follow,
-    note_tokens,
     notes_recipient,
     open_vault,
+    paid_tokens,
     pay,
     saved_pool,
     send,
@@ -212,7 +213,8 @@ class _Run:
 
     @property
     def _rows(self) -> list[dict[str, Any]]:
-        tokens = note_tokens(self.exits, self.request.pool.last if self.request.pool else None)
+        last = self.request.pool.last if self.request.pool else None
+        tokens = paid_tokens(self.exits, last, self.owed)
         return [_payment_json(tokens, item) | outcome for item, outcome in self.payments]
 
     def _send(self, work: "Callable[[Chain], Awaitable[T]]") -> T:
@@ -259,6 +261,8 @@ def save_kit(
     with open_vault(rpc, vault, owner) as exits:
         follow(exits)
         _save(exits, owner, directory, keys, as_json=as_json)
+        if exits.balances.annex and any(exits.balances.annex.tokens):
+            say(OLD_KITS)
         while watch:
             time.sleep(WATCH_INTERVAL_S)
             saved = exits.number
@@ -295,7 +299,7 @@ def _save(
     pool = LastPool.of(exits.balances)
     steps = [{"what": "stop the exchange", "data": "0x" + exits.standing().stop_data.hex()}]
     for payment in exits.payments():
-        result = _payment_json(exits.deployment.tokens, payment)
+        result = _payment_json(exits.tokens([payment.token]), payment)
         what = f"{result['amount']} {result['token']}, {result['from']}"
         steps.append({"what": what, "data": "0x" + payment.data.hex()})
     kit = {
@@ -324,7 +328,7 @@ def _save(
         )
 
 
-def _payment_json(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
+def _payment_json(tokens: "dict[int, TokenDeployment]", payment: "Payment") -> dict[str, Any]:
     token = tokens[payment.token]
     return {
         "amount": amount_text(payment.units, token),

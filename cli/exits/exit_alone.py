@@ -45,7 +45,9 @@ CLAIM = "claim(uint256,uint256,address,uint256,uint256,uint256,bytes32[])"
 EXIT = "exit(uint256,address,uint256[],uint256,bytes32[])"
 REFUND = "refund(uint256,address,uint256,uint256)"
 STOP = "stop(uint256)"
+TOKENS_MAX = 256  # of a vault
 POOL_MARKER = bytes(2)  # behind the last account: the 32 bytes of its leaf, and the pool's log
+NOTES_ROOT = slice(38, 70)  # behind the marker; zeros if only later tokens are named there
 NOTES = """
 This exchange also has private notes, and maybe loans, which this program cannot see. To take yours
 out you need your wallet, the network's file of proving keys, and Outcry:
@@ -111,6 +113,7 @@ class Books:
         self.tokens = len(listed(vault.view("tokens()"), 0, 32)) // 32
         self.accounts: list[tuple[int, list[int]]] = []  # owner, units by token
         self.pool_leaf: list[bytes] = []  # its leaf, if there is one: the right half of the tree
+        self.has_notes = False
         self.claims: list[tuple[Any, ...]] = []  # number, index, account, token, units, fee, proof
         self.entries: dict[int, tuple[int, ...]] = {}  # kind, account, token, units
         [last, *_] = numbers(vault.view("last_rollup()"))  # later rollup blocks were disputed
@@ -146,15 +149,27 @@ class Books:
         while reader.at < len(data):
             if data.startswith(POOL_MARKER, reader.at):
                 self.pool_leaf = [data[reader.at + len(POOL_MARKER) :][:32]]
+                self.has_notes = any(data[reader.at :][NOTES_ROOT])
                 break
             index += reader.number() + 1
-            changed = reader.number()  # a bit for each token, then one for the owner
             if index == len(self.accounts):
                 self.accounts.append((0, [0] * self.tokens))
-            holder, units = self.accounts[index]
-            holder = reader.address() if changed >> self.tokens else holder
-            units = [reader.number() if changed >> i & 1 else old for i, old in enumerate(units)]
-            self.accounts[index] = holder, units
+            self.accounts[index] = self.changed(reader, *self.accounts[index])
+
+    def changed(self, reader: Reader, holder: int, before: list[int]) -> tuple[int, list[int]]:
+        """An account after its entry. Later tokens count up to the last one that it holds."""
+        bits = reader.number()  # one for each of the first tokens, the owner, and any later token
+        holder = reader.address() if bits >> self.tokens & 1 else holder
+        units = [*before, *[0] * (TOKENS_MAX - len(before))]
+        for token in range(self.tokens):
+            units[token] = reader.number() if bits >> token & 1 else units[token]
+        end = len(before)
+        for _ in range(reader.number() if bits >> self.tokens + 1 else 0):
+            token = reader.number()
+            units[token], end = reader.number(), max(end, token + 1)
+        while end > self.tokens and not units[end - 1]:
+            end -= 1
+        return holder, units[:end]
 
     def is_done(self, function: str, *place: int) -> bool:
         return any(self.vault.view(function, *place))
@@ -199,14 +214,25 @@ class Books:
 
 def amount(vault: Vault, token: int, units: int) -> str:
     """Exchange units as an amount, such as 12.5 USD."""
-    address = numbers(listed(vault.view("tokens()"), 0, 32))[token]
-    scale = numbers(listed(vault.view("scales()"), 0, 32))[token]
+    addresses = numbers(listed(vault.view("tokens()"), 0, 32))
+    if token < len(addresses):
+        scale = numbers(listed(vault.view("scales()"), 0, 32))[token]
+        return contract_amount(vault, addresses[token], units * scale)
+    try:
+        address, scale = numbers(vault.view("token(uint256)", token))
+        return ascii(contract_amount(vault, address, units * scale))[1:-1]
+    except (Refused, LookupError, ValueError, ArithmeticError):  # it must not keep others in
+        return f"{units} units of token {token}"
+
+
+def contract_amount(vault: Vault, address: int, smallest_units: int) -> str:
+    """An amount with the decimals and the symbol that a token's contract gives."""
     decimals, symbol = 18, "ETH"
     if address:  # zero is the chain's own coin
         [decimals] = numbers(vault.view("decimals()", contract=f"0x{address:040x}"))
         raw_symbol = vault.view("symbol()", contract=f"0x{address:040x}")
         symbol = listed(raw_symbol, 0, 1).decode(errors="replace")
-    return f"{Decimal(units * scale).scaleb(-decimals).normalize():f} {symbol}"
+    return f"{Decimal(smallest_units).scaleb(-decimals).normalize():f} {symbol}"
 
 
 def read_books(vault: Vault, owner: int) -> Books:
@@ -300,7 +326,7 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
                 say("the vault has not changed since this kit was saved")
             else:
                 books = read_books(vault, int(owner, 16))
-                steps, has_pool = steps_from_chain(vault, books), bool(books.pool_leaf)
+                steps, has_pool = steps_from_chain(vault, books), books.has_notes
         except KeyboardInterrupt:
             raise SystemExit("stopped; start the program again to continue") from None
         except (Refused, LookupError, ValueError) as error:

@@ -22,9 +22,9 @@ from outcry.cli.exits.vault import (
     VaultOption,
     amount_text,
     follow,
-    note_tokens,
     notes_recipient,
     open_vault,
+    paid_tokens,
     pay,
     pay_notes,
     send,
@@ -123,10 +123,10 @@ def send_offer(
     calls = _read(file)
     with open_vault(rpc, vault, opened.account) as exits:
         offered, loans = _understood(exits, calls)
-        tokens = note_tokens(exits, loans.way.last if loans else None)
+        tokens = paid_tokens(exits, loans.way.last if loans else None, offered)
         found = [item for item in offered if item.way != "open"]
         opening = next((item for item in offered if item.way == "open"), None)
-        if any(item.token >= len(tokens) for item in found):
+        if any(item.token not in tokens for item in found):
             raise typer.BadParameter(
                 f"{file} names a token that the vault does not have; check --vault"
             )
@@ -206,7 +206,7 @@ def _read(file: Path) -> list[bytes]:
         ) from None
 
 
-def _payment_json(tokens: "list[TokenDeployment]", payment: "Payment") -> dict[str, Any]:
+def _payment_json(tokens: "dict[int, TokenDeployment]", payment: "Payment") -> dict[str, Any]:
     token = tokens[payment.token]
     return {
         "amount": amount_text(payment.units, token),

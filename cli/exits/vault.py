@@ -1,7 +1,7 @@
 """Parts of the commands that use the vault contract and no node."""
 
 import time
-from collections.abc import Awaitable, Callable, Iterator, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from functools import partial
 from pathlib import Path
@@ -53,6 +53,10 @@ NotesToOption = Annotated[
 KIT_DEFAULT = Path("outcry-exit")
 KEYS_FILE = "proving.keys"  # in a kit
 POOL_FILE = "pool.bin"
+OLD_KITS = (
+    "exit kits of release 0.2.0 or earlier cannot read a network with later tokens; every trader "
+    "should replace all copies with a new one: outcry exit-kit"
+)
 
 KeysOption = Annotated[
     Path | None,
@@ -207,14 +211,18 @@ def _keeps_closed(opened: dict[str, Any]) -> bool:
     return bool(opened["refused"]) and "open already" not in opened["refused"]
 
 
-def note_tokens(exits: "Exits", last: "LastPool | None") -> "list[TokenDeployment]":
-    """All that a note can hold, by number: the vault's tokens, and the lenders' shares."""
+def paid_tokens(
+    exits: "Exits", last: "LastPool | None", payments: "Iterable[Payment]"
+) -> "dict[int, TokenDeployment]":
+    """What these payments can be in, by id: the vault's tokens, and the lenders' shares."""
     from msgspec.structs import replace
 
     from outcry.primitives.notes.operations import SHARES_SYMBOL
 
-    tokens, loans = exits.deployment.tokens, last and last.annex.loans
-    return [*tokens, replace(tokens[loans.token], symbol=SHARES_SYMBOL)] if loans else tokens
+    tokens, loans = exits.tokens(one.token for one in payments), last and last.annex.loans
+    if loans:
+        tokens[loans.shares] = replace(tokens[loans.token], symbol=SHARES_SYMBOL)
+    return tokens
 
 
 def money_text(units: int, token: "TokenDeployment") -> str:

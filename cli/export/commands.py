@@ -174,7 +174,7 @@ async def _history(
             streams.append(history.entries)
             markets += history.markets
     if evm and known:
-        given = await viewer.account_withdrawals_to_others(next(iter(known)))
+        given = await viewer.account_withdrawals_to_others(next(iter(known)), later=True)
         places = [(item.rollup, item.index) for item in given]
         moves = await stack.enter_async_context(
             chain_moves(evm, viewer.genesis, list(known), places)

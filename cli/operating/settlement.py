@@ -44,13 +44,14 @@ def rebuild(
     wanted = parse_address(owner) if owner else None
     with open_vault(rpc, vault) as exits:
         follow(exits)
-        balances, tokens, standing = exits.balances, exits.deployment.tokens, exits.standing()
+        balances, standing = exits.balances, exits.standing()
         indexes = range(len(balances)) if wanted is None else balances.of_owner(wanted)
+        tokens = exits.tokens(range(max((len(balances.leaf(at)[1]) for at in indexes), default=0)))
         rows = [
             {"account": index, "owner": checksum_address(holder)}
             | {
-                token.symbol: amount_text(held, token)
-                for token, held in zip(tokens, units, strict=True)
+                token.symbol: amount_text(units[number] if number < len(units) else 0, token)
+                for number, token in tokens.items()
             }
             for index in indexes
             for holder, units in [balances.leaf(index)]
@@ -59,7 +60,7 @@ def rebuild(
         has_loans = balances.annex is not None and balances.annex.loans is not None
         hidden = {
             token.symbol: amount_text(units, token)
-            for token, units in zip(tokens, in_notes, strict=False)
+            for token, units in zip(exits.deployment.tokens, in_notes, strict=False)
             if units
         }
         result = {
@@ -72,7 +73,7 @@ def rebuild(
     if as_json:
         print_json(result | {"balances": rows, "hidden": hidden})
         return
-    columns = ["account>", "owner", *(f"{token.symbol}>" for token in tokens)]
+    columns = ["account>", "owner", *(f"{token.symbol}>" for token in tokens.values())]
     title = f"{result['accounts']} accounts after rollup block {result['rollup']}"
     print_table(title, columns, [list(row.values()) for row in rows])
     if hidden:
@@ -108,11 +109,11 @@ def withdraw(
     from outcry.exchange.types.genesis import Token
 
     with open_vault(rpc, vault) as exits:
-        tokens = exits.deployment.tokens
-        symbols = [item.symbol.upper() for item in tokens]
+        tokens = exits.all_tokens()
+        symbols = {item.symbol.upper(): number for number, item in tokens.items()}
         if token.upper() not in symbols:
-            raise UnknownSymbol("token", token, symbols)
-        number = symbols.index(token.upper())
+            raise UnknownSymbol("token", token, list(symbols))
+        number = symbols[token.upper()]
         chosen = Token(tokens[number].symbol, tokens[number].decimals)
         wanted = 0 if amount is None else units(amount, chosen)
         _request(exits, rpc, wallet, EntryKind.WITHDRAW, number, wanted, as_json=as_json)

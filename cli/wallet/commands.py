@@ -208,7 +208,7 @@ def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) 
 
     async def work(trader: "Trader") -> list[dict[str, Any]]:
         with progress("claiming"):
-            paid = await trader.claim(dust=dust)
+            paid = await trader.claim(dust=dust, later=True)
         tokens = trader.known_tokens
         return [
             {
@@ -255,7 +255,10 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
                 "state": item.state,
             }
             for item in sorted(
-                [*await trader.withdrawals(dust=dust), *await trader.withdrawals_to_others()],
+                [
+                    *await trader.withdrawals(dust=dust, later=True),
+                    *await trader.withdrawals_to_others(later=True),
+                ],
                 key=lambda item: (item.rollup, item.index),
                 reverse=True,
             )

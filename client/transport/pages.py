@@ -21,10 +21,12 @@ Page = TypeVar("Page", Claims, OfferList)
 Row = TypeVar("Row", "OrderView", "FillView")
 
 
-async def all_claims(nodes: Nodes, address: bytes, *, dust: bool) -> Claims:
+async def all_claims(nodes: Nodes, address: bytes, *, dust: bool, later: bool) -> Claims:
     """An account's withdrawals, newest first. Without `dust`, no page of dust is read."""
     path = f"/v1/accounts/{checksum_address(address)}/withdrawals"
     pages = await _pages(nodes, path, Claims, dust="true" if dust else "false")
+    if later:
+        pages += [Claims(page.later_withdrawals, page.later_given) for page in pages]
     received = [item for page in pages for item in page.withdrawals if dust or not item.is_dust]
     given = [item for page in pages for item in page.given]
     return Claims(_newest_first(received), _newest_first(given))
@@ -34,7 +36,7 @@ async def all_offers(nodes: Nodes, address: bytes) -> list[OfferView]:
     """The offers that an account makes, then those made to it, each oldest first."""
     pages = await _pages(nodes, f"/v1/accounts/{checksum_address(address)}/offers", OfferList)
     owner = "0x" + address.hex()
-    found = [item for page in pages for item in page.offers]
+    found = [item for page in pages for item in (*page.offers, *page.later_offers)]
     return sorted(found, key=lambda item: (item.owner != owner, item.offer))
 
 

@@ -9,7 +9,7 @@ A node that is no validator only watches what the vault has.
 """
 
 import math
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 
@@ -53,7 +53,7 @@ class AnchorStatistics:
 class Anchor:
     """The vault as one node sees it, and sends to it if `may_send`.
 
-    `tokens` are those of the genesis: they say whose withdrawals it has paid.
+    `tokens` are those of the exchange, by id: they say whose withdrawals it has paid.
     """
 
     def __init__(
@@ -63,7 +63,7 @@ class Anchor:
         index: Index,
         members: Members,
         *,
-        tokens: Sequence[Token],
+        tokens: Mapping[int, Token],
         turn_ms: int,
         may_send: bool,
     ) -> None:
@@ -85,6 +85,11 @@ class Anchor:
         self._disputes = Disputes(chain, rollups, index, may_send=may_send)
         self.is_stopped = False
         """Whether the vault has stopped for ever: it takes no rollup block any more."""
+
+    @property
+    def chain(self) -> settlement.Chain:
+        """The node's connection to the chain, with its only sender."""
+        return self._chain
 
     @property
     def committed(self) -> int:

@@ -57,7 +57,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         node.rollups,
         node.index,
         node.members,
-        tokens=node.genesis.exchange.tokens,
+        tokens=node.exchange.context.tokens,
         turn_ms=evm.turn_ms,
         may_send=votes,
     )

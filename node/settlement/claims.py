@@ -1,6 +1,6 @@
 """What can be claimed on chain: withdrawals to an account, and those that its owner gave to others.
 
-    claims = await claims_of(index, anchor, tokens, address, Page(limit=50))
+    claims = await claims_of(index, anchor, exchange, address, Page(limit=50))
 
 Anybody can withdraw to anybody. So the index finds an owner's own withdrawals, and those that are
 not dust, without reading the dust. Whether a withdrawal is paid is asked of the chain each time.
@@ -12,7 +12,11 @@ from itertools import groupby
 from operator import attrgetter
 from typing import Protocol
 
+from msgspec.structs import replace
+
 from outcry.answers.settlement import Claims, ClaimView, WithdrawalState
+from outcry.exchange import Exchange
+from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
 from outcry.exchange.types.genesis import Token
 from outcry.node.reading import read
@@ -55,14 +59,31 @@ def dust_units(token: Token) -> int:
 
 
 async def claims_of(
-    index: Index, vault: Payments | None, tokens: Sequence[Token], address: bytes, page: Page | None
+    index: Index, vault: Payments | None, exchange: Exchange, address: bytes, page: Page | None
 ) -> Claims:
     """A page of an account's withdrawals, or else an overview; newest first, with proofs.
 
     Errors: those of `settlement.Chain`.
     """
-    listing = _Listing(index, vault, [dust_units(token) for token in tokens], address)
-    return await (listing.overview() if page is None else listing.page(page))
+    later = exchange.context.later_tokens
+    listing = _Listing(index, vault, _dust_by_token(exchange.context), address)
+    found = await (listing.overview() if page is None else listing.page(page))
+    return Claims(
+        [item for item in found.withdrawals if item.token not in later],
+        [item for item in found.given if item.token not in later],
+        found.next,
+        [item for item in found.withdrawals if item.token in later],
+        [item for item in found.given if item.token in later],
+    )
+
+
+def _dust_by_token(context: ExchangeContext) -> list[int]:
+    """A later token has no void bond; its size amount stands for one."""
+    tokens = context.tokens | {
+        number: replace(one.token, void_bond_units=one.size_units)
+        for number, one in context.later_tokens.items()
+    }
+    return [dust_units(tokens[one]) if one in tokens else 1 for one in range(len(context.supply))]
 
 
 class _Listing:

@@ -8,8 +8,9 @@ from bisect import bisect_left
 import msgspec
 from web3 import Web3
 
+from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._reading import RpcRefused, ask, integer, view, view_if_there
+from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view, view_if_there
 from outcry.settlement.deployment import Deployment, TokenDeployment
 from outcry.settlement.faults import ChainContradiction, TokenUnfit
 
@@ -43,6 +44,39 @@ def discover(web3: Web3, vault: str) -> Deployment:
         ],
         block=_own_block(web3, view(web3, vault, "created()(uint256)")),
     )
+
+
+def is_registered(web3: Web3, vault: str, number: int) -> bool:
+    """Whether the second vault was shown a later token, even if that does not count yet.
+
+    Errors: `ChainContradiction`, `ChainUnreachable`.
+    """
+    found = _ask_token(web3, vault, number)
+    return isinstance(found, str) or "not final yet" in str(found)
+
+
+def later_token(web3: Web3, vault: str, number: int) -> TokenDeployment | None:
+    """The later token with this id, if the vault takes it. Errors: those of `is_registered`."""
+    found = _ask_token(web3, vault, number)
+    if not isinstance(found, str):
+        return None
+    address, scale = decoded(["address", "uint256"], found)
+    contract = checksum_address(bytes.fromhex(address[2:]))
+    try:
+        return _token(web3, number, contract, scale)
+    except ChainContradiction:  # a broken contract must not keep other tokens in the vault
+        return TokenDeployment(f"token{number}", contract, 0, scale)
+
+
+def _ask_token(web3: Web3, vault: str, number: int) -> str | RpcRefused:
+    """The vault's answer to `token`, or its refusal."""
+    question = {"to": vault, "data": "0x" + calldata("token(uint256)", number).hex()}
+    try:
+        return str(ask(web3, "eth_call", [question, "latest"], str))
+    except RpcRefused as fault:
+        if fault.is_revert:
+            return fault
+        raise ChainContradiction(f"the endpoint does not show token {number}: {fault}") from None
 
 
 def _own_block(web3: Web3, reported_block: int) -> int:

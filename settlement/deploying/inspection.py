@@ -22,7 +22,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._calls import address_created
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view, view_if_there
-from outcry.settlement.deploying.discovery import discover
+from outcry.settlement.deploying.discovery import discover, is_registered
 from outcry.settlement.deploying.preparation import VAULT_VERSION, vault_creation
 from outcry.settlement.deploying.trial import unsound_tokens
 from outcry.settlement.deployment import Deployment
@@ -73,6 +73,7 @@ class Inspection(msgspec.Struct, frozen=True):
     stopped: bool
     unsound: dict[str, str] = {}
     version: int = VAULT_VERSION
+    has_later_tokens: bool = False
 
 
 def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -> Inspection:
@@ -100,6 +101,7 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
             signers_hash=named,
             stopped=view(web3, address, "stopped()(bool)"),
             unsound=unsound_tokens(web3, deployment),
+            has_later_tokens=is_registered(web3, deployment.vault, len(deployment.tokens) + 1),
             version=version,
         )
 

@@ -14,7 +14,17 @@ from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._reading import Event, LogReader, RpcRefused, ask, decoded, read_block, view
+from outcry.settlement._reading import (
+    Event,
+    LogReader,
+    RpcRefused,
+    ask,
+    decoded,
+    read_block,
+    view,
+    view_if_there,
+)
+from outcry.settlement.deploying.discovery import token_at
 from outcry.settlement.deployment import Deployment, TokenDeployment
 from outcry.settlement.faults import ChainContradiction, TokenUnsound
 
@@ -65,6 +75,24 @@ def try_token(web3: Web3, token: TokenDeployment, owners: Sequence[bytes] = ()) 
             )
         return ""
     return untried
+
+
+def try_proposed(
+    web3: Web3, symbol: str, address: bytes, decimals: int, proposer: bytes
+) -> tuple[int, str]:
+    """Try a token for a running network; its scale, and what `try_token` says.
+
+    Wallets and the emergency exit show the contract's own symbol, so it must be the proposed one.
+    Errors: `TokenUnsound`, `TokenUnfit`, `ChainContradiction`, `ChainUnreachable`.
+    """
+    if view_if_there(web3, checksum_address(address), "decimals()(uint8)", None) is None:
+        raise TokenUnsound(symbol, "no ERC-20 contract with decimals is at this address")
+    token = token_at(web3, symbol, address, decimals)
+    untried = try_token(web3, token, [proposer])
+    own = view_if_there(web3, token.address, "symbol()(string)", "")
+    if own and "".join(filter(str.isalnum, own)).upper() != symbol:
+        raise TokenUnsound(symbol, f"its contract has the symbol {own[:32]!a}")
+    return token.scale, untried
 
 
 def unsound_tokens(web3: Web3, deployment: Deployment) -> dict[str, str]:

@@ -77,6 +77,7 @@ class Terms:
     tiers: tuple[tuple[int, int], ...]
     crowded: tuple[int, int]
     collateral: Collateral | None
+    is_listed: bool = False  # by a resolution
 
     @property
     def leverage_max(self) -> int:
@@ -110,7 +111,9 @@ def listed_terms(genesis: ExchangeGenesis, asset: str, lot: Fraction, tick_units
     token = margin_token(genesis)
     assert token is not None
     tick_micros = Fraction(tick_units * _MICRO, 10 ** genesis.tokens[token].decimals)
-    return replace(_terms(genesis, token, asset, lot, tick_micros, _SMALL), collateral=None)
+    return replace(
+        _terms(genesis, token, asset, lot, tick_micros, _SMALL), collateral=None, is_listed=True
+    )
 
 
 def _terms(

@@ -7,7 +7,7 @@ import typer
 
 from outcry.cli._connect import as_trader, ask, finish, open_viewer
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._output import instant, print_json, print_table
+from outcry.cli._output import instant, print_json, print_table, say
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from outcry.features.staking.types.resolution_responses import MotionView, ResolutionsView
 
 app = App(
-    help="Vote as an operator: to open private payments, move to a new vault, or end a pause.",
+    help="Vote as an operator: on tokens, markets, private payments, a new vault, or a pause.",
     no_args_is_help=True,
     epilog="Example: outcry vote list",
 )
@@ -147,6 +147,68 @@ def resume(
     _vote(motion, options)
 
 
+@app.command("token", epilog="Example: outcry vote token 1 0x... --size 0.001 --payout-fee 0.05")
+def admit_token(
+    options: OwnerOptions,
+    proposal: Annotated[int, typer.Argument(min=1, help="Its number in outcry token proposals.")],
+    contract: Annotated[
+        str, typer.Argument(help="The contract's address, as its issuer gives it.")
+    ],
+    size: Annotated[
+        str,
+        typer.Option("--size", metavar="AMOUNT", help="An amount that is worth about a cent."),
+    ],
+    payout_fee: Annotated[
+        str | None,
+        typer.Option(
+            "--payout-fee",
+            metavar="AMOUNT",
+            help="Fee for which validators send a withdrawal; default: owners claim their own.",
+        ),
+    ] = None,
+) -> None:
+    """Vote to admit a proposed token that has passed its trial.
+
+    Operators with four fifths of the power have to give the same amounts, which never change
+    afterwards. Positions in liquidity pools are compared in multiples of --size. Before the first
+    admission, tell all traders to save their exit kits again.
+    """
+    from outcry.cli.exits.vault import OLD_KITS
+    from outcry.client import parse_address
+
+    async def motion(trader: "Trader") -> "Action":
+        return await trader.tokens.admission(proposal, address, size=size, payout_fee=payout_fee)
+
+    address = parse_address(contract)
+    _vote(motion, options)
+    say(OLD_KITS)
+
+
+@app.command(
+    "perpetual", epilog="Example: outcry vote perpetual SOL --price-step 0.01 --size-step 0.1"
+)
+def list_perpetual(
+    options: OwnerOptions,
+    asset: Annotated[str, typer.Argument(help="The symbol that exchanges have for the asset.")],
+    price_step: Annotated[
+        str, typer.Option("--price-step", help="Smallest price step, in dollars.")
+    ],
+    size_step: Annotated[
+        str, typer.Option("--size-step", help="Smallest size step: a power of ten.")
+    ],
+) -> None:
+    """Vote to list a further perpetual market.
+
+    Operators with four fifths of the power have to give the same steps. The market opens once
+    validators report a good price: check their sources first, as docs/operations/tokens.md says.
+    """
+
+    async def motion(trader: "Trader") -> "Action":
+        return trader.tokens.perpetual_listing(asset, price_step=price_step, size_step=size_step)
+
+    _vote(motion, options)
+
+
 @app.command("abstain", epilog="Example: outcry vote abstain")
 def abstain(options: OwnerOptions) -> None:
     """Take back your votes for what is not resolved yet."""
@@ -177,9 +239,9 @@ def _vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions
 
 
 def _subject(motion: "MotionView") -> str:
-    return (
-        f"pauses of block {int(motion.subject, 16)}" if motion.kind == "resume" else motion.subject
-    )
+    if motion.kind == "resume":
+        return f"pauses of block {int(motion.subject, 16)}"
+    return motion.terms or motion.subject
 
 
 def _show(found: "ResolutionsView") -> None:

@@ -160,10 +160,7 @@ class Tokens(StakedFeature):
         self._check_terms(proposal.terms)
         outcome = self.outcome(proposal)
         if outcome.state != "passed":
-            raise TrialNotPassed(
-                f"{motion.symbol} has not passed its trial: {outcome.reason.partition(';')[0]}; "
-                f"{TrialNotPassed.advice}"
-            )
+            raise TrialNotPassed.because(motion.symbol, outcome.reason)
 
     def _admit(self, source: bytes, motion: AdmitToken) -> None:
         """Effects: `TokenAdmitted`; a rollup block is due, which names the token to the vault."""

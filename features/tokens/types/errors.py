@@ -1,5 +1,7 @@
 """The errors of later tokens and perpetual markets."""
 
+from typing import Self
+
 from outcry.exchange.types.faults.orders import ActionFault
 
 
@@ -25,3 +27,8 @@ class TrialNotPassed(ActionFault, code="E693"):
     """Validators have found the token's contract unsound, or too few have tried it yet."""
 
     advice = "read their reports with outcry token proposals"
+
+    @classmethod
+    def because(cls, symbol: str, reason: str) -> Self:
+        """The error with the validators' reason, but without their advice."""
+        return cls(f"{symbol} has not passed its trial: {reason.partition(';')[0]}; {cls.advice}")

@@ -40,7 +40,8 @@ class AccountChannel(StatelessChannel):
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
         node, address = self._node, _address(topic)
         account = node.exchange.account(address)
-        offered = offers(node, address).offers
+        listed = offers(node, address)
+        offered = [*listed.offers, *listed.later_offers]
         if account is None:
             return Snapshot(node.exchange.height, AccountSnapshot(None, [], [], [], offered))
         data = AccountSnapshot(

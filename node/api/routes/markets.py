@@ -105,8 +105,10 @@ def later_token_views(exchange: Exchange) -> list[LaterTokenView]:
 
 
 def has_later_token(exchange: Exchange, number: int) -> bool:
-    """Whether a market trades a token that released programs cannot look up."""
+    """Whether a market trades a token or an asset that released programs cannot look up."""
     market = exchange.markets[number]
+    if market.is_perpetual and exchange.perpetuals is not None:
+        return exchange.perpetuals.find(number).contract.terms.is_listed
     return max(market.base, market.quote) in exchange.context.later_tokens
 
 

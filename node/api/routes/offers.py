@@ -8,7 +8,7 @@ from outcry.exchange import OfferView as Held
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Offered, OfferEnded, OfferTaken
 from outcry.node.api.node_interface import NodeInterface
-from outcry.node.api.routes.markets import side_text
+from outcry.node.api.routes.markets import has_later_token, side_text
 from outcry.node.api.texts import hexed
 from outcry.storage import PrivateTradeRow
 
@@ -37,8 +37,12 @@ def offers(node: NodeInterface, address: bytes, before: int | None = None) -> Of
     held = exchange.offers(address, before)
     oldest = next((item.offer for item in held if item.owner != address), None)
     has_more = oldest is not None and bool(exchange.offers(address, oldest))
-    views = [_offer(item, markets[item.request.order.market].symbol) for item in held]
-    return OfferList(views, oldest if has_more else None)
+    found = OfferList([], oldest if has_more else None, [])
+    for item in held:
+        market = item.request.order.market
+        views = found.later_offers if has_later_token(exchange, market) else found.offers
+        views.append(_offer(item, markets[market].symbol))
+    return found
 
 
 def _offer(held: Held, symbol: str) -> OfferView:

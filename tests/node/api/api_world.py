@@ -223,7 +223,7 @@ class LocalNode:
         return recorded or held_status(self.mempool, name)
 
     async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
-        return await claims_of(self.index, self.vault, self.genesis.exchange.tokens, address, page)
+        return await claims_of(self.index, self.vault, self.exchange, address, page)
 
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The founders have always signed the present state already."""

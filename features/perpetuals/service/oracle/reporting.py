@@ -82,7 +82,8 @@ class PriceReporter:
         self._terms_notice = chosen.terms_notice
         self._coin = chosen.stablecoin
         self._markets: dict[int, Terms] = {}
-        self._version = 0  # of the protocol, when `_markets` were looked up
+        self._known = 0  # markets of all kinds, when `_markets` were looked up
+        self._unstarted = list(self._sources)
         self._counted: dict[str, int] = {}
         self._reports = 0
         self._ticks: dict[int, int] = {}  # by market, in the newest report
@@ -98,9 +99,9 @@ class PriceReporter:
             await next_tick(REPORT_INTERVAL_MS / 1_000)
         log.info("oracle_started", sources=[source.name for source in self._sources])
         async with trio.open_nursery() as nursery:
-            for source in self._sources:
-                nursery.start_soon(source.run)
             while True:
+                while self._unstarted:
+                    nursery.start_soon(self._unstarted.pop().run)
                 post(self.report(self._now_ms()))
                 if self._has_moved() and self._due_ms():
                     post(BlocksWanted())
@@ -130,12 +131,16 @@ class PriceReporter:
         )
 
     def _perpetuals(self) -> Mapping[int, Terms]:
-        """By market; only a version of the protocol brings new ones."""
+        """By market; the sources follow each one that operators have listed."""
         exchange = self._exchange
-        if exchange.version != self._version:
+        if len(exchange.markets) != self._known:
             views = [] if exchange.perpetuals is None else exchange.perpetuals.markets()
+            for view in views:
+                if view.terms.is_listed and view.market not in self._markets:
+                    added = (it.follow(view.terms.asset, view.terms.tick) for it in self._sources)
+                    self._unstarted += filter(None, added)
             self._markets = {view.market: view.terms for view in views}
-            self._version = exchange.version
+            self._known = len(exchange.markets)
         return self._markets
 
     def _price(self, market: int, terms: Terms, now_ms: int) -> Price | None:

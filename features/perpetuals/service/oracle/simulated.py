@@ -17,6 +17,7 @@ from outcry.features.perpetuals.service.oracle.source import Quote, Source
 from outcry.features.perpetuals.service.oracle.steering import Course, Failure, SteeringFile
 from outcry.features.perpetuals.service.settings import OracleSection
 
+LISTED_TICKS: Final = 10_000  # the price in a market that operators have listed
 NOISE_MS: Final = 500  # for so long the noise stays the same
 _FACTORS: Final = {"zero": 0, "x1000": 1_000}
 _UNSTEERED: Final = Course()
@@ -62,6 +63,11 @@ class Simulated(Source):
         self._node = node
         self._settings = settings
         self._steering = steering
+        self._listed: dict[str, Point] = {}
+
+    def follow(self, asset: str, tick: Fraction, /) -> None:
+        """No series has such an asset, so its price stands still."""
+        self._listed[asset] = Point(LISTED_TICKS * tick)
 
     def quote(self, asset: str, now_ms: int) -> Quote | None:
         steering = self._steering.read()
@@ -96,4 +102,4 @@ class Simulated(Source):
         return Point(point.price * factor * noise, point.spread_ppm)
 
     def _at(self, asset: str, time_ms: int) -> Point | None:
-        return self._series.at(asset, max(0, time_ms - self._genesis_ms))
+        return self._listed.get(asset) or self._series.at(asset, max(0, time_ms - self._genesis_ms))

@@ -37,6 +37,10 @@ class Source(ABC):
         """The newest price of a book that has stood still for a while: it is quiet, or frozen."""
         return None
 
+    def follow(self, _asset: str, _tick: Fraction, /) -> "Source | None":
+        """Also quote an asset that operators have listed; a source that has to run for that."""
+        return None
+
     async def run(self) -> None:
         """Keep the quotes new until cancelled; nothing that comes from outside ends this."""
         await trio.lowlevel.checkpoint()

@@ -84,7 +84,7 @@ class _Request(NamedTuple):
 
 
 class Ticker(Source):
-    """An exchange's public prices in US dollars; `url` replaces its `base_url`.
+    """An exchange's public prices in US dollars; `url` replaces its `base_url`, `listed` its list.
 
     A stablecoin among the `assets` is asked for less often.
     """
@@ -97,8 +97,15 @@ class Ticker(Source):
     too_often: ClassVar[tuple[str, ...]] = ()  # words of a refusal that mean status 429
     blocked_ms: ClassVar[int] = 5_000  # the pause after that, if the answer names none
 
-    def __init__(self, assets: Sequence[str], now_ms: Callable[[], int], url: str = "") -> None:
-        self.assets = [asset for asset in self.listed if asset in assets]
+    def __init__(
+        self,
+        assets: Sequence[str],
+        now_ms: Callable[[], int],
+        url: str = "",
+        listed: Sequence[str] = (),
+    ) -> None:
+        self.assets = [asset for asset in listed or self.listed if asset in assets]
+        self._followers: dict[str, Ticker] = {}  # by asset
         self.trouble = "it has not answered yet" if self.assets else "it lists none of the assets"
         self._now_ms = now_ms
         self._url = url or self.base_url
@@ -133,10 +140,21 @@ class Ticker(Source):
         """The exchange's words if this is one of its errors, whatever the status; else empty."""
 
     def quote(self, asset: str, now_ms: int) -> Quote | None:  # noqa: ARG002
-        return self._quotes.get(asset)
+        return self._followers.get(asset, self)._quotes.get(asset)
 
     def quiet_quote(self, asset: str, /) -> Quote | None:
-        return self._quiet_quotes.get(asset)
+        return self._followers.get(asset, self)._quiet_quotes.get(asset)
+
+    def follow(self, asset: str, _tick: Fraction, /) -> "Ticker | None":
+        """Ask on another connection, if the limit has room: a refusal delays no other asset."""
+        assets = len(self.assets) + len(self._followers) + 1
+        if (
+            assets * 60_000 >= self.requests_per_minute * POLL_INTERVAL_MS
+            or asset in self.stablecoins
+        ):
+            return None
+        self._followers[asset] = type(self)([asset], self._now_ms, self._url, [asset])
+        return self._followers[asset]
 
     async def run(self) -> None:
         async with aclosing(self):
