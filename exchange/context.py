@@ -16,6 +16,7 @@ from outcry.exchange.types.network import ValidatorGenesis
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature
     from outcry.exchange.orders.action_context import ActionContext
+    from outcry.exchange.orders.together import GroupRules
     from outcry.exchange.validators import ValidatorRegistry
 
 F = TypeVar("F", bound="Feature")
@@ -70,6 +71,7 @@ class ExchangeContext:
         self.reasons = Reasons()
         self.features: dict[type[Feature], Feature] = {}
         self.registry: ValidatorRegistry | None = None
+        self.groups: GroupRules | None = None
         self.act: Callable[[ActionContext], None] = _no_dispatcher
         """Executes or queues an action; set by the exchange."""
         self.look: Callable[[], None] = _no_op

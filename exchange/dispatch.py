@@ -59,8 +59,13 @@ class Dispatcher:
         if revoked and account.owner.keys.get(item.transaction.key) in revoked:
             engine.emit(Rejected(item.id, KeyNotAuthorized.code))
             return
-        if Together in map(type, item.actions) and not are_possible(self._context, account, item):
-            return
+        engine.meter.limit()
+        is_group = Together in map(type, item.actions)
+        if is_group:
+            is_possible = are_possible(self._context, account, item)
+            engine.meter.lift()  # a group's steps count in its trial only
+            if not is_possible:
+                return
         for position, action in enumerate(item.actions):
             if done and (item.id, position) in done:
                 continue
@@ -69,6 +74,9 @@ class Dispatcher:
             except ActionFault as fault:
                 engine.emit(rejected(item.id, position, account.address, action, fault.code))
                 self._context.reasons.note(item.id, position, fault)
+        engine.meter.lift()
+        if is_group and self._context.groups is not None:
+            self._context.groups.end(account, item.id)
         if engine.stirred or self._triggers.due:
             self._triggers.follow()
 

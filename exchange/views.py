@@ -279,7 +279,7 @@ def merged_depth(side: BookSide, depth: int, step: int) -> tuple[list[tuple[int,
         start = bisect_left(keys, edge, last, end)
         found.append((abs(edge), sum([levels[key].quantity for key in keys[start:end]])))
         end = start
-    return found, 0 < end == last
+    return side.with_pool(found, depth, step), 0 < end == last
 
 
 def order_view(order: Order, until_ms: int) -> OrderView:

@@ -26,6 +26,7 @@ NAMES: Final = (
     "notes",
     "loans",
     "listings",
+    "amm",
     "staking",
     "leases",
     "names",

@@ -25,12 +25,16 @@ MODULES = (
     "outcry.exchange.matching.engine",
     "outcry.exchange.matching.fillability",
     "outcry.exchange.matching.icebergs",
+    "outcry.exchange.matching.pools",
     "outcry.exchange.matching.tape",
     "outcry.exchange.money.accounts",
     "outcry.exchange.money.nonces",
     "outcry.features.perpetuals.rules.alarms",
     "outcry.features.perpetuals.rules.margin",
     "outcry.features.perpetuals.rules.requirements",
+    "outcry.primitives.liquidity.arithmetic",
+    "outcry.primitives.liquidity.curve",
+    "outcry.primitives.liquidity.lots",
 )
 # Where these modules, and all that they import, are; of a feature only its types and rules.
 PACKAGES = ("answers", "exchange", "features", "primitives")

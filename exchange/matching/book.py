@@ -21,10 +21,12 @@ from outcry.exchange.matching.auctions import Clearing, clear
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import FeeTier, Market, rates
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.liquidity.lots import NO_KEY
 
 if TYPE_CHECKING:
     from outcry.exchange.matching.icebergs import Hidden
     from outcry.exchange.matching.margined import MarginedOrders
+    from outcry.exchange.matching.pools import LiquidityPool
     from outcry.exchange.money.accounts import Account, Wallet
 
 ANY_PRICE_KEY: Final = -(2**62)  # below the key of every level, as its opposite is above: no limit
@@ -120,6 +122,7 @@ class BookSide:
     `changes` counts the orders that came to rest and those that left other than by a fill.
     `owned` holds, while orders wait for an auction, what `owned_by` has found. Only levels with
     keys from `low_key` to `high_key` trade: the others are beyond the market's band.
+    `pool_key` is that of the next lot of the market's liquidity pool, or `NO_KEY`.
     """
 
     __slots__ = (
@@ -132,6 +135,7 @@ class BookSide:
         "low_key",
         "market",
         "owned",
+        "pool_key",
         "side",
         "token",
         "worse",
@@ -150,11 +154,24 @@ class BookSide:
         self.changes = 0
         self.low_key = ANY_PRICE_KEY
         self.high_key = -ANY_PRICE_KEY
+        self.pool_key = NO_KEY
 
     @property
     def best(self) -> Level | None:
-        """The level that matches next."""
+        """The best level of resting orders."""
         return self.levels[self.keys[-1]] if self.keys else None
+
+    @property
+    def best_key(self) -> int | None:
+        """The key of the best offer, be it a resting order's or the pool's."""
+        key = max(self.keys[-1], self.pool_key) if self.keys else self.pool_key
+        return None if key == NO_KEY else key
+
+    def pool_within(self, limit_key: int) -> LiquidityPool | None:
+        """The market's pool, if an order with this limit reaches it at once."""
+        if self.pool_key < limit_key or self.pool_key == NO_KEY or self.book.is_calling:
+            return None
+        return self.book.pool
 
     def from_best(self) -> Iterator[Level]:
         """All levels, the best first."""
@@ -268,7 +285,20 @@ class BookSide:
 
     def depth(self, levels: int) -> list[tuple[int, int]]:
         """(price in ticks, quantity in lots) of the best `levels` levels, the best first."""
-        return [(abs(key), self.levels[key].quantity) for key in reversed(self.best_keys(levels))]
+        found = [(abs(key), self.levels[key].quantity) for key in reversed(self.best_keys(levels))]
+        return self.with_pool(found, levels, 1)
+
+    def with_pool(
+        self, resting: list[tuple[int, int]], levels: int, step: int
+    ) -> list[tuple[int, int]]:
+        """The best `levels` of the `resting` ones and the pool's, in multiples of `step` ticks."""
+        pool = self.book.pool
+        if pool is None or self.pool_key == NO_KEY:
+            return resting
+        merged = dict(resting)
+        for key, lots in pool.depth(self, levels, step):
+            merged[abs(key)] = merged.get(abs(key), 0) + lots
+        return sorted(merged.items(), reverse=self.side is Side.BUY)[:levels]
 
 
 class Book:
@@ -283,7 +313,8 @@ class Book:
     `reopens_ms`, 0 without one. `watched` counts the orders that wait outside the book for
     what happens there; `places` says how many each owner has, see `exchange.orders.places`.
 
-    The orders of a perpetual market go to its `order_entry`, and reserve nothing.
+    The orders of a perpetual market go to its `order_entry`, and reserve nothing. A spot market
+    may have a liquidity `pool`.
     """
 
     __slots__ = (
@@ -301,6 +332,7 @@ class Book:
         "order_entry",
         "passing",
         "places",
+        "pool",
         "quote",
         "reopens_ms",
         "size_max",
@@ -330,6 +362,7 @@ class Book:
         self.asks: Final = BookSide(Side.SELL, self)
         self.auction_ms: Final = parameters.rules.auction_ms
         self.order_entry: MarginedOrders | None = None
+        self.pool: LiquidityPool | None = None
         self.is_calling = False
         self.is_closed = False
         self.may_halt = True
@@ -343,7 +376,7 @@ class Book:
 
     @property
     def sequence(self) -> int:
-        """Grows with every order that rests, leaves or is filled."""
+        """Grows with every order that rests, leaves or is filled, and with every position."""
         return self.bids.changes + self.asks.changes + self.trades
 
     @property
@@ -372,6 +405,8 @@ class Book:
 
     def clearing(self) -> Clearing | None:
         """What an auction would come to now, None when nothing would trade."""
+        if self.pool is not None and self.is_calling:
+            return self.pool.clearing()
         bids, asks = (
             ((level.price, level.quantity + level.hidden) for level in side.from_best())
             for side in (self.bids, self.asks)

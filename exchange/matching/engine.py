@@ -6,7 +6,8 @@
 
 An order is checked whole before anything changes; after that it cannot fail. Trades happen at
 the resting order's price. Where a market holds auctions, orders only rest at first, and meet all
-at once, at the price that `exchange.matching.auctions` finds.
+at once, at the price that `exchange.matching.auctions` finds. A market's liquidity pool is the last
+maker at every price.
 
 Money. A resting bid reserves price x size in quote units, a resting ask its size in base units,
 so a trade never finds an empty pocket. A taker pays out of its free balance what each trade
@@ -38,6 +39,7 @@ from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import ANY_PRICE_KEY, Book, BookSide, Order
 from outcry.exchange.matching.fillability import RESTING, check_lifetime, too_large
 from outcry.exchange.matching.icebergs import go_on, leave, offered
+from outcry.exchange.matching.pools import POOL_ORDER, LiquidityPool, StepMeter
 from outcry.exchange.matching.tape import Tape
 from outcry.exchange.money.money import Money
 from outcry.exchange.types.actions import (
@@ -60,6 +62,7 @@ from outcry.exchange.types.faults import (
     UnknownOrder,
 )
 from outcry.exchange.types.genesis import PPM, FeeTier, Market
+from outcry.primitives.liquidity.lots import NO_KEY
 
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
@@ -84,7 +87,7 @@ class Engine(Tape):
     """All books of an exchange, and the tape of what happens there.
 
     `placed` counts the orders so far; `collected` are all fees, in units by token. `first_carry` is
-    that of an order which has received nothing yet.
+    that of an order which has received nothing yet. No taker pays more than `taker_ppm_max`.
     """
 
     def __init__(
@@ -95,6 +98,8 @@ class Engine(Tape):
         self.books = [Book(index, market, tiers) for index, market in enumerate(markets)]
         self.placed = 0
         self.first_carry = _ROUND_UP
+        self.taker_ppm_max = PPM
+        self.meter = StepMeter()
         self.collected = [0] * len(fees.wallets)
         self._fees = fees
         self._with_auctions = [book for book in self.books if book.auction_ms]
@@ -111,6 +116,8 @@ class Engine(Tape):
         """Take no more orders in a market; those that are there stay until somebody ends them."""
         book = self.books[market]
         book.is_closed, book.size_max = True, 0
+        if book.pool is not None:
+            book.pool.close()
 
     def open_for(self, market: int) -> Book:
         """The book of a market that takes orders. Errors: `UnknownMarket`."""
@@ -136,7 +143,7 @@ class Engine(Tape):
         Checks: market, price and size, funds, client id, open orders, lifetime's own condition.
         Effects: `Placed`, then per trade `Filled`, and `Closed` for each order that ends.
         Errors: `UnknownMarket`, `InvalidOrder`, `InsufficientFunds`, `DuplicateClientId`,
-            `TooManyOrders`, and those of `check_lifetime`; then nothing changed.
+            `TooManyOrders`, `TooManySteps`, and those of `check_lifetime`; then nothing changed.
         """
         market, side, price, size = action.market, action.side, action.price, action.size
         if (size < 1 or price < 0) and self.money.checks_minimums:
@@ -161,6 +168,8 @@ class Engine(Tape):
         if client_id and (market, client_id) in account.clients:
             raise taken(client_id)
         limit_key = -key if price else ANY_PRICE_KEY
+        if (pool := against.pool_within(limit_key)) is not None:
+            self.meter.check()
         if lifetime is not _GTC or not price:
             need = check_lifetime(account, action, against, limit_key, need)
         if pays.free < need:
@@ -174,10 +183,13 @@ class Engine(Tape):
                                    size, lifetime, client_id))  # fmt: skip
         keys, lots, carry = against.keys, size, self.first_carry
         reason = ""
-        if keys and keys[-1] >= limit_key:
+        if pool is not None or (keys and keys[-1] >= limit_key):
             if book.watched and not self.stirred:
                 self.stirred = len(self._events)
-            lots, carry, reason = self._match(account, action, number, against, limit_key)
+            if pool is None:
+                lots, carry, reason = self._match(account, action, against, limit_key, lots, carry)
+            else:
+                lots, carry, reason = self._match_pooled(account, action, against, limit_key, pool)
         if reason or (lifetime is not _GTC and lifetime is not _POST_ONLY and not book.is_calling):
             if lots and lifetime is _FOK:
                 raise StateCorrupt(f"fill-or-kill order {number} was left with {lots} lots")
@@ -200,22 +212,27 @@ class Engine(Tape):
         pays.reserved += need
 
     def _match(
-        self, account: Account, action: Place, number: int, against: BookSide, limit_key: int
+        self,
+        account: Account,
+        action: Place,
+        against: BookSide,
+        limit_key: int,
+        left: int,
+        carry: int,
     ) -> tuple[int, int, str]:
-        """Trade an order against the other side: (lots left, its fee carry, why it is closed).
+        """Trade the newest order with resting ones: (lots left, its fee carry, why it is closed).
 
         The reason is empty when the rest may stay. The taker and the fees are settled at the end.
         """
         book, keys, levels = against.book, against.keys, against.levels
         if limit_key < against.low_key or keys[-1] > against.high_key:
-            return self._match_in_band(account, action, number, against, limit_key)
-        maker_ppm, taker_ppm = book.maker_ppm, book.taker_ppm[account.owner.tier]
+            return self._match_in_band(account, action, against, limit_key)
+        maker_ppm, taker_ppm = book.maker_ppm, self.taker_ppm(book, account)
         lot_units, buying, got_token = book.lot_units, action.side is _BUY, against.token
         paid_token = book.quote if buying else book.base
         funds = None if action.price or not buying else account.wallets[paid_token].free
         main = account.owner if action.self_trade is _OWNER else None
-        left, trade, reason = action.size, book.trades, ""
-        carry = self.first_carry
+        number, trade, reason = self.placed, book.trades, ""
         paid = got = maker_fees = taker_fees = 0
         while left and keys:
             key = keys[-1]
@@ -270,8 +287,84 @@ class Engine(Tape):
             self.touched.add(self._fees)
         return left, carry, reason if left else "filled"
 
+    def taker_ppm(self, book: Book, account: Account) -> int:
+        """The rate of an account's fee if it takes now."""
+        return min(book.taker_ppm[account.owner.tier], self.taker_ppm_max)
+
+    def _match_pooled(
+        self,
+        account: Account,
+        action: Place,
+        against: BookSide,
+        limit_key: int,
+        pool: LiquidityPool,
+    ) -> tuple[int, int, str]:
+        """`_match` for an order that reaches the pool: it takes turns with the resting orders."""
+        book, keys, sweep = against.book, against.keys, pool.sweep(against)
+        left, carry, reason = action.size, self.first_carry, ""
+        within, ppm = max(limit_key, against.low_key), self.taker_ppm(book, account)
+        funds = None if action.price or action.side is not _BUY else account.wallets[book.quote]
+        while not reason:
+            resting = keys[-1] if keys else NO_KEY
+            key = max(resting, sweep.key)
+            if key < limit_key or key == NO_KEY:
+                break
+            head = against.levels[key].head if key == resting else None
+            if head is not None and _is_own(head.account, account, action.self_trade):
+                reason = self._prevent_self_trade(head, action.self_trade)
+            elif not against.has_in_band(key):
+                reason = self._stop_at_band(account, action, against, limit_key, abs(key))
+                break
+            elif head is not None:
+                last = max(within, sweep.key)
+                left, carry, reason = self._match(account, action, against, last, left, carry)
+            else:
+                last = max(within, resting + 1)
+                fills = sweep.take(last, left, None if funds is None else funds.free)
+                for price, lots in fills:
+                    carry = self.fill_from_pool(
+                        account, self.placed, against, price, lots, ppm, carry
+                    )
+                    left -= lots
+                if not left:
+                    reason = "filled"
+                elif sweep.key >= last:
+                    reason = "steps" if sweep.is_cut else "unfilled"
+        pool.commit(sweep)
+        return left, carry, reason
+
+    def fill_from_pool(
+        self,
+        account: Account,
+        number: int,
+        against: BookSide,
+        price: int,
+        lots: int,
+        ppm: int,
+        carry: int,
+    ) -> int:
+        """Settle a trade of an order with the pool out of free balances; the order's new carry."""
+        book, got_token = against.book, against.token
+        assert book.pool is not None
+        maker, side, paid_token = book.pool.account, _BUY, book.quote
+        pays, gets = lots * price * book.tick_units, lots * book.lot_units
+        if against is book.bids:
+            side, paid_token, pays, gets = Side.SELL, book.base, gets, pays
+        carry += gets * ppm
+        fee = carry // PPM
+        account.wallets[paid_token].free -= pays
+        maker.wallets[paid_token].free += pays
+        maker.wallets[got_token].free -= gets
+        self.pay(account, got_token, gets, fee)
+        self.touched.add(maker)
+        book.trades += 1
+        self._events.append(Filled(book.market, book.trades, price, lots, side,
+                                   POOL_ORDER, maker.address, 0,
+                                   number, account.address, fee))  # fmt: skip
+        return carry % PPM
+
     def _match_in_band(
-        self, account: Account, action: Place, number: int, against: BookSide, limit_key: int
+        self, account: Account, action: Place, against: BookSide, limit_key: int
     ) -> tuple[int, int, str]:
         """`_match` for an order that could trade beyond its market's band.
 
@@ -284,15 +377,22 @@ class Engine(Tape):
         reason = self._step_over_own(account, action, against, limit_key)
         if not reason and keys and keys[-1] <= against.high_key:
             within = max(limit_key, against.low_key)
-            left, carry, reason = self._match(account, action, number, against, within)
+            left, carry, reason = self._match(account, action, against, within, left, carry)
             reason = reason or self._step_over_own(account, action, against, limit_key)
         if reason or not keys or keys[-1] < limit_key:
             return left, carry, reason
+        return left, carry, self._stop_at_band(account, action, against, limit_key, abs(keys[-1]))
+
+    def _stop_at_band(
+        self, account: Account, action: Place, against: BookSide, limit_key: int, price: int
+    ) -> str:
+        """End an order whose next `price` is beyond the band, or halt; why it closes, or empty."""
+        book = against.book
         if action.lifetime is not _GTC or not book.may_halt:
-            return left, carry, "band"
-        self.emit(Halted(book.market, number, against.levels[keys[-1]].price))
+            return "band"
+        self.emit(Halted(book.market, self.placed, price))
         book.call()
-        return left, carry, self.part_from_own(account, action, against, limit_key)
+        return self.part_from_own(account, action, against, limit_key)
 
     def _step_over_own(
         self, account: Account, action: Place, against: BookSide, limit_key: int
@@ -354,9 +454,10 @@ class Engine(Tape):
 
         Effects: `Filled`, `Closed` for those that are filled; then for what is left of IOC orders.
         """
-        found = book.clearing()
-        if found is not None:
-            self._trade_all(book, found)
+        if book.pool is not None:
+            book.pool.hold_auction()
+        elif (found := book.clearing()) is not None:
+            self.trade_all(book, found)
         self.end_passing(book)
 
     def end_passing(self, book: Book) -> None:
@@ -367,7 +468,7 @@ class Engine(Tape):
                 self.remove(order, "unfilled")
                 self.touched.add(order.account)
 
-    def _trade_all(self, book: Book, found: Clearing) -> None:
+    def trade_all(self, book: Book, found: Clearing) -> None:
         """Trade the lots of an auction: better prices first, then older orders."""
         bids, asks, left = book.bids, book.asks, found.lots
         if book.watched and not self.stirred:

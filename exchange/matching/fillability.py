@@ -20,6 +20,7 @@ from outcry.exchange.types.faults import (
 if TYPE_CHECKING:
     from outcry.exchange.matching.book import Book, BookSide, Level
     from outcry.exchange.money.accounts import Account
+    from outcry.primitives.liquidity.lots import Sweep
 
 FOK_MAKERS_MAX = 100  # others that a fill-or-kill order may meet; needing more: refused with E206
 SHOWN_ORDERS_MAX = 1_000  # at one price, behind which it reaches what icebergs hide; more: E206
@@ -36,7 +37,7 @@ def check_lifetime(
     Errors: `InvalidOrder`, `NoLiquidity`, `WouldMatch`, `NotFillable`, `AuctionMarket`,
         `MarketHalted`, `BeyondBand`.
     """
-    best, lifetime = against.best, action.lifetime
+    best, lifetime = against.best_key, action.lifetime
     if against.book.is_calling:
         if lifetime is Lifetime.FOK or not action.price:
             raise _unfilled_at_once(against.book)
@@ -50,17 +51,17 @@ def check_lifetime(
             raise NoLiquidity(
                 f"{against.book.symbol} has no order to match now; place an order with a price"
             )
-        if not against.has_in_band(best.key):
+        if not against.has_in_band(best):
             raise BeyondBand(
-                f"the best offer is {best.price} ticks of market {action.market}, too far from the "
+                f"the best offer is {abs(best)} ticks of market {action.market}, too far from the "
                 "last trades; place an order with a price, which an auction can fill"
             )
         if action.side is Side.BUY:
-            need = best.quote_per_lot
-    if lifetime is Lifetime.POST_ONLY and best is not None and best.key >= limit_key:
+            need = abs(best) * against.book.tick_units
+    if lifetime is Lifetime.POST_ONLY and best is not None and best >= limit_key:
         raise WouldMatch(
             f"a post-only order at {action.price} ticks of market {action.market} would match at "
-            f"{best.price} ticks of market {action.market}; {WouldMatch.advice}"
+            f"{abs(best)} ticks of market {action.market}; {WouldMatch.advice}"
         )
     if lifetime is Lifetime.FOK:
         cost = cost_to_fill(account, against, limit_key, action.size, action.self_trade)
@@ -75,6 +76,11 @@ def _not_fillable(
     account: Account, action: Place, against: BookSide, limit_key: int
 ) -> NotFillable:
     """The refusal of a fill-or-kill order, with the size that others show within its price."""
+    if against.pool_within(limit_key) is not None:
+        return NotFillable(
+            f"book and pool cannot fill {action.size} lots of market {action.market} at once "
+            "within the order's price; order less, or give a better price"
+        )
     shown = 0
     for order in islice(against.orders(), FOK_MAKERS_MAX):
         if not max(limit_key, against.low_key) <= order.level.key <= against.high_key:
@@ -121,39 +127,90 @@ def _unfilled_at_once(book: Book) -> ActionFault:
 def cost_to_fill(
     account: Account, against: BookSide, limit_key: int, size: int, self_trade: SelfTrade
 ) -> int | None:
-    """The quote units for which `size` lots trade against `against`, None when they cannot.
+    """The quote units for which `size` lots trade against `against`, None when they cannot."""
+    lots, cost = plan(account, against, limit_key, size, self_trade)
+    return cost if lots == size else None
 
-    Only levels within the band and with a key of at least `limit_key` count, and there the first
+
+def plan(
+    account: Account,
+    against: BookSide,
+    limit_key: int,
+    size: int,
+    self_trade: SelfTrade,
+    units: int | None = None,
+) -> tuple[int, int]:
+    """How many of `size` lots would trade now, for at most `units` of quote; and their cost.
+
+    Only offers within the band and with a key of at least `limit_key` count, and there the first
     `FOK_MAKERS_MAX` orders: to look costs the sender nothing. The account's own are never traded
     with: with CANCEL_RESTING they are stepped over, in the other modes nothing behind the first of
     them is reached, because meeting it cancels the incoming order.
     """
     limit_key = max(limit_key, against.low_key)
-    cost, missing, begun, before = 0, size, size, None
-    main = account.owner if self_trade is SelfTrade.CANCEL_INCOMING_OWNER else None
-    for order in islice(against.orders(), FOK_MAKERS_MAX):
-        level, lots = order.level, order.remaining
-        if level is not before:
-            before, begun = level, missing
-        if level.key < limit_key:
-            return None
-        if order.account is account or order.account.owner is main:
-            if self_trade is not SelfTrade.CANCEL_RESTING:
-                return None
-        elif level.key > against.high_key:
-            return None
-        elif lots < missing:
-            cost += lots * level.quote_per_lot
-            missing -= lots
-        elif (
-            level.hidden
-            and self_trade is not SelfTrade.CANCEL_RESTING
-            and _meets_own(level, begun, account, main)
-        ):
-            return None
-        else:
-            return cost + missing * level.quote_per_lot
-    return None
+    pool = against.pool_within(limit_key)
+    if pool is not None and against.pool_key > against.high_key:
+        return 0, 0
+    fills = _Fills(size, units, None if pool is None else pool.sweep(against))
+    fills.take(account, against, limit_key, self_trade)
+    if pool is not None and fills.sweep is not None:
+        pool.meter.used += fills.sweep.steps
+    return size - fills.missing, fills.cost
+
+
+class _Fills:
+    """The planned trades of an order: what they `cost`, and the lots that are still `missing`."""
+
+    def __init__(self, size: int, units: int | None, sweep: Sweep | None) -> None:
+        self.missing = size
+        self.cost = 0
+        self.sweep = sweep
+        self._units = units
+
+    def take(self, account: Account, against: BookSide, limit_key: int, mode: SelfTrade) -> None:
+        """Follow the offers in the order in which the engine would match them."""
+        main = account.owner if mode is SelfTrade.CANCEL_INCOMING_OWNER else None
+        stops_at_own = mode is not SelfTrade.CANCEL_RESTING
+        begun, before = self.missing, None
+        for place, order in enumerate(against.orders()):
+            level = order.level
+            if level.key < limit_key:
+                break
+            if not self._take_pool(level.key + 1) or place == FOK_MAKERS_MAX:
+                return
+            if level is not before:
+                before, begun = level, self.missing
+            if order.account is account or order.account.owner is main:
+                if stops_at_own:
+                    return
+                continue
+            lots = min(order.remaining, self.missing)
+            if self._units is not None:
+                lots = min(lots, (self._units - self.cost) // level.quote_per_lot)
+            is_last = lots < order.remaining or lots == self.missing
+            if level.key > against.high_key or (
+                is_last
+                and stops_at_own
+                and level.hidden
+                and _meets_own(level, begun - self.missing + lots, account, main)
+            ):
+                return
+            self.cost += lots * level.quote_per_lot
+            self.missing -= lots
+            if is_last:
+                return
+        self._take_pool(limit_key)
+
+    def _take_pool(self, limit_key: int) -> bool:
+        """Take the pool's lots with at least this key; whether the order goes on behind them."""
+        sweep = self.sweep
+        if sweep is None or sweep.key < limit_key:
+            return True
+        units = None if self._units is None else self._units - self.cost
+        for price, lots in sweep.take(limit_key, self.missing, units):
+            self.cost += price * lots * sweep.quoter.tick_units
+            self.missing -= lots
+        return self.missing > 0 and sweep.key < limit_key
 
 
 def _meets_own(level: Level, lots: int, account: Account, main: Account | None) -> bool:

@@ -17,6 +17,7 @@ from collections.abc import Sequence
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
+from outcry.exchange.matching.pools import POOL_ORDER
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.events import Filled, TierChanged
 from outcry.exchange.types.faults import StateCorrupt
@@ -76,7 +77,8 @@ class Volumes(Feature):
             maker, taker = known(fill.maker_account).owner, known(fill.taker_account).owner
             per_tick, per_lot = worth[fill.market]
             units = 0 if maker is taker else fill.size * (fill.price * per_tick + per_lot)
-            traded[maker] = traded.get(maker, 0) + units
+            if fill.maker != POOL_ORDER:
+                traded[maker] = traded.get(maker, 0) + units
             traded[taker] = traded.get(taker, 0) + units
         if traded:
             if not self._days or self._days[-1][0] != day:

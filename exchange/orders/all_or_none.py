@@ -62,6 +62,10 @@ class _Queue:
         return self.book.sequence, bids.low_key, bids.high_key
 
     @property
+    def _steps(self) -> int:
+        return 0 if self.book.pool is None else self.book.pool.meter.used
+
+    @property
     def has_changed(self) -> bool:
         """Whether there is anything to try."""
         return bool(self.orders) and (self.rest is not None or self.tried != self._now)
@@ -75,7 +79,11 @@ class _Queue:
             first = bisect_left(self.orders, self.rest, key=_rank)
         found = self.orders[first : first + tries + 1]
         self.rest = _rank(found.pop()) if len(found) > tries else None
-        for parent in found:
+        end = self._steps + tries
+        for place, parent in enumerate(found):
+            if self._steps + place >= end:  # each step in the pool counts as a try
+                self.rest = _rank(parent)
+                return
             if not parent.finds_offers:
                 self.rest = None  # nor do those behind it
                 return

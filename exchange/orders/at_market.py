@@ -63,8 +63,8 @@ class AtMarkets:
         """Whether nobody trades with such an order now, or others have waited for that before."""
         book = self._books[order.market]
         against = book.asks if order.side is Side.BUY else book.bids
-        best = against.best
-        return bool(self._queue(order)) or best is None or not against.has_in_band(best.key)
+        best = against.best_key
+        return bool(self._queue(order)) or best is None or not against.has_in_band(best)
 
     def add(self, parent: Parent) -> None:
         """Let an order go on."""

@@ -50,8 +50,8 @@ def check_order(book: Book, order: Place) -> None:
 
 def is_beyond(book: Book, action: Conditional) -> bool:
     """Whether any trade now would be at the trigger price or beyond; or the mark is."""
-    best = (book.bids if action.when is Trigger.RISES else book.asks).best
-    return _reaches(book, action, None if best is None else best.key)
+    best = (book.bids if action.when is Trigger.RISES else book.asks).best_key
+    return _reaches(book, action, best)
 
 
 def _reaches(book: Book, action: Conditional, key: int | None) -> bool:

@@ -170,12 +170,13 @@ class Parent:
     @property
     def finds_offers(self) -> bool:
         """Whether somebody offers within its limit, and it could trade with them at once."""
-        against, best, order_entry = self.against, self.against.best, self.against.book.order_entry
+        against = self.against
+        best, order_entry = against.best_key, against.book.order_entry
         if order_entry is not None and not isinstance(self.action, AtMarket):
             best = (
                 best if order_entry.is_open_to(self.account, self.order.side, self.left) else None
             )
-        return best is not None and best.key >= self.limit_key and against.has_in_band(best.key)
+        return best is not None and best >= self.limit_key and against.has_in_band(best)
 
     def place(self, lots: int) -> None:
         """Place a child of this many lots. If it is refused, the parent ends."""
@@ -270,7 +271,8 @@ class Parents(Feature):
                 return False
             closed = self.context.engine.newest
             assert isinstance(closed, Closed)
-            if not closed.remaining or closed.reason in _FINAL or not waiting.is_stuck(order):
+            is_stopped = closed.reason == "steps" or waiting.is_stuck(order)
+            if not closed.remaining or closed.reason in _FINAL or not is_stopped:
                 return True
             order = msgspec.structs.replace(order, size=closed.remaining)
         waiting.add(self._begin(request, AtMarket(order), 0))

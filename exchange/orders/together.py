@@ -5,12 +5,14 @@ decided before anything changes, so only those may be there of which that can be
 because they trade with nobody: cancellations, orders and replacements that come to rest, and orders
 that wait for a price, in markets where orders meet at once, and each order named once. Anything
 else is refused with E242; so is a cancellation of what waits, which may end with another one.
+A feature can add `GroupRules` for further actions.
 
 Here the account's funds, orders and client ids are followed through the actions without touching
 them. When all pass, the same actions are carried out as in any other envelope, and none can fail.
 """
 
 from collections.abc import Iterator
+from typing import Protocol
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted
@@ -46,8 +48,25 @@ from outcry.exchange.types.faults import (
     UnknownOrder,
     WouldMatch,
 )
+from outcry.primitives.liquidity.lots import NO_KEY
 
 _POSSIBLE = (Cancel, CancelClient, CancelAll, Place, Replace, Conditional, Together)
+
+
+class GroupRules(Protocol):
+    """The interface of a feature that lets atomic envelopes hold further actions."""
+
+    def covers(self, action: Action) -> bool:
+        """Whether an action is one of these."""
+
+    def rehearse(self, trial: "Trial", action: Action) -> None:
+        """Follow such an action in a trial. Errors: those with which it would be refused."""
+
+    def begin(self, trial: "Trial") -> None:
+        """Let the envelope be carried out, whose actions have all passed. Errors: `ActionFault`."""
+
+    def end(self, account: Account, source: bytes) -> None:
+        """Finish the envelope after its last action."""
 
 
 def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> bool:
@@ -56,14 +75,24 @@ def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> 
     Effects: none, or `ActionRejected` for the first that cannot, and `Rejected` for the envelope.
     """
     engine, pauses = context.engine, context.the(Pauses)
-    trial = _Trial(engine, account)
-    never = [place for place, one in enumerate(item.actions) if not isinstance(one, _POSSIBLE)]
+    trial, groups = Trial(engine, account), context.groups
+    never = [
+        place
+        for place, one in enumerate(item.actions)
+        if not isinstance(one, _POSSIBLE) and not (groups and groups.covers(one))
+    ]
     # What never is possible is known without following the others, which may be many orders.
     for position in never[:1] or range(len(item.actions)):
         action = item.actions[position]
         try:
             pauses.check(account, action)
-            trial.take(action)
+            if groups and groups.covers(action):
+                groups.rehearse(trial, action)
+            else:
+                trial.take(action)
+            trial.passed.append(action)
+            if groups and len(trial.passed) == len(item.actions):
+                groups.begin(trial)
         except ActionFault as fault:
             engine.emit(rejected(item.id, position, account.address, action, fault.code))
             engine.emit(Rejected(item.id, fault.code))
@@ -74,13 +103,13 @@ def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> 
 
 
 class _Across:
-    """What an order could meet on one side of a book: what is left there, and new orders."""
+    """What an order could meet on one side of a book: what is left, the pool, and new orders."""
 
     def __init__(self, side: BookSide, gone: set[int]) -> None:
         self._gone = gone
         self._orders: Iterator[Order] = side.orders()
         self._first = next(self._orders, None)
-        self._new_key: int | None = None
+        self._new_key = None if side.pool_key == NO_KEY else side.pool_key
 
     def add(self, key: int) -> None:
         """Let a new order rest at `key`."""
@@ -94,12 +123,12 @@ class _Across:
         return max((key for key in (old_key, self._new_key) if key is not None), default=None)
 
 
-class _Trial:
-    """An account after some actions that were not carried out."""
+class Trial:
+    """An account after the actions that have `passed`, none of which was carried out."""
 
     def __init__(self, engine: Engine, account: Account) -> None:
         self._engine = engine
-        self._account = account
+        self.account = account
         self._free = [wallet.free for wallet in account.wallets]
         self._open_count = account.open_count
         self._waiting = 0  # new ones outside the books
@@ -108,6 +137,42 @@ class _Trial:
         self._new: set[tuple[int, str]] = set()  # markets and client ids of new orders
         self._coming: list[Place] = []  # those of them in perpetual markets
         self._sides: dict[tuple[int, Side], _Across] = {}
+        self._markets: set[int] = set()  # all that were named
+        self._claimed: set[int] = set()
+        self.passed: list[Action] = []
+
+    def claim(self, market: int) -> None:
+        """Keep other actions out of a market, so that a plan there is still true in its turn.
+
+        Errors: `NotTogether`.
+        """
+        if market in self._markets:
+            raise self._named_twice(market)
+        self._markets.add(market)
+        self._claimed.add(market)
+
+    def _named_twice(self, market: int) -> NotTogether:
+        return NotTogether(
+            f"an action trades or changes liquidity in {self._engine.books[market].symbol}, and "
+            "another one names that market too; leave one of them out"
+        )
+
+    def credit(self, token: int, units: int) -> None:
+        """Let the account get units."""
+        self._free[token] += units
+
+    def debit(self, token: int, units: int, purpose: str = "this") -> None:
+        """Let the account give units. Errors: those of `check_free`."""
+        self.check_free(token, units, purpose)
+        self._free[token] -= units
+
+    def check_free(self, token: int, units: int, purpose: str = "this") -> None:
+        """Check that units are free. Errors: `InsufficientFunds`, which names the `purpose`."""
+        if self._free[token] < units:
+            raise InsufficientFunds(
+                f"{purpose} needs {units} units of token {token}, and the actions before it leave "
+                f"{self._free[token]} units of token {token} free"
+            )
 
     def take(self, action: Action) -> None:
         """Errors: those with which the action would be refused in its turn; `NotTogether`."""
@@ -137,12 +202,15 @@ class _Trial:
         book = self._engine.open_for(market)
         if book.is_calling:
             raise NotTogether(f"{book.symbol} trades next in an auction; send this by itself")
+        if market in self._claimed:
+            raise self._named_twice(market)
+        self._markets.add(market)
         return book
 
     def _find(self, market: int, name: int | str) -> Order:
         self._book(market)
         is_new = isinstance(name, str) and (market, name) in self._new
-        order = None if is_new else self._engine.find(self._account, market, name)
+        order = None if is_new else self._engine.find(self.account, market, name)
         if order is None or order.number in self._named:
             raise NotTogether(f"two actions name order {name!r}; leave one of them out")
         if not isinstance(order, Order):
@@ -163,9 +231,9 @@ class _Trial:
                 "this would also cancel new orders of the envelope; put it before them"
             )
         self._book(market)
-        for order in filter(is_cancellable, self._account.open_orders(market)):
+        for order in filter(is_cancellable, self.account.open_orders(market)):
             self._leave(self._find(market, order.number))
-        for item in self._account.waiting_orders(market):
+        for item in self.account.waiting_orders(market):
             if isinstance(item, PrivateOffer) and item.number not in self._gone:
                 token, units = item.reserved
                 self._free[token] += units
@@ -188,10 +256,10 @@ class _Trial:
     def _place(self, action: Place) -> None:
         book, price, size = self._book(action.market), action.price, action.size
         if book.order_entry is not None:
-            size = (action := book.order_entry.cut(self._account, action)).size
+            size = (action := book.order_entry.cut(self.account, action)).size
         if size > book.size_max or price * size > book.notional_max or not price:
             raise InvalidOrder("the order has no price, or is worth too much")
-        self._check_name(action)
+        self.check_name(action)
         own, against, key = book.asks, book.bids, -price
         if action.side is Side.BUY:
             own, against, key = book.bids, book.asks, price
@@ -205,17 +273,12 @@ class _Trial:
             )
         need = size * (price * book.tick_units if own is book.bids else book.lot_units)
         if book.order_entry is not None:
-            book.order_entry.check_resting(self._account, action, self._gone, self._coming)
+            book.order_entry.check_resting(self.account, action, self._gone, self._coming)
             self._coming.append(action)
             need = 0
-        if self._free[own.token] < need:
-            raise InsufficientFunds(
-                f"this needs {need} units of token {own.token}, and the actions before it leave "
-                f"{self._free[own.token]} units of token {own.token} free"
-            )
+        self.debit(own.token, need)
         if self._open_count >= OPEN_ORDERS_PER_ACCOUNT_MAX:
             raise TooManyOrders(f"{self._open_count} orders would be open; cancel some first")
-        self._free[own.token] -= need
         self._open_count += 1
         self._new.add((action.market, action.client_id))
         self._across(own).add(key)
@@ -225,21 +288,21 @@ class _Trial:
         book = self._book(order.market)
         against = book.bids if action.when is Trigger.RISES else book.asks
         check_waits(book, action, self._across(against).best_key())
-        self._check_name(order)
+        self.check_name(order)
         if action.other and not self._is_held(order.market, action.other):
             raise UnknownOrder(f"the account has no order {action.other!r} that could end with it")
         self._waiting += 1
-        check_room(self._account, book, self._waiting)
+        check_room(self.account, book, self._waiting)
         self._new.add((order.market, order.client_id))
 
     def _is_held(self, market: int, client_id: str) -> bool:
         """Whether there is an order with this client id now."""
-        holder = self._account.clients.get((market, client_id))
+        holder = self.account.clients.get((market, client_id))
         is_there = holder is not None and holder.number not in self._gone
         return is_there or (market, client_id) in self._new
 
-    def _check_name(self, order: Place) -> None:
-        """Errors: `DuplicateClientId`."""
+    def check_name(self, order: Place) -> None:
+        """Check that an order's client id is free. Errors: `DuplicateClientId`."""
         if order.client_id and self._is_held(order.market, order.client_id):
             raise DuplicateClientId(
                 f"an order has client id {order.client_id!r}; {DuplicateClientId.advice}"

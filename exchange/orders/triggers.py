@@ -61,7 +61,7 @@ from outcry.exchange.types.pauses import FILLS
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
-TRIGGERED_ORDERS_PER_BLOCK_MAX = 1_000  # if more are triggered, the rest comes in the next block
+TRIGGERED_ORDERS_PER_BLOCK_MAX = 1_000  # with their steps in pools; then the next block
 
 
 _BY_MARK = 1  # in place of the trade that has triggered an order
@@ -164,11 +164,12 @@ class Triggers(Feature):
             if self.context.engine.books[waiting.market].is_calling:
                 self._held[waiting.market].append((account, number))
             else:
-                self._placed += 1
+                steps = self.context.engine.meter.used
                 if isinstance(waiting, Waiting):
                     self._place(waiting)
                 elif isinstance(waiting, Exit):
                     waiting.go_on()
+                self._placed += 1 + self.context.engine.meter.used - steps
                 self.look()
 
     def cancel_all(self) -> None:
@@ -305,7 +306,7 @@ class Triggers(Feature):
         order = action.order
         book = engine.open_for(order.market)
         against = book.bids if action.when is Trigger.RISES else book.asks
-        check_waits(book, action, None if against.best is None else against.best.key)
+        check_waits(book, action, against.best_key)
         old = self._replaced(account, action) if action.instead else None
         holder = account.clients.get((order.market, order.client_id)) if order.client_id else None
         if holder is not None and holder is not old:

@@ -3,11 +3,12 @@
 from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
+from outcry.features.amm.rules import Amm, Conversions, Groups
 
 RULES: Final = Rules(
     7,
     "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
     "conversions over several markets; groups can trade, and take flash loans; "
     "operators admit tokens and list perpetual markets by resolution",
-    (),
+    (Amm, Conversions, Groups),
 )

@@ -12,6 +12,7 @@ import msgspec
 
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
+from outcry.primitives.liquidity.curve import SPACINGS
 from outcry.primitives.notes.keys import VerifyingKeys
 
 PPM: Final = 1_000_000
@@ -259,9 +260,10 @@ class ExchangeGenesis(Record):
     exchange. `funding_ms` is the minute of perpetual markets, whose hour has sixty of them; only a
     development chain can have another one. Only from `vault_version` 2 on can the vault pay private
     notes; their `pool` is open from the start, or when the validators resolve that.
+    `pool_fees_ppm` are the fees of the liquidity pools by market, if not all have the usual one.
     """
 
-    later = 3
+    later = 4
 
     chain_id: Unsigned
     tokens: Annotated[list[Token], msgspec.Meta(min_length=2, max_length=TOKENS_ITEMS_MAX)]
@@ -275,6 +277,9 @@ class ExchangeGenesis(Record):
     funding_ms: Annotated[int, msgspec.Meta(ge=FUNDING_MS_MIN, le=AMOUNT_MAX // 120)] = MINUTE_MS
     vault_version: Annotated[int, msgspec.Meta(ge=1, le=2)] = 1
     pool: PoolTerms | None = None
+    pool_fees_ppm: Annotated[list[Unsigned], msgspec.Meta(max_length=MARKETS_ITEMS_MAX)] | None = (
+        None
+    )
 
     @property
     def pays_notes(self) -> bool:
@@ -318,6 +323,9 @@ def check_genesis(genesis: ExchangeGenesis) -> None:
     if genesis.staking is not None:
         _check_staking(genesis, genesis.staking)
     _check_fees(genesis, genesis.fees)
+    fees = genesis.pool_fees_ppm
+    if fees is not None and (len(fees) != len(genesis.markets) or set(fees) - set(SPACINGS)):
+        raise InvalidGenesis(f"pool_fees_ppm needs one of {list(SPACINGS)} for each market")
     if genesis.pool is not None:
         _check_pool(genesis, genesis.pool)
 

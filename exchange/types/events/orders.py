@@ -31,7 +31,8 @@ class Filled(Event, tag=6, gc=False):
     """A trade. `maker` and `taker` are order ids; fees are in units of what each side receives.
 
     `trade` numbers the trades of a market from 1. `side` is the taker's. In an auction nobody
-    takes: the younger order stands as taker, and both pay the maker's fee.
+    takes: the younger order stands as taker, and both pay the maker's fee. If `maker` is 0, the
+    market's liquidity pool has traded.
     """
 
     market: Unsigned
@@ -51,7 +52,8 @@ class Closed(Event, tag=7, gc=False):
     """An order left the book or never entered it.
 
     `reason`: filled, cancelled, unfilled, self (it would have met its own account's), replaced,
-    expired, band (it would have traded too far from the last trades). In a perpetual market also:
+    expired, band (it would have traded too far from the last trades), steps (it has crossed too
+    many bounds of a liquidity pool). In a perpetual market also:
     margin (the account could not afford it), position (it was to reduce one that has ended),
     liquidation (of its account), withdrawn (it was that of a liquidation).
     """

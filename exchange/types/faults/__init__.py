@@ -72,5 +72,6 @@ from outcry.exchange.types.faults.orders import UnknownMarket as UnknownMarket
 from outcry.exchange.types.faults.orders import UnknownOrder as UnknownOrder
 from outcry.exchange.types.faults.orders import WouldMatch as WouldMatch
 from outcry.exchange.types.faults.orders import WrongExit as WrongExit
+from outcry.exchange.types.faults.pools import TooManySteps as TooManySteps
 
 keep_released_names(__name__)

@@ -1,0 +1,73 @@
+"""The interface through which a feature makes a liquidity pool the last maker at every price."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, Protocol
+
+from outcry.exchange.types.faults import TooManySteps
+
+if TYPE_CHECKING:
+    from outcry.exchange.matching.auctions import Clearing
+    from outcry.exchange.matching.book import BookSide
+    from outcry.exchange.money.accounts import Account
+    from outcry.primitives.liquidity.lots import Sweep
+
+POOL_ORDER: Final = 0  # in place of the maker's order in a trade with a pool
+ENVELOPE_STEPS_MAX: Final = 128  # then its later actions that reach a pool are refused with E670
+
+
+class StepMeter:
+    """Counts the steps that are planned in pools, and limits those of one envelope.
+
+    Only differences of `used` mean anything, so it is no part of the state.
+    """
+
+    def __init__(self) -> None:
+        self.used = 0
+        self._end = 0
+
+    def limit(self) -> None:
+        """Begin an envelope."""
+        self._end = self.used + ENVELOPE_STEPS_MAX
+
+    def lift(self) -> int:
+        """Refuse nothing from now on; the limit so far, for `resume`."""
+        end, self._end = self._end, 0
+        return end
+
+    def resume(self, end: int) -> None:
+        """Put a limit back in force."""
+        self._end = end
+
+    def check(self) -> None:
+        """Check that one more action may reach a pool. Errors: `TooManySteps`."""
+        if 0 < self._end <= self.used:
+            raise TooManySteps(f"the envelope has used its {ENVELOPE_STEPS_MAX} steps in pools")
+
+
+class LiquidityPool(Protocol):
+    """The pool of one book. It keeps `pool_key` of both sides up to date.
+
+    Its money is in the wallets of `account`, which the engine debits and credits.
+    """
+
+    account: Account
+    meter: StepMeter
+
+    def sweep(self, side: BookSide) -> Sweep:
+        """Begin to plan an order against its bids or asks."""
+
+    def commit(self, sweep: Sweep, price: int = 0) -> None:
+        """Carry out a sweep that is paid for, with a `price` in an auction."""
+
+    def depth(self, side: BookSide, levels: int, step: int) -> list[tuple[int, int]]:
+        """(key, lots) of its best levels, in multiples of `step` ticks."""
+
+    def clearing(self) -> Clearing | None:
+        """What an auction of book and pool would come to now."""
+
+    def hold_auction(self) -> None:
+        """Let book and pool meet at one price."""
+
+    def close(self) -> None:
+        """Trade no more: the market is closed."""

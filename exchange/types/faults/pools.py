@@ -1,0 +1,9 @@
+"""The errors of orders that reach a liquidity pool."""
+
+from outcry.exchange.types.faults.orders import ActionFault
+
+
+class TooManySteps(ActionFault, code="E670"):
+    """Earlier actions of the envelope have used up its 128 steps in liquidity pools."""
+
+    advice = "send this action in another envelope"

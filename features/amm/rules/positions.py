@@ -1,0 +1,173 @@
+"""Opens and ends the positions of all pools, and pays their earnings."""
+
+from bisect import bisect_left, insort
+from collections import Counter
+from collections.abc import Iterable
+
+from outcry.exchange.money.accounts import Account
+from outcry.features.amm.rules.claims import Position
+from outcry.features.amm.rules.cover import Cover
+from outcry.features.amm.rules.custody import Custody
+from outcry.features.amm.rules.deposits import Deposit, least_size, plan_deposit
+from outcry.features.amm.rules.pool import FEE_COUNTERS, Pool
+from outcry.features.amm.types import terms
+from outcry.features.amm.types.actions import AddLiquidity
+from outcry.features.amm.types.errors import PositionTooYoung, TooManyPositions, UnknownPosition
+from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved
+from outcry.primitives.liquidity.arithmetic import BASE, QUOTE
+from outcry.primitives.liquidity.lots import FINE
+
+
+class Positions:
+    """All positions of a network `by_number`, ascending; `opened` counts those so far."""
+
+    def __init__(self, custody: Custody, cover: Cover) -> None:
+        self.by_number: dict[int, Position] = {}
+        self.opened = 0
+        self._context, self._custody, self._cover = custody.context, custody, cover
+        self._ranks: list[tuple[int, int]] = []  # the largest first, then the oldest
+        self._owned: Counter[Account] = Counter()
+
+    def find(self, account: Account, number: int) -> Position:
+        """One of an account's positions. Errors: `UnknownPosition`."""
+        position = self.by_number.get(number)
+        if position is None or position.account is not account:
+            raise UnknownPosition(f"the account has no position {number}")
+        return position
+
+    def surplus(self) -> list[Position]:
+        """The smallest positions, beyond as many as a network keeps."""
+        return [self.by_number[number] for _, number in self._ranks[terms.POSITIONS_MAX :]]
+
+    # ---- opening ------------------------------------------------------------------------------
+
+    def plan(self, account: Account, pool: Pool, action: AddLiquidity, more: int = 0) -> Deposit:
+        """Check all but the funds for a position, if the owner had opened `more` before it.
+
+        Errors: `TooManyPositions`, `CoverRefused`, and those of `plan_deposit`.
+        """
+        if self._owned[account.owner] + more >= terms.OWNER_POSITIONS_MAX:
+            raise TooManyPositions(f"the owner has {terms.OWNER_POSITIONS_MAX} positions")
+        deposit = plan_deposit(pool, action)
+        if action.wants_cover:
+            self._cover.check(pool, action, deposit.move.end.tick)
+        return deposit
+
+    def add(self, account: Account, pool: Pool, action: AddLiquidity, source: bytes) -> None:
+        """Open a position.
+
+        From: an envelope of the account with scope TRADE.
+        Effects: the pool may move by less than a lot; `PoolTransfer` for that and for the
+            principal; `LiquidityAdded`.
+        Errors: `InsufficientFunds`, and those of `plan`; then nothing changed.
+        """
+        context, deposit = self._context, self.plan(account, pool, action)
+        for token in (BASE, QUOTE):
+            context.money.check_free(
+                account, pool.tokens[token], deposit.cost(token), "the position"
+            )
+        self.opened += 1
+        position = Position(
+            self.opened,
+            account,
+            pool,
+            action.lower,
+            action.upper,
+            deposit.liquidity,
+            context.time_ms,
+            deposit.principal,
+            deposit.sells,
+            inside=[],
+            collected=[0] * len(pool.tokens),
+        )
+        for token in (BASE, QUOTE):
+            self._pay(position, token, -deposit.move_cost[token], "move", source)
+            self._pay(position, token, -deposit.principal[token], "principal", source)
+        move = deposit.move
+        token, output = (BASE, move.base) if move.is_rising else (QUOTE, move.quote)
+        self._pay_network(position, token, output // FINE, "move", source)
+        pool.move(move)
+        if action.wants_cover:
+            self._cover.set_aside(position)
+        self.insert(position)
+        position.inside = position.growth()
+        pool.book.bids.changes += 1
+        pool.quote()
+        where = action.market, position.number, action.lower, action.upper
+        what = *deposit.principal, action.is_range_order, position.cover
+        context.engine.emit(LiquidityAdded(source, account.address, *where, *what))
+
+    def insert(self, position: Position) -> None:
+        """Keep a position that is paid for."""
+        self.by_number[position.number] = position
+        self._owned[position.account.owner] += 1
+        insort(self._ranks, _rank(position))
+        position.pool.insert(position)
+        self._custody.add(position)
+        self._cover.watch(position)
+
+    # ---- earnings and the end -----------------------------------------------------------------
+
+    def is_young(self, position: Position) -> bool:
+        """Whether a position would forfeit its earnings if it ended now."""
+        return self._context.time_ms - position.since_ms < terms.YOUNG_MS
+
+    def check_collectable(self, position: Position) -> None:
+        """Check that a position may collect. Errors: `PositionTooYoung`."""
+        if self.is_young(position):
+            raise PositionTooYoung(f"position {position.number} is less than a minute old")
+
+    def collect(self, position: Position, source: bytes) -> None:
+        """Pay out a position's earnings, to the network if it is young. Effects: `PoolTransfer`.
+
+        Other providers do not get a forfeit: one of them could be the same person.
+        """
+        position.pool.accrue()
+        for counter, units in enumerate(position.earned()):
+            position.collected[counter] += units
+            if self.is_young(position):
+                self._pay_network(position, counter, units, "forfeit", source)
+            else:
+                reason = "fees" if counter < FEE_COUNTERS else "rewards"
+                self._pay(position, counter, units, reason, source)
+        position.inside = position.growth()
+
+    def remove(self, positions: Iterable[Position], reason: str, source: bytes) -> None:
+        """End positions. Effects: `PoolTransfer` for what each holds, and `LiquidityRemoved`."""
+        ending = list(positions)
+        for position in ending:
+            account, pool, principal = position.account, position.pool, position.principal()
+            self.collect(position, source)
+            for token, units in enumerate(principal):
+                self._pay(position, token, units, "principal", source)
+            self._cover.release(position)
+            self._custody.remove(position)
+            pool.delete(position)
+            del self.by_number[position.number]
+            del self._ranks[bisect_left(self._ranks, _rank(position))]
+            self._owned[account.owner] -= 1
+            pool.book.bids.changes += 1
+            what = pool.book.market, position.number, *principal, reason
+            self._context.engine.emit(LiquidityRemoved(source, account.address, *what))
+        for pool in {position.pool for position in ending}:
+            pool.quote()
+
+    def _pay(
+        self, position: Position, counter: int, units: int, reason: str, source: bytes
+    ) -> None:
+        pool, to = position.pool, position.account
+        self._custody.transfer(
+            to, pool, pool.tokens[counter], units, reason, source, position.number
+        )
+
+    def _pay_network(
+        self, position: Position, counter: int, units: int, reason: str, source: bytes
+    ) -> None:
+        pool, to = position.pool, self._context.accounts.fees
+        self._custody.transfer(
+            to, pool, pool.tokens[counter], units, reason, source, position.number
+        )
+
+
+def _rank(position: Position) -> tuple[int, int]:
+    return -least_size(position), position.number

@@ -1,0 +1,105 @@
+"""The actions of providers, sponsors, and traders who convert or borrow."""
+
+from typing import Annotated, Final
+
+import msgspec
+
+from outcry.exchange.types.actions import Action, MarketId, PositivePrice, TokenId
+from outcry.exchange.types.genesis import FeePpm, Units
+from outcry.exchange.types.scopes import Scope
+from outcry.features.listings.types import OpenMarket
+from outcry.primitives.codec import Bytes20, Unsigned
+from outcry.primitives.liquidity.arithmetic import POOL_TICKS_MAX
+
+ROUTE_MARKETS_MAX: Final = 3  # a longer route: refused with E101
+REWARD_DAYS_MAX: Final = 90  # a longer reward: refused with E101
+
+PoolTick = Annotated[int, msgspec.Meta(ge=-POOL_TICKS_MAX, le=POOL_TICKS_MAX)]
+Route = Annotated[list[MarketId], msgspec.Meta(min_length=1, max_length=ROUTE_MARKETS_MAX)]
+
+
+class AddLiquidity(Action, tag=80):
+    """Open a position from pool tick `lower` to `upper`, for at most `base` and `quote` units.
+
+    The pool's price must be from `lowest` to `highest` ticks, or less than a lot away. A range
+    order holds one token, and ends when that is sold.
+    """
+
+    market: MarketId
+    lower: PoolTick
+    upper: PoolTick
+    base: Unsigned
+    quote: Unsigned
+    lowest: PositivePrice
+    highest: PositivePrice
+    is_range_order: bool = False
+    wants_cover: bool = False
+
+
+class RemoveLiquidity(Action, tag=81):
+    """End a position, and get its tokens and earnings."""
+
+    position: Unsigned
+
+
+class Collect(Action, tag=82):
+    """Get the earnings of a position that is a minute old."""
+
+    position: Unsigned
+
+
+class FundReward(Action, tag=83):
+    """Let `units` of a token flow evenly to a pool's liquidity in range, for so many days."""
+
+    scope = Scope.TRANSFER | Scope.WITHDRAW
+
+    market: MarketId
+    token: TokenId
+    units: Units
+    days: Annotated[int, msgspec.Meta(ge=1, le=REWARD_DAYS_MAX)]
+
+
+class SetCover(Action, tag=84):
+    """Offer `units` of the quote token as cover for new positions; 0 takes back what is free."""
+
+    scope = Scope.TRANSFER | Scope.WITHDRAW
+
+    market: MarketId
+    units: Unsigned
+
+
+class Convert(Action, tag=85):
+    """Trade `token` through `markets`: give at most `give` units, and get at least `get`.
+
+    If it `is_exact_output`, it gives as little as it can. Otherwise it gets as much as it can.
+    """
+
+    token: TokenId
+    markets: Route
+    give: Units
+    get: Units
+    is_exact_output: bool
+
+
+class ConvertAndPay(Convert, tag=86):
+    """Convert, and pay the account `to` the exact output, or else all of it."""
+
+    scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
+
+    to: Bytes20
+
+
+class FlashLoan(Action, tag=87):
+    """Borrow `units` of a token until the end of an envelope that has `Together`."""
+
+    token: TokenId
+    units: Units
+
+
+class OpenMarketWithPoolFee(Action, tag=88):
+    """Open a spot market whose pool takes a fee of 100, 500, 3,000 or 10,000 millionths."""
+
+    scope = OpenMarket.scope
+
+    listing: OpenMarket
+    fee_ppm: FeePpm
