@@ -475,7 +475,7 @@ class Engine(Tape):
             self.stirred = len(self._events)  # never 0: a reopening has emitted its event
         while left:
             bid, ask = bids.levels[bids.keys[-1]].head, asks.levels[asks.keys[-1]].head
-            lots = min(bid.remaining, ask.remaining)
+            lots = min(left, bid.remaining, ask.remaining)
             maker, taker = (bid, ask) if bid.number < ask.number else (ask, bid)
             maker_fee = self._settle(maker, lots, found.price)
             taker_fee = self._settle(taker, lots, found.price)
