@@ -1,0 +1,18 @@
+"""Limits in docs/internals/liquidity.md."""
+
+from outcry.exchange.matching.pools import ENVELOPE_STEPS_MAX
+from outcry.features.amm.rules.mean import HOURS
+from outcry.features.amm.types import terms
+from outcry.primitives.liquidity.curve import SPACINGS_PER_STEP, STEPS_MAX
+
+FIGURES = [
+    f"at most {terms.CONVERSION_PPM_MAX / 10_000}% divided",
+    f"the last {HOURS} to {HOURS + 1} hours",
+    f"After {terms.COVER_MS // terms.DAY_MS} days",
+    f"each {SPACINGS_PER_STEP}th possible bound | {STEPS_MAX} |",
+    f"refused plans included | {ENVELOPE_STEPS_MAX} |",
+    f"of an owner | {terms.OWNER_POSITIONS_MAX} |",
+    f"of a network | {terms.POSITIONS_MAX:,} |",
+    f"of its cover | {terms.SPONSORS_MAX} |",
+    f"a size of {terms.DEPOSIT_SIZES_MIN:,}, and a range order {terms.RANGE_ORDER_LOTS_MIN} lots",
+]
