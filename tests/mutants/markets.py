@@ -139,8 +139,8 @@ def keep_what_a_bid_reserved() -> AbstractContextManager[None]:
 def pay_the_best_bid() -> AbstractContextManager[None]:
     return changed(
         (
-            "self._trade_all(book, found)",
-            "self._trade_all(book, found._replace(price=book.bids.best.price))",
+            "self.trade_all(book, found)",
+            "self.trade_all(book, found._replace(price=book.bids.best.price))",
         )
     )
 

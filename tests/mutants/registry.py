@@ -59,6 +59,7 @@ GROUPS = (
     "perpetuals",
     "notes",
     "loans",
+    "liquidity",
 )
 
 NOT_PLANTED = {

@@ -13,6 +13,7 @@ from tests.mutants import (
     invariants,
     keeping,
     leases,
+    liquidity,
     loans,
     markets,
     naming,
@@ -76,6 +77,7 @@ INVARIANTS = "".join(
         perpetuals,
         notes,
         loans,
+        liquidity,
     )
 )
 MUTANTS = {mutant.name: mutant for mutant in all_mutants()}

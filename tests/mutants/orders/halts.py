@@ -78,10 +78,8 @@ def take_what_is_too_good() -> AbstractContextManager[None]:
 
 
 def halt_before_parting() -> AbstractContextManager[None]:
-    parting = "return left, carry, self.part_from_own(account, action, against, limit_key)"
-    return changed(
-        (f"book.call()\n        {parting}", 'book.call()\n        return left, carry, ""')
-    )
+    parting = "return self.part_from_own(account, action, against, limit_key)"
+    return changed((f"book.call()\n        {parting}", 'book.call()\n        return ""'))
 
 
 def follow_every_trade() -> AbstractContextManager[None]:

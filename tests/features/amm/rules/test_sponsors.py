@@ -1,0 +1,100 @@
+"""Rewards and cover pay providers out of what sponsors have deposited."""
+
+import pytest
+
+from outcry.exchange.types.actions import CloseAccount, Side
+from outcry.features.amm.rules.mean import HOUR_MS, MeanTick
+from outcry.features.amm.types.actions import Collect, FundReward, RemoveLiquidity, SetCover
+from outcry.features.amm.types.terms import COVER_MS, DAY_MS, SPONSORS_MAX
+from tests.features.amm.rules.world import (
+    DEPOSIT,
+    FUNDS,
+    USD,
+    A,
+    B,
+    LiquidityWorld,
+    add,
+    paid,
+    take,
+)
+
+WIDE = -12_000, 12_000
+
+
+def test_a_reward_flows_to_the_liquidity_in_range_and_the_rest_returns():
+    world = LiquidityWorld()
+    world.do(world.carol, FundReward(0, B, 8_000, 2))
+    world.wait(DAY_MS)
+    world.do(world.alice, add(), add(base=3 * DEPOSIT, quote=3 * DEPOSIT), add(60, 120))
+    assert paid(world.wait(2 * DAY_MS), "reward_funding") == pytest.approx(4_000, abs=1)
+    earned = [paid(world.do(world.alice, Collect(number)), "rewards") for number in (1, 2, 3)]
+    assert earned == pytest.approx([1_000, 3_000, 0], abs=1)
+
+
+def test_the_smallest_reward_reaches_the_largest_liquidity():
+    world = LiquidityWorld(pool_fees_ppm=[100] * 3)
+    world.provide(-1, 1, FUNDS, FUNDS)
+    world.do(world.carol, FundReward(0, B, 1_000, 90))
+    for _ in range(9):
+        world.wait(10 * DAY_MS)
+        world.do(world.bob, take(Side.BUY, 1))
+    assert paid(world.do(world.alice, Collect(1)), "rewards") >= 999
+
+
+def test_only_a_larger_reward_ends_the_smallest_and_its_sponsor_cannot_take_it_back():
+    world = LiquidityWorld()
+    world.do(world.carol, *(FundReward(0, B, 2_000 + more, 1) for more in range(SPONSORS_MAX)))
+    assert world.refusals(world.bob, FundReward(0, A, 2_000, 1)) == {"E674"}
+    assert paid(world.do(world.bob, FundReward(0, A, 2_001, 1)), "reward_funding") == -1
+    world.do(world.bob, CloseAccount())
+    assert len(world.pool.rewards) == SPONSORS_MAX
+
+
+def covered(cover=DEPOSIT):
+    world = LiquidityWorld()
+    world.do(world.carol, SetCover(0, cover))
+    return world, world.provide(*WIDE, wants_cover=True)
+
+
+@pytest.mark.parametrize("price", [12_000, 30_000])
+def test_cover_pays_the_loss_against_holding_up_to_what_was_set_aside(price):
+    world, position = covered()
+    assert position.cover == DEPOSIT // 10
+    world.do(world.bob, take(Side.BUY, 10**6, price))
+    (base, quote), now = position.principal(), 1.0001**world.pool.curve.point.tick
+    loss = (DEPOSIT - base) * now + DEPOSIT - quote - position.earned()[1]
+    units = paid(world.wait(COVER_MS), "cover")
+    assert units == pytest.approx(min(loss, DEPOSIT // 10), rel=1e-4)
+    world.do(world.carol, SetCover(0, 0))
+    assert world.gains(world.carol) == [0, -units, 0]
+
+
+def test_a_price_that_is_pushed_at_the_end_brings_no_cover():
+    world, _ = covered()
+    world.wait(COVER_MS - 1_000)
+    world.do(world.bob, take(Side.BUY, 10**6, 30_000))
+    assert paid(world.wait(1_000), "cover") == 0
+
+
+def test_what_is_set_aside_returns_only_when_the_position_ends():
+    world, position = covered(5_000)
+    world.do(world.carol, SetCover(0, 0))
+    assert world.gains(world.carol)[USD] == -position.cover == -5_000
+    assert paid(world.do(world.alice, RemoveLiquidity(1)), "cover") == 0
+    assert world.gains(world.carol)[USD] == 0
+
+
+def test_cover_needs_a_sponsor_a_wide_range_and_a_usual_price():
+    world, _ = covered()
+    assert world.refusals(world.bob, add(*WIDE, market=1, wants_cover=True)) == {"E678"}
+    assert world.refusals(world.bob, add(wants_cover=True)) == {"E678"}
+    world.wait(HOUR_MS)
+    world.do(world.bob, take(Side.BUY, 10**6, 10_200))
+    assert world.refusals(world.bob, add(*WIDE, wants_cover=True)) == {"E678"}
+
+
+def test_the_mean_weighs_the_last_day_by_time():
+    mean = MeanTick()
+    mean.advance(0, 5)
+    mean.advance(-400, 9 * DAY_MS)
+    assert [mean.at(400, 9 * DAY_MS + hours * HOUR_MS) for hours in (0, 6, 24)] == [-400, -200, 400]
