@@ -17,6 +17,7 @@ from outcry.exchange.types.tokens import AdmittedToken
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature
     from outcry.exchange.orders.action_context import ActionContext
+    from outcry.exchange.orders.together import GroupRules
     from outcry.exchange.validators import ValidatorRegistry
 
 F = TypeVar("F", bound="Feature")
@@ -74,6 +75,7 @@ class ExchangeContext:
         self.reasons = Reasons()
         self.features: dict[type[Feature], Feature] = {}
         self.registry: ValidatorRegistry | None = None
+        self.groups: GroupRules | None = None
         self.act: Callable[[ActionContext], None] = _no_dispatcher
         """Executes or queues an action; set by the exchange."""
         self.look: Callable[[], None] = _no_op
