@@ -14,6 +14,7 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.types.events import ActionRejected, Deposited, Rejected
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features.atomicity import check_atomicity
 from tests.all_features.blocks import Blocks
 from tests.all_features.conservation import check_conservation, check_reservations
 from tests.all_features.findings import Finding, Outcome, Violation, require
@@ -99,6 +100,8 @@ class History:
         check_conservation(exchange, self._ledger.supply)
         self._check = "reservations"
         check_reservations(exchange)
+        self._check = "atomicity"
+        check_atomicity(exchange, block, result)
         self._check = "events"
         for event in result.events:
             codec.decode(type(event), codec.encode(event), bytes_max=AMOUNT_MAX)

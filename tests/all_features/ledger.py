@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from outcry.exchange import BlockInput, BlockResult, EntryKind, Exchange, VerdictInput
+from outcry.exchange.matching.pools import POOL_ORDER
 from outcry.exchange.money.system_accounts import (
     fee_collector_address,
     insurance_address,
@@ -23,6 +24,7 @@ from outcry.exchange.money.system_accounts import (
 from outcry.exchange.types import events
 from outcry.exchange.types.actions import Place, Side
 from outcry.exchange.types.genesis import PPM, margin_token
+from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved, PoolTransfer
 from outcry.features.leases.types import Leased
 from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
@@ -44,6 +46,7 @@ from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require
 from tests.all_features.mandates import ANY, Mandates
+from tests.all_features.pool_ledger import PoolLedger
 
 NO_SOURCE = bytes(32)
 WALLET, STAKE, MARGIN, POSITION = "wallet", "stake", "margin", "position"
@@ -87,6 +90,7 @@ class Ledger:
         """These also get shares of fees, which no event tells; the fee collector pays them."""
         self.balances = held_in(exchange)
         self.supply = [0] * len(genesis.tokens)
+        self.liquidity = PoolLedger(exchange, self.mandates)
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
         self.funding: Counter[tuple[bytes, int]] = Counter()
@@ -224,7 +228,10 @@ def _filled(ledger: Ledger, event: events.Filled) -> None:
         (event.maker, event.maker_account, event.side.opposite, event.maker_fee),
         (event.taker, event.taker_account, event.side, event.taker_fee),
     ):
-        _use_order(ledger, number, account, side, event)
+        if number == POOL_ORDER:
+            ledger.liquidity.trade(event)
+        else:
+            _use_order(ledger, number, account, side, event)
         _settle(ledger, account, side, fee, event)
 
 
@@ -297,7 +304,7 @@ def _withdrawn(ledger: Ledger, event: events.Withdrawn) -> None:
 def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     """Rule: an isolated subaccount returns its margin to the main account."""
     owner_of = ledger.mandates.owner_of
-    purposes = [("pay", event.token, event.recipient)]
+    purposes = [("pay", token, event.recipient) for token in (event.token, ANY)]
     if owner_of(event.recipient) == owner_of(event.account):
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
@@ -307,6 +314,16 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
 
 
 rule(Isolated)(lambda ledger, event: ledger.isolated.add(event.subaccount))
+
+
+@rule(PoolTransfer)
+def _pool_transfer(ledger: Ledger, event: PoolTransfer) -> None:
+    ledger.liquidity.transfer(event)
+    ledger.move(ledger.liquidity.address, event.account, event.token, event.units)
+
+
+rule(LiquidityAdded)(lambda ledger, event: ledger.liquidity.open(event))
+rule(LiquidityRemoved)(lambda ledger, event: ledger.liquidity.end(event))
 
 
 @rule(Leased)

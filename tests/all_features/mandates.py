@@ -22,6 +22,7 @@ from outcry.exchange.types.events import Authorized, Rejected
 from outcry.exchange.types.faults import SealedWrongly
 from outcry.exchange.types.genesis import ExchangeGenesis, margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
+from outcry.features.amm.types import actions as amm
 from outcry.features.leases.types import Lease
 from outcry.features.loans.types import actions as loans
 from outcry.features.notes.types import actions as notes
@@ -30,7 +31,7 @@ from outcry.features.staking.types.actions import Join, TopUp
 from outcry.primitives.faults import RemoteFault
 from tests.all_features.findings import Violation, require
 
-ANY = None  # in place of the side or the price of a trade
+ANY = None  # in place of the side or the price of a trade, or the token of a payment
 ALL = 1 << 128  # in place of an amount
 
 Purpose = tuple[object, ...]
@@ -198,6 +199,26 @@ class Mandates:
                 yield from self._bond("proof")
             case loans.Bid():
                 yield ("bid", action.token, action.discount_ppm), action.units
+            case _:
+                yield from _allowed_in_pools(action)
+
+
+def _allowed_in_pools(action: core.Action) -> Iterator[tuple[Purpose, int]]:
+    """The amounts of a conversion are checked in `atomicity`."""
+    match action:
+        case amm.AddLiquidity():
+            yield ("provide", action.market, "base"), action.base
+            yield ("provide", action.market, "quote"), action.quote
+        case amm.RemoveLiquidity():
+            yield ("remove", action.position), 1
+        case amm.FundReward():
+            yield ("reward_funding", action.market, action.token), action.units
+        case amm.SetCover():
+            yield ("cover_funding", action.market, "quote"), action.units
+        case amm.Convert():
+            yield from ((("trade", market, ANY, 0), ALL) for market in action.markets)
+            if isinstance(action, amm.ConvertAndPay):
+                yield ("pay", ANY, action.to), action.get if action.is_exact_output else ALL
 
 
 @cache

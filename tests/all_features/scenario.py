@@ -36,17 +36,18 @@ OWNERS = (*(validator.evm for validator in VALIDATORS), b"\x01" * 20, b"\x02" * 
 """Everybody trades. The first four also are the operators and the nodes of the first validators."""
 
 TOPICS = (
-    "orders", "triggers", "parents", "auctions", "offers", "margin", "listings",
+    "orders", "triggers", "parents", "auctions", "offers", "margin", "listings", "liquidity",
     "money", "staking", "people", "notes", "loans", "resolutions",
 )  # fmt: skip
 """The groups of actions. Consecutive seeds take turns in having each as their main topic."""
 
-COMPANIONS = dict.fromkeys(("parents", "listings", "margin"), ("triggers",))
+COMPANIONS = dict.fromkeys(("parents", "listings", "margin", "liquidity"), ("triggers",))
 """The topics that come with a main one: orders that wait are still there when something ends."""
 
 LIMITS = re.compile(
     r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED)_ITEMS_MAX"
     r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|IMPACT_ORDERS_MAX"
+    r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -115,6 +116,7 @@ def scenario_of(seed: int) -> Scenario:
     genesis = _genesis(rng, main)
     usual = tuple(10 ** (token.decimals + 6) for token in genesis.tokens)
     focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
+    focus["liquidity"] = "spot"
     has_small_limits = rng.random() < 0.3
     return Scenario(
         seed=seed,

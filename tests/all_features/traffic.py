@@ -23,12 +23,14 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.faults import BadSignature, MalformedEnvelope, OversizedEnvelope
 from outcry.exchange.types.scopes import NOBODY, SCOPE_ALL, Scope
 from outcry.exchange.types.subaccounts import subaccount_address
+from outcry.features.amm.types.actions import FlashLoan
 from outcry.features.perpetuals.types.actions import AddMargin, RemoveMargin, SetLeverage
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.sealing import BadSeal, Sealed
 from tests.all_features.actions import ACTIONS, Row
+from tests.all_features.pool_actions import rest_of_group
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM
 from tests.all_features.values import SUBACCOUNTS, Draw
 from tests.exchange.world import DOMAIN, NETWORK, InboxChain
@@ -160,6 +162,8 @@ class Traffic:
         draw, market = self.draw, self.draw.market
         rows = [first or self._row(), *(self._row() for _ in range(draw.one(0, 0, 0, 1, 3)))]
         actions = [self._action(row) for row in rows]
+        if isinstance(actions[0], FlashLoan):
+            return [actions[0], *rest_of_group(draw)]
         if draw.account.open_count and draw.chance(0.1 if draw.market == market else 0.8):
             actions.append(self._action(ACTIONS[Cancel]))
         return actions

@@ -25,6 +25,7 @@ from outcry.exchange.types.actions import (
     Side,
 )
 from outcry.exchange.types.subaccounts import subaccount_address
+from outcry.features.amm.types.terms import pools_address
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.scenario import AUCTION_MARKET, OWNERS, TOKENS, Scenario
@@ -40,6 +41,7 @@ ADDRESSES = (
         of(NETWORK)
         for of in (fee_collector_address, insurance_address, pool_address, reserve_address)
     ),
+    pools_address(NETWORK),
     VAULT,
     b"\x57" * 20,
 )

@@ -1,0 +1,64 @@
+"""The check that groups and conversions happen whole or not at all, and within their bounds."""
+
+from collections import Counter
+from collections.abc import Sequence
+
+from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
+from outcry.exchange.types.actions import Side, Together
+from outcry.exchange.types.events import (
+    ActionRejected,
+    Armed,
+    Event,
+    Fenced,
+    Filled,
+    Placed,
+    Rejected,
+)
+from outcry.features.amm.types.actions import Convert, FlashLoan
+from outcry.features.amm.types.events import Converted, FlashLoanRepaid
+from tests.all_features.findings import require
+
+
+def check_atomicity(exchange: Exchange, block: BlockInput, result: BlockResult) -> None:
+    """Errors: `Violation`."""
+    for item in block.transactions:
+        actions = item.actions if isinstance(item, Admitted) else ()
+        if any(isinstance(action, Together | Convert) for action in actions):
+            _check_envelope(exchange, item, result.events)
+
+
+def _check_envelope(exchange: Exchange, item: Admitted, events: Sequence[Event]) -> None:
+    own = [event for event in events if getattr(event, "source", None) == item.id]
+    kinds = list(map(type, own))
+    if Rejected in kinds:
+        require(set(kinds) <= {Rejected, ActionRejected, Fenced}, "a refused envelope has effects")
+        return
+    refused = {event.position for event in own if type(event) is ActionRejected}
+    if Together in map(type, item.actions):
+        # An order that waits may be triggered in the same block, and be refused then.
+        armed = {event.position for event in own if type(event) is Armed}
+        require(refused <= armed, f"a group has passed its trial, and {refused} are refused")
+        lent = sum(one.units for one in item.actions if type(one) is FlashLoan)
+        repaid = sum(one.units for one in own if type(one) is FlashLoanRepaid)
+        require(lent == repaid, f"a group has borrowed {lent} units, and repaid {repaid}")
+    done = [one for at, one in enumerate(item.actions) if at not in refused]
+    ends = [at for at, kind in enumerate(kinds) if kind is Converted]
+    for action, end in zip((one for one in done if isinstance(one, Convert)), ends, strict=True):
+        orders = [one.order for one in own[:end] if type(one) is Placed][-len(action.markets) :]
+        fills = [one for one in events if type(one) is Filled and one.taker in orders]
+        _check_conversion(exchange, action, own[end], fills)
+
+
+def _check_conversion(
+    exchange: Exchange, action: Convert, told: Converted, fills: Sequence[Filled]
+) -> None:
+    require(told.given <= action.give and told.got >= action.get, f"{told} is beyond its bounds")
+    left = Counter({action.token: told.given})
+    left[told.got_token] -= told.got
+    for fill in fills:
+        market, is_purchase = exchange.markets[fill.market], fill.side is Side.BUY
+        bought = fill.size if is_purchase else -fill.size
+        left[market.base] += bought * market.lot_units
+        left[market.quote] -= bought * fill.price * market.tick_units
+        left[market.base if is_purchase else market.quote] -= fill.taker_fee
+    require(min(left.values()) >= 0, f"the trades have cost more than {told} says")
