@@ -57,6 +57,14 @@ CREATE INDEX margin_entries_traded ON margin_entries(account, market, position) 
 CREATE INDEX private_trades_of_owner_in_market ON private_trades(owner, market, position);
 CREATE INDEX private_trades_of_taker_in_market ON private_trades(taker, market, position);
 """
+_LIQUIDITY_TABLE: Final = """
+CREATE TABLE liquidity_entries(
+    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, account BLOB NOT NULL,
+    market INTEGER NOT NULL, number INTEGER NOT NULL, kind TEXT NOT NULL, token INTEGER NOT NULL,
+    units INTEGER NOT NULL, ended TEXT NOT NULL, position INTEGER PRIMARY KEY
+) STRICT;
+CREATE INDEX liquidity_entries_of_account ON liquidity_entries(account, position);
+"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
@@ -171,6 +179,7 @@ CREATE INDEX chat_of_room ON chat(room, position);
 """
     + _CLAIM_TABLES
     + _ACTIVITY_INDEXES
+    + _LIQUIDITY_TABLE
 )
 
 
@@ -203,6 +212,11 @@ def _index_activity(connection: apsw.Connection) -> None:
     connection.execute(_ACTIVITY_INDEXES)
 
 
+def _note_liquidity(connection: apsw.Connection) -> None:
+    """The history of liquidity providers and sponsors is kept."""
+    connection.execute(_LIQUIDITY_TABLE)
+
+
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -214,6 +228,7 @@ LAYOUT: Final = Layout(
         Migration("0.2.0", _note_margin),
         Migration("0.3.0", _index_claims),
         Migration("0.3.0", _index_activity),
+        Migration("0.3.0", _note_liquidity),
     ),
     readable=11,
 )

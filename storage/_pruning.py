@@ -22,7 +22,7 @@ def prune(connection: apsw.Connection, below: int) -> Iterator[Freed]:
     yield from _prune_transactions(connection, below)
     yield from _prune_orders(connection, below)
     yield from _prune_trades(connection, below)
-    yield from _prune_margin(connection, below)
+    yield from _prune_entries(connection, below)
     yield from _prune_days(connection, below)
     yield from _prune_heights(connection, below)
 
@@ -95,9 +95,9 @@ def _delete_trades(
             yield _delete(connection, "trades WHERE market = ? AND number = ?", market, number)
 
 
-def _prune_margin(connection: apsw.Connection, below: int) -> Iterator[Freed]:
+def _prune_entries(connection: apsw.Connection, below: int) -> Iterator[Freed]:
     """Positions ascend with heights: the first page that is not all old ends the search."""
-    for table in ("margin_entries", "instalments", "liquidations"):
+    for table in ("margin_entries", "instalments", "liquidations", "liquidity_entries"):
         page = f"SELECT position FROM {table} ORDER BY position LIMIT ?"
         old = f"{table} WHERE position IN ({page}) AND height < ?"
         while (freed := _delete(connection, old, _PAGE_ROWS, below)).rows:

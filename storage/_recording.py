@@ -84,6 +84,7 @@ _SHORTENED_ROWS: Final = {
     "margin_entries": "INSERT OR FAIL INTO margin_entries SELECT *, NULL FROM ({rows})",
     "instalments": "INSERT INTO instalments SELECT *, NULL FROM ({rows})",
     "liquidations": "INSERT INTO liquidations SELECT *, NULL FROM ({rows})",
+    "liquidity_entries": "INSERT INTO liquidity_entries SELECT *, NULL FROM ({rows})",
 }
 
 
@@ -222,7 +223,8 @@ def _fills(records: Sequence[ChainRecord]) -> dict[_Key, _Fill]:
     found: dict[_Key, _Fill] = {}
     for trade in _rows(records, "trades"):
         market, size, notional = trade.market, trade.size, trade.price * trade.size
-        _add(found, (market, trade.maker_order), (size, notional, trade.maker_fee))
+        if trade.maker_order:  # a liquidity pool has no order
+            _add(found, (market, trade.maker_order), (size, notional, trade.maker_fee))
         _add(found, (market, trade.taker_order), (size, notional, trade.taker_fee))
     for row in _rows(records, "filled"):
         _add(found, (row.market, row.order), (row.size, row.notional, row.fee))

@@ -17,6 +17,7 @@ from outcry.storage.rows import (
     ChatRow,
     FlowRow,
     KeyRow,
+    LiquidityEntryRow,
     OpeningBalanceRow,
     OrderRow,
     PrivateTradeRow,
@@ -149,6 +150,19 @@ class Queries(CandleQueries, MarginQueries):
             for table, column in _MARKETS_BY_ACCOUNT:
                 rows += connection.execute(sql.format(table, column), (account,))
         return {market for (market,) in rows}
+
+    def liquidity_entries(
+        self, account: bytes, limit: int, before: int | None = None
+    ) -> list[LiquidityEntryRow]:
+        """An account's transfers to and from liquidity pools, newest first."""
+        return self._many(
+            LiquidityEntryRow,
+            f"""SELECT {", ".join(LiquidityEntryRow._fields)} FROM liquidity_entries
+            WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?""",
+            account,
+            cursor(before),
+            rows_at_most(limit),
+        )
 
     def private_trades(
         self,

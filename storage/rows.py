@@ -311,6 +311,25 @@ class MarginEntryRow(NamedTuple):
     position: int = 0
 
 
+class LiquidityEntryRow(NamedTuple):
+    """An account has got `units` from a market's liquidity pool, or below 0 has paid them.
+
+    `number` is that of the liquidity position, and `ended` says why it has ended in this block.
+    See `MarginEntryRow` for `position`.
+    """
+
+    height: int
+    time_ms: int
+    account: bytes
+    market: int
+    number: int
+    kind: str
+    token: int
+    units: int
+    ended: str
+    position: int = 0
+
+
 class InstalmentRow(NamedTuple):
     """A funding instalment of `rate_ppm`, longs to shorts; see `MarginEntryRow` for `position`."""
 
@@ -386,3 +405,4 @@ class ChainRecord:
     margin_entries: Sequence[MarginEntryRow] = ()
     instalments: Sequence[InstalmentRow] = ()
     liquidations: Sequence[LiquidationRow] = ()
+    liquidity_entries: Sequence[LiquidityEntryRow] = ()

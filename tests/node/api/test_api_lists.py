@@ -18,11 +18,16 @@ from outcry.client.transport import pages
 from outcry.exchange import queries
 from outcry.exchange.admission import SINCE
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
+from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, MARKETS_EVER_ITEMS_MAX, Offer
 from outcry.exchange.types.genesis import TIERS_ITEMS_MAX, TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
+from outcry.features.amm.service.routes import SHOWN_REWARDS_MAX
+from outcry.features.amm.service.views import SHOWN_BOUNDS_MAX
+from outcry.features.amm.types.queries import DEPTH_MARKETS_MAX
+from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
@@ -52,7 +57,8 @@ SMALL_ITEMS_MAX = 5_000
 CURSORS = {
     "before": """Trades.trades Orders.orders OfferList.offers PrivateTrades.trades OwnTrades.trades
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
-        MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages""",
+        MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
+        LiquidityHistory.entries""",
     "after": "BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
     "from": "Candles.candles Blocks.blocks",
     "since_ms": "SealedMessages.messages",
@@ -62,12 +68,13 @@ BOUNDS = [
         TOKENS_ITEMS_MAX,
         """Tokens.tokens FeesView.collected AccountView.balances RiskView.holdings PoolView.tokens
         InsuranceView.bought MarginView.collateral CarrierView.fees LoansView.pledges
-        RoundView.seized SettlementView.tokens SourceView.rates_ppm""",
+        RoundView.seized SettlementView.tokens SourceView.rates_ppm LiquidityPositionView.rewards""",
     ),
     (
         MARKETS_EVER_ITEMS_MAX,
         """Markets.markets AllStatistics.statistics Perpetuals.markets OracleView.markets
-        SourceView.prices MarginView.positions MarginView.leverage""",
+        SourceView.prices MarginView.positions MarginView.leverage LiquidityPools.pools
+        AccountLiquidity.cover""",
     ),
     (
         VALIDATORS_ITEMS_MAX,
@@ -98,9 +105,15 @@ BOUNDS = [
     (DECISIONS.in_room, "Decisions.messages"),
     (FILES_PER_ACCOUNT_MAX, "Files.files"),
     (LEASES_PER_OWNER_ITEMS_MAX, "LeasesOfAccount.leases"),
+    (OWNER_POSITIONS_MAX, "AccountLiquidity.positions"),
+    (SPONSORS_MAX, "LiquidityPoolView.rewards LiquidityPoolDetail.rewards"),
+    (DEPTH_MARKETS_MAX, "MarketDepths.markets"),
     # The best, the newest or the first ones, as the route says: nothing worse displaces them.
     (BOOK_LEVELS_MAX, "BookView.bids BookView.asks"),
     (QUERY_ROWS_MAX, "AccountFills.fills Activity.fills"),
+    (FOK_MAKERS_MAX, "MarketDepthView.bids MarketDepthView.asks"),
+    (2 * SHOWN_BOUNDS_MAX, "LiquidityPoolDetail.bounds CurveView.bounds"),
+    (SHOWN_REWARDS_MAX, "AccountLiquidity.rewards"),
     (POINTS_MAX, "ValueHistory.points"),
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]

@@ -1,0 +1,39 @@
+"""Builds the history rows of providers and sponsors."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from outcry.exchange import Event
+from outcry.features.amm.types.events import LiquidityRemoved, PoolTransfer
+from outcry.node.execution.history import Events
+from outcry.node.execution.recorder import Recorder
+from outcry.storage import ChainRecord, LiquidityEntryRow
+
+
+class LiquidityRecorder(Recorder):
+    """The recorder of all transfers between accounts and pools."""
+
+    def add_block(
+        self, record: ChainRecord, _events: Sequence[Event], by_type: Events
+    ) -> ChainRecord:
+        if not by_type[PoolTransfer]:
+            return record
+        ended = {event.position: event.reason for event in by_type[LiquidityRemoved]}
+        rows = [
+            LiquidityEntryRow(
+                height=record.block.height,
+                time_ms=record.block.time_ms,
+                account=event.account,
+                market=event.market,
+                number=event.position,
+                kind=event.reason,
+                token=event.token,
+                units=event.units,
+                ended=ended.get(event.position, ""),
+            )
+            for event in by_type[PoolTransfer]
+        ]
+        return replace(record, liquidity_entries=rows)
+
+
+RECORDERS = [LiquidityRecorder()]

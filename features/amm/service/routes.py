@@ -1,0 +1,109 @@
+"""Routes about liquidity pools, and about the positions and the history of an account."""
+
+from typing import Final
+
+from outcry.answers.parameters import AccountQuery
+from outcry.answers.queries import Nothing
+from outcry.exchange import Exchange
+from outcry.features.amm.rules import Amm
+from outcry.features.amm.service import views
+from outcry.features.amm.types import queries, responses
+from outcry.features.amm.types.errors import NoLiquidityPool
+from outcry.features.amm.types.queries import DepthsQuery, LiquidityHistoryQuery, LiquidityPoolQuery
+from outcry.node.api.route import Call, Route
+from outcry.node.api.routes.markets import market_id
+from outcry.node.api.texts import unhexed
+
+SHOWN_REWARDS_MAX: Final = 1_000  # of one sponsor; further ones are listed only with their pools
+
+
+def _amm(exchange: Exchange) -> Amm:
+    """Errors: `NoLiquidityPool` before the upgrade."""
+    amm = exchange.context.get(Amm)
+    if amm is None:
+        raise NoLiquidityPool(
+            "pools and conversions need version 7 of the protocol; see when it starts: "
+            "outcry status"
+        )
+    return amm
+
+
+async def list_liquidity_pools(call: Call[Nothing, Nothing]) -> responses.LiquidityPools:
+    """All pools, also those that were never used."""
+    exchange = call.node.exchange
+    amm, books = exchange.context.get(Amm), filter(views.has_pool, exchange.engine.books)
+    pools = [] if amm is None else [views.pool_view(amm.pool(book.market)) for book in books]
+    return responses.LiquidityPools(exchange.height, pools)
+
+
+async def read_liquidity_pool(
+    call: Call[LiquidityPoolQuery, Nothing],
+) -> responses.LiquidityPoolDetail:
+    """One pool. Errors: `UnknownMarket`, `NoLiquidityPool`."""
+    exchange = call.node.exchange
+    market = market_id(exchange, call.parameters.symbol)
+    return views.pool_detail(_amm(exchange).pool(market), exchange.height)
+
+
+async def list_depths(call: Call[DepthsQuery, Nothing]) -> responses.MarketDepths:
+    """The depths of several markets after one block. Errors: `UnknownMarket`, `NoLiquidityPool`."""
+    exchange, markets = call.node.exchange, set(map(int, call.parameters.markets.split(",")))
+    pools = _amm(exchange).pools
+    depths = [
+        views.depth_view(book, pools.get(book.market))
+        for book in map(exchange.engine.book, sorted(markets))
+        if views.has_pool(book) and not book.is_calling
+    ]
+    return responses.MarketDepths(exchange.height, depths)
+
+
+async def read_liquidity(call: Call[AccountQuery, Nothing]) -> responses.AccountLiquidity:
+    """What an account has in pools. An unknown account has nothing; that is no error."""
+    exchange, time_ms = call.node.exchange, call.node.time_ms()
+    amm = exchange.context.get(Amm)
+    account = exchange.accounts.get(unhexed(call.parameters.address))
+    if amm is None or account is None:
+        return responses.AccountLiquidity(exchange.height, time_ms, [], [], [])
+    pools = (amm.pools[market] for market in sorted(amm.pools))
+    rewards = [one for pool in pools for one in pool.rewards if one.account is account]
+    return responses.AccountLiquidity(
+        height=exchange.height,
+        time_ms=time_ms,
+        positions=[views.position_view(one) for one in amm.custody.positions(account)],
+        rewards=[views.reward_view(one) for one in rewards[:SHOWN_REWARDS_MAX]],
+        cover=list(views.cover_views(amm, account)),
+    )
+
+
+async def list_liquidity_entries(
+    call: Call[LiquidityHistoryQuery, Nothing],
+) -> responses.LiquidityHistory:
+    """A page of an account's transfers to and from pools."""
+    query, node = call.parameters, call.node
+    rows = await call.services.read(
+        node.index.liquidity_entries, unhexed(query.address), query.limit, query.before
+    )
+    entries = [
+        responses.LiquidityEntryView(
+            number=row.position,
+            time_ms=row.time_ms,
+            height=row.height,
+            market=node.exchange.markets[row.market].symbol,
+            position=row.number,
+            kind=row.kind,
+            token=row.token,
+            units=row.units,
+            ended=row.ended,
+        )
+        for row in rows
+    ]
+    return responses.LiquidityHistory(entries)
+
+
+ROUTES = [
+    Route.of(queries.POOLS, list_liquidity_pools),
+    Route.of(queries.POOL, read_liquidity_pool),
+    Route.of(queries.DEPTHS, list_depths),
+    Route.of(queries.POSITIONS, read_liquidity),
+    Route.of(queries.HISTORY, list_liquidity_entries),
+]
