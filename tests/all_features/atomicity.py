@@ -11,6 +11,7 @@ from outcry.exchange.types.events import (
     Event,
     Fenced,
     Filled,
+    Forfeited,
     Placed,
     Rejected,
 )
@@ -31,7 +32,8 @@ def _check_envelope(exchange: Exchange, item: Admitted, events: Sequence[Event])
     own = [event for event in events if getattr(event, "source", None) == item.id]
     kinds = list(map(type, own))
     if Rejected in kinds:
-        require(set(kinds) <= {Rejected, ActionRejected, Fenced}, "a refused envelope has effects")
+        effects = set(kinds) - {Rejected, ActionRejected, Fenced, Forfeited}
+        require(not effects, "a refused envelope has effects")
         return
     refused = {event.position for event in own if type(event) is ActionRejected}
     if Together in map(type, item.actions):

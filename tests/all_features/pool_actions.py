@@ -23,7 +23,8 @@ def rest_of_group(draw: Draw) -> list[Action]:
     """The actions after a flash loan, in different markets as far as there are any."""
     markets, actions = _spot_markets(draw), [core.Together()] if draw.chance(0.95) else []
     draw.shuffle(markets)
-    for draw.market in [*markets, draw.any_market()][: draw.randint(1, 4)]:
+    for market in [*markets, draw.any_market()][: draw.randint(1, 4)]:
+        draw.market = market
         if draw.chance(0.3):
             actions.append(draw.order(lifetime=Lifetime.FOK, price=draw.one(0, draw.price())))
         else:
