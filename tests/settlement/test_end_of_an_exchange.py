@@ -1,14 +1,19 @@
 """A whole exchange ends: with its orders, stakes, subaccounts and waiting withdrawals."""
 
+from fractions import Fraction
+
 import pytest
 
 from outcry.exchange.types.actions import Transfer, Withdraw
+from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.subaccounts import subaccount_address
+from outcry.features.amm.types.actions import AddLiquidity, FundReward, RemoveLiquidity, SetCover
+from outcry.features.amm.types.terms import DAY_MS
 from outcry.primitives.evm.anchors import data_hash
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits, publication
-from tests.exchange.staking.staking_world import StakingWorld
-from tests.exchange.world import BASE, NETWORK, QUOTE, buy, sell
+from tests.exchange.staking.staking_world import FUNDS, StakingWorld
+from tests.exchange.world import BASE, NETWORK, QUOTE, buy, codes, sell
 
 SILENCE_S = 1_000
 
@@ -46,18 +51,16 @@ class Settled(StakingWorld):
         self.bench.send("commit", *self.bench.arguments(statement, parts))
 
 
-@pytest.mark.long
-def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(make_bench):
-    bench = make_bench(silence_s=SILENCE_S)
-    bench.fund()
-    world = Settled(bench)
-    maker, taker, saver = world.outsiders[:3]
-    world.ask(maker, sell(10, 50), buy(2, 70), Transfer(QUOTE, 5_000, 3))
-    world.ask(taker, buy(10, 20), Withdraw(BASE, 1_234, taker.address))
-    world.begin()
-    world.ask(saver, Withdraw(QUOTE, 777, saver.address))  # still waits when everything ends
-    # Never consumed, and nobody has a key for that address.
-    world.deposit([world.chain.add(subaccount_address(NETWORK, saver.address, 1), QUOTE, 5)])
+class WithPools(Settled):
+    version = 7
+
+    def make_exchange(self, **changes):
+        return super().make_exchange(tokens=[Token("BASE", 6, 1), Token("QUOTE", 6, 1)], **changes)
+
+
+def pay_everybody(world):
+    """Let the validators fall silent, and each owner use the emergency exit; the ways they took."""
+    bench = world.bench
     bench.advance(SILENCE_S + 1)
     owners = {world.balances.leaf(index)[0] for index in range(len(world.balances))}
     vault, sender = bench.deployment.vault_bytes, bench.sender
@@ -70,6 +73,56 @@ def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(make_bench):
             for payment in exits.payments():
                 assert sender.receipt(sender.submit(vault, payment.data))
                 paid.add(payment.way)
-    assert paid == {"claim", "exit", "refund"}
-    held = [token.functions.balanceOf(bench.vault.address).call() for token in bench.tokens]
-    assert held == [0, 0]
+    return paid
+
+
+def held(bench, address):
+    """The exact units of each token that an address has on the chain."""
+    return [
+        Fraction(token.functions.balanceOf(checksum_address(address)).call(), plan.scale)
+        for token, plan in zip(bench.tokens, bench.deployment.tokens, strict=True)
+    ]
+
+
+@pytest.mark.long
+def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(make_bench):
+    bench = make_bench(silence_s=SILENCE_S)
+    bench.fund()
+    world = Settled(bench)
+    maker, taker, saver = world.outsiders[:3]
+    world.run(maker.authorize())
+    assert codes(world.ask(maker, sell(10, 50), buy(2, 70), Transfer(QUOTE, 5_000, 3))) == []
+    world.ask(taker, buy(10, 20), Withdraw(BASE, 1_234, taker.address))
+    world.begin()
+    world.ask(saver, Withdraw(QUOTE, 777, saver.address))  # still waits when everything ends
+    # Never consumed, and nobody has a key for that address.
+    world.deposit([world.chain.add(subaccount_address(NETWORK, saver.address, 1), QUOTE, 5)])
+    assert pay_everybody(world) == {"claim", "exit", "refund"}
+    assert held(bench, bench.deployment.vault_bytes) == [0, 0]
+
+
+@pytest.mark.long
+def test_providers_and_sponsors_get_what_they_had_in_a_pool_and_the_vault_ends_empty(make_bench):
+    bench = make_bench(silence_s=SILENCE_S)
+    bench.fund()
+    world = WithPools(bench)
+    wide, narrow, sponsor, taker = world.outsiders
+    world.run(sponsor.authorize())
+    for trader, *actions in (
+        (sponsor, SetCover(0, 9_000), FundReward(0, BASE, 8_000, 1)),
+        (wide, AddLiquidity(0, -12_000, 12_000, 30_000, 30_000, 5, 5, wants_cover=True)),
+        (narrow, AddLiquidity(0, -600, 1_200, 20_000, 20_000, 5, 5)),
+    ):
+        assert codes(world.ask(trader, *actions)) == []
+    world.begin()
+    world.ask(taker, buy(9, 900), sell(1, 200))
+    world.begin(after_ms=DAY_MS // 4)
+    assert pay_everybody(world) == {"exit"}
+    assert held(bench, bench.deployment.vault_bytes) == [0, 0]
+    assert held(bench, sponsor.address) == [FUNDS - 2_001, FUNDS]  # a quarter has flowed
+
+    removals = wide.envelope(RemoveLiquidity(1)), narrow.envelope(RemoveLiquidity(2))
+    world.run(*removals, time_ms=world.exchange.time_ms)  # as if the network had gone on
+    for provider in (wide, narrow):
+        removed = [world.balance(provider, token)[0] for token in (BASE, QUOTE)]
+        assert held(bench, provider.address) == removed != [FUNDS, FUNDS]
