@@ -46,6 +46,7 @@ EXTRAS = {
     "ethereumjs": ROOT / ".extras" / "ethereumjs" / "node_modules" / "@ethereumjs" / "vm",
     "kubo": ROOT / ".extras" / "kubo" / "bin" / "ipfs",
     "promtool": PROMTOOL,
+    "uniswap": ROOT / ".extras" / "uniswap" / "node_modules" / "@uniswap" / "v3-core",
 }
 
 CLUSTERS = ("clusters 1", "clusters 2")
