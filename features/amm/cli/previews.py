@@ -1,0 +1,144 @@
+"""Shows quotes and plans, and asks before they are sent."""
+
+import sys
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from fractions import Fraction
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+import typer
+
+from outcry.cli._option_groups import SendOptions
+from outcry.cli._options import YesOption
+from outcry.cli._output import confirm
+
+if TYPE_CHECKING:
+    from outcry.client import Viewer
+    from outcry.exchange.types.genesis import Token
+    from outcry.features.amm.client import PositionPlan, Quote
+
+IMPACT_PPM_MAX: Final = 50_000  # a larger price impact needs --yes if there is no terminal
+
+Fields = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class PreviewOptions(SendOptions):
+    """The options of a command that shows what it will send."""
+
+    slippage: Annotated[
+        str,
+        typer.Option(
+            "--slippage", metavar="PERCENT", help="How far the price may move before execution."
+        ),
+    ] = "0.5"
+    dry_run: Annotated[bool, typer.Option("--dry-run", help="Show it, and send nothing.")] = False
+    yes: YesOption = False
+
+
+def is_approved(options: PreviewOptions, lines: Iterable[str], quote: "Quote | None") -> bool:
+    """Print a preview; whether to send it. Errors: those of `confirm`."""
+    for line in lines:
+        typer.echo(line, err=options.as_json)
+    if options.dry_run or options.yes:
+        return not options.dry_run
+    is_costly = quote is not None and quote.impact_ppm > IMPACT_PPM_MAX
+    if is_costly:
+        typer.echo(f"warning: the price impact is above {percent(IMPACT_PPM_MAX)}%", err=True)
+    if is_costly or sys.stdin.isatty():
+        confirm("Send it?")
+    return True
+
+
+def percent(ppm: int) -> str:
+    """Millionths as a percentage, without its sign."""
+    return f"{ppm / 10_000:g}"
+
+
+def token_of(viewer: "Viewer", number: int) -> "Token":
+    """The token with this id."""
+    return viewer.genesis.exchange.tokens[number]
+
+
+def money(viewer: "Viewer", number: int, units: int) -> dict[str, str]:
+    """Units of the token with this id, for programs."""
+    from outcry.client import text
+
+    token = token_of(viewer, number)
+    return {"amount": text(units, token), "token": token.symbol}
+
+
+def money_text(*amounts: dict[str, str]) -> str:
+    """Results of `money` for people, such as "5 XOM + 2 USD"."""
+    shown = [f"{one['amount']} {one['token']}" for one in amounts if one["amount"] != "0"]
+    return " + ".join(shown) or "nothing"
+
+
+def quote_fields(viewer: "Viewer", quote: "Quote") -> Fields:
+    """A quote in decimal numbers."""
+    from outcry.features.amm.client.prices import rounded_text
+
+    first, last = quote.action.token, quote.legs[-1].got_token
+    give, get = money(viewer, first, quote.given), money(viewer, last, quote.got)
+    return {
+        "route": [leg.market for leg in quote.legs],
+        "exact_output": quote.action.is_exact_output,
+        "give": give,
+        "get": get,
+        "give_at_most": money(viewer, first, quote.action.give),
+        "get_at_least": money(viewer, last, quote.action.get),
+        "price": rounded_text(Fraction(give["amount"]) / Fraction(get["amount"])),
+        "price_impact_percent": percent(quote.impact_ppm),
+        "fees": [money(viewer, leg.got_token, leg.fee) for leg in quote.legs],
+        "left_over": [money(viewer, *one) for one in quote.left_over],
+    }
+
+
+def quote_lines(quote: Fields) -> Iterator[str]:
+    """The result of `quote_fields` for people."""
+    give, get = money_text(quote["give"]), money_text(quote["get"])
+    if quote["exact_output"]:
+        give += f", at most {money_text(quote['give_at_most'])}"
+    else:
+        get += f", at least {money_text(quote['get_at_least'])}"
+    tokens = [one["token"] for one in (quote["give"], *quote["fees"])]
+    yield f"route         {' > '.join(tokens)} through {', '.join(quote['route'])}"
+    yield f"you give      {give}"
+    yield f"you get       {get}"
+    yield f"price         {quote['price']} {tokens[0]} for one {tokens[-1]}, with all fees"
+    yield f"price impact  {quote['price_impact_percent']}%"
+    yield f"network fee   {money_text(*quote['fees'])}"
+    if quote["left_over"]:
+        yield f"you keep      {money_text(*quote['left_over'])}, left over from whole lots"
+
+
+def plan_fields(viewer: "Viewer", plan: "PositionPlan") -> Fields:
+    """A plan in decimal numbers."""
+    market, most = viewer._known[plan.deposit.market], plan.deposit
+
+    def pair(base: int, quote: int) -> list[dict[str, str]]:
+        return [money(viewer, market.base, base), money(viewer, market.quote, quote)]
+
+    return {
+        "market": plan.market,
+        "low": plan.low,
+        "high": plan.high,
+        "price": plan.price,
+        "sets_price": plan.sets_price,
+        "deposit": pair(plan.base, plan.quote),
+        "unused": pair(most.base - plan.base, most.quote - plan.quote),
+        "replaces": plan.replaces,
+        "swap": plan.swap and quote_fields(viewer, plan.swap),
+    }
+
+
+def plan_lines(plan: Fields) -> Iterator[str]:
+    """The result of `plan_fields` for people."""
+    if swap := plan["swap"]:
+        yield f"first swap    {money_text(swap['give'])} for {money_text(swap['get'])}"
+        yield f"price impact  {swap['price_impact_percent']}%"
+    yield f"range         {plan['low']} to {plan['high']} in {plan['market']}"
+    whose = ", set by you: if it is wrong, traders gain from you" if plan["sets_price"] else ""
+    yield f"pool's price  {plan['price']}{whose}"
+    yield f"you deposit   {money_text(*plan['deposit'])}"
+    yield f"not needed    {money_text(*plan['unused'])}"

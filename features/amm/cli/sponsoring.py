@@ -1,0 +1,51 @@
+"""`outcry liquidity reward` and `cover`: a sponsor's money for a pool's providers."""
+
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from outcry.cli._all import amount_text, free_amount
+from outcry.cli._connect import send
+from outcry.cli._option_groups import App, SendOptions
+from outcry.cli._options import AmountArgument, MarketArgument, TokenArgument
+
+if TYPE_CHECKING:
+    from outcry.client import Submission, Trader
+
+app = App()
+
+
+@app.command("reward", epilog="Example: outcry liquidity reward XOM-USD USD 500 --days 30")
+def reward(
+    options: SendOptions,
+    market: MarketArgument,
+    token: TokenArgument,
+    amount: AmountArgument,
+    days: Annotated[int, typer.Option("--days", min=1, help="Duration: 1 to 90 days.")],
+) -> None:
+    """Fund a reward that flows evenly to a pool's liquidity in range.
+
+    You cannot end it early. The share of any time without such liquidity returns at the end.
+    """
+
+    async def work(trader: "Trader") -> "Submission":
+        funds = await free_amount(trader, token, amount)
+        return await trader.liquidity.fund_reward(market, token, funds, days)
+
+    send(work, f"{amount_text(amount, token)} flow to the providers of {market.upper()}", options)
+
+
+@app.command("cover", epilog="Example: outcry liquidity cover XOM-USD 1000")
+def cover(
+    options: SendOptions,
+    market: MarketArgument,
+    amount: Annotated[
+        str, typer.Argument(help="Your free cover from now on, in quote tokens; 0 takes it back.")
+    ],
+) -> None:
+    """Set money aside that covers the impermanent loss of new positions.
+
+    This is a subsidy: a provider who hedges, or who controls a thin pool, can collect it.
+    """
+    done = f"your free cover in {market.upper()} is {amount}"
+    send(lambda trader: trader.liquidity.set_cover(market, amount), done, options)

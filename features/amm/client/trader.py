@@ -1,0 +1,200 @@
+"""Converts, provides liquidity and sponsors pools for a trader's account."""
+
+from collections.abc import Mapping, Sequence
+
+from msgspec.structs import asdict
+
+from outcry.client import amounts
+from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
+from outcry.client.faults import AmountOffGrid
+from outcry.client.genesis import check_receiver
+from outcry.client.namespace import TraderNamespace
+from outcry.exchange.types.actions import Action, Together
+from outcry.exchange.types.faults import InsufficientFunds, MarketHalted
+from outcry.features.amm.client.planning import (
+    Planner,
+    PoolSnapshot,
+    PositionPlan,
+    PositionRequest,
+)
+from outcry.features.amm.client.prices import bound_of, bound_text
+from outcry.features.amm.client.routing import Quote
+from outcry.features.amm.client.viewer import SLIPPAGE_PERCENT, SLIPPAGE_PPM_MAX, AmmViewer
+from outcry.features.amm.types.actions import (
+    REWARD_DAYS_MAX,
+    Collect,
+    ConvertAndPay,
+    FlashLoan,
+    FundReward,
+    RemoveLiquidity,
+    SetCover,
+)
+from outcry.features.amm.types.errors import CoverRefused, InvalidRange, UnknownPosition
+from outcry.features.amm.types.responses import LiquidityPositionView
+from outcry.features.amm.types.terms import YOUNG_MS
+
+
+class AmmTrader(AmmViewer, TraderNamespace):
+    """`trader.liquidity`: conversions, groups, positions and sponsorships."""
+
+    async def convert(self, quote: Quote) -> Submission:
+        """Carry out a quote, all or nothing. Errors: on execution E680 beyond its slippage."""
+        return await self._client.batch([quote.action])
+
+    async def pay(self, quote: Quote, to: bytes) -> Submission:
+        """Convert, and pay another account the quote's exact output, or else all that it brings."""
+        check_receiver(self._client.genesis, to)
+        return await self._client.batch([ConvertAndPay(**asdict(quote.action), to=to)])
+
+    async def group(
+        self, actions: Sequence[Action], *, borrow: Mapping[str, Amount] | None = None
+    ) -> Submission:
+        """Carry out all actions, or none. `borrow` has flash loans by token, which the end of the
+        envelope takes back.
+        """
+        loans = [FlashLoan(*self._units(*loan)) for loan in (borrow or {}).items()]
+        return await self._client.batch([Together(), *loans, *actions])
+
+    async def positions(self, market: str | None = None) -> list[LiquidityPositionView]:
+        """The account's liquidity positions, oldest first."""
+        symbol = None if market is None else self._client.grid(market).symbol
+        found = await self.account(self._client.address)
+        return [one for one in found.positions if symbol in (None, one.market)]
+
+    async def plan(
+        self,
+        market: str,
+        low: Amount,
+        high: Amount,
+        deposit: Mapping[str, Amount],
+        *,
+        price: Amount | None = None,
+        swap: bool | None = None,
+        range_order: bool = False,
+        cover: bool = False,
+        slippage_percent: Amount = SLIPPAGE_PERCENT,
+    ) -> PositionPlan:
+        """Plan a position between two prices, for `add`. `deposit` has the most of one token or
+        both. With `swap`, the default for one token, a part is first converted into the other.
+        `price` is for an empty pool.
+
+        The plan has the rounded `low` and `high`, the `price`, the units of `base` and `quote`,
+        the `swap`, and its `actions`.
+
+        Errors: `InvalidRange`, `DepositTooSmall`, `NoPoolPrice`, `PoolPriceMoved`, `NoRoute`,
+        `MarketHalted`, `CoverRefused`.
+        """
+        snapshot = await self._snapshot(market)
+        funds = {self._side(market, one[0]): self._units(*one)[1] for one in deposit.items()}
+        if not funds or len(funds) < len(deposit):
+            raise AmountOffGrid("a deposit has one token or both; give each amount once")
+        request = PositionRequest(
+            *_bounds(snapshot, low, high),
+            funds=(funds.get(0, 0), funds.get(1, 0)),
+            price=None if price is None else snapshot.grid.price(price),
+            slippage_ppm=amounts.ppm_or_zero(slippage_percent, SLIPPAGE_PPM_MAX),
+            may_swap=len(funds) == 1 and not range_order if swap is None else swap,
+            is_range_order=range_order,
+            wants_cover=cover,
+        )
+        return Planner(snapshot, request).plan()
+
+    async def plan_move(
+        self,
+        position: int,
+        low: Amount,
+        high: Amount,
+        *,
+        swap: bool = True,
+        slippage_percent: Amount = SLIPPAGE_PERCENT,
+    ) -> PositionPlan:
+        """Plan to end a position, and to put its tokens and fees into a new range. A range order
+        stays one, and swaps nothing. Errors: `UnknownPosition`, and those of `plan`.
+        """
+        held = await self.account(self._client.address)
+        old = next((one for one in held.positions if one.position == position), None)
+        if old is None:
+            raise UnknownPosition(f"the account has no position {position}")
+        snapshot = await self._snapshot(old.market)
+        base, quote = (one.due * (held.time_ms - old.since_ms >= YOUNG_MS) for one in old.fees)
+        request = PositionRequest(
+            *_bounds(snapshot, low, high),
+            funds=(old.base + base, old.quote + quote),
+            price=None,
+            slippage_ppm=amounts.ppm_or_zero(slippage_percent, SLIPPAGE_PPM_MAX),
+            may_swap=swap and not old.range_order,
+            is_range_order=old.range_order,
+            wants_cover=False,
+            replaces=old,
+        )
+        return Planner(snapshot, request).plan()
+
+    async def add(self, plan: PositionPlan) -> Submission:
+        """Send a plan in one envelope. If one of its actions is refused, the others stand.
+
+        Errors: `InsufficientFunds`, before a swap whose deposit could not follow.
+        """
+        if plan.swap is not None and plan.replaces is None:
+            await self._check_funds(plan, plan.swap)
+        return await self._client.batch(plan.actions)
+
+    async def remove(self, position: int) -> Submission:
+        """End a position, and get its tokens and earnings."""
+        return await self._client.batch([RemoveLiquidity(position)])
+
+    async def collect(self, position: int) -> Submission:
+        """Get a position's fees and rewards. Errors: on execution E677 in its first minute."""
+        return await self._client.batch([Collect(position)])
+
+    async def fund_reward(self, market: str, token: str, amount: Amount, days: int) -> Submission:
+        """Let an amount flow evenly to a pool's liquidity in range. You cannot end it early."""
+        action = FundReward(self._client.grid(market).market, *self._units(token, amount), days)
+        self._check(action, f"no reward lasts that long; give 1 to {REWARD_DAYS_MAX} days")
+        return await self._client.batch([action])
+
+    async def set_cover(self, market: str, amount: Amount) -> Submission:
+        """Offer so much of the quote token as cover for new positions; 0 takes back what is free."""
+        grid = self._client.grid(market)
+        units = 0 if str(amount).strip() == "0" else amounts.units(amount, grid.quote)
+        return await self._client.batch([SetCover(grid.market, units)])
+
+    async def _tier(self) -> int:
+        standing = (await self._client.account(self._client.address)).fees
+        return 0 if standing is None else standing.tier
+
+    def _units(self, symbol: str, amount: Amount) -> tuple[int, int]:
+        number, token = self._token(symbol)
+        return number, amounts.units(amount, token)
+
+    async def _snapshot(self, symbol: str) -> PoolSnapshot:
+        """Read the same for every plan, so that the node learns nothing about it."""
+        grid, pool = self._client.grid(symbol), await self.pool(symbol)
+        last = next((one.price for one in await self._client.trades(symbol, limit=1)), None)
+        market, taker_ppm = self._client._known[grid.market], await self._taker_rates()
+        depth = (await self._depths([grid.market])).get(grid.market)
+        if depth is None:
+            raise MarketHalted(f"{grid.symbol} waits for an auction; add liquidity after it")
+        return PoolSnapshot(grid, market, pool, depth, last, taker_ppm(market))
+
+    async def _check_funds(self, plan: PositionPlan, swap: Quote) -> None:
+        market, [leg] = self._client._known[plan.deposit.market], swap.legs
+        needs = {market.base: plan.base, market.quote: plan.quote}
+        needs[leg.given_token] += leg.given
+        needs[leg.got_token] -= leg.got
+        account = await self._client.account(self._client.address)
+        for token, units in needs.items():
+            if units > account.free(token):
+                raise InsufficientFunds("; ".join(await self._client._shortfall(token, units)))
+
+
+def _bounds(snapshot: PoolSnapshot, low: Amount, high: Amount) -> tuple[int, int]:
+    """Errors: `AmountOffGrid`, `InvalidRange`."""
+    grid, spacing = snapshot.grid, snapshot.pool.spacing
+    lower, upper = bound_of(grid, low, spacing), bound_of(grid, high, spacing)
+    if lower >= upper:
+        raise InvalidRange(
+            f"the range rounds to {bound_text(grid, lower)} to {bound_text(grid, upper)}; give the "
+            f"lower price first, and bounds at least {spacing / 100:g}% apart"
+        )
+    return lower, upper

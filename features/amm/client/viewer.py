@@ -1,0 +1,153 @@
+"""Reads pools and positions, and quotes conversions."""
+
+from collections.abc import Callable, Iterable, Sequence
+from functools import cache
+from typing import Final
+
+from outcry.client import amounts
+from outcry.client.amounts import Amount
+from outcry.client.faults import AmountOffGrid, NodeMisbehaved, RefusedByNode
+from outcry.client.genesis import find_token
+from outcry.client.namespace import Namespace
+from outcry.exchange.types.genesis import Market, Token, rates
+from outcry.features.amm.client.faults import NoRoute
+from outcry.features.amm.client.performance import Performance
+from outcry.features.amm.client.prices import bound_text
+from outcry.features.amm.client.routing import Quote, Route, Router, find_routes, other_token
+from outcry.features.amm.types import queries
+from outcry.features.amm.types.actions import ROUTE_MARKETS_MAX
+from outcry.features.amm.types.errors import InvalidRoute
+from outcry.features.amm.types.responses import (
+    AccountLiquidity,
+    LiquidityEntryView,
+    LiquidityPoolDetail,
+    LiquidityPoolView,
+    LiquidityPositionView,
+    MarketDepthView,
+)
+
+SLIPPAGE_PERCENT: Final = "0.5"
+SLIPPAGE_PPM_MAX: Final = 500_000  # more: E460
+_NO_ROUTE: Final = "E404"  # of a node whose release has no pools
+
+
+class AmmViewer(Namespace):
+    """`viewer.liquidity`: pools, positions, and quotes for conversions."""
+
+    async def pools(self) -> list[LiquidityPoolView]:
+        """The pools of all continuous spot markets; none before version 7 of the protocol."""
+        return (await self._query(queries.POOLS)).pools
+
+    async def pool(self, market: str) -> LiquidityPoolDetail:
+        """A market's pool with its bounds. Errors: E671 if it has none."""
+        return await self._query(queries.POOL, symbol=self._client.grid(market).symbol)
+
+    async def account(self, address: bytes) -> AccountLiquidity:
+        """An account's `positions`, and the `rewards` and `cover` that it sponsors."""
+        return await self._query(queries.POSITIONS, address="0x" + address.hex())
+
+    async def account_history(
+        self, address: bytes, *, limit: int = queries.ROWS, before: int | None = None
+    ) -> list[LiquidityEntryView]:
+        """An account's payments to and from pools, newest first."""
+        try:
+            found = await self._query(
+                queries.HISTORY, address="0x" + address.hex(), limit=limit, before=before
+            )
+        except RefusedByNode as fault:
+            if fault.code != _NO_ROUTE:
+                raise
+            return []
+        return found.entries
+
+    def price_at(self, market: str, tick: int) -> str:
+        """The price at a pool tick, such as a position's `lower` or `upper`."""
+        return bound_text(self._client.grid(market), tick)
+
+    def performance(self, position: LiquidityPositionView, token: str | None = None) -> Performance:
+        """A position's `value`, `fees`, `rewards`, and its `loss` and `gain` against `holding`, in
+        units of one of its tokens: by default the quote token.
+        """
+        side = 1 if token is None else self._side(position.market, token)
+        return Performance.of(position, position.fees[side].token)
+
+    async def quote(
+        self,
+        amount: Amount,
+        give: str,
+        get: str,
+        *,
+        exact_output: bool = False,
+        slippage_percent: Amount = SLIPPAGE_PERCENT,
+        via: Sequence[str] = (),
+    ) -> Quote:
+        """The best conversion of `amount` of the token `give`, or with `exact_output` into `amount`
+        of the token `get`. `via` names the markets of the route instead.
+
+        The quote has the `legs`, the units `given` and `got`, `impact_ppm`, and the `action` for a
+        group. The node learns neither the amount nor the direction.
+
+        Errors: `NoRoute`, `InvalidRoute`.
+        """
+        (first, given), (last, got) = self._token(give), self._token(get)
+        fixed = got if exact_output else given
+        units = amounts.units(amount, fixed)
+        slippage_ppm = amounts.ppm_or_zero(slippage_percent, SLIPPAGE_PPM_MAX)
+        if first == last and not via:
+            raise InvalidRoute(f"both tokens are {got.symbol}; name two different ones")
+        markets = self._client._known.spot_markets()
+        routes = [self._route(via, first, last)] if via else find_routes(markets, first, last)
+        pair = f"from {given.symbol} to {got.symbol}"
+        if not routes:
+            raise NoRoute(f"no route of up to three markets leads {pair}; see outcry market list")
+        depths = await self._depths(number for route in routes for number in route)
+        router = Router(markets, depths, await self._taker_rates(), first, routes)
+        quote = (router.exact_output if exact_output else router.exact_input)(units, slippage_ppm)
+        if quote is None:
+            raise NoRoute(
+                f"no route {pair} can fill {amounts.text(units, fixed)} {fixed.symbol} now: that "
+                "is less than a lot or more than is offered, or a market waits for an auction"
+            )
+        return quote
+
+    def _route(self, symbols: Sequence[str], token: int, last: int) -> Route:
+        """Errors: `UnknownSymbol`, `InvalidRoute`."""
+        route: Route = ()
+        for number, market in map(self._client._known.find, symbols):
+            if market.is_perpetual or number in route or token not in (market.base, market.quote):
+                raise InvalidRoute(f"{market.symbol} does not continue the route")
+            route, token = (*route, number), other_token(market, token)
+        if token != last or len(route) > ROUTE_MARKETS_MAX:
+            raise InvalidRoute("the route ends in another token, or has more than three markets")
+        return route
+
+    async def _depths(self, markets: Iterable[int]) -> dict[int, MarketDepthView]:
+        """Ask in ascending order, which shows no direction."""
+        numbers, found = sorted(set(markets)), {}
+        for start in range(0, len(numbers), queries.DEPTH_MARKETS_MAX):
+            page = ",".join(map(str, numbers[start : start + queries.DEPTH_MARKETS_MAX]))
+            for depth in (await self._query(queries.DEPTHS, markets=page)).markets:
+                found[depth.id] = depth
+        return found
+
+    async def _tier(self) -> int:
+        return 0
+
+    async def _taker_rates(self) -> Callable[[Market], int]:
+        tier, tiers = await self._tier(), self._client.genesis.exchange.fees.tiers
+        if not 0 <= tier <= len(tiers):
+            raise NodeMisbehaved(self._client.endpoints[0], "a tier that the genesis lacks")
+        discounts = [one.taker_discount_ppm for one in tiers]
+        discounted = cache(lambda ppm: rates(ppm, discounts)[tier])
+        return lambda market: discounted(market.taker_ppm)
+
+    def _token(self, symbol: str) -> tuple[int, Token]:
+        return find_token(self._client.genesis, symbol)
+
+    def _side(self, market: str, token: str) -> int:
+        """0 for a market's base token, 1 for its quote token. Errors: `AmountOffGrid`."""
+        grid = self._client.grid(market)
+        symbols = [grid.base.symbol, grid.quote.symbol]
+        if (symbol := self._token(token)[1].symbol) not in symbols:
+            raise AmountOffGrid(f"{grid.symbol} does not trade {symbol}; name {' or '.join(symbols)}")
+        return symbols.index(symbol)

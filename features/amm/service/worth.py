@@ -1,0 +1,55 @@
+"""An account's money in liquidity pools, for its value over time.
+
+The index knows what a position has paid out, but not its tokens at each price. So at an earlier
+time it counts with what it holds now, and with what it has paid out since.
+"""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from functools import partial
+
+from outcry.exchange import Exchange
+from outcry.features.amm.rules import Amm
+from outcry.node.risk import Amounts
+from outcry.node.risk.past import Reading
+from outcry.node.risk.worth import Holdings
+
+_SPONSORED = 0  # in place of a position's number
+
+
+def pool_holdings(exchange: Exchange, address: bytes) -> Holdings | None:
+    """Copy what an account has in pools now; None before their version of the protocol."""
+    amm, account = exchange.context.get(Amm), exchange.accounts.known(address)
+    if amm is None:
+        return None
+    held: defaultdict[int, Amounts] = defaultdict(Amounts)
+    for token, units in amm.holdings(account).items():
+        held[_SPONSORED][token] = units
+    for position in amm.custody.positions(account):
+        for token, units in position.holdings():
+            held[position.number][token] += units
+            held[_SPONSORED][token] -= units
+    return partial(_over_time, address, exchange.height, held)
+
+
+def _over_time(
+    address: bytes, height: int, now: dict[int, Amounts], reading: Reading, times: Sequence[int]
+) -> list[Amounts | None]:
+    rows, known_ms = reading.since(times[0], partial(reading.index.liquidity_entries, address))
+    rows = [row for row in reversed(rows) if row.height <= height]
+    held = defaultdict(Amounts, {number: amounts.copy() for number, amounts in now.items()})
+    found: list[Amounts | None] = [sum(held.values(), Amounts())]
+    is_provider = bool(rows or found[0])
+    for time_ms in reversed(times):
+        while rows and rows[-1].time_ms >= time_ms:
+            row = rows.pop()
+            if row.number and row.units < 0:
+                held.pop(row.number, None)  # it has opened here
+            elif row.kind not in ("forfeit", "move"):  # the fee account has no such position
+                held[row.number][row.token] += row.units
+        total = sum((+amounts for amounts in held.values()), Amounts())
+        found.append(None if is_provider and time_ms < known_ms else total)
+    return found[::-1]
+
+
+HOLDINGS = [pool_holdings]
