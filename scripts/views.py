@@ -205,10 +205,16 @@ def encoded(kind: inspect.Type) -> str:
     }.get(type(kind), "readonly Value[]")
 
 
+def value(field: inspect.Field) -> str:
+    """A parameter as the codec takes it, which refuses a number below 0 unless it is `Signed`."""
+    is_signed = isinstance(field.type, inspect.IntType) and (field.type.ge or 0) < 0
+    return f"new Signed({field.name}_)" if is_signed else f"{field.name}_"
+
+
 def encoder(action: type[Action]) -> str:
     own = inspect.type_info(action).fields
     parameters = ", ".join(f"{field.name}_: {encoded(field.type)}" for field in own)
-    values = ", ".join([str(action.__struct_config__.tag), *(f"{field.name}_" for field in own)])
+    values = ", ".join([str(action.__struct_config__.tag), *map(value, own)])
     name = camel_case(action.__name__)
     function = f"export const {name} = ({parameters}): readonly Value[] => [{values}];\n"
     return comment(action.__doc__) + function
@@ -218,7 +224,7 @@ def encoders() -> str:
     tags = [f"  {camel_case(one.__name__)}: {one.__struct_config__.tag},\n" for one in FEATURE_OF]
     kinds = f"export const KIND = {{\n{''.join(tags)}}} as const;\n"
     return "\n".join(
-        ['import type { Value } from "../codec.ts";\n', kinds, *map(encoder, FEATURE_OF)]
+        ['import { Signed, type Value } from "../codec.ts";\n', kinds, *map(encoder, FEATURE_OF)]
     )
 
 

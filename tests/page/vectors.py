@@ -23,6 +23,7 @@ from outcry.exchange.types import actions as a
 from outcry.exchange.types.genesis import PoolTerms, Token
 from outcry.exchange.types.network import TokenContract, group_of
 from outcry.exchange.types.receipt import sign_receipt
+from outcry.features.amm.types import actions as amm
 from outcry.features.leases.types import EndLease, Lease
 from outcry.features.listings import types
 from outcry.features.loans.types import actions
@@ -53,6 +54,7 @@ BID = a.Place(1, a.Side.BUY, 2**33, 20, a.Lifetime.GTC, RESTING, "mine-1")
 EXIT = a.Reduce(1, a.Side.SELL, 0, 2**40, a.Lifetime.IOC, RESTING, "")
 STOP = a.Conditional(EXIT, a.Trigger.FALLS, 90, 0, "")
 PROFIT = a.Conditional(EXIT, a.Trigger.RISES, 120, 0, "")
+LISTING = types.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500)
 # By the name of the function in actions.ts, and a word for a further case.
 ACTIONS = {
     "place": BID,
@@ -98,10 +100,20 @@ ACTIONS = {
     "closeRoom": CloseRoom("lounge"),
     "lease": Lease(CID, 4_096, HASH, 3),
     "endLease": EndLease(CID),
-    "openMarket": types.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500),
+    "openMarket": LISTING,
+    "openMarket pool": amm.OpenMarketWithPoolFee(LISTING, 500),
     "closeMarket": types.CloseMarket(300),
     "bidForPledges": actions.Bid(2, 35_000, LARGE),
     "bidForPledges end": actions.Bid(2, 0, 0),
+    "addLiquidity": amm.AddLiquidity(1, -887_220, 600, LARGE, 5, 99, 101, wants_cover=True),
+    "addLiquidity order": amm.AddLiquidity(1, -120, -30, 0, 5, 99, 101, is_range_order=True),
+    "removeLiquidity": amm.RemoveLiquidity(300),
+    "collect": amm.Collect(300),
+    "fundReward": amm.FundReward(1, 2, LARGE, 90),
+    "setCover": amm.SetCover(1, LARGE),
+    "convert": amm.Convert(2, [1, 0], LARGE, 5, False),
+    "convert paying": amm.ConvertAndPay(2, [1, 0], LARGE, 5, True, SOMEBODY),
+    "flashLoan": amm.FlashLoan(2, LARGE),
 }
 
 

@@ -203,11 +203,14 @@ export interface Listing {
   tickUnits: number;
   makerPpm: number;
   takerPpm: number;
+  /** Of its liquidity pool: 100, 500, 10,000, or 3,000 unless told. */
+  poolFeePpm?: number;
 }
 
 export function openMarket(listing: Listing): Action {
-  const { symbol, base, quote, lotUnits, tickUnits, makerPpm, takerPpm } = listing;
-  return encode.openMarket(symbol, base, quote, lotUnits, tickUnits, makerPpm, takerPpm);
+  const { symbol, base, quote, lotUnits, tickUnits, makerPpm, takerPpm, poolFeePpm } = listing;
+  const open = encode.openMarket(symbol, base, quote, lotUnits, tickUnits, makerPpm, takerPpm);
+  return poolFeePpm === undefined ? open : encode.openMarketWithPoolFee(open, poolFeePpm);
 }
 
 export const closeMarket = (market: number): Action => encode.closeMarket(market);
@@ -219,6 +222,60 @@ export const closeMarket = (market: number): Action => encode.closeMarket(market
 export function bidForPledges(token: number, discountPpm: number, units: Amount): Action {
   return encode.bid(token, discountPpm, BigInt(units));
 }
+
+export interface Provision {
+  market: number;
+  /** The range in pool ticks. */
+  lower: number;
+  upper: number;
+  /** The most units to pay. */
+  base: Amount;
+  quote: Amount;
+  /** The pool's prices that you accept. */
+  lowest: number;
+  highest: number;
+  /** It holds one token, and ends when that is sold. */
+  isRangeOrder?: boolean;
+  wantsCover?: boolean;
+}
+
+export function addLiquidity(provision: Provision): Action {
+  const { market, lower, upper, isRangeOrder = false, wantsCover = false } = provision;
+  const { base, quote, lowest, highest } = provision;
+  const limits = [BigInt(base), BigInt(quote), lowest, highest] as const;
+  return encode.addLiquidity(market, lower, upper, ...limits, isRangeOrder, wantsCover);
+}
+
+export const removeLiquidity = (position: number): Action => encode.removeLiquidity(position);
+/** Get the fees and rewards of a position that is a minute old. */
+export const collect = (position: number): Action => encode.collect(position);
+
+export function fundReward(market: number, token: number, units: Amount, days: number): Action {
+  return encode.fundReward(market, token, BigInt(units), days);
+}
+
+/** Offer `units` of the quote token as cover for new positions; 0 takes back what is free. */
+export const setCover = (market: number, units: Amount): Action => encode.setCover(market, BigInt(units));
+
+/** Trade `token` through `markets`: give at most `give` units, and get at least `get`. */
+export interface Conversion {
+  token: number;
+  markets: readonly number[];
+  give: Amount;
+  get: Amount;
+  isExactOutput?: boolean;
+}
+
+/** With a `payee`, that account gets the output; the key then needs the scopes of `pay`, too. */
+export function convert(conversion: Conversion, payee?: string): Action {
+  const { token, markets, give, get, isExactOutput = false } = conversion;
+  const terms = [token, markets, BigInt(give), BigInt(get), isExactOutput] as const;
+  if (payee === undefined) return encode.convert(...terms);
+  return encode.convertAndPay(...terms, addressBytes(payee));
+}
+
+/** Borrow until the end of an envelope that has `together`. */
+export const flashLoan = (token: number, units: Amount): Action => encode.flashLoan(token, BigInt(units));
 
 export function addressBytes(address: string): Uint8Array {
   if (!/^0x[0-9a-f]{40}$/i.test(address))

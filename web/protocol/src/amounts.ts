@@ -14,7 +14,7 @@ export type Reading =
 
 /** No price has more ticks, and no size more lots. As a reduce-only size: the whole position. */
 export const STEPS_MAX = 2 ** 40;
-const UNITS_MAX = 2n ** 63n - 1n;
+export const UNITS_MAX = 2n ** 63n - 1n;
 const ENDLESS_DIGITS = 6; // shown of a step such as 1/3, whose decimals have no end
 const PLACES_MAX = 50; // lots have fewer than 2^40 units, so a step that ends has ended by then
 

@@ -2,19 +2,24 @@
 // refuse a wrong one in time: it would be void, and cost a bond.
 
 import type { Action } from "./actions.ts";
-import { STEPS_MAX } from "./amounts.ts";
-import { hex } from "./codec.ts";
+import { STEPS_MAX, UNITS_MAX } from "./amounts.ts";
+import { hex, type Signed } from "./codec.ts";
 import type { Network } from "./network.ts";
 import { Refused } from "./refused.ts";
 import { KIND } from "./views/encoders.ts";
 
 export const DISCOUNT_PPM_MAX = 990_000; // of a bid for seized pledges
 export const ACTIONS_MAX = 64;
+export const ROUTE_MARKETS_MAX = 3;
+export const POOL_TICKS_MAX = 887_272; // to either side of the price 1
+const REWARD_DAYS_MAX = 90;
+const POOL_FEES_PPM: readonly unknown[] = [100, 500, 3_000, 10_000];
 /** Actions that hold an order, or trade: nobody is to read them before their place is fixed. */
 const TRADING: readonly unknown[] = [
   ...[KIND.place, KIND.reduce, KIND.placeUntil, KIND.iceberg, KIND.replace, KIND.isolate],
   ...[KIND.conditional, KIND.bracket, KIND.twap, KIND.participate, KIND.allOrNone],
   ...[KIND.offer, KIND.accept, KIND.backstop, KIND.leveraged, KIND.isolateBracket],
+  ...[KIND.convert, KIND.convertAndPay, KIND.addLiquidity],
 ];
 const NOBODY = hex(new Uint8Array(20));
 
@@ -43,6 +48,7 @@ function isWayOut([kind, first]: Action, network: Network): boolean {
 
 function check(action: Action, network: Network): void {
   const [kind, first, second, third, fourth] = action;
+  checkPoolAction(action, network);
   if (kind === KIND.place || kind === KIND.reduce) {
     need(isSteps(third, 0) && isSteps(fourth, 1), "a price and a size that the market can have");
     need(/^[\x21-\x7e]{0,36}$/.test(String(action[7])), "a client id of up to 36 ASCII signs");
@@ -64,6 +70,30 @@ function check(action: Action, network: Network): void {
   }
 }
 
+function checkPoolAction(action: Action, network: Network): void {
+  const [kind, , second, third, fourth, fifth, sixth, seventh] = action;
+  if (kind === KIND.addLiquidity) {
+    const [lower, upper] = [(second as Signed).value, (third as Signed).value];
+    need(-POOL_TICKS_MAX <= lower && lower < upper && upper <= POOL_TICKS_MAX, "a valid range");
+    need(isUnits(fourth, 0) && isUnits(fifth, 0), "amounts that the exchange can count");
+    need(isSteps(sixth, 1) && isSteps(seventh, 1), "prices that the market can have");
+  } else if (kind === KIND.convert || kind === KIND.convertAndPay) {
+    const { length } = second as number[];
+    need(length >= 1 && length <= ROUTE_MARKETS_MAX, `1 to ${ROUTE_MARKETS_MAX} markets`);
+    need(isUnits(third, 1) && isUnits(fourth, 1), "amounts above 0");
+    if (sixth) checkReceiver(hex(sixth as Uint8Array), network);
+  } else if (kind === KIND.fundReward) {
+    need(isUnits(third, 1), "an amount above 0");
+    need(isSteps(fourth, 1) && Number(fourth) <= REWARD_DAYS_MAX, `1 to ${REWARD_DAYS_MAX} days`);
+  } else if (kind === KIND.setCover) {
+    need(isUnits(second, 0), "an amount that the exchange can count");
+  } else if (kind === KIND.flashLoan) {
+    need(isUnits(second, 1), "an amount above 0");
+  } else if (kind === KIND.openMarketWithPoolFee) {
+    need(POOL_FEES_PPM.includes(second), "a pool fee of 0.01, 0.05, 0.3 or 1%");
+  }
+}
+
 function checkReceiver(address: string, { vault, tokens }: Network): void {
   if (![NOBODY, vault, ...tokens.map((token) => token.address)].includes(address)) return;
   const next = "name an address whose key you or the receiver have";
@@ -72,6 +102,10 @@ function checkReceiver(address: string, { vault, tokens }: Network): void {
 
 function isSteps(value: unknown, least: number): boolean {
   return Number.isInteger(value) && (value as number) >= least && (value as number) <= STEPS_MAX;
+}
+
+function isUnits(value: unknown, least: number): boolean {
+  return (value as bigint) >= least && (value as bigint) <= UNITS_MAX;
 }
 
 function need(isSo: boolean, what: string): void {

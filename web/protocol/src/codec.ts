@@ -3,7 +3,16 @@
 
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 
-export type Value = null | boolean | number | bigint | string | Uint8Array | readonly Value[];
+/** A number of up to 32 bits in a field that may be below 0. Elsewhere that would be a mistake. */
+export class Signed {
+  readonly value: number;
+
+  constructor(value: number | bigint) {
+    this.value = Number(value);
+  }
+}
+
+export type Value = null | boolean | number | bigint | Signed | string | Uint8Array | readonly Value[];
 
 const utf8 = new TextEncoder();
 
@@ -42,9 +51,17 @@ function head(value: number | bigint, ...forms: [tag: number, size: number][]): 
   throw new RangeError(`${value} is too large`);
 }
 
+function negative(value: number): Uint8Array {
+  if (value >= -32) return bigEndian(value, 1);
+  const form = [1, 2, 4].findIndex((size) => value >= -(2 ** (8 * size - 1)));
+  if (form < 0) throw new RangeError(`${value} is too small`);
+  return concat([Uint8Array.of(0xd0 + form), bigEndian(value, 1 << form)]);
+}
+
 function parts(value: Value, out: Uint8Array[]): void {
   if (value === null) out.push(Uint8Array.of(0xc0));
   else if (typeof value === "boolean") out.push(Uint8Array.of(value ? 0xc3 : 0xc2));
+  else if (value instanceof Signed) out.push((value.value < 0 ? negative : encode)(value.value));
   else if (typeof value === "number" || typeof value === "bigint") {
     if (value < 0 || (typeof value === "number" && !Number.isSafeInteger(value))) {
       throw new RangeError(`${value} is no number that a record can hold`);
@@ -103,6 +120,11 @@ export function decode(data: Uint8Array): Value {
     if (tag === 0xcf) {
       const value = BigInt(hex(take(8)));
       return value <= Number.MAX_SAFE_INTEGER ? Number(value) : value;
+    }
+    if (tag >= 0xe0) return new Signed(tag - 256);
+    if (tag >= 0xd0 && tag <= 0xd2) {
+      const size = 1 << (tag - 0xd0);
+      return new Signed(count(size) - 256 ** size);
     }
     if (tag >= 0xd9 && tag <= 0xdb) return text(count(1 << (tag - 0xd9)));
     if (tag === 0xdc || tag === 0xdd) return list(count(tag === 0xdc ? 2 : 4));

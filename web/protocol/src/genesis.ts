@@ -76,6 +76,7 @@ const EXCHANGE = {
   funding_ms: NUMBER,
   vault_version: NUMBER,
   pool: [POOL, null],
+  pool_fees_ppm: [[NUMBER], null],
 } as const;
 const VALIDATOR = {
   name: TEXT,
@@ -103,6 +104,7 @@ const LATER = new Map<string, number | null>([
   ["funding_ms", 60_000],
   ["vault_version", 1],
   ["pool", null],
+  ["pool_fees_ppm", null],
   ["version", 1],
 ]);
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import * as a from "../src/actions.ts";
 import { authorization, authorizeMessage } from "../src/authorization.ts";
-import { checkActions } from "../src/checks.ts";
+import { checkActions, needSeal } from "../src/checks.ts";
 import { bigEndian, concat, decode, encode, hex, unhex } from "../src/codec.ts";
 import { envelopeId, publicKey, sealEnvelope, signEnvelope } from "../src/envelope.ts";
 import { readGenesis } from "../src/genesis.ts";
@@ -32,6 +32,8 @@ const [STOP, PROFIT] = [a.stop(EXIT, { trigger: 90 }), a.takeProfit(EXIT, { trig
 const CHANGE = { market: 1, order: 7, price: 105, size: 5 };
 const STEPS = { lotUnits: 10_000, tickUnits: 5, makerPpm: 100, takerPpm: 500 };
 const ROOM = { name: "lounge", about: "Grüße 🌍", slowMs: 2_000, keepHours: 24 };
+const RANGE = { market: 1, lower: -120, upper: -30, base: 0, quote: 5, lowest: 99, highest: 101 };
+const ROUTE = { token: 2, markets: [1, 0], give: LARGE, get: 5 };
 const ACTIONS: Record<string, a.Action> = {
   place: a.place(BID),
   "place reducing": a.place(EXIT),
@@ -88,9 +90,19 @@ const ACTIONS: Record<string, a.Action> = {
   lease: a.lease(CID, 4_096, HASH, 3),
   endLease: a.endLease(CID),
   openMarket: a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS }),
+  "openMarket pool": a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS, poolFeePpm: 500 }),
   closeMarket: a.closeMarket(300),
   bidForPledges: a.bidForPledges(2, 35_000, LARGE),
   "bidForPledges end": a.bidForPledges(2, 0, 0),
+  addLiquidity: a.addLiquidity({ ...RANGE, lower: -887_220, upper: 600, base: LARGE, wantsCover: true }),
+  "addLiquidity order": a.addLiquidity({ ...RANGE, isRangeOrder: true }),
+  removeLiquidity: a.removeLiquidity(300),
+  collect: a.collect(300),
+  fundReward: a.fundReward(1, 2, LARGE, 90),
+  setCover: a.setCover(1, LARGE),
+  convert: a.convert(ROUTE),
+  "convert paying": a.convert({ ...ROUTE, isExactOutput: true }, SOMEBODY),
+  flashLoan: a.flashLoan(2, LARGE),
 };
 
 test("values are encoded and decoded as in Python", () => {
@@ -132,8 +144,22 @@ test("what would be void, or lose money, is refused before it is signed", () => 
   refused("E101", a.bracket(a.place(BID), [a.stop(EXIT, { trigger: 0 })]));
   refused("E101", a.takeName("Alice"));
   refused("E101", a.bidForPledges(2, 990_001, 1));
+  refused("E101", a.addLiquidity({ ...RANGE, lower: -887_273 }));
+  refused("E101", a.addLiquidity({ ...RANGE, lowest: 0 }));
+  refused("E101", a.addLiquidity({ ...RANGE, base: 2n ** 63n }));
+  refused("E101", a.convert({ ...ROUTE, markets: [0, 1, 2, 3] }));
+  refused("E101", a.convert({ ...ROUTE, get: 0 }));
+  refused("E101", a.fundReward(1, 2, 5, 91));
+  refused("E101", a.flashLoan(2, 0));
+  refused("E426", a.convert(ROUTE, network.vault));
   refused("E426", a.withdraw(0, 1, network.vault));
   refused("E426", a.pay(0, 1, network.tokens[1]?.address ?? ""));
+});
+
+test("conversions and new positions need a seal, and the way out of a pool does not", () => {
+  const names = ["convert", "convert paying", "addLiquidity", "removeLiquidity"];
+  const needs = names.map((name) => needSeal([ACTIONS[name] ?? []], network));
+  assert.deepEqual(needs, [true, true, true, false]);
 });
 
 test("a wallet is shown Python's typed data, and each form of its signature gives one wire", () => {
