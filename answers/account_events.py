@@ -44,9 +44,10 @@ class ClosedView(msgspec.Struct, frozen=True, tag_field="type", tag="closed"):
     """An order has ended.
 
     `reason`: filled, cancelled, unfilled, replaced, expired, self (it would have traded with the
-    same account), band (it would have traded too far from the last prices). In a perpetual market
-    also margin (the account could not afford it), position (it was reduce-only, and the position is
-    gone), liquidation (cancelled by one), withdrawn (that of a liquidation was taken back).
+    same account), band (it would have traded too far from the last prices), steps (it has
+    crossed too many bounds of a liquidity pool). In a perpetual market also margin (the account
+    could not afford it), position (it was reduce-only, and the position is gone), liquidation
+    (cancelled by one), withdrawn (that of a liquidation was taken back).
     """
 
     order: Number

@@ -116,7 +116,10 @@ class BookView(msgspec.Struct, frozen=True):
 
 
 class TradeView(msgspec.Struct, frozen=True):
-    """A trade of a market. `number` counts its trades, and `side` is that of the taker."""
+    """A trade of a market. `number` counts its trades, and `side` is that of the taker.
+
+    `maker_order` is 0 if the market's liquidity pool has traded.
+    """
 
     number: Number
     time_ms: Number

@@ -17,9 +17,10 @@ class OrderView(msgspec.Struct, frozen=True):
     """An order, and what became of it.
 
     `status` of an order in a book is open, filled, cancelled, unfilled (the rest could not be
-    filled at once), replaced, expired, band (it would have traded too far from the last prices) or
-    self (it would have traded with the same account). It is refused, with a `code`, if the order
-    had waited and could not be placed when its turn came.
+    filled at once), replaced, expired, band (it would have traded too far from the last prices),
+    steps (it has crossed too many bounds of a liquidity pool) or self (it would have traded with
+    the same account). It is refused, with a `code`, if the order had waited and could not be placed
+    when its turn came.
 
     An order outside the book has a `kind`. Its status is also waiting (until it is triggered or
     placed), taken (an offer), over (its time has ended), other (the order paired with it was filled

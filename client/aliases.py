@@ -89,8 +89,8 @@ if TYPE_CHECKING:
     from outcry.features.staking.types.responses import ScoreView as ScoreView
     from outcry.features.staking.types.responses import ValidatorView as ValidatorView
 
-NAMESPACES: Final = {"staking": "validators"}
-"""The features whose name was taken: `viewer.staking` are the rules in the genesis."""
+NAMESPACES: Final = {"staking": "validators", "amm": "liquidity"}
+"""The namespaces that are not named as their features; `viewer.staking` are the genesis' rules."""
 
 VIEWER_METHODS: Final = {
     "perpetual_symbols": "perpetuals.symbols",

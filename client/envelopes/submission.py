@@ -9,11 +9,13 @@ are asked what became of them. Otherwise one order could be placed twice.
 from collections.abc import Awaitable, Callable, Sequence
 from copy import copy
 from dataclasses import dataclass, field, replace
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 import msgspec
 import trio
 
+from outcry import features
 from outcry.answers.accounts import KeyView
 from outcry.client import faults
 from outcry.client._logs import get_logger
@@ -190,10 +192,12 @@ class Submitter:
                 self._height_at = float("-inf")
 
     def needs_seal(self, action: Action) -> bool:
-        """Whether it places an order, unless that order exits a position."""
+        """Whether it places an order that exits no position, or its feature asks for a seal."""
         order = order_of(action)
         is_closing = isinstance(order, Reduce) and self.is_perpetual(order.market)
-        return isinstance(order or action, Place | Replace) and not is_closing
+        if isinstance(order or action, Place | Replace):
+            return not is_closing
+        return isinstance(action, _always_sealed())
 
     async def sign(self, actions: Sequence[Action], lifetime_blocks: int) -> bytes:
         """An envelope's wire bytes with the next nonce, not sent."""
@@ -464,6 +468,12 @@ class Submitter:
         if not check_receipt(receipt, self._network):
             raise faults.ReceiptInvalid(endpoint, "has a wrong signature", identity)
         return receipt
+
+
+@cache
+def _always_sealed() -> tuple[type[Action], ...]:
+    modules = features.submodules("client", "sealing")
+    return tuple(kind for module in modules for kind in module.ALWAYS_SEALED)
 
 
 def _path(account: bytes) -> str:

@@ -45,6 +45,10 @@ class KnownMarkets:
         """The symbols of spot markets."""
         return [market.symbol for market in self._markets.values() if not market.is_perpetual]
 
+    def spot_markets(self) -> dict[int, Market]:
+        """The spot markets by number."""
+        return {number: one for number, one in self._markets.items() if not one.is_perpetual}
+
     def perpetual_symbols(self) -> list[str]:
         return [terms.market.symbol for terms in self._terms.values()]
 

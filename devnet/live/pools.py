@@ -30,7 +30,7 @@ LISTINGS = (
 
 async def fill_pools(provider: Trader, progress: Progress) -> None:
     """Give each of the `LISTINGS` liquidity, unless the provider has some there from before."""
-    for listing in LISTINGS:
+    for listing in LISTINGS if await provider.liquidity.pools() else ():
         try:
             await _fill(provider, listing)
         except RemoteFault as fault:  # such as a market with auctions

@@ -13,6 +13,7 @@ from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import NoPerpetuals
 from outcry.devnet.live.bots import Maker, Price, Taker
 from outcry.devnet.live.perpetuals import Index, PerpetualMaker, PerpetualTaker, fill_margin
+from outcry.devnet.live.pools import PROVIDER, fill_pools
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated
 from outcry.devnet.oracle import perpetuals_of
 from outcry.devnet.traders import count_trades, open_traders, running_nodes, spot_tokens
@@ -29,7 +30,7 @@ class LivePlan:
 
     In a perpetual market the price is its index. With `perpetuals`, bots trade in all of those too.
     `seed` decides the walk and the taker's orders. Unless `sealed`, validators can read orders
-    before their order is fixed.
+    before their order is fixed. With `pools`, a provider first fills three liquidity pools.
     """
 
     market: str = "XOM-USD"
@@ -37,6 +38,7 @@ class LivePlan:
     prices: Path | None = None
     sealed: bool = True
     perpetuals: bool = False
+    pools: bool = False
 
 
 class Moment(msgspec.Struct, frozen=True):
@@ -90,9 +92,13 @@ async def trade_live(
     views = await _perpetual_markets(cluster, plan)
     needs = {name: spot_tokens(genesis) for grid in grids for name in bot_names(grid.symbol)}
     needs |= {name: [view.quote_token] for view in views for name in bot_names(view.symbol)}
+    if plan.pools:
+        needs[PROVIDER] = list(range(len(genesis.exchange.tokens)))
     async with open_traders(cluster, needs, progress, sealed=plan.sealed) as traders:
         named = dict(zip(needs, traders, strict=True))
         async with trio.open_nursery() as nursery:
+            if plan.pools:
+                nursery.start_soon(fill_pools, named[PROVIDER], progress)
             for view in views:
                 for name in bot_names(view.symbol):
                     nursery.start_soon(fill_margin, named[name], view)

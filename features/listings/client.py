@@ -9,7 +9,9 @@ from outcry.client.faults import AmountOffGrid
 from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.faults import InsufficientFunds
+from outcry.features.amm.types.actions import OpenMarketWithPoolFee
 from outcry.features.listings.types import CloseMarket, MarketRefused, OpenMarket, check_terms
+from outcry.primitives.liquidity.curve import SPACINGS
 
 
 class ListingsTrader(TraderNamespace):
@@ -23,6 +25,7 @@ class ListingsTrader(TraderNamespace):
         size_step: Amount,
         maker_percent: Amount | None = None,
         taker_percent: Amount | None = None,
+        pool_fee_percent: Amount | None = None,
     ) -> Submission:
         """Open a market, such as XOM-USD. Errors: `MarketRefused`; `InsufficientFunds` for the
         bond.
@@ -58,7 +61,11 @@ class ListingsTrader(TraderNamespace):
                 f"{self._client.stake_text(free)} are "
                 "free; deposit more"
             )
-        return await self._client.batch([action])
+        if pool_fee_percent is None:
+            return await self._client.batch([action])
+        if (fee_ppm := amounts.ppm(pool_fee_percent)) not in SPACINGS:
+            raise MarketRefused("no pool has this fee; choose 0.01%, 0.05%, 0.3% or 1%")
+        return await self._client.batch([OpenMarketWithPoolFee(action, fee_ppm)])
 
     async def close_market(self, market: str) -> Submission:
         """Close a market that anyone has opened: cancel its orders, and release its bond."""

@@ -23,6 +23,7 @@ from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
 from outcry.node.genesis.pool import pool_terms
 from outcry.primitives.codec import Malformed, Record
+from outcry.primitives.liquidity.curve import SPACINGS
 from outcry.primitives.text import document
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_json, parse_toml, read_text
@@ -33,6 +34,7 @@ FILE_BYTES_MAX = 65_536  # a larger file, of the network or of a founder: refuse
 DAY_S = 86_400
 TEST, COIN = "test", "coin"  # what may stand where a token's address would
 TEST_DECIMALS = 18
+POOL_FEE_PPM = 3_000  # of every liquidity pool, if the genesis names none
 
 Address = Annotated[
     str,
@@ -78,6 +80,7 @@ class MarketSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     maker_ppm: int
     taker_ppm: int
     rules: dict[str, Any] = {}
+    pool_fee_ppm: int = POOL_FEE_PPM
 
 
 class StakingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -256,6 +259,7 @@ def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
         storage=_changed(genesis.StorageRules(), spec.storage),
         vault_version=VAULT_VERSION,
         pool=None if spec.pool is None else _pool(spec.pool, ids, tokens, folder),
+        pool_fees_ppm=_pool_fees(spec.markets),
     )
     founders = [
         Founder(
@@ -271,6 +275,14 @@ def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
         for item, founder in zip(spec.founders, founders, strict=True)
     ]
     return NetworkPlan(draft, spec.tokens, peers, spec.silence_s, spec.deadline_s, spec.window_s)
+
+
+def _pool_fees(markets: list[MarketSection]) -> list[int] | None:
+    """None if all are the usual one: a file keeps its network id. Errors: `Malformed`."""
+    fees = [market.pool_fee_ppm for market in markets]
+    if set(fees) - set(SPACINGS):
+        raise Malformed(f"pool_fee_ppm is one of {', '.join(map(str, SPACINGS))}")
+    return fees if set(fees) - {POOL_FEE_PPM} else None
 
 
 def _check_times(spec: NetworkFile) -> None:

@@ -1,6 +1,6 @@
 """The value over time of all accounts of an owner, with their margins and positions."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import dropwhile
 from typing import Final, NamedTuple
@@ -12,6 +12,9 @@ from outcry.node.risk.prices import Prices, connected, traded_at
 from outcry.storage import INTERVALS_MS, Index
 
 ROWS_READ_MAX: Final = 10_000  # trades and entries for one answer; earlier points are left out
+
+Holdings = Callable[[Reading, Sequence[int]], list[Amounts | None]]
+"""What a feature held for an account before each of some times, and now; None where unknown."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +28,7 @@ class Portfolio:
     markets: Sequence[Market]
     priced: Sequence[Market]
     reference: int
+    holdings: Sequence[Holdings] = ()
 
 
 class Point(NamedTuple):
@@ -52,6 +56,7 @@ def worth_over_time(
     pasts = [(Past(reading, holder, times), holder, now) for holder, now in portfolio.accounts]
     margins = [[*past.margins(now), now] for past, _, now in pasts]
     balances = [[*past.balances(), _balances(holder)] for past, holder, _ in pasts]
+    balances += [held(reading, times) for held in portfolio.holdings]
     prices = _prices(index, portfolio, interval, times)
     points = []
     for place, time_ms in enumerate([*times, first.time_ms]):

@@ -181,3 +181,11 @@ def test_an_amount_fits_its_token(amount):
     assert units("1.23", 2) == 123
     with pytest.raises(Malformed):
         units(amount, 2)
+
+
+def test_only_an_unusual_pool_fee_is_in_the_genesis(load):
+    usual = "pool_fee_ppm = 3000"
+    assert load().draft.exchange.pool_fees_ppm is None
+    assert load((usual, "pool_fee_ppm = 500")).draft.exchange.pool_fees_ppm == [500]
+    with pytest.raises(GenesisInvalid, match="pool_fee_ppm is one of 100, 500"):
+        load((usual, "pool_fee_ppm = 7"))

@@ -14,7 +14,6 @@ from outcry.cli._output import confirm
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
-    from outcry.exchange.types.genesis import Token
     from outcry.features.amm.client import PositionPlan, Quote
 
 IMPACT_PPM_MAX: Final = 50_000  # a larger price impact needs --yes if there is no terminal
@@ -55,16 +54,11 @@ def percent(ppm: int) -> str:
     return f"{ppm / 10_000:g}"
 
 
-def token_of(viewer: "Viewer", number: int) -> "Token":
-    """The token with this id."""
-    return viewer.genesis.exchange.tokens[number]
-
-
 def money(viewer: "Viewer", number: int, units: int) -> dict[str, str]:
     """Units of the token with this id, for programs."""
     from outcry.client import text
 
-    token = token_of(viewer, number)
+    token = viewer.known_tokens[number]
     return {"amount": text(units, token), "token": token.symbol}
 
 
@@ -136,6 +130,7 @@ def plan_lines(plan: Fields) -> Iterator[str]:
     """The result of `plan_fields` for people."""
     if swap := plan["swap"]:
         yield f"first swap    {money_text(swap['give'])} for {money_text(swap['get'])}"
+        yield f"with slippage at most {money_text(swap['give_at_most'])}"
         yield f"price impact  {swap['price_impact_percent']}%"
     yield f"range         {plan['low']} to {plan['high']} in {plan['market']}"
     whose = ", set by you: if it is wrong, traders gain from you" if plan["sets_price"] else ""

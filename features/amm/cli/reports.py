@@ -51,7 +51,7 @@ def list_positions(
 
     async def work(viewer: "Viewer") -> Fields:
         only = None if market is None else viewer.grid(market).symbol
-        unit = None if token is None else viewer.liquidity._token(token)[1].symbol
+        unit = None if token is None else viewer.known_tokens.find(token)[1].symbol
         address = subaccount_address(viewer.network, *await find(viewer))
         held = await viewer.liquidity.account(address)
         found = {

@@ -6,8 +6,8 @@ from typing import NamedTuple
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, SIZE_LOTS_MAX
 from outcry.exchange.types.genesis import Market
 from outcry.features.amm.types.responses import CurveView, MarketDepthView
-from outcry.primitives.liquidity.arithmetic import PPM, ceil_div
-from outcry.primitives.liquidity.curve import Bound, Curve, Point
+from outcry.primitives.liquidity.arithmetic import POOL_TICKS_MAX, PPM, ceil_div, root_at
+from outcry.primitives.liquidity.curve import SPACINGS, Bound, Curve, Point
 from outcry.primitives.liquidity.lots import NO_KEY, Quoter, Sweep
 
 
@@ -26,6 +26,22 @@ class Leg(NamedTuple):
     fee: int
     at_best: int
     pool_lots: int
+
+
+def is_possible(depth: MarketDepthView) -> bool:
+    """Whether the prices of a depth are within the ranges that the arithmetic takes."""
+    prices = [min(side)[0] for side in (depth.bids, depth.asks) if side]
+    if min([*prices, depth.bid or 1, depth.ask or 1]) < 1:
+        return False
+    if (curve := depth.curve) is None:
+        return True
+    ticks = [-POOL_TICKS_MAX, *(tick for tick, _ in curve.bounds), POOL_TICKS_MAX]
+    return (
+        curve.fee_ppm in SPACINGS
+        and ticks == sorted(ticks)
+        and -POOL_TICKS_MAX <= curve.tick < POOL_TICKS_MAX
+        and root_at(curve.tick) <= int(curve.root) <= root_at(curve.tick + 1)
+    )
 
 
 def curve_of(view: CurveView) -> Curve:
@@ -55,9 +71,9 @@ class Offers:
         curve: Curve | None = None,
     ) -> None:
         self.market, self.depth, self.token, self.ppm = market, depth, token, ppm
-        self._curve, self._is_buying = curve, token == market.quote
+        self._curve, self.is_buying = curve, token == market.quote
         low, high = depth.band or (1, PRICE_TICKS_MAX)
-        if self._is_buying:
+        if self.is_buying:
             self._levels, self._sign, self._keys = depth.asks, -1, range(-high, 1 - low)
             self.rate = market.lot_units / (depth.ask * market.tick_units) if depth.ask else 0.0
         else:
@@ -70,7 +86,7 @@ class Offers:
         if self.depth.curve is None:
             return None
         curve = self._curve or curve_of(self.depth.curve)
-        return Quoter(curve, self.market.lot_units, self.market.tick_units, self._is_buying)
+        return Quoter(curve, self.market.lot_units, self.market.tick_units, self.is_buying)
 
     @cached_property
     def _best_key(self) -> int:
@@ -79,7 +95,7 @@ class Offers:
 
     def giving(self, units: int) -> Leg | None:
         """The largest order that gives at most `units`."""
-        if not self._is_buying:
+        if not self.is_buying:
             return self.order(units // self.market.lot_units)
         lots = self._fill(SIZE_LOTS_MAX, units)[0]
         leg = self.order(lots)
@@ -92,7 +108,7 @@ class Offers:
     def getting(self, units: int) -> Leg | None:
         """The smallest order that gets at least `units`."""
         gross = (units - 1) * PPM // (PPM - self.ppm) + 1  # the fee is rounded down
-        if self._is_buying:
+        if self.is_buying:
             return self.order(ceil_div(gross, self.market.lot_units))
         lots = self._fill(SIZE_LOTS_MAX, gross - 1)[0] + 1
         legs = map(self.order, (lots, lots + 1))
@@ -105,8 +121,13 @@ class Offers:
             return None
         market = self.market
         base, best = lots * market.lot_units, abs(self._best_key) * market.tick_units
-        if self._is_buying:
-            given, token, gross, at_best = quote, market.base, base, quote * market.lot_units // best
+        if self.is_buying:
+            given, token, gross, at_best = (
+                quote,
+                market.base,
+                base,
+                quote * market.lot_units // best,
+            )
         else:
             given, token, gross, at_best = base, market.quote, quote, lots * best
         fee = gross * self.ppm // PPM

@@ -11,7 +11,7 @@ from outcry.client.amounts import Grid, text
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, SIZE_LOTS_MAX, Action
 from outcry.exchange.types.genesis import Market
 from outcry.features.amm.client.faults import NoPoolPrice, NoRoute
-from outcry.features.amm.client.offers import Leg, Offers, curve_of
+from outcry.features.amm.client.offers import Offers, curve_of
 from outcry.features.amm.client.prices import bound_text, root_text
 from outcry.features.amm.client.routing import Quote, with_slippage
 from outcry.features.amm.types.actions import AddLiquidity, Convert, RemoveLiquidity
@@ -111,8 +111,8 @@ class Planner:
         """Errors: `InvalidRange`, `NoRoute`, `PoolPriceMoved`, `DepositTooSmall`."""
         request, grid = self._request, self._grid
         bounds = request.lower, request.upper
-        leg = self._balancing_leg() if request.may_swap else None
-        point, target, funds = self._after(leg)
+        swap = self._balancing_swap() if request.may_swap else None
+        point, target, funds = self._after(swap)
         cost = self._move_cost(point, target) if target else (0, 0)
         if cost is None:
             raise PoolPriceMoved(
@@ -137,7 +137,7 @@ class Planner:
             base=base,
             quote=quote,
             replaces=None if request.replaces is None else request.replaces.position,
-            swap=None if leg is None else self._quote(leg),
+            swap=swap,
             deposit=AddLiquidity(grid.market, *bounds, *funds, *prices, *options),
         )
 
@@ -222,41 +222,42 @@ class Planner:
         excess = funds[BASE] * quote - funds[QUOTE] * base
         return None if not excess else BASE if excess > 0 else QUOTE
 
-    def _balancing_leg(self) -> Leg | None:
-        """The largest order that leaves the same token in surplus; None if the offers end first."""
+    def _balancing_swap(self) -> Quote | None:
+        """The largest swap that leaves the same token in surplus; None if the offers end first."""
 
-        def surplus_after(leg: Leg | None) -> int | None:
-            point, target, funds = self._after(leg)
+        def surplus_after(swap: Quote | None) -> int | None:
+            point, target, funds = self._after(swap)
             root = self._root(target) if target else point.root
             return self._surplus(root, funds) if min(funds) >= 0 else None
 
         def is_too_large(lots: int) -> bool:
-            return (leg := offers.order(lots)) is None or surplus_after(leg) != sold
+            return (swap := self._swap(offers, lots)) is None or surplus_after(swap) != sold
 
         if (sold := surplus_after(None)) is None:
             return None
         offers = self._offers((self._market.base, self._market.quote)[sold])
         lots = bisect_left(range(1, SIZE_LOTS_MAX), True, key=is_too_large)
-        return offers.order(lots) if offers.order(lots + 1) else None
+        return self._swap(offers, lots) if self._swap(offers, lots + 1) else None
 
     def _offers(self, token: int) -> Offers:
         ppm = min(self._snapshot.taker_ppm, CONVERSION_PPM_MAX)
         return Offers(self._market, self._snapshot.depth, token, ppm, self._curve)
 
-    def _quote(self, leg: Leg) -> Quote:
-        """An exact output, so that the deposit can count on it."""
-        most = with_slippage(leg.given, self._request.slippage_ppm)
-        route = [self._grid.market]
-        return Quote([leg], Convert(leg.given_token, route, most, leg.got, is_exact_output=True))
+    def _swap(self, offers: Offers, lots: int) -> Quote | None:
+        """What so many lots bring, as an exact output: the deposit can count on that."""
+        if not (order := offers.order(lots)) or not (leg := offers.getting(order.got)):
+            return None
+        most, route = with_slippage(leg.given, self._request.slippage_ppm), [self._grid.market]
+        return Quote([leg], Convert(offers.token, route, most, order.got, is_exact_output=True))
 
-    def _after(self, leg: Leg | None) -> tuple[Point, int | None, Pair]:
+    def _after(self, swap: Quote | None) -> tuple[Point, int | None, Pair]:
         """After a swap: the pool's point, the price to move it to, and the least funds."""
         point, target, (base, quote) = self._curve.point, self._target, self._request.funds
-        if leg is None:
+        if swap is None:
             return point, target, (base, quote)
-        if leg.pool_lots and (quoter := self._offers(leg.given_token).quoter):
+        [leg], action = swap.legs, swap.action
+        if leg.pool_lots and (quoter := self._offers(action.token).quoter):
             point, target = quoter.swap(point, leg.pool_lots).walk.end, self._request.price
-        most = self._quote(leg).action.give
-        if leg.given_token == self._market.base:
-            return point, target, (base - most, quote + leg.got)
-        return point, target, (base + leg.got, quote - most)
+        if action.token == self._market.base:
+            return point, target, (base - action.give, quote + action.get)
+        return point, target, (base + action.get, quote - action.give)

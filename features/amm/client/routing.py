@@ -1,7 +1,7 @@
 """Finds the best route for a conversion, from public data alone.
 
-Best prices bound what a route can bring. So the search always extends the most promising route by
-one market, and the first complete one that comes up is the best.
+Best prices bound what a route can bring, and estimates bound it more closely. Routes get an exact
+quote in that order, until none of the others can be better.
 """
 
 from collections import defaultdict
@@ -10,10 +10,12 @@ from dataclasses import dataclass
 from functools import cache
 from heapq import heapify, heappop, heappush
 from itertools import islice, pairwise
-from math import prod
-from typing import Final
+from math import inf, prod
+from operator import attrgetter
+from typing import Final, NamedTuple
 
 from outcry.exchange.types.genesis import Market
+from outcry.features.amm.client.estimates import Estimate
 from outcry.features.amm.client.offers import Leg, Offers
 from outcry.features.amm.types.actions import ROUTE_MARKETS_MAX, Convert
 from outcry.features.amm.types.responses import MarketDepthView
@@ -101,33 +103,25 @@ class Router:
         routes: Iterable[Route],
     ) -> None:
         @cache
-        def offers(number: int, given: int, length: int) -> Offers:
+        def offers(number: int, given: int, length: int) -> Estimate:
             ppm = min(taker_ppm(markets[number]), CONVERSION_PPM_MAX // length)
-            return Offers(markets[number], depths[number], given, ppm)
+            return Estimate(Offers(markets[number], depths[number], given, ppm))
 
         self._token = token
-        self._routes: list[list[Offers]] = []
+        self._routes: list[list[Estimate]] = []
         for route in routes:
             hops, given = [], token
             for number in route:
                 if number not in depths or not (hop := offers(number, given, len(route))).rate:
                     break
                 hops.append(hop)
-                given = other_token(hop.market, given)
+                given = other_token(markets[number], given)
             else:
                 self._routes.append(hops)
 
     def exact_input(self, units: int, slippage_ppm: int) -> Quote | None:
         """The conversion that gets most for at most `units`; None if no route fills it."""
-        giving = cache(Offers.giving)
-
-        def advance(hop: Offers, legs: list[Leg]) -> Leg | None:
-            return giving(hop, legs[-1].got if legs else units)
-
-        def rank(rest: list[Offers], legs: list[Leg]) -> float:
-            return -(legs[-1].got if legs else units) * _rate(rest)
-
-        route, legs = _search(self._routes, advance, rank)
+        route, legs = _search(self._routes, units, _FORWARDS)
         if not legs:
             return None
         least = ceil_div(legs[-1].got * (PPM - slippage_ppm), PPM)
@@ -135,15 +129,7 @@ class Router:
 
     def exact_output(self, units: int, slippage_ppm: int) -> Quote | None:
         """The conversion that gives least for at least `units`; None if no route fills it."""
-        getting = cache(Offers.getting)
-
-        def advance(hop: Offers, legs: list[Leg]) -> Leg | None:
-            return getting(hop, legs[-1].given if legs else units)
-
-        def rank(rest: list[Offers], legs: list[Leg]) -> float:
-            return (legs[-1].given if legs else units) / _rate(rest)
-
-        route, legs = _search([hops[::-1] for hops in self._routes], advance, rank)
+        route, legs = _search([hops[::-1] for hops in self._routes], units, _BACKWARDS)
         if not legs:
             return None
         most = with_slippage(legs[-1].given, slippage_ppm)
@@ -151,25 +137,57 @@ class Router:
         return Quote(legs[::-1], action)
 
 
-def _rate(hops: list[Offers]) -> float:
-    return prod([hop.rate * (1 - hop.ppm / PPM) for hop in hops])
+class _Direction(NamedTuple):
+    """How an amount passes a market, roughly and exactly, and its rank at a rate: low is good."""
+
+    estimate: Callable[[Estimate, float], float]
+    fill: Callable[[Offers, int], Leg | None]
+    result: Callable[[Leg], int]
+    rank: Callable[[float, float], float]
+
+
+_FORWARDS: Final = _Direction(
+    Estimate.output, Offers.giving, attrgetter("got"), lambda got, rate: -got * rate
+)
+_BACKWARDS: Final = _Direction(
+    Estimate.input, Offers.getting, attrgetter("given"), lambda given, rate: given / rate
+)
 
 
 def _search(
-    routes: list[list[Offers]],
-    advance: Callable[[Offers, list[Leg]], Leg | None],
-    rank: Callable[[list[Offers], list[Leg]], float],
+    routes: list[list[Estimate]], units: int, way: _Direction
 ) -> tuple[list[int], list[Leg]]:
     """The markets and legs of the route with the lowest rank; empty if none can be filled."""
-    queue: list[tuple[float, int, list[Leg]]]
-    queue = [(rank(hops, []), place, []) for place, hops in enumerate(routes)]
+    best: tuple[list[int], list[Leg]] = [], []
+    lowest, fill = inf, cache(way.fill)
+    for bound, hops in _by_estimate(routes, units, way):
+        if bound >= lowest:
+            break
+        legs, amount = [], units
+        for hop in hops:
+            if (leg := fill(hop.offers, amount)) is None:
+                break
+            legs.append(leg)
+            amount = way.result(leg)
+        if len(legs) == len(hops) and (rank := way.rank(amount, 1)) < lowest:
+            lowest, best = rank, ([hop.offers.depth.id for hop in hops], legs)
+    return best
+
+
+def _by_estimate(
+    routes: list[list[Estimate]], units: float, way: _Direction
+) -> Iterator[tuple[float, list[Estimate]]]:
+    """The routes by ascending estimated rank. Each is estimated only as far as that takes."""
+
+    def entry(place: int, done: int, amount: float) -> tuple[float, int, int, float]:
+        rate = prod([hop.rate for hop in routes[place][done:]])
+        return way.rank(amount, rate), place, done, amount
+
+    queue, estimate = [entry(place, 0, units) for place in range(len(routes))], cache(way.estimate)
     heapify(queue)
     while queue:
-        _, place, legs = heappop(queue)
-        rest = routes[place][len(legs) :]
-        if not rest:
-            return [hop.depth.id for hop in routes[place]], legs
-        if leg := advance(rest[0], legs):
-            legs.append(leg)
-            heappush(queue, (rank(rest[1:], legs), place, legs))
-    return [], []
+        rank, place, done, amount = heappop(queue)
+        if done == len(routes[place]):
+            yield rank, routes[place]
+        else:
+            heappush(queue, entry(place, done + 1, estimate(routes[place][done], amount)))

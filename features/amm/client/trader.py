@@ -12,12 +12,7 @@ from outcry.client.genesis import check_receiver
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.actions import Action, Together
 from outcry.exchange.types.faults import InsufficientFunds, MarketHalted
-from outcry.features.amm.client.planning import (
-    Planner,
-    PoolSnapshot,
-    PositionPlan,
-    PositionRequest,
-)
+from outcry.features.amm.client.planning import Planner, PoolSnapshot, PositionPlan, PositionRequest
 from outcry.features.amm.client.prices import bound_of, bound_text
 from outcry.features.amm.client.routing import Quote
 from outcry.features.amm.client.viewer import SLIPPAGE_PERCENT, SLIPPAGE_PPM_MAX, AmmViewer
@@ -30,7 +25,7 @@ from outcry.features.amm.types.actions import (
     RemoveLiquidity,
     SetCover,
 )
-from outcry.features.amm.types.errors import CoverRefused, InvalidRange, UnknownPosition
+from outcry.features.amm.types.errors import InvalidRange, UnknownPosition
 from outcry.features.amm.types.responses import LiquidityPositionView
 from outcry.features.amm.types.terms import YOUNG_MS
 
@@ -83,7 +78,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
         the `swap`, and its `actions`.
 
         Errors: `InvalidRange`, `DepositTooSmall`, `NoPoolPrice`, `PoolPriceMoved`, `NoRoute`,
-        `MarketHalted`, `CoverRefused`.
+        `MarketHalted`.
         """
         snapshot = await self._snapshot(market)
         funds = {self._side(market, one[0]): self._units(*one)[1] for one in deposit.items()}
@@ -154,7 +149,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
         return await self._client.batch([action])
 
     async def set_cover(self, market: str, amount: Amount) -> Submission:
-        """Offer so much of the quote token as cover for new positions; 0 takes back what is free."""
+        """Offer so many quote tokens as cover for new positions; 0 takes back what is free."""
         grid = self._client.grid(market)
         units = 0 if str(amount).strip() == "0" else amounts.units(amount, grid.quote)
         return await self._client.batch([SetCover(grid.market, units)])

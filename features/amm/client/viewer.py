@@ -7,10 +7,10 @@ from typing import Final
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved, RefusedByNode
-from outcry.client.genesis import find_token
 from outcry.client.namespace import Namespace
 from outcry.exchange.types.genesis import Market, Token, rates
 from outcry.features.amm.client.faults import NoRoute
+from outcry.features.amm.client.offers import is_possible
 from outcry.features.amm.client.performance import Performance
 from outcry.features.amm.client.prices import bound_text
 from outcry.features.amm.client.routing import Quote, Route, Router, find_routes, other_token
@@ -127,6 +127,8 @@ class AmmViewer(Namespace):
         for start in range(0, len(numbers), queries.DEPTH_MARKETS_MAX):
             page = ",".join(map(str, numbers[start : start + queries.DEPTH_MARKETS_MAX]))
             for depth in (await self._query(queries.DEPTHS, markets=page)).markets:
+                if not is_possible(depth):
+                    raise NodeMisbehaved(self._client.endpoints[0], "impossible prices")
                 found[depth.id] = depth
         return found
 
@@ -142,12 +144,14 @@ class AmmViewer(Namespace):
         return lambda market: discounted(market.taker_ppm)
 
     def _token(self, symbol: str) -> tuple[int, Token]:
-        return find_token(self._client.genesis, symbol)
+        return self._client.known_tokens.find(symbol)
 
     def _side(self, market: str, token: str) -> int:
         """0 for a market's base token, 1 for its quote token. Errors: `AmountOffGrid`."""
         grid = self._client.grid(market)
         symbols = [grid.base.symbol, grid.quote.symbol]
         if (symbol := self._token(token)[1].symbol) not in symbols:
-            raise AmountOffGrid(f"{grid.symbol} does not trade {symbol}; name {' or '.join(symbols)}")
+            raise AmountOffGrid(
+                f"{grid.symbol} does not trade {symbol}; name {' or '.join(symbols)}"
+            )
         return symbols.index(symbol)

@@ -41,6 +41,14 @@ def open_market(
     taker: Annotated[
         str | None, typer.Option("--taker", metavar="PERCENT", help="Fee of the taker.")
     ] = None,
+    pool_fee: Annotated[
+        str | None,
+        typer.Option(
+            "--pool-fee",
+            metavar="PERCENT",
+            help="Fee of the liquidity pool: 0.01, 0.05, 0.3 or 1; default: 0.3.",
+        ),
+    ] = None,
 ) -> None:
     """Open a market between two tokens of the network.
 
@@ -55,6 +63,7 @@ def open_market(
             size_step=size_step,
             maker_percent=maker,
             taker_percent=taker,
+            pool_fee_percent=pool_fee,
         )
 
     done = f"{market.upper()} is open"

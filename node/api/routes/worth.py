@@ -5,6 +5,7 @@ from typing import Annotated, Final
 import msgspec
 import trio
 
+from outcry import features
 from outcry.answers.accounts import ValueHistory, ValuePointView
 from outcry.answers.markets import Interval
 from outcry.answers.parameters import GivenHex20, GivenSymbol
@@ -54,12 +55,14 @@ def _portfolio(node: NodeInterface, owner: bytes, reference: int) -> Portfolio:
     addresses = [account.address for account in exchange.accounts_of(owner)]
     margins = {} if perpetuals is None else {one: perpetuals.margins(one)[0] for one in addresses}
     holders = [holder_of(node, address) for address in addresses]
+    readers = features.declared("service", "HOLDINGS")
     return Portfolio(
         accounts=[(one, _amounts(margins.get(one.address), one.margin_token)) for one in holders],
         marks={held.market: held.mark for one in margins.values() for held in one.positions},
         markets=list(exchange.markets),
         priced=node.genesis.exchange.markets,
         reference=reference,
+        holdings=[held for read in readers for one in addresses if (held := read(exchange, one))],
     )
 
 

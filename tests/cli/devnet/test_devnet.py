@@ -12,6 +12,7 @@ import pytest
 
 from outcry.cli.devnet import live
 from outcry.client import NotExecuted
+from outcry.client.synchronous import Viewer
 from outcry.devnet.outcomes import TROUBLE_S_MAX
 from tests.waiting import wait_until
 
@@ -190,7 +191,10 @@ def test_bots_that_give_up_do_not_end_the_network(monkeypatch, capsys):
 @pytest.mark.cluster
 def test_down_ends_a_network_with_bots_as_it_ends_one_without(tmp_path):
     up, _ = begin("up", "--validators", "1", "--live", cwd=tmp_path, until="are trading")
-    assert up.stdout.readline().startswith("Trading page: http://127.0.0.1:")
+    page = up.stdout.readline()
+    assert page.startswith("Trading page: http://127.0.0.1:")
+    with Viewer.connect(page.split()[-1].rstrip("/")) as viewer:
+        assert [pool.positions for pool in viewer.liquidity.pools()] == [3, 3, 3]
     assert devnet("down", cwd=tmp_path).returncode == 0
     rest, _ = up.communicate(timeout=TROUBLE_S_MAX / 2)  # the bots would try for all of that time
     assert (up.returncode, "another command has stopped them" in rest) == (0, True), rest

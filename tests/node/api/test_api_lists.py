@@ -68,7 +68,8 @@ BOUNDS = [
         TOKENS_ITEMS_MAX,
         """Tokens.tokens FeesView.collected AccountView.balances RiskView.holdings PoolView.tokens
         InsuranceView.bought MarginView.collateral CarrierView.fees LoansView.pledges
-        RoundView.seized SettlementView.tokens SourceView.rates_ppm LiquidityPositionView.rewards""",
+        RoundView.seized SettlementView.tokens SourceView.rates_ppm
+        LiquidityPositionView.rewards""",
     ),
     (
         MARKETS_EVER_ITEMS_MAX,

@@ -1,0 +1,98 @@
+"""`outcry convert` and `outcry liquidity`, as the manual has people type them."""
+
+import json
+from collections import Counter
+from decimal import Decimal
+
+import pytest
+
+from tests.features.amm.traders import USD, convert, free, provide
+
+ADD = "liquidity add XOM-USD 0.9 1.1 --amount XOM=100 --amount USD=100"
+
+
+@pytest.fixture
+def trader(connect):
+    return connect(XOM=5_000, USD=5_000, ETH=1)
+
+
+@pytest.fixture
+def run(outcry, outcry_node, trader, monkeypatch):
+    monkeypatch.setenv("OUTCRY_NODE", outcry_node.url)
+    trader.wallet.save("outcry-wallet.json", "secret", light=True)
+
+    def run(line, code=0):
+        done = outcry(*line.split())
+        assert done.code == code, done.err + done.out
+        return done.err if code else done.out
+
+    return run
+
+
+def test_a_provider_adds_lists_and_removes_while_somebody_converts(run):
+    added = run(ADD)
+    assert added.index("0.90069 to 1.0979") < added.index("set by you") < added.index("position 1 is open")
+    converted = run("convert 10 USD XOM")
+    assert converted.index("USD > XOM") < converted.index("impact") < converted.index("executed")
+    assert "against holding" in run("liquidity list")
+    assert "removed position 1, got " in run("liquidity remove XOM-USD all")
+    assert "E676" in run("liquidity remove XOM-USD all", code=1)
+
+
+@pytest.mark.long
+def test_a_payment_goes_through_two_markets_and_arrives_exactly(run, connect):
+    payee = connect(XOM=1)
+    run(ADD)
+    run("market open ETH-USD --price-step 0.1 --size-step 0.0001 --pool-fee 0.05")
+    run("liquidity add ETH-USD 0 inf --amount ETH=0.5 --amount USD=all --price 3000")
+    assert json.loads(run("liquidity pools ETH-USD --json"))["pools"][0]["fee_percent"] == "0.05"
+    line = f"convert 25 ETH XOM --exact-output --to {payee.wallet.address}"
+    assert "ETH > USD > XOM" in run(f"{line} --dry-run")
+    done = json.loads(run(f"{line} --json"))
+    assert (done["gave"], done["got"]) == (done["quote"]["give"], done["quote"]["get"])
+    assert free(payee)["XOM"] == 26 * 10**8
+
+
+@pytest.mark.long
+def test_a_large_price_impact_needs_a_yes(run, trader):
+    provide(trader, 0, "inf", {"XOM": 100, "USD": 100})
+    assert "add --yes" in run("convert 50 USD XOM", code=2)
+    assert free(trader)["USD"] == pytest.approx(4_900 * USD)
+    assert "price impact  33." in run("convert 50 USD XOM --yes")
+
+
+@pytest.mark.long
+def test_the_loss_against_holding_is_shown_in_either_token(run, trader, connect):
+    """If a price quadruples, liquidity over all prices is worth a fifth less than its deposit."""
+    provide(trader, 0, "inf", {"XOM": 100, "USD": 100})
+    convert(connect(), "49.9", "USD", "XOM", exact_output=True)  # 50 with the fee
+    for token, price in (("USD", 1), ("XOM", 4)):
+        [row] = json.loads(run(f"liquidity list --in {token} --json"))["positions"]
+        figures = [float(row[name]) * price for name in ("value", "loss", "fees", "gain")]
+        assert figures == pytest.approx([400, 100, 0.3, -99.7], abs=0.01)
+
+
+@pytest.mark.long
+def test_the_export_explains_the_balances_of_a_provider_and_sponsor(
+    run, trader, connect, outcry_node
+):
+    other = connect()
+    provide(other)
+    run("liquidity cover XOM-USD 1000")
+    run("liquidity reward XOM-USD ETH 0.5 --days 1")
+    assert "of cover" in run("liquidity add XOM-USD 0.45 2.2 --amount USD=200 --cover")
+    convert(other, 1_000, "XOM", "USD")
+    assert "E677" in run("liquidity collect XOM-USD 2", code=1)
+    outcry_node.advance(600, step=600)
+    assert "promised" in run("liquidity list")
+    assert "0.5 ETH until" in run("liquidity pools")
+    assert "in liquidity pools" in run("wallet balance")
+    assert " ETH" in run("liquidity collect XOM-USD all")
+    assert "position 3 is open" in run("liquidity move XOM-USD 2 0.95 1.2")
+    run("liquidity cover XOM-USD 0")
+    sums = Counter(XOM=5_000, USD=5_000, ETH=1)
+    for row in map(json.loads, run("export --json").splitlines()):
+        for column, sign in (("received", 1), ("sent", -1), ("fee", -1)):
+            sums[row[f"{column}_token"]] += sign * Decimal(row[column] or 0)
+    for token in outcry_node.genesis.exchange.tokens:
+        assert sums[token.symbol] * 10**token.decimals == free(trader)[token.symbol]

@@ -1,0 +1,3 @@
+"""The fixture `connect`."""
+
+from tests.features.amm.traders import _connect  # noqa: F401

@@ -1,0 +1,205 @@
+"""Providing, converting and borrowing through the SDK."""
+
+import asyncio
+import re
+
+import pytest
+import trio
+
+from outcry.client import RefusedByNode, Trader, Wallet, aio
+from outcry.client.transport.http import Nodes
+from outcry.devnet.live.pools import fill_pools
+from outcry.exchange.types.faults import InsufficientFunds, MalformedEnvelope
+from outcry.features.amm.client.faults import NoPoolPrice, NoRoute
+from outcry.features.amm.types.errors import (
+    DepositTooSmall,
+    InvalidRange,
+    InvalidRoute,
+    PoolPriceMoved,
+)
+from tests.features.amm.traders import MARKET, USD, XOM, carry_out, convert, free, provide
+from tests.test_tidy import ROOT
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize(
+    ("token", "low", "high"),
+    [("USD", "0.95", "1.2"), ("XOM", "0.8", "1.02"), ("USD", 0, "inf"), ("XOM", "0.5", "0.6")],
+)
+def test_one_token_goes_into_a_position_nearly_whole(connect, token, low, high):
+    maker, trader = connect(), connect(**{token: 1_000})
+    provide(maker)
+    maker.confirm(maker.sell(MARKET, 50, "1.004"))
+    provide(trader, low, high, {token: 1_000})
+    left = free(trader)
+    assert left["XOM"] / XOM + left["USD"] / USD < 5.1
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_alone", [False, True])
+def test_a_position_moves_with_its_own_tokens_alone(outcry_node, connect, is_alone):
+    other, trader = connect(), connect(XOM=1_001, USD=1_000)
+    old = provide(trader, deposit={"XOM": 1_000, "USD": 1_000})
+    if not is_alone:
+        provide(other)
+    convert(other, 300, "USD", "XOM")
+    outcry_node.advance(60, step=60)
+    plan = trader.liquidity.plan_move(old.position, "0.99", "1.3")
+    assert [carry_out(trader, plan)] == trader.liquidity.positions()
+    assert (plan.swap is None, plan.sets_price) == (is_alone, False)
+
+
+@pytest.mark.long
+def test_a_range_order_pays_out_when_it_is_through(connect):
+    seller, buyer = connect(XOM=100), connect()
+    provide(buyer)
+    provide(seller, "1.01", "1.02", {"XOM": 100}, range_order=True)
+    convert(buyer, 5_000, "USD", "XOM")
+    assert free(seller)["USD"] == pytest.approx(101.5 * USD, rel=0.005)
+    assert seller.liquidity.account_history(seller.address)[0].ended == "filled"
+
+
+@pytest.mark.long
+def test_the_first_price_is_the_market_s_before_that_of_the_amounts(connect):
+    trader, other = connect(), connect()
+
+    def price(**options):
+        return trader.liquidity.plan(MARKET, 1, 4, {"XOM": 100, "USD": 200}, **options).price
+
+    assert (price(), price(price="1.5")) == ("2", "1.5")
+    other.confirm(other.sell(MARKET, 2, 3))
+    trader.confirm(trader.buy(MARKET, 1))
+    assert price() == "3"
+    other.confirm(other.buy(MARKET, 1, "2.9"))
+    assert price() == "2.95"
+
+
+@pytest.mark.long
+def test_a_pool_that_the_book_has_left_behind_takes_a_position_at_the_book_s_price(connect):
+    trader, other = connect(), connect()
+    provide(trader, deposit={"XOM": 100, "USD": 100})
+    other.confirm(other.buy(MARKET, 500, "1.99"))
+    other.confirm(other.sell(MARKET, 500, "2.01"))
+    assert provide(trader, "1.8", "2.2").in_range
+
+
+def test_what_cannot_work_is_refused_before_it_is_sent(connect):
+    trader, both = connect(XOM=10_000, USD=10_000), {"XOM": 100, "USD": 100}
+    pools = trader.liquidity
+    with pytest.raises(NoPoolPrice):
+        pools.plan(MARKET, 2, 3, both)
+    with pytest.raises(NoRoute, match="deposit XOM too"):
+        pools.plan(MARKET, 1, 3, {"USD": 100}, price=2)
+    provide(trader)
+    sent = trader.statistics().envelopes_sent
+    for fault, call in [
+        (InvalidRange, lambda: pools.plan(MARKET, 1, "1.0001", both)),
+        (InvalidRange, lambda: pools.plan(MARKET, 2, 3, {"USD": 100}, range_order=True)),
+        (DepositTooSmall, lambda: pools.plan(MARKET, 2, 3, {"XOM": 9})),
+        (PoolPriceMoved, lambda: pools.plan(MARKET, 1, 3, both, price=2)),
+        (InsufficientFunds, lambda: pools.add(pools.plan(MARKET, 0, 2, {"USD": 2_000}))),
+        (NoRoute, lambda: pools.quote(10**6, "USD", "XOM")),
+        (NoRoute, lambda: pools.quote(1, "USD", "BTC")),
+        (InvalidRoute, lambda: pools.quote(1, "USD", "USD", via=[MARKET, MARKET])),
+        (MalformedEnvelope, lambda: pools.fund_reward(MARKET, "USD", 10, 91)),
+    ]:
+        with pytest.raises(fault):
+            call()
+    assert trader.statistics().envelopes_sent == sent
+
+
+@pytest.mark.outcry(version=6)
+def test_nothing_new_is_sent_before_version_7(connect):
+    trader = connect()
+    assert trader.liquidity.pools() == trader.liquidity.positions() == []
+    with pytest.raises(RefusedByNode, match="version 7"):
+        trader.liquidity.quote(1, "USD", "XOM")
+    with pytest.raises(MalformedEnvelope, match="version 7"):
+        trader.liquidity.group([], borrow={"USD": 1})
+
+
+@pytest.mark.long
+def test_without_a_bond_a_removal_travels_open_and_a_conversion_not_at_all(connect):
+    trader = connect(XOM=100)
+    position = provide(trader, 2, 3, {"XOM": 100})
+    with pytest.raises(RefusedByNode):
+        trader.liquidity.convert(trader.liquidity.quote(5, "USD", "XOM"))
+    trader.confirm(trader.liquidity.remove(position.position))
+
+
+@pytest.mark.long
+async def test_requests_for_a_quote_show_neither_amount_nor_direction(outcry_node, monkeypatch):
+    wallet, asked, ask = outcry_node.wallet(XOM=10**5, USD=10**6, ETH=99, BTC=9), [], Nodes.ask
+
+    def noting(nodes, *request, **options):
+        asked.append((request, options))
+        return ask(nodes, *request, **options)
+
+    async with Trader.connect(outcry_node.url, wallet) as trader:
+        await trader.confirm(await trader.authorize())
+        for _ in range(2):
+            await fill_pools(trader, pytest.fail)
+        assert [pool.positions for pool in await trader.liquidity.pools()] == [3, 3, 3]
+        monkeypatch.setattr(Nodes, "ask", noting)
+        await trader.liquidity.quote("0.01", "BTC", "ETH")
+        quote = await trader.liquidity.quote("0.002", "ETH", "BTC", exact_output=True)
+    assert [leg.market for leg in quote.legs] == ["ETH-USD", "BTC-USD"]
+    assert len(asked) == 4
+    assert asked[:2] == asked[2:]
+
+
+@pytest.mark.long
+@pytest.mark.outcry(markets=["XOM-USD2"])
+def test_the_manual_s_programs_work(connect):
+    maker, trader, poor = connect(), connect(), connect(USD=1)
+    provide(maker)
+    provide(maker, market="XOM-USD2", price="1.05")
+    pages = [
+        (ROOT / f"docs/trading/{name}.md").read_text() for name in ("liquidity", "conversions")
+    ]
+    *programs, loan = re.findall(r"^```python\n(.*?)^```$", "".join(pages), re.M | re.S)
+    exec(loan, {"trader": poor})  # noqa: S102
+    gained = free(poor)["USD"]
+    assert gained > 20 * USD
+    for program in programs:
+        exec(program, {"trader": trader, "payee": poor.address})  # noqa: S102
+    assert free(poor)["USD"] == gained + 25 * USD
+
+
+@pytest.mark.long
+def test_a_stale_quote_is_refused_also_in_asyncio(outcry_node, connect):
+    other, wallet = connect(), connect().wallet
+    provide(other)
+
+    async def program():
+        async with aio.Trader.connect(outcry_node.url, wallet) as trader:
+            quote = await trader.liquidity.quote(1_000, "USD", "XOM")
+            await trader.confirm(await trader.liquidity.convert(quote))
+            with pytest.raises(RefusedByNode) as refused:
+                await trader.confirm(await trader.liquidity.convert(quote))
+        return refused.value.code
+
+    assert asyncio.run(program()) == "E680"
+
+
+@pytest.mark.cluster
+async def test_a_conversion_pays_a_provider_on_real_validators(outcry_clusters):
+    state = outcry_clusters(validators=4, traders=2, insurance_usd=0).state
+    first, second = (
+        Trader.connect(state.nodes[0].api, Wallet.from_hex(one.evm_secret), evm=state.evm)
+        for one in state.traders
+    )
+    with trio.fail_after(120):
+        async with first as alice, second as bob:
+            for trader, token in ((alice, "XOM"), (bob, "USD")):
+                await trader.wait_credited(await trader.deposit(token, 200))
+                await trader.confirm(await trader.authorize())
+            plan = await alice.liquidity.plan(MARKET, 1, 2, {"XOM": 150})
+            await alice.confirm(await alice.liquidity.add(plan))
+            quote = await bob.liquidity.quote(100, "USD", "XOM", slippage_percent=0)
+            await bob.confirm(await bob.liquidity.convert(quote))
+            assert (await bob.account(bob.address)).free(0) == quote.got
+            [position] = await alice.liquidity.positions()
+            assert position.fees[1].due == pytest.approx(0.3 * USD, rel=0.01)
+            await alice.confirm(await alice.liquidity.remove(position.position))
+            assert (await alice.account(alice.address)).free(1) >= position.quote > 99 * USD
