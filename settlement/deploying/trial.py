@@ -85,7 +85,8 @@ def try_proposed(
     Wallets and the emergency exit show the contract's own symbol, so it must be the proposed one.
     Errors: `TokenUnsound`, `TokenUnfit`, `ChainContradiction`, `ChainUnreachable`.
     """
-    if view_if_there(web3, checksum_address(address), "decimals()(uint8)", None) is None:
+    contract = checksum_address(address)
+    if view_if_there(web3, contract, "decimals()(uint8)", None) is None:
         raise TokenUnsound(symbol, "no ERC-20 contract with decimals is at this address")
     token = token_at(web3, symbol, address, decimals)
     untried = try_token(web3, token, [proposer])

@@ -43,7 +43,16 @@ from outcry.primitives.notes.operations import (
     Quote,
     by_slot,
 )
-from tests.all_features.scenario import AUCTION_MARKET, BTC, ETH, OWNERS, USD, XOM, pool_terms
+from tests.all_features.scenario import (
+    AUCTION_MARKET,
+    BTC,
+    ETH,
+    OWNERS,
+    TOKENS,
+    USD,
+    XOM,
+    pool_terms,
+)
 from tests.all_features.values import SUBACCOUNTS, Draw, within
 from tests.exchange.pool_world import RIGHT
 from tests.exchange.staking.staking_world import STAKE_MIN, unproved
@@ -366,7 +375,7 @@ def _shield(draw: Draw) -> Action:
 
 @generates(notes.Spend, "notes")
 def _spend(draw: Draw) -> Action:
-    token, pool = draw.token(), draw.exchange.notes
+    token, pool = draw.one(*TOKENS), draw.exchange.notes
     out = draw.one(0, 1, 10**4, 0 if pool is None else pool.log.hidden[token] // 5)
     return notes.Spend(*_spending(draw, token, out, draw.address() if out else NO_RECIPIENT))
 

@@ -26,6 +26,7 @@ from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
+from tests.all_features.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within
 from tests.exchange.staking.staking_world import VAULT
@@ -72,7 +73,9 @@ class Blocks:
         if height == 1:
             places = list(range(len(powers)))
         reports = self._observations(places), epoch, version, self._prices(places, time_ms)
-        block = BlockInput(height, time_ms, transactions, *reports, Verdicts())
+        block = BlockInput(
+            height, time_ms, transactions, *reports, Verdicts(), trials=trials(draw, places)
+        )
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))
         return block

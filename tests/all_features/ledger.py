@@ -43,6 +43,7 @@ from outcry.features.perpetuals.types.events import (
     PositionChanged,
 )
 from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
+from outcry.features.tokens.types.events import TokenAdmitted
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require
 from tests.all_features.mandates import ANY, Mandates
@@ -78,7 +79,7 @@ class Ledger:
 
     def __init__(self, exchange: Exchange) -> None:
         genesis, network = exchange.genesis, exchange.network
-        self.exchange, self.mandates = exchange, Mandates(genesis, network)
+        self.exchange, self.mandates = exchange, Mandates(genesis, network, exchange.context.tokens)
         self.dollars = margin_token(genesis)
         self.stake_token = 0 if genesis.staking is None else genesis.staking.token
         self.fee_collector, self.insurance = (
@@ -290,6 +291,11 @@ def _deposited(ledger: Ledger, event: events.Deposited) -> None:
     require(paid == (EntryKind.DEPOSIT, event.account, event.token, event.units), "nobody paid it")
     ledger.add(event.account, WALLET, event.token, event.units)
     ledger.supply[event.token] += event.units
+
+
+@rule(TokenAdmitted)
+def _admitted(ledger: Ledger, event: TokenAdmitted) -> None:
+    ledger.supply += [0] * (event.token + 1 - len(ledger.supply))
 
 
 @rule(events.Withdrawn)

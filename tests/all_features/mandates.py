@@ -8,7 +8,7 @@ It lasts, because orders trade later, and each use reduces it.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from fractions import Fraction
@@ -17,10 +17,11 @@ from functools import cache
 from outcry.exchange import Admitted, BlockInput, BlockResult, Entry, EntryKind, Void
 from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
+from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.types import actions as core
 from outcry.exchange.types.events import Authorized, Rejected
 from outcry.exchange.types.faults import SealedWrongly
-from outcry.exchange.types.genesis import ExchangeGenesis, margin_token
+from outcry.exchange.types.genesis import ExchangeGenesis, Token, margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.amm.types import actions as amm
 from outcry.features.leases.types import Lease
@@ -28,6 +29,7 @@ from outcry.features.loans.types import actions as loans
 from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.staking.types.actions import Join, TopUp
+from outcry.features.tokens.types.actions import ProposeToken
 from outcry.primitives.faults import RemoteFault
 from tests.all_features.findings import Violation, require
 
@@ -49,8 +51,10 @@ class Mandate:
 class Mandates:
     """All mandates of a history, by the id of their transaction or entry."""
 
-    def __init__(self, genesis: ExchangeGenesis, network: bytes) -> None:
-        self._genesis, self._network = genesis, network
+    def __init__(
+        self, genesis: ExchangeGenesis, network: bytes, tokens: Mapping[int, Token]
+    ) -> None:
+        self._genesis, self._network, self._tokens = genesis, network, tokens
         self._all: dict[bytes, Mandate] = {}
         self._owners: dict[bytes, bytes] = {}
         self._keys: dict[tuple[bytes, bytes], Authorization] = {}
@@ -99,8 +103,8 @@ class Mandates:
                 self._keys[signed.account, signed.key] = signed
                 self._grant(item.id, [signed.account], [(("key", signed.key, signed.scope), 1)])
             case SignedWithdrawal():
-                number = [token.symbol for token in self._genesis.tokens].index(signed.token)
-                units = int(Fraction(signed.amount) * 10 ** self._genesis.tokens[number].decimals)
+                number = {token.symbol: at for at, token in self._tokens.items()}[signed.token]
+                units = int(Fraction(signed.amount) * 10 ** self._tokens[number].decimals)
                 purpose = "withdraw", number, signed.receiver
                 self._grant(item.id, [signed.account], [(purpose, units)])
             case Envelope() | SealedEnvelope():
@@ -183,11 +187,13 @@ class Mandates:
                 yield ("pay", action.token, action.to), action.units
             case core.CloseAccount():
                 yield ("close positions",), ALL
-                for token in range(len(genesis.tokens)):
+                for token in self._tokens:
                     yield ("transfer", token), ALL
                     yield ("withdraw", token, self.owner_of(sender)), ALL
             case Join(stake=units) | TopUp(units=units):
                 yield ("stake",), units
+            case ProposeToken() if staking := genesis.staking:
+                yield ("pay", staking.token, burn_address(self._network)), staking.stake_min // 10
             case Lease():
                 rent = action.size * action.epochs * genesis.storage.units_per_gib
                 yield ("lease", action.cid), -(-rent // 2**30)

@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import fields
+from itertools import zip_longest
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from types import SimpleNamespace
@@ -127,7 +128,7 @@ class RollupReader:
     """Knows balances from rollup blocks alone, and compares them with those of the ledger."""
 
     def __init__(self, ledger: Ledger) -> None:
-        self._ledger, self._tokens = ledger, range(len(ledger.supply))
+        self._ledger = ledger
         self._balances = Balances(len(ledger.supply))
         self._waiting: Counter[tuple[bytes, bytes, int, int]] = Counter()
 
@@ -160,7 +161,7 @@ class RollupReader:
             owner = ledger.mandates.owner_of(address)
             if address not in (*nobodys, ledger.liquidity.address):
                 require(payee in (address, owner), f"another one can take {address.hex()}")
-                for token in self._tokens:
-                    missing[owner, token] += ledger.owned(address, token) - units[token]
+                for token, held in zip_longest(range(len(ledger.supply)), units, fillvalue=0):
+                    missing[owner, token] += ledger.owned(address, token) - held
         for (owner, token), units in missing.items():
             require(not units, f"it gives {owner.hex()} {-units:+} units of token {token}")

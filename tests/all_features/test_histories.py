@@ -27,6 +27,8 @@ WANTED = {
     *(f"event {name}" for name in ("Slashed", "Jailed", "Released", "Liquidating", "RollupCut")),
     "upgrade",
     "restore",
+    "event TokenAdmitted",
+    "event PerpetualListed",
     "event Paused",
     "event Resumed",
 }

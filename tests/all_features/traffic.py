@@ -29,6 +29,7 @@ from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.sealing import BadSeal, Sealed
+from tests.all_features import token_actions  # noqa: F401  # fills the table
 from tests.all_features.actions import ACTIONS, Row
 from tests.all_features.pool_actions import rest_of_group
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM
@@ -109,6 +110,9 @@ class Traffic:
         if key is None or key.scope != SCOPE_ALL or key.expires_ms < exchange.time_ms:
             self._fund(owner.address)
             return [self._main_key(owner.address, min(owner.sequence + 1, AMOUNT_MAX))]
+        for token in exchange.context.later_tokens:
+            if not owner.wallets[token].free:
+                self.inbox.add(owner.address, token, draw.scenario.wealth[XOM])
         if not owner.subaccounts and draw.chance(0.1):
             return [self._fill_subaccount(1)]
         if draw.mark and (draw.equity(account) < draw.scenario.dollar or draw.chance(0.05)):
@@ -250,7 +254,7 @@ def _authorization(traffic: Traffic) -> Transaction:
 
 def _signed_withdrawal(traffic: Traffic) -> Transaction:
     draw, account = traffic.draw, traffic.draw.account
-    token = draw.exchange.genesis.tokens[number := draw.token()]
+    token = draw.exchange.context.tokens[number := draw.token()]
     whole, part = divmod(draw.units(number), 10**token.decimals)
     amount, fee = f"{whole}.{part:0{token.decimals}}", draw.one("0", "0", "0.01", "9" * 19)
     terms = account.owner.address, account.number, token.symbol, amount, draw.address(), fee
@@ -287,7 +291,7 @@ TRANSACTIONS: dict[type, tuple[float, Callable[[Traffic], Transaction]]] = {
 
 def _deposit(traffic: Traffic) -> None:
     draw = traffic.draw
-    token = draw.one(*TOKENS, len(TOKENS))
+    token = draw.one(*draw.exchange.context.tokens, len(TOKENS))
     supply = draw.exchange.context.supply[token % len(TOKENS)]
     traffic.inbox.add(draw.address(), token, draw.one(1, 10**9, AMOUNT_MAX - supply, AMOUNT_MAX))
 

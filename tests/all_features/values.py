@@ -85,8 +85,8 @@ class Draw(Random):
         return self.one(*ADDRESSES) if self.chance(0.3) else self.trader().address
 
     def token(self) -> int:
-        """A token of the genesis."""
-        return self.one(*TOKENS)
+        """A token of the network."""
+        return self.one(*self.exchange.context.tokens)
 
     def units(self, token: int) -> int:
         """An amount from one unit to a little more than the account has free."""
@@ -175,7 +175,11 @@ class Draw(Random):
         """The lots of a spot market that a usual deposit can both buy and sell."""
         market, wealth = self.exchange.markets[self.market], self.scenario.wealth
         bought = wealth[market.quote] // (self.spot * market.tick_units)
-        return min(bought, wealth[market.base] // market.lot_units, SIZE_LOTS_MAX)
+        return min(
+            bought,
+            wealth[market.base if market.base in TOKENS else 0] // market.lot_units,
+            SIZE_LOTS_MAX,
+        )
 
     def order(self, kind: type[Place] = Place, **fields: Any) -> Place:
         """An order with a limit, or without one if its lifetime is not given and allows that."""

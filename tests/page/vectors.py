@@ -31,6 +31,7 @@ from outcry.features.names.types import TakeName
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.rooms.types import CloseRoom, SetRoom
+from outcry.features.tokens.types.actions import ProposeToken
 from outcry.node.keys import NodeKeys
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
@@ -103,6 +104,7 @@ ACTIONS = {
     "openMarket": LISTING,
     "openMarket pool": amm.OpenMarketWithPoolFee(LISTING, 500),
     "closeMarket": types.CloseMarket(300),
+    "proposeToken": ProposeToken("LINK", SOMEBODY, 6),
     "bidForPledges": actions.Bid(2, 35_000, LARGE),
     "bidForPledges end": actions.Bid(2, 0, 0),
     "addLiquidity": amm.AddLiquidity(1, -887_220, 600, LARGE, 5, 99, 101, wants_cover=True),

@@ -13,10 +13,11 @@ from outcry.cli.chat.terminal.commands import Commands
 from outcry.cli.chat.terminal.trading_panel import TradingPanel
 from outcry.client.faults import InvalidEnvelopeId, NotMainAccount, OrderRejected
 from outcry.client.synchronous import Trader
+from outcry.exchange.protocol import NEWEST
 
 PERP = "BTC-PERP"
 BOTH_VERSIONS = pytest.mark.parametrize(
-    "version", [6, pytest.param(5, marks=[pytest.mark.outcry(version=5), pytest.mark.long])]
+    "version", [NEWEST, pytest.param(5, marks=[pytest.mark.outcry(version=5), pytest.mark.long])]
 )
 
 
@@ -57,7 +58,7 @@ def standing(trader):
 
 @BOTH_VERSIONS
 def test_a_refused_order_leaves_leverage_and_margin_as_they_were(run, trader, version):
-    assert trader.perpetuals.has_atomic_orders() == (version == 6)
+    assert trader.perpetuals.has_atomic_orders() == (version >= 6)
     before = standing(trader)
     run(f"order place {PERP} buy 0.01 --stop-loss 61000 --leverage 75", code=1)
     assert "at 75x" in run(f"order place {PERP} buy 0.9 --leverage 75", code=1)

@@ -24,6 +24,7 @@ from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, MARKETS_EVER_ITEMS_MAX, Offer
 from outcry.exchange.types.genesis import TIERS_ITEMS_MAX, TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
+from outcry.exchange.types.tokens import FUND_IDS_MIN
 from outcry.features.amm.service.routes import SHOWN_REWARDS_MAX
 from outcry.features.amm.service.views import SHOWN_BOUNDS_MAX
 from outcry.features.amm.types.queries import DEPTH_MARKETS_MAX
@@ -35,6 +36,7 @@ from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
+from outcry.features.tokens.rules.admission import PROPOSALS_ITEMS_MAX
 from outcry.node.api.application import ROUTES
 from outcry.node.api.openapi import answers
 from outcry.node.api.routes.activity import ENDED_ORDERS_MAX
@@ -56,6 +58,7 @@ from tests.node.api.test_api_stream import serving
 SMALL_ITEMS_MAX = 5_000
 CURSORS = {
     "before": """Trades.trades Orders.orders OfferList.offers PrivateTrades.trades OwnTrades.trades
+        Claims.later_withdrawals Claims.later_given OfferList.later_offers
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
         LiquidityHistory.entries""",
@@ -81,6 +84,14 @@ BOUNDS = [
         """Status.passed_over Status.accused SignedProofView.signatures OracleMarketView.reports
         ListingView.in_force NextSetView.members MotionView.operators LeaseView.keepers""",
     ),
+    (
+        FUND_IDS_MIN,
+        """Tokens.later_tokens Markets.later_tokens FeesView.later_collected
+        AccountView.later_balances RiskView.later_holdings""",
+    ),
+    (MARKETS_EVER_ITEMS_MAX, "Markets.later_markets AllStatistics.later_statistics"),
+    (PROPOSALS_ITEMS_MAX, "TokenProposals.proposals"),
+    (VALIDATORS_ITEMS_MAX, "TokenProposalView.reports"),
     (REGISTRATIONS_ITEMS_MAX, "ListingView.others ResolutionsView.motions"),
     (PLACES_PER_ACCOUNT_MAX, "WaitingOrders.orders ParentOrders.orders MarginView.backstops"),
     (SUBACCOUNTS_PER_OWNER_MAX + 1, "OwnAccounts.accounts OwnMargins.margins Activity.accounts"),

@@ -456,3 +456,15 @@ async def test_the_client_is_built_once_and_outside_the_event_loop(world, monkey
     await world.poll(world.ticker("gemini"), 2)
     assert len(threads) == 1
     assert threads[0] is not threading.current_thread()
+
+
+@each_exchange
+async def test_a_listed_asset_is_asked_for_only_where_the_limit_has_room(world, name):
+    world.server.prices["SOL"] = "150"
+    ticker = world.ticker(name, ("BTC", "ETH"))
+    follower = ticker.follow("SOL", Fraction(1))
+    assert (follower is not None) == (name in ("bitstamp", "coinbase", "cryptocom"))
+    if follower is not None:
+        world.tickers.append(follower)
+        await world.poll(follower)
+        assert quote(ticker, "SOL").price == 150

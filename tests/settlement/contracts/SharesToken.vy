@@ -2,6 +2,7 @@
 # pragma evm-version prague
 # A token whose balances change by themselves: it counts shares, and what one is worth moves.
 
+decimals: public(constant(uint8)) = 6
 sharesOf: public(HashMap[address, uint256])
 worth: uint256
 

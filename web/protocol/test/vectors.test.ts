@@ -92,6 +92,7 @@ const ACTIONS: Record<string, a.Action> = {
   openMarket: a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS }),
   "openMarket pool": a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS, poolFeePpm: 500 }),
   closeMarket: a.closeMarket(300),
+  proposeToken: a.proposeToken("LINK", SOMEBODY, 6),
   bidForPledges: a.bidForPledges(2, 35_000, LARGE),
   "bidForPledges end": a.bidForPledges(2, 0, 0),
   addLiquidity: a.addLiquidity({ ...RANGE, lower: -887_220, upper: 600, base: LARGE, wantsCover: true }),

@@ -17,7 +17,7 @@ from outcry.features.perpetuals.service.oracle.source import Quote, Source
 from outcry.features.perpetuals.service.oracle.steering import Course, Failure, SteeringFile
 from outcry.features.perpetuals.service.settings import OracleSection
 
-LISTED_TICKS: Final = 10_000  # the price in a market that operators have listed
+LISTED_TICKS: Final = 100_000  # the price in a market that operators have listed
 NOISE_MS: Final = 500  # for so long the noise stays the same
 _FACTORS: Final = {"zero": 0, "x1000": 1_000}
 _UNSTEERED: Final = Course()
