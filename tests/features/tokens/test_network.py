@@ -115,6 +115,7 @@ def check_released_programs(scene):
                 if not update.is_snapshot:
                     return update.data["events"][0]
                 await trio.to_thread.run_sync(scene.alice.pay, "LINK", "1", bob.address)
+        return None
 
     event = trio.run(event_of_a_payment)
     assert (event["type"], event["name"], event["fields"]["token"]) == (
