@@ -74,7 +74,7 @@ def _as_json(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
     from outcry.client import text
 
     tokens = viewer.known_tokens
-    reference = next(token for token in tokens if token.symbol == found.reference)
+    reference = next(token for token in tokens.values() if token.symbol == found.reference)
 
     def worth(units: int | None) -> str | None:
         return None if units is None else text(units, reference)

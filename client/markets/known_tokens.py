@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from outcry.answers.markets import LaterTokenView
 from outcry.client.faults import UnknownSymbol
-from outcry.exchange.types.genesis import TOKEN_IDS_MAX, Token
+from outcry.exchange.types.genesis import VAULT_TOKENS_MAX, Token
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 
 _SYMBOL = re.compile("[A-Z0-9]{1,12}")
@@ -24,7 +24,7 @@ class KnownTokens(Mapping[int, Token]):
 
     def __init__(self, genesis: NetworkGenesis) -> None:
         self._tokens = dict(enumerate(genesis.exchange.tokens))
-        self._later_ids = range(len(self._tokens) + 1, TOKEN_IDS_MAX)
+        self._later_ids = range(len(self._tokens) + 1, VAULT_TOKENS_MAX)
         self.contracts = dict(enumerate(genesis.contracts))
         self.later: dict[int, LaterTokenView] = {}
 

@@ -9,7 +9,12 @@ from typing import Annotated, ClassVar
 import msgspec
 
 from outcry.aliases import keep_released_names
-from outcry.exchange.types.genesis import MARKETS_ITEMS_MAX, TOKEN_IDS_MAX, TOKENS_ITEMS_MAX, Units
+from outcry.exchange.types.genesis import (
+    MARKETS_ITEMS_MAX,
+    TOKENS_ITEMS_MAX,
+    VAULT_TOKENS_MAX,
+    Units,
+)
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.subaccounts import AccountNumber
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
@@ -27,7 +32,7 @@ MARKETS_EVER_ITEMS_MAX = 4_096  # of one network, closed ones included; an actio
 #                                 market is refused with E101
 
 MarketId = Annotated[int, msgspec.Meta(ge=0, lt=MARKETS_EVER_ITEMS_MAX)]
-TokenId = Annotated[int, msgspec.Meta(ge=0, lt=TOKEN_IDS_MAX)]
+TokenId = Annotated[int, msgspec.Meta(ge=0, lt=VAULT_TOKENS_MAX)]
 GenesisTokenId = Annotated[int, msgspec.Meta(ge=0, lt=TOKENS_ITEMS_MAX)]
 Price = Annotated[int, msgspec.Meta(ge=0, le=PRICE_TICKS_MAX)]
 PositivePrice = Annotated[int, msgspec.Meta(ge=1, le=PRICE_TICKS_MAX)]

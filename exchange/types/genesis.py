@@ -17,7 +17,7 @@ from outcry.primitives.notes.keys import VerifyingKeys
 
 PPM: Final = 1_000_000
 TOKENS_ITEMS_MAX = 16
-TOKEN_IDS_MAX = 256  # as in the vault; an action that names a higher id is refused with E101
+VAULT_TOKENS_MAX = 256  # as in the vault; an action that names a higher id is refused with E101
 MARKETS_ITEMS_MAX = 64
 VALIDATORS_ITEMS_MAX = 32
 AUCTION_MS_MAX = 86_400_000  # a longer time between two auctions: the genesis is refused
@@ -117,8 +117,8 @@ class Market(Record):
     """
 
     symbol: Symbol
-    base: Annotated[int, msgspec.Meta(ge=0, lt=TOKEN_IDS_MAX)]
-    quote: Annotated[int, msgspec.Meta(ge=0, lt=TOKEN_IDS_MAX)]
+    base: Annotated[int, msgspec.Meta(ge=0, lt=VAULT_TOKENS_MAX)]
+    quote: Annotated[int, msgspec.Meta(ge=0, lt=VAULT_TOKENS_MAX)]
     lot_units: Annotated[int, msgspec.Meta(ge=1, le=10**12)]
     tick_units: Annotated[int, msgspec.Meta(ge=1, le=10**12)]
     maker_ppm: FeePpm

@@ -13,8 +13,8 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Malformed, Oversized, Record, Unsigned
 from outcry.primitives.evm.pool_commitment import LaterToken
 
-FUND_IDS_MIN: Final = 192  # ids from here on stay free for funds; a token that needs one: E690
-SCALE_MAX: Final = 10**18  # a token with a larger one fails its trial
+FIRST_FUND_ID: Final = 192  # ids from here on stay free for funds; a token that needs one: E690
+SCALE_UNITS_MAX: Final = 10**18  # a token with a larger one fails its trial
 REASON_CHARS_MAX: Final = 200  # a report with a longer one says nothing
 REPORT_BYTES_MAX: Final = 512  # so does a larger report
 
@@ -40,7 +40,7 @@ class TrialReport(Record, tag="outcry/token-trial/1"):
 
     proposal: Unsigned
     verdict: Verdict
-    scale: Annotated[int, msgspec.Meta(ge=1, le=SCALE_MAX)] = 1
+    scale: Annotated[int, msgspec.Meta(ge=1, le=SCALE_UNITS_MAX)] = 1
     reason: Annotated[str, msgspec.Meta(max_length=REASON_CHARS_MAX, pattern=r"^[ -~]*\Z")] = ""
 
 

@@ -1,7 +1,7 @@
 """Generators for later tokens and listed perpetual markets, and the validators' trials."""
 
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.tokens import SCALE_MAX, TrialReport
+from outcry.exchange.types.tokens import SCALE_UNITS_MAX, TrialReport
 from outcry.features.listings.types import OpenMarket
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.proposals import Proposal
@@ -48,5 +48,5 @@ def trials(draw: Draw, places: list[int]) -> tuple[tuple[int, TrialReport], ...]
     if not (proposals := _proposals(draw)) or draw.chance(0.5):
         return ()
     number = draw.one(*proposals).number
-    odd = TrialReport(number, draw.one("sound", "unsound", "untried"), SCALE_MAX, "odd")
+    odd = TrialReport(number, draw.one("sound", "unsound", "untried"), SCALE_UNITS_MAX, "odd")
     return tuple((at, odd if draw.chance(0.1) else TrialReport(number, "sound")) for at in places)

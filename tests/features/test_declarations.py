@@ -39,6 +39,8 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "AtomicOrders": "NotPerpetual",
         "Leases": "NoStaking",
         "Listings": "NoStaking",
+        "PerpetualListings": "NoStaking",
+        "Tokens": "NoStaking",
         "Loans": "NoLoans",
         "Notes": "PoolClosed",
         "Perpetuals": "NotPerpetual",

@@ -21,7 +21,7 @@ from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.genesis import Token
-from outcry.exchange.types.tokens import FUND_IDS_MIN, AdmittedToken, TrialReport
+from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport
 from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.features.staking.rules.staked_feature import StakedFeature
@@ -140,7 +140,7 @@ class Tokens(StakedFeature):
         context = self.context
         if context.genesis.vault_version == 1:
             raise TokenRefused("this network's vault takes no new tokens; move to a new one first")
-        if self._next_id >= FUND_IDS_MIN:
+        if self._next_id >= FIRST_FUND_ID:
             raise TokenRefused("all ids for tokens are used; trade the tokens that there are")
         if not any(terms.contract) or terms.contract == context.vault:
             raise TokenRefused("this address is no token; give that of an ERC-20 contract")

@@ -9,7 +9,7 @@ import structlog
 import trio
 
 from outcry.consensus import Answered
-from outcry.exchange.types.tokens import REASON_CHARS_MAX, SCALE_MAX, TrialReport, Verdict
+from outcry.exchange.types.tokens import REASON_CHARS_MAX, SCALE_UNITS_MAX, TrialReport, Verdict
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.proposals import Proposal
 from outcry.node.node import Node
@@ -82,7 +82,7 @@ async def try_proposal(chain: Chain, proposal: Proposal) -> TrialReport:
     except ChainFault as fault:
         log.warning("token_untried", proposal=proposal.number, reason=fault.sentence)
         return failed("untried", f"the validator's endpoint failed with {fault.code}")
-    if scale > SCALE_MAX:
+    if scale > SCALE_UNITS_MAX:
         return failed("unsound", "the contract has too many decimals; propose it with more")
     if untried:
         log.warning("token_untried", proposal=proposal.number, reason=untried)

@@ -72,8 +72,10 @@ def trade_and_withdraw(provider, buyer):
     for trader in (provider, buyer):
         trader.markets()
     wait_until(lambda: not provider.book("LINK-USD").reopens_ms)
-    plan = provider.amm.plan("LINK-USD", "0.9", "1.1", {"LINK": "100", "USD": "100"}, price="1")
-    provider.confirm(provider.amm.add(plan))
+    plan = provider.liquidity.plan(
+        "LINK-USD", "0.9", "1.1", {"LINK": "100", "USD": "100"}, price="1"
+    )
+    provider.confirm(provider.liquidity.add(plan))
     buyer.confirm(buyer.buy("LINK-USD", "5", "1.02"))
     trades = buyer.trades("LINK-USD")
     assert ({one.maker_order for one in trades}, sum(one.size for one in trades)) == ({0}, 500)

@@ -11,7 +11,7 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import CloseAccount, Pay, Transfer, Withdraw
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.scopes import Scope
-from outcry.exchange.types.tokens import FUND_IDS_MIN, AdmittedToken, TrialReport, decode_trial
+from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport, decode_trial
 from outcry.features.amm.types.actions import FundReward
 from outcry.features.listings.types import OpenMarket
 from outcry.features.tokens.rules import admission, perpetuals
@@ -211,15 +211,15 @@ def test_the_id_of_lenders_shares_is_no_token(world):
 
 
 def test_the_last_id_before_those_of_funds_works_and_no_further_one_is_given(world):
-    for number in range(LINK, FUND_IDS_MIN - 1):
+    for number in range(LINK, FIRST_FUND_ID - 1):
         token = Token(f"T{number}X", 6)
         world.exchange.context.add_token(
             AdmittedToken(number, token, bytes([number]) + bytes(19), 1, 1)
         )
     world.admit()
-    world.enter(world.alice, FUND_IDS_MIN - 1, 9)
-    world.ask(world.alice, Pay(FUND_IDS_MIN - 1, 4, world.bob.address))
-    assert world.leaf(world.bob)[FUND_IDS_MIN - 1 :] == (4,)
+    world.enter(world.alice, FIRST_FUND_ID - 1, 9)
+    world.ask(world.alice, Pay(FIRST_FUND_ID - 1, 4, world.bob.address))
+    assert world.leaf(world.bob)[FIRST_FUND_ID - 1 :] == (4,)
     assert codes(world.ask(world.bob, ProposeToken("UNI", b"u" * 20, 6))) == [TokenRefused.code]
 
 

@@ -24,7 +24,7 @@ from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, MARKETS_EVER_ITEMS_MAX, Offer
 from outcry.exchange.types.genesis import TIERS_ITEMS_MAX, TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
-from outcry.exchange.types.tokens import FUND_IDS_MIN
+from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.amm.service.routes import SHOWN_REWARDS_MAX
 from outcry.features.amm.service.views import SHOWN_BOUNDS_MAX
 from outcry.features.amm.types.queries import DEPTH_MARKETS_MAX
@@ -85,7 +85,7 @@ BOUNDS = [
         ListingView.in_force NextSetView.members MotionView.operators LeaseView.keepers""",
     ),
     (
-        FUND_IDS_MIN,
+        FIRST_FUND_ID,
         """Tokens.later_tokens Markets.later_tokens FeesView.later_collected
         AccountView.later_balances RiskView.later_holdings""",
     ),

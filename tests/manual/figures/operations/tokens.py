@@ -1,6 +1,6 @@
 """Limits and defaults in docs/operations/tokens.md."""
 
-from outcry.exchange.types.tokens import FUND_IDS_MIN
+from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.perpetuals.rules.guards import ENDING_TICKS_MIN
 from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
 from outcry.features.perpetuals.service.oracle.simulated import LISTED_TICKS
@@ -17,7 +17,7 @@ FIGURES = [
     f"in the exchange, at most {DECIMALS_MAX}.",
     f"up to {SYMBOL_CHARS_MAX} capitals",
     f"ends after {PROPOSAL_DAYS_MAX} days. If {PROPOSALS_ITEMS_MAX} are open",
-    f"Ids stay below {FUND_IDS_MIN}",
+    f"Ids stay below {FIRST_FUND_ID}",
     f"at most {LISTED_ITEMS_MAX} such markets",
     f"below {ENDING_TICKS_MIN:,} price steps",
     f"the first {_FOLLOWED} listed markets",
