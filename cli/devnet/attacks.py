@@ -92,6 +92,14 @@ def _show(report: "Report") -> None:
             for row in report.rows
         ],
     )
+    print_table(
+        "sandwiches in a liquidity pool, mean USD of an attempt",
+        ["attacker", "succeeds>", "profit>", "victim's loss>"],
+        [
+            (one.attacker, f"{one.share:.1%}", f"{one.profit:z.2f}", f"{one.victim_loss:z.2f}")
+            for one in report.sandwiches
+        ],
+    )
     for figure in report.figures:
         typer.echo(f"{'holds' if figure.holds else 'MISSED'}  {figure.asked}")
         typer.echo(f"       {figure.seen}")

@@ -11,6 +11,7 @@ from outcry.devnet.faults import AttackersLame
 from outcry.devnet.lab.attacks.pairs import PairCount
 from outcry.devnet.lab.attacks.plays import LEADER, MEDIAN, REPORTS
 from outcry.devnet.lab.attacks.rules import FIFO, OURS
+from outcry.devnet.lab.attacks.sandwiches import Sandwich, sandwiches_of
 from outcry.devnet.lab.attacks.table import CONTENTS, Cell, Row, blind, reading, rows_of
 from outcry.devnet.lab.attacks.trials import SPEEDS, Counts, speed_play
 
@@ -56,6 +57,7 @@ class Report:
     rows: Sequence[Row]
     speeds: Sequence[Speed]
     pairs: Mapping[str, PairCount]
+    sandwiches: Sequence[Sandwich]
 
 
 def make_report(counts: Counts, *, validators: int, trials: int, seed: int) -> Report:
@@ -79,6 +81,7 @@ def make_report(counts: Counts, *, validators: int, trials: int, seed: int) -> R
         rows=rows,
         speeds=[_speed(counts, speed) for speed in SPEEDS],
         pairs=counts.pairs,
+        sandwiches=sandwiches_of(counts),
     )
 
 

@@ -36,6 +36,7 @@ def test_it_prints_a_table_and_writes_what_it_saw(outcry, tmp_path):
     written = json.loads(json_file.read_bytes())
     assert done.code == (0 if written["passed"] else 1), done.err
     assert "sandwich blindly" in done.out
+    assert "sealed order: guesses its side" in done.out
     assert "holds  no attacker gains from the content of a sealed order" in done.out
     assert written["trials"] == 500
     assert written["rows"][0]["cells"]["Outcry"] == {"won": 0, "tried": 500, "play": "read"}

@@ -40,6 +40,11 @@ def shares(report):
 # ---- what a run shows -------------------------------------------------------------------------
 
 
+def test_a_sandwich_in_a_pool_pays_a_reader_of_open_orders_and_no_reader_of_sealed_ones(report):
+    reads, waits, guesses, knows = (one.profit for one in report.sandwiches)
+    assert guesses < waits == 0 < min(reads, knows)
+
+
 @pytest.mark.parametrize("goal", ["front-run", "back-run", "sandwich", "copy"])
 def test_where_orders_can_be_read_their_readers_win(shares, goal):
     assert min(shares[goal][rule] for rule in ("FIFO", "median", "Themis")) > 0.2

@@ -4,6 +4,7 @@ from outcry.consensus.fair_order import RANKED_ITEMS_MAX
 from outcry.consensus.sequencer import HELD_MS_MAX, WAITING_PER_AUTHOR_ITEMS_MAX
 from outcry.devnet.creation import TOKENS
 from outcry.devnet.lab.attacks.report import BLIND_PERCENT_MAX
+from outcry.devnet.lab.attacks.sandwiches import POOL_LOTS, SLIPPAGE_PPM, VICTIM_LOTS
 from outcry.exchange.money.accounts import UNDER_WAY_MS_MAX
 from outcry.exchange.orders.commitments import (
     BLOCK_MS_MAX,
@@ -26,6 +27,8 @@ _WORDS = {2: "two", 10: "ten", 20: "twentieth", 100: "hundredth"}
 (_BOND_PART,) = {10**token.decimals // token.void_bond_units for token in TOKENS[:2]}
 
 FIGURES = [
+    f"buys {VICTIM_LOTS:,} tokens of a pool's {POOL_LOTS:,}",
+    f"with a slippage of {SLIPPAGE_PPM / 10**6:.0%}",
     f"a fresh {KEY_BYTES}-byte key",
     f"a padded size of {_SMALL}, {_MIDDLE:,} or {_LARGE:,} bytes",
     f"for up to {CONTEXTS_ITEMS_MAX:,} envelopes of one account",
