@@ -12,5 +12,11 @@ RULES: Final = Rules(
     "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
     "conversions over several markets; groups can trade, and take flash loans; "
     "operators admit tokens and list perpetual markets by resolution",
-    (Amm, Conversions, Groups, Tokens, PerpetualListings),
+    (
+        Amm,
+        Conversions,
+        Groups,
+        Tokens,
+        PerpetualListings,
+    ),
 )

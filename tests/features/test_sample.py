@@ -26,7 +26,7 @@ def checkout_with_mottos(folder):
     shutil.copytree(ROOT / "docs" / "examples" / "mottos", package / "features" / "mottos")
     insert(package / "features" / "__init__.py", ")\n\nPart =", '    "mottos",')
     version = package / "exchange" / "protocol" / f"version_{NEWEST}.py"
-    insert(version, "    ),\n    is_fix", '        Rules.feature("mottos"),')
+    insert(version, "    ),\n", '        Rules.feature("mottos"),')
     shutil.copytree(ROOT / "web" / "protocol" / "src", folder / "web" / "protocol" / "src")
     (folder / "web" / "node_modules").symlink_to(ROOT / "web" / "node_modules")
     (folder / "scripts").mkdir()

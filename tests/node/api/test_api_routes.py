@@ -63,6 +63,7 @@ def examples(api):
         "/metrics": "/metrics",
         "/v1/openapi.json": "/v1/openapi.json",
         "/v1/tokens": "/v1/tokens",
+        "/v1/tokens/proposals": "/v1/tokens/proposals",
         "/v1/markets": "/v1/markets",
         "/v1/markets/statistics": "/v1/markets/statistics",
         "/v1/fees": "/v1/fees",
