@@ -88,9 +88,9 @@ def check_commands(scene):
     for line in ("wallet balance", "wallet withdrawals", "account list", "risk", "liquidity list"):
         wallet = "alice" if line == "liquidity list" else "bob"
         assert "LINK" in scene.run(f"{line} --wallet {wallet}"), line
-    assert "LINK" in scene.run("fees")
+    assert "LINK" in scene.run("fees shares")
     rows = [row for row in scene.run("export --wallet bob").splitlines() if "LINK" in row]
-    assert {row.split(",")[1] for row in rows} == {"trade", "withdrawal"}
+    assert {row.split(",")[2] for row in rows} == {"trade", "withdrawal"}
     assert "deposit LINK" in scene.run("withdraw LINK 50 --wallet bob", code=1)
 
 
