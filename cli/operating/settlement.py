@@ -109,7 +109,8 @@ def withdraw(
     from outcry.exchange.types.genesis import Token
 
     with open_vault(rpc, vault) as exits:
-        tokens = exits.all_tokens()
+        is_later = all(item.symbol.upper() != token.upper() for item in exits.deployment.tokens)
+        tokens = exits.all_tokens() if is_later else exits.tokens()
         symbols = {item.symbol.upper(): number for number, item in tokens.items()}
         if token.upper() not in symbols:
             raise UnknownSymbol("token", token, list(symbols))

@@ -101,7 +101,8 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
             signers_hash=named,
             stopped=view(web3, address, "stopped()(bool)"),
             unsound=unsound_tokens(web3, deployment),
-            has_later_tokens=is_registered(web3, deployment.vault, len(deployment.tokens) + 1),
+            has_later_tokens=version > 1
+            and is_registered(web3, deployment.vault, len(deployment.tokens) + 1),
             version=version,
         )
 

@@ -11,6 +11,7 @@ import pytest
 import trio
 
 from outcry import client
+from outcry.cli.doctor.vault_checks import check_vault
 from outcry.client.synchronous import Trader
 from outcry.devnet.plan import DAY_S
 from outcry.primitives.secp256k1 import checksum_address
@@ -129,6 +130,7 @@ def check_exit(scene):
     """Alice leaves by the command, and Bob by the steps that his kit computes from the chain."""
     node, alice, bob = scene.node, scene.alice, scene.bob
     assert "0.2.0" in scene.run("exit-kit --wallet bob")
+    assert "outcry exit-kit" in str(list(check_vault(node.genesis, [node.evm])))
     scene.run("settlement withdraw LINK 1 --wallet bob")
     wait_until(lambda: bob.chain.token_balance(LINK) == 4 * journey.WEI)
     held = bob.account(bob.address).free(LINK)
