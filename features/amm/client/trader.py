@@ -39,7 +39,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
 
     async def pay(self, quote: Quote, to: bytes) -> Submission:
         """Convert, and pay another account the quote's exact output, or else all that it brings."""
-        check_receiver(self._client.genesis, to)
+        check_receiver(self._client.genesis, to, self._client.known_tokens)
         return await self._client.batch([ConvertAndPay(**asdict(quote.action), to=to)])
 
     async def group(

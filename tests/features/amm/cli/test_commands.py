@@ -31,7 +31,11 @@ def run(outcry, outcry_node, trader, monkeypatch):
 
 def test_a_provider_adds_lists_and_removes_while_somebody_converts(run):
     added = run(ADD)
-    assert added.index("0.90069 to 1.0979") < added.index("set by you") < added.index("position 1 is open")
+    assert (
+        added.index("0.90069 to 1.0979")
+        < added.index("set by you")
+        < added.index("position 1 is open")
+    )
     converted = run("convert 10 USD XOM")
     assert converted.index("USD > XOM") < converted.index("impact") < converted.index("executed")
     assert "against holding" in run("liquidity list")

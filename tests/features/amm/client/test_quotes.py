@@ -6,13 +6,13 @@ from random import Random
 import pytest
 from msgspec.structs import replace
 
-from benchmarks.routes import TOKENS, network
 from outcry.features.amm.client.offers import is_possible
 from outcry.features.amm.client.routing import Router, find_routes
 from outcry.features.amm.service.views import depth_view
 from outcry.features.amm.types.actions import Convert
 from outcry.features.amm.types.events import Converted
 from tests.exchange.world import buy, sell
+from tests.features.amm.client.depths import TOKENS, network
 from tests.features.amm.rules.world import FUNDS, HALTING, LiquidityWorld, add, events
 
 RATE = attrgetter("taker_ppm")

@@ -32,7 +32,7 @@ def test_the_book_s_stream_follows_each_change_of_liquidity(connect, group):
         ):
             change()
             update, book = next(updates), trader.book(MARKET, group=group)
-            assert update.type == "update"  # a wrong checksum would bring a snapshot
+            assert not update.is_snapshot  # a wrong checksum would bring a snapshot
             assert (update.book.bids, update.book.asks) == (book.bids, book.asks)
 
 
