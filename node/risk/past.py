@@ -15,11 +15,19 @@ from typing import Any, Final, NamedTuple, TypeVar
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
 from outcry.node.risk.assessment import Holder, held_by_day
-from outcry.storage import DAY_MS, MARGIN_TOKEN, Index, MarginEntryRow, PrivateTradeRow, TradeRow
+from outcry.storage import (
+    DAY_MS,
+    MARGIN_TOKEN,
+    Index,
+    LiquidityEntryRow,
+    MarginEntryRow,
+    PrivateTradeRow,
+    TradeRow,
+)
 
 PAGE_ROWS: Final = 1_000  # of one read of the index
 
-Row = TypeVar("Row", TradeRow, PrivateTradeRow, MarginEntryRow)
+Row = TypeVar("Row", TradeRow, PrivateTradeRow, MarginEntryRow, LiquidityEntryRow)
 
 
 class Lots(NamedTuple):

@@ -14,7 +14,7 @@ from outcry.storage import INTERVALS_MS, Index
 ROWS_READ_MAX: Final = 10_000  # trades and entries for one answer; earlier points are left out
 
 Holdings = Callable[[Reading, Sequence[int]], list[Amounts | None]]
-"""What a feature held for an account before each of some times, and now; None where unknown."""
+"""An account's money in a feature before each of some times, and now; None where unknown."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -116,6 +116,10 @@ def right_value(words, parameter, node):
         "room": "nowhere" if words[-1] in ("listen", "join") else "XOM-USD",  # or they never end
         "vault": "0x" + node.genesis.vault.hex(),
         "token": "USD",
+        "give": "USD",
+        "get": "XOM",
+        "high": "2",
+        "amount": "XOM=100" if words == ("liquidity", "add") else "1",
         "name": "lounge",
     }.get(name, "1")
 

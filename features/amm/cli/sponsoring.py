@@ -45,7 +45,7 @@ def cover(
 ) -> None:
     """Set money aside that covers the impermanent loss of new positions.
 
-    This is a subsidy: a provider who hedges, or who controls a thin pool, can collect it.
+    This is a subsidy: a provider who hedges, or controls a thin pool, can collect it.
     """
     done = f"your free cover in {market.upper()} is {amount}"
     send(lambda trader: trader.liquidity.set_cover(market, amount), done, options)

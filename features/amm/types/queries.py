@@ -53,7 +53,7 @@ POSITIONS = Query(
 )
 HISTORY = Query(
     "/v1/accounts/{address}/liquidity/history",
-    "What an account has paid to liquidity pools and got from them, newest first",
+    "An account's payments to and from liquidity pools, newest first",
     responses.LiquidityHistory,
     LiquidityHistoryQuery,
 )
