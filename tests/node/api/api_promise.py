@@ -4,6 +4,13 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+LIQUIDITY_PATHS = (
+    "/v1/liquidity/pools",
+    "/v1/liquidity/pools/{symbol}",
+    "/v1/liquidity/depths",
+    "/v1/accounts/{address}/liquidity",
+    "/v1/accounts/{address}/liquidity/history",
+)
 LOAN_PATHS = ("/v1/loans", "/v1/loans/rounds", "/v1/loans/bids")
 KINDS: Mapping[str, type | tuple[type, ...]] = {
     "object": dict,

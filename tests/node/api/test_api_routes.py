@@ -27,7 +27,7 @@ from outcry.primitives.merkle import verify as verify_merkle
 from outcry.primitives.text import document
 from outcry.storage import ArchiveReader
 from tests.node.api.api_perpetual_world import PATHS
-from tests.node.api.api_promise import LOAN_PATHS, breaches
+from tests.node.api.api_promise import LIQUIDITY_PATHS, LOAN_PATHS, breaches
 from tests.node.api.api_served import served
 from tests.node.api.api_world import MARKET, buy, sell, withdraw
 
@@ -117,8 +117,8 @@ def examples(api):
     }
 
 
-ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS}
-"""They need a later version: `test_api_perpetuals`, `pool/test_routes` and
+ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDITY_PATHS}
+"""They need a later version: `test_api_perpetuals`, `pool/test_routes`, `test_market_data` and
 `tests.cli.notes.test_loans` ask them."""
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 

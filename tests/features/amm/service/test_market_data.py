@@ -5,6 +5,23 @@ import pytest
 
 from outcry.features.amm.types.events import Converted
 from tests.features.amm.traders import MARKET, USD, convert, provide
+from tests.node.api.api_promise import LIQUIDITY_PATHS, breaches
+
+
+def test_each_answer_has_the_shape_that_the_document_declares(outcry_node, connect):
+    trader = connect()
+    provide(trader)
+    trader.confirm(trader.liquidity.set_cover(MARKET, 100))
+    trader.confirm(trader.liquidity.fund_reward(MARKET, "USD", 100, 1))
+    outcry_node.advance(1)
+    with httpx.Client(base_url=outcry_node.url, trust_env=False) as client:
+        document = client.get("/v1/openapi.json").json()
+        for path in LIQUIDITY_PATHS:
+            url = path.format(symbol=MARKET, address=trader.wallet.address)
+            answer = client.get(url, params={"markets": "0,1"} if "depths" in url else {}).json()
+            [declared] = document["paths"][path]["get"]["responses"]["200"]["content"].values()
+            assert all(answer.values())
+            assert not [*breaches(declared["schema"], answer, document["components"]["schemas"])]
 
 
 def test_trades_with_a_pool_are_in_results_candles_and_statistics(connect):
