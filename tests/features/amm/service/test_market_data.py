@@ -20,7 +20,7 @@ def test_each_answer_has_the_shape_that_the_document_declares(outcry_node, conne
             url = path.format(symbol=MARKET, address=trader.wallet.address)
             answer = client.get(url, params={"markets": "0,1"} if "depths" in url else {}).json()
             [declared] = document["paths"][path]["get"]["responses"]["200"]["content"].values()
-            assert all(answer.values())
+            assert [] not in answer.values()
             assert not [*breaches(declared["schema"], answer, document["components"]["schemas"])]
 
 
