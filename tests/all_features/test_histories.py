@@ -12,6 +12,7 @@ from outcry.exchange.envelope import Transaction
 from outcry.exchange.protocol import NEWEST
 from outcry.features.perpetuals.rules.atomic_orders import AtomicOrders
 from tests.all_features.actions import ACTIONS
+from tests.all_features.known_seeds import as_when_found
 from tests.all_features.scenario import LIMITS, TOPICS, scenario_of
 from tests.all_features.search import run_seed, search
 from tests.all_features.traffic import ENTRIES, TRANSACTIONS
@@ -57,7 +58,8 @@ def test_a_debt_beyond_what_an_event_can_say_costs_others_no_more_than_was_lost(
     """In this history a price rises 200,000-fold against a large short position."""
     for kind in AtomicOrders.actions:  # with them the seed gives another history
         monkeypatch.setitem(ACTIONS, kind, ACTIONS[kind]._replace(weight=0))
-    outcome = run_seed(303_763)
+    with as_when_found():
+        outcome = run_seed(303_763)
     assert outcome.finding is None, outcome.finding.line
     assert outcome.seen["event DebtCancelled"]
 

@@ -8,6 +8,7 @@ import pytest
 from outcry.exchange.protocol import NEWEST
 from tests.all_features import planted
 from tests.all_features.history import run_history
+from tests.all_features.known_seeds import as_when_found
 from tests.all_features.scenario import scenario_of
 from tests.sizes import sized
 
@@ -47,6 +48,7 @@ def test_a_planted_fault_is_found(plant, fits, expected):
     """The histories are those of every search; to save time, others are left out."""
     scenarios = (one for one in map(scenario_of, count()) if one.versions[1] == NEWEST)
     seeds = islice((one.seed for one in scenarios if fits(one)), HISTORIES_MAX)
-    seeds = chain(KNOWN_SEEDS.get(plant, ()), seeds)
-    findings = filter(None, (run_history(seed, plant).finding for seed in seeds))
+    with as_when_found():
+        known = [run_history(seed, plant).finding for seed in KNOWN_SEEDS.get(plant, ())]
+    findings = filter(None, chain(known, (run_history(seed, plant).finding for seed in seeds)))
     assert any(re.search(expected, finding.line) for finding in findings)
