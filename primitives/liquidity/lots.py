@@ -19,6 +19,8 @@ NO_KEY: Final = -(2**62)  # in place of a key, if the pool has no lot
 PRICE_TICKS_MAX: Final = 2**40  # the pool asks for no more, and bids no more
 FREE_SWAPS_MAX: Final = 3  # up to one price; if rounding needs more, each costs a step
 
+_SPARE_LOTS: Final = 3  # that a plan tries beyond its money: the last lot, and two for rounding
+
 
 class Swap:
     """A walk over whole `lots`, for `ticks` together; 0 ticks if the pool cannot trade them."""
@@ -64,18 +66,19 @@ class Quoter:
 
     def lots_before(self, start: Point, price: int, lots: int) -> int:
         """How many of `lots` trade before the marginal price, with the fee, is `price`."""
-        net, quote, base = PPM - self.curve.fee_ppm, price * self.tick, lots * self.lot
-        if self.is_ask:
-            walk = self.curve.walk(start, True, -base, root_of(quote * net, self.lot * PPM))
-        else:
-            walk = self.curve.walk(start, False, base, root_of(quote * PPM, self.lot * net))
-        return walk.base // self.lot
+        return self._lots(start, price, (-lots if self.is_ask else lots) * self.lot)
 
-    def lots_for(self, start: Point, ticks: int) -> int:
-        """How many lots the curve trades for at most so many ticks together."""
-        quote = ticks * self.tick
-        walk = self.curve.walk(start, self.is_ask, quote if self.is_ask else -quote, self._end)
-        return walk.base // self.lot
+    def lots_for(self, start: Point, price: int, ticks: int) -> int:
+        """How many lots trade before a marginal `price`, for at most so many ticks together."""
+        return self._lots(start, price, (ticks if self.is_ask else -ticks) * self.tick)
+
+    def _lots(self, start: Point, price: int, amount: int) -> int:
+        net, quote = PPM - self.curve.fee_ppm, price * self.tick
+        if self.is_ask:
+            limit = root_of(quote * net, self.lot * PPM)
+        else:
+            limit = root_of(quote * PPM, self.lot * net)
+        return self.curve.walk(start, self.is_ask, amount, limit).base // self.lot
 
 
 class Sweep:
@@ -96,11 +99,12 @@ class Sweep:
         self._next = quoter.first
         self._swaps: Final[list[Swap]] = []
         self._turns = 0
+        self._tried = 0  # the steps of a swap for which the money was not enough
 
     @property
     def steps(self) -> int:
         """The work of planning so far: the steps on the curve, and one for each `take`."""
-        return max(self._point.steps, self._next.walk.end.steps) + self._turns
+        return max(self._point.steps, self._next.walk.end.steps, self._tried) + self._turns
 
     def take(self, limit_key: int, lots: int, units: int | None = None) -> list[tuple[int, int]]:
         """Plan to trade all lots with at least this key; (price, lots) of each fill, in order.
@@ -133,15 +137,21 @@ class Sweep:
         The last lot is left to trade at its own price, which stop orders and candles then see.
         """
         quoter, start = self.quoter, self._point
+        if lots * self._next.ticks > budget:
+            lots = min(lots, self._affordable(price, budget) + _SPARE_LOTS)
         swap = self._several(quoter.lots_before(start, price, lots) - 1 if lots > 1 else 0)
         if swap is not None and swap.ticks > budget:
-            on_curve, at_first = quoter.lots_for(start, budget), budget // self._next.ticks
-            paid = min(on_curve, at_first) if quoter.is_ask else max(on_curve, at_first)
-            swap = self._several(min(paid, swap.lots) - 1)
+            self._tried = max(self._tried, swap.walk.end.steps)
+            swap = self._several(min(self._affordable(price, budget), swap.lots) - 1)
         if swap is None or swap.ticks > budget:
             return None
         excess = swap.ticks - price * swap.lots
         return swap if (excess <= 0 if quoter.is_ask else excess >= 0) else None
+
+    def _affordable(self, price: int, budget: int) -> int:
+        on_curve = self.quoter.lots_for(self._point, price, budget)
+        at_first = budget // self._next.ticks
+        return min(on_curve, at_first) if self.quoter.is_ask else max(on_curve, at_first)
 
     def _several(self, lots: int) -> Swap | None:
         if lots <= 1:
