@@ -40,6 +40,7 @@ from benchmarks.support.workload import FLOWS
 MINUTES = {  # that each part takes on two cores
     "engine": 4,
     "perpetuals": 3,
+    "liquidity": 1,
     "stages": 1,
     "simulation": 1,
     "blocks": 1,
@@ -118,6 +119,7 @@ def main() -> None:
     measures: dict[str, Callable[[], list[Row]]] = {
         "engine": engine_rows,
         "perpetuals": perpetual_rows,
+        "liquidity": lambda: _measure("liquidity"),
         "stages": stages.measure,
         "simulation": simulation.measure,
         "blocks": blocks.measure,
