@@ -18,6 +18,7 @@ FINE: Final = 1 << 32  # parts of a unit in the curve's amounts
 NO_KEY: Final = -(2**62)  # in place of a key, if the pool has no lot
 PRICE_TICKS_MAX: Final = 2**40  # the pool asks for no more, and bids no more
 FREE_SWAPS_MAX: Final = 3  # up to one price; if rounding needs more, each costs a step
+FINE_LEVELS_MAX: Final = 100  # of a depth; each further one reaches a quarter farther
 
 _SPARE_LOTS: Final = 3  # that a plan tries beyond its money: the last lot, and two for rounding
 
@@ -191,6 +192,9 @@ def depth(quoter: Quoter, levels: int, step: int = 1) -> list[tuple[int, int]]:
     found: list[tuple[int, int]] = []
     while len(found) < levels and sweep.key != NO_KEY and not sweep.is_cut:
         edge, before = sweep.key // step * step, sweep.lots
+        if len(found) >= FINE_LEVELS_MAX:
+            far = max(edge - (found[0][0] - edge) // 4, -PRICE_TICKS_MAX if quoter.is_ask else step)
+            edge = min(edge, far // step * step)
         sweep.take(edge, 1 << 64)
         found.append((edge, sweep.lots - before))
     return found

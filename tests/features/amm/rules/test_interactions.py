@@ -10,6 +10,7 @@ from outcry.exchange.matching.pools import ENVELOPE_STEPS_MAX
 from outcry.exchange.types.actions import Iceberg, Lifetime, SelfTrade, Side, Together, Transfer
 from outcry.features.amm.types.actions import Convert, FlashLoan, RemoveLiquidity
 from outcry.primitives.liquidity.curve import Curve
+from outcry.primitives.liquidity.lots import FINE_LEVELS_MAX
 from tests.all_features.atomicity import check_atomicity
 from tests.exchange.world import World, buy, codes, place, sell
 from tests.features.amm.rules.world import (
@@ -76,6 +77,16 @@ def test_a_refused_envelope_of_conversions_has_a_limited_number_of_steps(world, 
     result = world.send(world.bob, *[Convert(USD, [0], 10 * LOT, FUNDS, False)] * 64)
     assert set(codes(result)) == {"E680", "E670"}
     assert sum(walked) <= ENVELOPE_STEPS_MAX
+
+
+@pytest.mark.parametrize("side", Side)
+def test_a_deep_view_of_the_book_shows_the_far_lots_of_the_pool_in_few_levels(world, side):
+    """Anybody can ask a node for it, and each level costs as much as a swap."""
+    book = world.pool.book
+    levels = (book.asks if side is Side.BUY else book.bids).depth(1_000)
+    assert FINE_LEVELS_MAX < len(levels) < 2 * FINE_LEVELS_MAX
+    result = world.do(world.bob, take(side, 2**40 // PRICE, levels[-3][0]))
+    assert sum(lots for _, lots, _ in fills(result)) == sum(lots for _, lots in levels[:-2])
 
 
 def test_no_lots_are_fillable_only_if_there_is_an_offer_as_before_pools():

@@ -37,6 +37,7 @@ from outcry.node.config import ApiSection
 from outcry.node.orders.forecast import RESTED_PER_SECOND, WAIT_MS_MAX
 from outcry.node.settlement.claims import NEWEST_OWN_ITEMS, WITHDRAWALS_ITEMS_MAX
 from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
+from outcry.primitives.liquidity.lots import FINE_LEVELS_MAX
 
 DEFAULTS = ApiSection(listen="127.0.0.1:1")
 _OFTEN = {1.0: "once a second"}
@@ -44,6 +45,7 @@ _POWERS = {2**40: "2⁴⁰"}
 
 EXPLAINED = {"(by default 1m)": "`topics.topic_of` sets it for a subscription without one"}
 FIGURES = [
+    f"Beyond its best {FINE_LEVELS_MAX} levels",
     f"Set `limit` above {LANE.per_minute}, as so many",
     f"the newest {REASONS_ITEMS_MAX:,} rejections",
     f"that takes `limit={PROOFS_KEPT_ITEMS_MAX}`",
