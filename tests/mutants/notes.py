@@ -134,7 +134,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Publisher.publish, "[self.published :]", "[:]")),
     ("annex-only-with-news", "A rollup block without new entries has no annex.",
      keeping.test_each_entry_is_published_once_and_the_annex_every_time,
-     (Rollups._publish_commitment, "self._commitment is None", "not entries")),
+     (Rollups._publish_commitment, "self.commitment is None", "not entries")),
     ("day-begins-with-restart", "A snapshot forgets what has left today.",
      keeping.test_a_snapshot_has_the_whole_log_and_all_that_refuses,
      (Notes.restore, ", record.day", ", self._day")),
