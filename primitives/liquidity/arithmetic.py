@@ -105,14 +105,13 @@ def step(
     into, out = (QUOTE, BASE) if target > root else (BASE, QUOTE)
     is_input = amount >= 0
     token, gained = (into, amount * (PPM - fee_ppm) // PPM) if is_input else (out, amount)
-    is_enough = abs(gained) >= between(token, root, target, liquidity, is_input)
-    after = target if is_enough else moved(token, root, liquidity, gained)
-    paid = between(into, root, after, liquidity, True)
-    got = between(out, root, after, liquidity, False)
+    whole = between(token, root, target, liquidity, is_input)
+    after = target if abs(gained) >= whole else moved(token, root, liquidity, gained)
+    paid = whole if is_input and after == target else between(into, root, after, liquidity, True)
+    got = between(out, root, after, liquidity, False) if is_input else min(whole, -amount)
     if is_input and after != target:
         return after, paid, got, amount - paid
-    fee = ceil_div(paid * fee_ppm, PPM - fee_ppm)
-    return after, paid, got if is_input else min(got, -amount), fee
+    return after, paid, got, ceil_div(paid * fee_ppm, PPM - fee_ppm)
 
 
 def amounts_of(

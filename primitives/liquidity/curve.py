@@ -109,7 +109,7 @@ class Curve:
                 liquidity += bound.net if is_rising else -bound.net
             if after == stop_root:
                 tick, steps = stop if is_rising else stop - 1, steps + 1
-            elif after != root:
+            elif after != root and not root_at(tick) <= after < root_at(tick + 1):
                 tick = tick_at(after)
             root = after
         walk.end = Point(root, tick, liquidity, steps)

@@ -95,7 +95,7 @@ class Amm(Custodian):
 
     def on_move(self, pool: Pool, tick: int) -> None:
         self.custody.visit(pool, tick)
-        if filled := list(pool.filled_range_orders()):
+        if filled := pool.filled_range_orders():
             self.positions.remove(filled, "filled", NO_SOURCE)
 
     def on_close(self, pool: Pool) -> None:

@@ -1,7 +1,6 @@
 """The liquidity pool of one market: its curve, its positions, and its quotes in the book."""
 
 from bisect import bisect_left, insort
-from collections.abc import Iterator
 from typing import Final, Protocol
 
 from outcry.exchange.context import ExchangeContext
@@ -201,10 +200,12 @@ class Pool:
             return -moved(BASE, root_at(order.upper), order.liquidity, lot), -order.number
         return moved(BASE, root_at(order.lower), order.liquidity, -lot), -order.number
 
-    def filled_range_orders(self) -> Iterator[Position]:
+    def filled_range_orders(self) -> list[Position]:
         """The range orders that have less than a lot left, in the order in which they got there."""
-        root = self.curve.point.root
+        if not any(self._range_orders):
+            return []
+        root, ranks = self.curve.point.root, list[tuple[int, int]]()
         for sold, reached in ((BASE, -root), (QUOTE, root)):
             queue = self._range_orders[sold]
-            for _, number in reversed(queue[bisect_left(queue, (reached, 0)) :]):
-                yield self.positions[-number]
+            ranks += reversed(queue[bisect_left(queue, (reached, 0)) :])
+        return [self.positions[-number] for _, number in ranks]
