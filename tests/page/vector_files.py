@@ -3,12 +3,13 @@
 import json
 from pathlib import Path
 
-from tests.page import chat_vectors, loan_vectors, private_vectors, vectors
+from tests.page import chat_vectors, liquidity_vectors, loan_vectors, private_vectors, vectors
 
 FOLDER = Path(__file__).resolve().parents[2] / "web" / "protocol" / "test"
 FILES = {
     "vectors.json": vectors.vectors,
     "chat/vectors.json": chat_vectors.vectors,
+    "liquidity/vectors.json": liquidity_vectors.vectors,
     "loans/vectors.json": loan_vectors.vectors,
     "private/vectors.json": private_vectors.vectors,
 }

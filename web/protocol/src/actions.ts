@@ -255,7 +255,8 @@ export function fundReward(market: number, token: number, units: Amount, days: n
 }
 
 /** Offer `units` of the quote token as cover for new positions; 0 takes back what is free. */
-export const setCover = (market: number, units: Amount): Action => encode.setCover(market, BigInt(units));
+export const setCover = (market: number, units: Amount): Action =>
+  encode.setCover(market, BigInt(units));
 
 /** Trade `token` through `markets`: give at most `give` units, and get at least `get`. */
 export interface Conversion {
@@ -275,7 +276,8 @@ export function convert(conversion: Conversion, payee?: string): Action {
 }
 
 /** Borrow until the end of an envelope that has `together`. */
-export const flashLoan = (token: number, units: Amount): Action => encode.flashLoan(token, BigInt(units));
+export const flashLoan = (token: number, units: Amount): Action =>
+  encode.flashLoan(token, BigInt(units));
 
 export function addressBytes(address: string): Uint8Array {
   if (!/^0x[0-9a-f]{40}$/i.test(address))

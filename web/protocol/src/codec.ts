@@ -12,7 +12,8 @@ export class Signed {
   }
 }
 
-export type Value = null | boolean | number | bigint | Signed | string | Uint8Array | readonly Value[];
+export type Value =
+  null | boolean | number | bigint | Signed | string | Uint8Array | readonly Value[];
 
 const utf8 = new TextEncoder();
 

@@ -8,6 +8,7 @@ import {
   hasSignedWithdrawals,
   isRefused,
   Refused,
+  SCOPE,
   type Status,
   sendWithdrawal,
   signWithdrawal,
@@ -24,7 +25,7 @@ import {
   failSigning,
   type Owner,
   presentOwner,
-  withdrawingTrader,
+  temporaryTrader,
 } from "./owner.ts";
 import { chainPace } from "./pace.ts";
 import { followRequest, requestWithdrawal } from "./requests.ts";
@@ -158,7 +159,7 @@ async function spread(transfer: Transfer): Promise<void> {
 async function sendByKey({ id, token, units }: Transfer, owner: Owner, fee: bigint) {
   let stage: Transfer["stage"] = "signing";
   try {
-    const runner = await withdrawingTrader(owner);
+    const runner = await temporaryTrader(owner, SCOPE.withdraw);
     await runner.submit([withdrawAction(token, units, owner.account, fee)], (envelope) => {
       advance({ id, stage }, { stage: "executing", envelope });
       stage = "executing";

@@ -16,6 +16,8 @@ import "./app.css";
 
 const VIEWS = {
   trade: TradePage,
+  swap: lazy(async () => (await import("../liquidity/SwapPage.tsx")).SwapPage),
+  liquidity: lazy(async () => (await import("../liquidity/LiquidityPage.tsx")).LiquidityPage),
   portfolio: lazy(async () => (await import("../portfolio/PortfolioPage.tsx")).PortfolioPage),
   loans: lazy(async () => (await import("../loans/LoansPage.tsx")).LoansPage),
   network: lazy(async () => (await import("../network/NetworkPage.tsx")).NetworkPage),

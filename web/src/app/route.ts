@@ -7,7 +7,7 @@ import { notify } from "./notices.ts";
 import { remembered } from "./remembered.ts";
 import { t } from "./texts.ts";
 
-export const PAGES = ["trade", "portfolio", "loans", "network"] as const;
+export const PAGES = ["trade", "swap", "liquidity", "portfolio", "loans", "network"] as const;
 export type Page = (typeof PAGES)[number];
 
 const SYMBOL_CHARACTERS_MAX = 40;
@@ -17,14 +17,15 @@ const lastSymbol = remembered("market", "", (found) => typeof found === "string"
 export const route = signal<Page>("trade");
 export const market = signal((network.market(lastSymbol.value) ?? network.markets[0]) as Market);
 
-/** The address of a page; for "trade" that of a market, by default of the one that is shown. */
+/** The address of a page; if it is about a market, by default about the one that is shown. */
 export function linkTo(page: Page, symbol = market.value.symbol): string {
-  return page === "trade" ? `#/trade/${encodeURIComponent(symbol)}` : `#/${page}`;
+  const hasMarket = page === "trade" || page === "liquidity";
+  return hasMarket ? `#/${page}/${encodeURIComponent(symbol)}` : `#/${page}`;
 }
 
 /** Show a market at once. */
-export function showMarket(symbol: string): void {
-  location.hash = linkTo("trade", symbol);
+export function showMarket(symbol: string, page: Page = "trade"): void {
+  location.hash = linkTo(page, symbol);
   follow();
 }
 

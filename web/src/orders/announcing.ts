@@ -6,6 +6,7 @@ import { trader } from "../account/session.ts";
 import { network } from "../app/connection.ts";
 import { notify, retract } from "../app/notices.ts";
 import { hasText, t } from "../app/texts.ts";
+import { announceLiquidity } from "../liquidity/announcing.ts";
 import { priceText, sizeText } from "../market/figures.ts";
 import { signed } from "../ui/format.ts";
 import { margins } from "./margin/margins.ts";
@@ -49,6 +50,7 @@ export function announceChanges(before: Activity, now: Activity): void {
 /** Tell of money that the exchange has moved without an order or a fill. */
 export function announceEvent(event: EventView): void {
   if (!trader.peek()) return;
+  announceLiquidity(event);
   if (event.type === "other") announceSale(event);
   if (event.type === "loss_shared") {
     const { market, units } = event;

@@ -102,7 +102,7 @@ export function stakeIn({ symbol, view }: PerpetualMarket, margin: MarginView | 
   };
 }
 
-function ratesIn({ kind, view }: Market): Pick<Setting, "makerPpm" | "takerPpm"> {
+export function ratesIn({ kind, view }: Market): Pick<Setting, "makerPpm" | "takerPpm"> {
   const discounts = kind === "spot" ? network.genesis.exchange.fees.tiers[tier.value - 1] : null;
   const less = (ppm: number, discount = 0) => ppm - Math.floor((ppm * discount) / Number(PPM));
   const makerPpm = less(view.maker_ppm, discounts?.maker_discount_ppm);

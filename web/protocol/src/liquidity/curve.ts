@@ -29,7 +29,13 @@ const ORDER_STEPS_MAX = 128; // then the rest of an order is cancelled
 const SPACINGS_PER_STEP = 256;
 
 /** Plan a swap up to the root `limit`, of at most `amount` as input or below 0 as output. */
-export function walk(curve: Curve, start: Point, isRising: boolean, amount: bigint, limit: bigint): Walk {
+export function walk(
+  curve: Curve,
+  start: Point,
+  isRising: boolean,
+  amount: bigint,
+  limit: bigint,
+): Walk {
   let { root, tick, liquidity, steps } = start;
   let [base, quote, left] = [0n, 0n, amount];
   while (left && (isRising ? root < limit : root > limit) && steps < ORDER_STEPS_MAX) {
@@ -70,7 +76,12 @@ export function stretchesOf({ bounds, point }: Curve): (Range & { liquidity: big
 }
 
 /** Where a step ends; without liquidity it goes right to the next bound. */
-function nextStop({ bounds, spacing }: Curve, tick: number, isRising: boolean, liquidity: bigint): Curve["bounds"][number] {
+function nextStop(
+  { bounds, spacing }: Curve,
+  tick: number,
+  isRising: boolean,
+  liquidity: bigint,
+): Curve["bounds"][number] {
   const span = SPACINGS_PER_STEP * spacing;
   if (isRising) {
     const bound = bounds.find(([at]) => at > tick) ?? [POOL_TICKS_MAX, 0n];

@@ -2,7 +2,16 @@
 
 import type { Conversion, Provision } from "../actions.ts";
 import { type Grid, STEPS_MAX } from "../amounts.ts";
-import { costOf, liquidityFor, type Pair, type Range, ratioAt, rootAt, rootOf } from "./arithmetic.ts";
+import {
+  ceilDiv,
+  costOf,
+  liquidityFor,
+  type Pair,
+  type Range,
+  ratioAt,
+  rootAt,
+  rootOf,
+} from "./arithmetic.ts";
 import { LOTS_MAX, type Venue } from "./matching.ts";
 import { conversionOf, hopOf, type Leg, legOf } from "./routes.ts";
 
@@ -64,7 +73,9 @@ export function tokensIn({ lower, upper }: Range, root: bigint): (keyof Pair)[] 
 /** The units of the other token that go with `units` of `token`; 0 if the range holds only one. */
 export function counterpart(range: Range, root: bigint, token: keyof Pair, units: bigint): bigint {
   const sample = costOf(root, range, SAMPLE_LIQUIDITY);
-  return sample[token] && (units * sample[token === "base" ? "quote" : "base"]) / sample[token];
+  return (
+    sample[token] && ceilDiv(units * sample[token === "base" ? "quote" : "base"], sample[token])
+  );
 }
 
 export function rootOfPrice({ tickUnits, lotUnits }: Grid, ticks: number): bigint {
@@ -86,7 +97,10 @@ function depositAfter(leg: Leg, request: DepositRequest): Deposit | null {
   const quote = request.funds.quote + (isBuy ? -conversion.give : conversion.get);
   if (base < 0n || quote < 0n) return null;
   const after = { ...venue, curve: { ...venue.curve, point: leg.end } };
-  return { ...planDeposit(after, { ...request, funds: { base, quote } }), swap: { leg, conversion } };
+  return {
+    ...planDeposit(after, { ...request, funds: { base, quote } }),
+    swap: { leg, conversion },
+  };
 }
 
 function hasSpareBase({ provision, root }: Deposit): boolean {

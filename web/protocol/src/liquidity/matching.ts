@@ -38,7 +38,9 @@ export function match(venue: Venue, side: Side, lots: bigint, budget = lots * TI
   const order = new Taker(venue, isBuy, lots, budget);
   for (const [price, size] of isBuy ? venue.asks : venue.bids) {
     if (price < low || price > high) break;
-    const goesOn = order.takePool(BigInt(isBuy ? price - 1 : price + 1)) && order.takeLevel(BigInt(price), BigInt(size));
+    const goesOn =
+      order.takePool(BigInt(isBuy ? price - 1 : price + 1)) &&
+      order.takeLevel(BigInt(price), BigInt(size));
     if (!goesOn) return order.fill;
   }
   order.takePool(BigInt(isBuy ? high : low));

@@ -2,8 +2,8 @@
 // so none learns the amount.
 
 import type { Conversion, Side } from "../actions.ts";
-import { ROUTE_MARKETS_MAX } from "../checks.ts";
 import { UNITS_MAX } from "../amounts.ts";
+import { ROUTE_MARKETS_MAX } from "../checks.ts";
 import type { Token } from "../markets.ts";
 import { ceilDiv, max, min, PPM } from "./arithmetic.ts";
 import type { Point } from "./curve.ts";
@@ -119,7 +119,9 @@ function quoteOf(hops: readonly Hop[], request: SwapRequest): Quote | null {
   const legs: Leg[] = [];
   for (const hop of isExactOutput ? hops.toReversed() : hops) {
     const before = legs.at(-1);
-    const leg = isExactOutput ? getting(hop, before?.given ?? units) : giving(hop, before?.got ?? units);
+    const leg = isExactOutput
+      ? getting(hop, before?.given ?? units)
+      : giving(hop, before?.got ?? units);
     if (!leg) return null;
     legs.push(leg);
   }

@@ -1,0 +1,234 @@
+// Converting one token into another, for yourself or for a payee.
+
+import { convert, formatUnits, parseUnits, type SpotMarket, type Token } from "@outcry/protocol";
+import {
+  bestQuote,
+  conversionOf,
+  impactPpm,
+  type Quote,
+  routesOf,
+  type Venue,
+} from "@outcry/protocol/liquidity";
+import { isAddress } from "@outcry/protocol/vault";
+import { type Signal, useSignal } from "@preact/signals";
+import { useMemo } from "preact/hooks";
+import { Problem } from "../account/attempt.tsx";
+import { address } from "../account/session.ts";
+import { network } from "../app/connection.ts";
+import { notify } from "../app/notices.ts";
+import { market } from "../app/route.ts";
+import { t } from "../app/texts.ts";
+import { money, moneyNeeded } from "../orders/wording.ts";
+import { Field } from "../ui/Field.tsx";
+import { grouped, percent, shortened } from "../ui/format.ts";
+import { Loaded, useLoaded } from "../ui/loading.tsx";
+import { Facts } from "../ui/Report.tsx";
+import {
+  Available,
+  Check,
+  PoolForm,
+  Select,
+  type Submission,
+  slippagePpm,
+  WithPools,
+} from "./controls.tsx";
+import { poolMarkets, REFRESH, readOwnVenues } from "./pools.ts";
+import { significant } from "./ranges.ts";
+import { send, sendPayment } from "./sending.ts";
+import { sumText } from "./wording.ts";
+
+type End = "from" | "to";
+
+/** The amount `text` is for the end that is `exact`. `payee` is null for yourself. */
+interface Draft extends Record<End, Token> {
+  exact: End;
+  text: string;
+  payee: string | null;
+}
+
+const OTHER = { from: "to", to: "from" } as const;
+const TOKENS = network.tokens.filter(({ id }) =>
+  poolMarkets.some(({ base, quote }) => id === base.id || id === quote.id),
+);
+
+export function SwapPage() {
+  return (
+    <div class="stack swap">
+      <h1>{t("swap.title")}</h1>
+      <WithPools>
+        <Swap />
+      </WithPools>
+    </div>
+  );
+}
+
+function Swap() {
+  const venues = useLoaded(readOwnVenues, [], REFRESH);
+  return (
+    <>
+      <div class="card">
+        <Loaded from={venues}>
+          {(found) => <SwapForm venues={found} isStale={venues.error !== undefined} />}
+        </Loaded>
+      </div>
+      <p class="report-note">{t("swap.about")}</p>
+    </>
+  );
+}
+
+function SwapForm({ venues, isStale }: { venues: Venue[]; isStale: boolean }) {
+  const first = poolMarkets.find((one) => one === market.value) ?? (poolMarkets[0] as SpotMarket);
+  const draft = useSignal<Draft>({
+    from: first.quote,
+    to: first.base,
+    exact: "from",
+    text: "",
+    payee: null,
+  });
+  const { from, to, exact, text, payee } = draft.value;
+  const units = parseUnits(text, draft.value[exact].decimals);
+  const quote = useMemo(() => {
+    const ends = { from: from.id, to: to.id, isExactOutput: exact === "to" };
+    return units ? bestQuote(venues, { ...ends, units }) : null;
+  }, [venues, from, to, exact, units]);
+  const submission =
+    quote && (payee === null || isPayee(payee)) ? submissionOf(draft, quote) : null;
+  return (
+    <PoolForm
+      verb={t(payee === null ? "swap.send" : "swap.pay")}
+      submission={submission}
+      isStale={isStale}
+    >
+      <Amount draft={draft} end="from" quoted={quote?.given} />
+      <Available token={from} onMost={(text) => edit(draft, { exact: "from", text })} />
+      <button
+        type="button"
+        class="swap-reverse"
+        aria-label={t("swap.reverse")}
+        onClick={() => reverse(draft)}
+      >
+        ↓↑
+      </button>
+      <Amount draft={draft} end="to" quoted={quote?.got} />
+      <Payee draft={draft} />
+      {quote && <Terms {...draft.value} quote={quote} />}
+      {!quote && !!units && (
+        <Problem
+          text={t(routesOf(venues, from.id, to.id).length ? "swap.unfilled" : "swap.noRoute")}
+        />
+      )}
+    </PoolForm>
+  );
+}
+
+function Amount({ draft, end, quoted }: { draft: Signal<Draft>; end: End; quoted?: bigint }) {
+  const { [end]: token, [OTHER[end]]: other, exact, text, payee } = draft.value;
+  const value = end === exact ? text : quoted ? formatUnits(quoted, token.decimals) : "";
+  const isInvalid = value.trim() && parseUnits(value, token.decimals) === null;
+  const choose = (chosen: Token) =>
+    chosen.id === other.id ? reverse(draft) : edit(draft, { [end]: chosen });
+  return (
+    <div class="swap-amount">
+      <Field
+        label={t(end === "to" && payee !== null ? "swap.payee.gets" : `swap.${end}`)}
+        unit={token.symbol}
+        suffix={
+          <Select label={t(`swap.${end}.token`)} options={TOKENS} value={token} onValue={choose} />
+        }
+        placeholder="0"
+        value={value}
+        problem={isInvalid && t("liquidity.amount.invalid", { places: token.decimals })}
+        onValue={(text) => edit(draft, { exact: end, text })}
+      />
+    </div>
+  );
+}
+
+function Payee({ draft }: { draft: Signal<Draft> }) {
+  const { payee } = draft.value;
+  return (
+    <>
+      <Check
+        label={t("swap.payee.choose")}
+        value={payee !== null}
+        onValue={(isOn) => edit(draft, { payee: isOn ? "" : null })}
+      />
+      {payee !== null && (
+        <>
+          <Field
+            label={t("swap.payee")}
+            inputMode="text"
+            placeholder="0x…"
+            value={payee}
+            problem={payee && !isPayee(payee) && t("swap.payee.invalid")}
+            onValue={(typed) => edit(draft, { payee: typed.trim() })}
+          />
+          <p class="report-note">{t("swap.payee.about")}</p>
+        </>
+      )}
+    </>
+  );
+}
+
+function Terms({ from, to, quote }: Draft & { quote: Quote }) {
+  const { legs, given, got, request } = quote;
+  const { give, get, isExactOutput } = conversionOf(quote, slippagePpm.value);
+  const price = (Number(given) / Number(got)) * 10 ** (to.decimals - from.decimals);
+  const [dear, cheap] = price >= 1 ? [to, from] : [from, to];
+  const rate = grouped(significant(Math.max(price, 1 / price)));
+  const offered = isExactOutput ? given : request.units;
+  const left = legs.map(
+    (leg, at) => [leg.from.id, (legs[at - 1]?.got ?? offered) - leg.given] as const,
+  );
+  if (isExactOutput) left.push([to.id, got - get]);
+  const facts = [
+    {
+      name: t("swap.route"),
+      value: [from, ...legs.map((leg) => leg.to)].map(({ symbol }) => symbol).join(" → "),
+    },
+    { name: t("swap.price"), value: `1 ${dear.symbol} = ${rate} ${cheap.symbol}` },
+    { name: t("swap.impact"), value: percent(impactPpm(legs)) },
+    { name: t("swap.fees"), value: sumText(legs.map((leg) => [leg.to.id, leg.fee])) },
+    { name: t("swap.left"), value: sumText(left) },
+    isExactOutput
+      ? { name: t("swap.most"), value: moneyNeeded(give, from) }
+      : { name: t("swap.least"), value: money(get, to) },
+  ];
+  return (
+    <>
+      <Facts facts={facts} />
+      {legs.some(({ venue }) => !venue.market.isFounding) && (
+        <p class="report-note">{t("swap.laterMarket")}</p>
+      )}
+    </>
+  );
+}
+
+function submissionOf(draft: Signal<Draft>, quote: Quote): Submission {
+  const { from, payee } = draft.value;
+  const conversion = conversionOf(quote, slippagePpm.value);
+  const spending = [[from, conversion.give]] as const;
+  const work = async () => {
+    if (payee) {
+      await sendPayment(convert(conversion, payee), spending);
+      notify(t("swap.news.paid", { payee: shortened(payee) }));
+    } else await send([convert(conversion)], spending);
+    edit(draft, { text: "" });
+  };
+  return { spending, impactPpm: impactPpm(quote.legs), work };
+}
+
+/** Only an address will do: whom a name stands for would be a node's word. */
+function isPayee(text: string): boolean {
+  return isAddress(text) && text.toLowerCase() !== address.value;
+}
+
+function edit(draft: Signal<Draft>, change: Partial<Draft>): void {
+  draft.value = { ...draft.value, ...change };
+}
+
+/** The typed amount stays with its token. */
+function reverse(draft: Signal<Draft>): void {
+  const { from, to, exact } = draft.value;
+  edit(draft, { from: to, to: from, exact: OTHER[exact] });
+}

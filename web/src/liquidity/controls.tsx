@@ -1,0 +1,180 @@
+// What the forms for swapping and providing share.
+
+import { formatUnits, hasLiquidityPools, type Status, type Token } from "@outcry/protocol";
+import { useSignal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import { Problem, useAttempt } from "../account/attempt.tsx";
+import { address, askToConnect, askToDeposit, trader } from "../account/session.ts";
+import { api } from "../app/connection.ts";
+import { oneOf, remembered } from "../app/remembered.ts";
+import { t } from "../app/texts.ts";
+import { ignoreHeldEnter } from "../orders/form/shortcuts.ts";
+import { spendableUnits } from "../orders/margin/backing.ts";
+import { money, moneyNeeded } from "../orders/wording.ts";
+import { Choice } from "../ui/Choice.tsx";
+import { percent } from "../ui/format.ts";
+import { Loaded, useLoaded } from "../ui/loading.tsx";
+import { poolMarkets } from "./pools.ts";
+import type { Spending } from "./sending.ts";
+import { rateText } from "./wording.ts";
+import "./liquidity.css";
+
+const SLIPPAGES_PPM = [1_000, 5_000, 10_000, 30_000];
+const IMPACT_PPM_MAX = 50_000; // a larger price impact has to be confirmed
+const STATUS_MS = 10_000;
+
+export const slippagePpm = remembered("slippage", 5_000, oneOf(SLIPPAGES_PPM));
+
+/** Shows its children only on a network with pools: elsewhere their envelopes would be void. */
+export function WithPools({ children }: { children: ComponentChildren }) {
+  const status = useLoaded(() => api.get<Status>("/v1/status"), [], { everyMs: STATUS_MS });
+  return (
+    <Loaded from={status}>
+      {(found) => {
+        if (!hasLiquidityPools(found)) return <p class="card empty">{t("liquidity.tooEarly")}</p>;
+        return poolMarkets.length ? children : <p class="card empty">{t("liquidity.noMarket")}</p>;
+      }}
+    </Loaded>
+  );
+}
+
+export interface Submission {
+  spending: Spending;
+  impactPpm: number;
+  work: () => Promise<void>;
+}
+
+interface FormProps {
+  verb: string;
+  /** Null while there is nothing to send. */
+  submission: Submission | null;
+  /** The figures are from before a reading that has failed. */
+  isStale: boolean;
+  children: ComponentChildren;
+}
+
+/** A form that is sent only with fresh figures, enough money, and an accepted price impact. */
+export function PoolForm({ verb, submission, isStale, children }: FormProps) {
+  const { problem, isBusy, run } = useAttempt();
+  const acceptedPpm = useSignal(IMPACT_PPM_MAX);
+  const { spending = [], impactPpm = 0 } = submission ?? {};
+  const lack = spending.find(([token, units]) => units > spendableUnits(token.id));
+  const isAccepted = impactPpm <= acceptedPpm.value;
+  const isReady = submission && trader.value && !lack && isAccepted && !isStale;
+  const submit = async (event: Event) => {
+    event.preventDefault();
+    if (!isReady) return;
+    await run(submission.work);
+    acceptedPpm.value = IMPACT_PPM_MAX;
+  };
+  return (
+    <form class="stack pool-form" onSubmit={submit} onKeyDown={ignoreHeldEnter}>
+      {children}
+      <Slippage />
+      {impactPpm > IMPACT_PPM_MAX && (
+        <Check
+          label={t("swap.impact.accept", { impact: percent(impactPpm) })}
+          tone="warning"
+          value={isAccepted}
+          onValue={(isOn) =>
+            (acceptedPpm.value = isOn ? impactPpm + slippagePpm.value : IMPACT_PPM_MAX)
+          }
+        />
+      )}
+      {trader.value && lack && !isBusy && <Lack token={lack[0]} units={lack[1]} />}
+      <Problem text={problem} />
+      <Problem text={isStale ? t("liquidity.stale") : ""} />
+      {trader.value ? (
+        <button type="submit" class="primary" disabled={!isReady} aria-busy={isBusy}>
+          {isBusy ? t("orders.status.sending") : verb}
+        </button>
+      ) : (
+        <button type="button" class="primary" onClick={askToConnect}>
+          {t("liquidity.connect")}
+        </button>
+      )}
+    </form>
+  );
+}
+
+export function Available({ token, onMost }: { token: Token; onMost: (text: string) => void }) {
+  const units = spendableUnits(token.id);
+  if (!address.value) return null;
+  return (
+    <p class="pool-line muted">
+      {t("liquidity.available", { sum: money(units, token) })}
+      <button
+        type="button"
+        disabled={!units}
+        onClick={() => onMost(formatUnits(units, token.decimals))}
+      >
+        {t("account.max")} <span class="unseen">{token.symbol}</span>
+      </button>
+    </p>
+  );
+}
+
+interface CheckProps {
+  label: string;
+  tone?: string;
+  value: boolean;
+  onValue: (isOn: boolean) => void;
+}
+
+export function Check({ label, tone = "", value, onValue }: CheckProps) {
+  return (
+    <label class={`pool-check ${tone}`}>
+      <input type="checkbox" checked={value} onChange={() => onValue(!value)} />
+      {label}
+    </label>
+  );
+}
+
+interface SelectProps<T> {
+  label: string;
+  options: readonly T[];
+  value: T;
+  onValue: (value: T) => void;
+}
+
+/** One of the tokens, or of the markets. */
+export function Select<T extends { symbol: string }>(props: SelectProps<T>) {
+  const { label, options, value, onValue } = props;
+  return (
+    <select
+      aria-label={label}
+      value={value.symbol}
+      onChange={({ currentTarget }) => onValue(options[currentTarget.selectedIndex] ?? value)}
+    >
+      {options.map(({ symbol }) => (
+        <option key={symbol}>{symbol}</option>
+      ))}
+    </select>
+  );
+}
+
+function Slippage() {
+  return (
+    <div class="pool-line muted">
+      {t("swap.slippage")}
+      <Choice
+        label={t("swap.slippage")}
+        options={SLIPPAGES_PPM.map((value) => ({ value, label: rateText(value) }))}
+        value={slippagePpm.value}
+        onValue={(value) => (slippagePpm.value = value)}
+      />
+    </div>
+  );
+}
+
+function Lack({ token, units }: { token: Token; units: bigint }) {
+  const missing = moneyNeeded(units - spendableUnits(token.id), token);
+  return (
+    <p class="pool-line">
+      <span class="problem">{t("orders.stop.funds", { missing })}</span>
+      <button type="button" onClick={() => askToDeposit(token.id)}>
+        {t("orders.form.deposit")}
+      </button>
+    </p>
+  );
+}
