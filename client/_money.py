@@ -20,7 +20,7 @@ from outcry.client.faults import (
     Reverted,
     Unmined,
 )
-from outcry.client.genesis import check_receiver, check_receivers, find_token
+from outcry.client.genesis import check_receiver, check_receivers
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions
@@ -67,7 +67,7 @@ class Money(Withdrawing):
 
         Errors: `InsufficientFunds`; `UnknownRecipient` for a subaccount that is not open.
         """
-        number, parameters = find_token(self.genesis, token)
+        number, parameters = self.known_tokens.find(token)
         units = amounts.units(amount, parameters)
         check_receiver(self.genesis, self.address)
         if self._number and self._number not in [item.subaccount for item in await self.accounts()]:
@@ -82,8 +82,8 @@ class Money(Withdrawing):
 
     async def _check_owned(self, number: int, units: int) -> None:
         """Errors: `InsufficientFunds`."""
-        parameters = self.genesis.exchange.tokens[number]
-        owned = await self.chain.token_balance(number) // self.genesis.contracts[number].scale
+        parameters = self.known_tokens[number]
+        owned = await self.chain.token_balance(number) // self.known_tokens.contracts[number].scale
         if owned < units:
             raise InsufficientFunds(
                 f"{self.wallet.address} has {amounts.text(owned, parameters)} {parameters.symbol} "
@@ -185,30 +185,30 @@ class Money(Withdrawing):
         fee: Amount | None = None,
     ) -> Withdraw:
         """See `withdraw`."""
-        number, parameters = find_token(self.genesis, token)
+        number, parameters = self.known_tokens.find(token)
         units, offered = amounts.units(amount, parameters), parameters.payout_fee_units or 0
         if fee is not None:
             offered = amounts.units(fee, parameters) if str(fee) != "0" else 0
         elif 2 * offered > units:
             offered = 0  # no fee may be more than half
         receiver = recipient or self.wallet.account
-        check_receiver(self.genesis, receiver)
+        check_receiver(self.genesis, receiver, self.known_tokens)
         return Withdraw(number, units, receiver, offered)
 
     def is_sent(self, item: Withdraw | ClaimView) -> bool:
         """Whether a withdrawal's fee is enough for the validators to send it."""
-        wanted = self.genesis.exchange.tokens[item.token].payout_fee_units
+        wanted = self.known_tokens[item.token].payout_fee_units
         return wanted is not None and item.fee >= wanted
 
-    async def withdrawals(self, *, dust: bool = False) -> list[ClaimView]:
+    async def withdrawals(self, *, dust: bool = False, later: bool = False) -> list[ClaimView]:
         """Withdrawals that rollup blocks hold, with their proofs, newest first; `dust` as for
-        `claim`.
+        `claim`. With `later` also those of tokens that the genesis lacks.
         """
-        return await self.account_withdrawals(self.wallet.account, dust=dust)
+        return await self.account_withdrawals(self.wallet.account, dust=dust, later=later)
 
-    async def withdrawals_to_others(self) -> list[ClaimView]:
+    async def withdrawals_to_others(self, *, later: bool = False) -> list[ClaimView]:
         """Withdrawals that the owner had paid to other addresses, newest first."""
-        return await self.account_withdrawals_to_others(self.wallet.account)
+        return await self.account_withdrawals_to_others(self.wallet.account, later=later)
 
     async def receive(
         self,
@@ -216,9 +216,10 @@ class Money(Withdrawing):
         *,
         before: Sequence[ClaimView] = (),
         deadline_s: float = RECEIVED_DEADLINE_S,
+        later: bool = False,
     ) -> list[tuple[ClaimView, Mined]]:
         """Wait until `count` withdrawals, without those in `before`, are paid, and return each with
-        its transaction. It claims those that validators do not send.
+        its transaction. It claims those that validators do not send. `later` as for `withdrawals`.
         """
         known = {(item.rollup, item.index) for item in before}
         settled: list[ClaimView] = []
@@ -227,16 +228,19 @@ class Money(Withdrawing):
             nonlocal settled
             settled = [
                 item
-                for item in await self.withdrawals()
+                for item in await self.withdrawals(later=later)
                 if item.state in ("payable", "paid") and (item.rollup, item.index) not in known
             ]
             return settled if len(settled) >= count else None
 
         await poll(ask, deadline_s)
+        await self._learn_tokens(item.token for item in settled)
         for item in settled:
             if self.is_sent(item):
                 await self._wait_claimed(item)
-        claimed = {(item.rollup, item.index): mined for item, mined in await self.claim()}
+        claimed = {
+            (item.rollup, item.index): mined for item, mined in await self.claim(later=later)
+        }
         paid = []
         for item in settled:
             place = item.rollup, item.index
@@ -262,12 +266,15 @@ class Money(Withdrawing):
 
         await poll(ask, PAYOUT_S)
 
-    async def claim(self, *, dust: bool = False) -> list[tuple[ClaimView, Mined]]:
+    async def claim(
+        self, *, dust: bool = False, later: bool = False
+    ) -> list[tuple[ClaimView, Mined]]:
         """Claim all withdrawals that can be claimed, and return each with its transaction. With
-        `dust` also those that others asked for, and that are not worth their gas.
+        `dust` also those that others asked for, and that are not worth their gas. `later` as
+        for `withdrawals`.
         """
         paid: list[tuple[ClaimView, Mined]] = []
-        for item in await self.withdrawals(dust=dust):
+        for item in await self.withdrawals(dust=dust, later=later):
             place = item.rollup, item.index
             if item.state != "payable" or await self.chain.is_claimed(*place):
                 continue

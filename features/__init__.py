@@ -27,6 +27,7 @@ NAMES: Final = (
     "loans",
     "listings",
     "amm",
+    "tokens",
     "staking",
     "leases",
     "names",
