@@ -31,6 +31,7 @@ from outcry.features.names.types import TakeName
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.rooms.types import CloseRoom, SetRoom
+from outcry.features.tokens.types.actions import ProposeToken
 from outcry.node.keys import NodeKeys
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
@@ -114,6 +115,7 @@ ACTIONS = {
     "convert": amm.Convert(2, [1, 0], LARGE, 5, False),
     "convert paying": amm.ConvertAndPay(2, [1, 0], LARGE, 5, True, SOMEBODY),
     "flashLoan": amm.FlashLoan(2, LARGE),
+    "proposeToken": ProposeToken("NEW", SOMEBODY, 6),
 }
 
 

@@ -279,6 +279,11 @@ export function convert(conversion: Conversion, payee?: string): Action {
 export const flashLoan = (token: number, units: Amount): Action =>
   encode.flashLoan(token, BigInt(units));
 
+/** Burn a fee, and have validators try an ERC-20 contract. */
+export function proposeToken(symbol: string, contract: string, decimals: number): Action {
+  return encode.proposeToken(symbol, addressBytes(contract), decimals);
+}
+
 export function addressBytes(address: string): Uint8Array {
   if (!/^0x[0-9a-f]{40}$/i.test(address))
     throw new RangeError("an address is 0x and 40 hex digits");

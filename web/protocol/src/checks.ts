@@ -6,6 +6,7 @@ import { STEPS_MAX, UNITS_MAX } from "./amounts.ts";
 import { hex, type Signed } from "./codec.ts";
 import type { Network } from "./network.ts";
 import { Refused } from "./refused.ts";
+import { DECIMALS_MAX, SYMBOL } from "./tokens.ts";
 import { KIND } from "./views/encoders.ts";
 
 export const DISCOUNT_PPM_MAX = 990_000; // of a bid for seized pledges
@@ -61,6 +62,9 @@ function check(action: Action, network: Network): void {
     checkReceiver(hex(third as Uint8Array), network);
   } else if (kind === KIND.bid) {
     need(isSteps(second, 0) && (second as number) <= DISCOUNT_PPM_MAX, "a discount of 0 to 99%");
+  } else if (kind === KIND.proposeToken) {
+    need(SYMBOL.test(String(first)), "a symbol of up to 10 capitals and digits");
+    need(isSteps(third, 0) && Number(third) <= DECIMALS_MAX, `0 to ${DECIMALS_MAX} decimals`);
   } else if (Array.isArray(first)) {
     if (kind === KIND.conditional) need(isSteps(third, 1), "a trigger above 0");
     const hasExits = kind === KIND.bracket || kind === KIND.isolateBracket;

@@ -3,6 +3,7 @@
 import { concat } from "./codec.ts";
 import { type Founding, readGenesis } from "./genesis.ts";
 import { isRefused, misbehaved, Refused, UNREACHABLE } from "./refused.ts";
+import { joinLaterRows } from "./tokens.ts";
 
 export const ANSWER_BYTES_MAX = 16 << 20; // a longer answer is cut off: E443
 const REFUSAL_CHARS_MAX = 500; // of a node's message and next step
@@ -92,6 +93,7 @@ export class Endpoint {
     try {
       const parsed: unknown = JSON.parse(
         this.#isOld ? text.replace(TEXT_OR_LONG_NUMBER, safe) : text,
+        text.includes('"later_') ? joinLaterRows : undefined,
       );
       if (typeof parsed === "object" && parsed !== null) return parsed;
     } catch {

@@ -25,13 +25,14 @@ export {
 export { eventsOf } from "./features.ts";
 export { type Genesis, readGenesis } from "./genesis.ts";
 export { digest } from "./hashing.ts";
-export type { Market, PerpetualMarket, SpotMarket, Token } from "./markets.ts";
+export type { Market, PerpetualMarket, SpotMarket } from "./markets.ts";
 export { Network } from "./network.ts";
 export { meaningsOf } from "./numerals.ts";
 export { compareNodes, type Opinion } from "./opinion.ts";
 export { checkedReceipt, type Part, type Receipt, type SignedReceipt } from "./receipts.ts";
 export { isRefused, Refused } from "./refused.ts";
 export { Stream, type Topic } from "./stream.ts";
+export type { Token } from "./tokens.ts";
 export { type Eip1193, type Grant, Trader } from "./trader.ts";
 export { Sealer } from "./validators/sealing.ts";
 export { provenSet } from "./validators/seals.ts";

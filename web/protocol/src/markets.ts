@@ -1,18 +1,10 @@
-// Tokens and markets. What follows from the genesis is taken from there, whatever a node says:
+// Markets. What follows from the genesis is taken from there, whatever a node says:
 // with a false id or step it could have you sign another order than the one that you see.
 
-import { Grid, parseUnits, type Units } from "./amounts.ts";
+import { Grid, parseUnits } from "./amounts.ts";
 import type { Genesis } from "./genesis.ts";
+import { SYMBOL, type Token, tokensOf } from "./tokens.ts";
 import type { MarketView, PerpetualView } from "./views.ts";
-
-export interface Token {
-  id: number;
-  symbol: string;
-  decimals: number;
-  /** Its contract on the EVM chain, of whose smallest units one unit here is `scale`. */
-  address: string;
-  scale: Units;
-}
 
 interface Listed {
   id: number;
@@ -38,6 +30,7 @@ export interface PerpetualMarket extends Listed {
 export type Market = SpotMarket | PerpetualMarket;
 
 const MARKETS_MAX = 4_096; // ids are below
+const LISTED_LOT = /^(10{0,9}|0\.0{0,8}1)$/;
 const PERPETUALS_VERSION = 3;
 // As `features.perpetuals.rules.terms`: the asset, the decimals of a lot of it, and the millionths of a
 // dollar that a tick is for a lot.
@@ -46,33 +39,28 @@ const EVERYWHERE = [["BTC", 3, 100] as const, ["ETH", 3, 10] as const];
 const DEVELOPMENT = [["XOM", 0, 10] as const];
 export const DEVELOPMENT_CHAINS = [1_337, 31_337];
 
-export function tokensOf({ exchange, contracts }: Genesis): Token[] {
-  return exchange.tokens.map(({ symbol, decimals }, id) => {
-    const contract = contracts[id];
-    if (!contract) throw new RangeError(`${symbol} has no contract`);
-    return { id, symbol, decimals, ...contract };
-  });
-}
-
 /** Those of the genesis, then the later ones that can be what the node says. */
-export function spotMarkets(genesis: Genesis, views: readonly MarketView[]): SpotMarket[] {
-  const tokens = tokensOf(genesis);
+export function spotMarkets(
+  genesis: Genesis,
+  tokens: readonly Token[],
+  views: readonly MarketView[],
+): SpotMarket[] {
   const founding = genesis.exchange.markets.map(({ base, quote, rules, ...terms }, id) => {
     const rule = views.find((view) => view.id === id)?.rule ?? "";
     const pair = { base: tokens[base]?.symbol ?? "", quote: tokens[quote]?.symbol ?? "" };
     const ids = { id, base_token: base, quote_token: quote };
     return { ...terms, ...rules, ...pair, ...ids, rule, closed: false };
   });
-  // The ids of perpetual markets are theirs also if the node does not list them.
-  const perpetuals = genesis.version >= PERPETUALS_VERSION ? perpetualsOf(genesis).length : 0;
+  const firstLater = firstLaterId(genesis);
   const later = views.filter(({ id, symbol, base, quote }) => {
     const isNamedRightly = `${base}-${quote}` === symbol.replace(/(?<=\D)\d+$/, "");
-    const isNew =
-      id >= founding.length + perpetuals && founding.every((view) => view.symbol !== symbol);
+    const isNew = id >= firstLater && founding.every((view) => view.symbol !== symbol);
     return isId(id) && isNew && (isNamedRightly || symbol === `${base}-${quote}`);
   });
   return [...founding, ...later].flatMap((view) => {
-    const [base, quote] = [tokens[view.base_token], tokens[view.quote_token]];
+    const [base, quote] = [view.base_token, view.quote_token].map((id) =>
+      tokens.find((token) => token.id === id),
+    );
     if (base?.symbol !== view.base || quote?.symbol !== view.quote) return [];
     const grid = new Grid({
       lotUnits: view.lot_units,
@@ -104,6 +92,37 @@ export function perpetualMarkets(
     const view = { ...reported, id, ...steps, ...pair };
     return { id, symbol, kind: "perpetual", base, quote, grid, view, isFounding };
   });
+}
+
+/** Those that operators have listed, with the node's steps, unless they pose as another. */
+export function listedPerpetuals(
+  genesis: Genesis,
+  views: readonly PerpetualView[],
+): PerpetualMarket[] {
+  const given = perpetualsOf(genesis);
+  const quote = given[0]?.quote;
+  return views.flatMap((view) => {
+    const { id, symbol, asset, lot, tick_units: tickUnits } = view;
+    const isNew = id >= firstLaterId(genesis) && given.every((one) => one.symbol !== symbol);
+    const isPossible = SYMBOL.test(asset) && symbol === `${asset}-PERP` && LISTED_LOT.test(lot);
+    if (!quote || !isId(id) || !isNew || !isPossible) return [];
+    const decimals = lot.split(".")[1]?.length ?? 0;
+    const lotUnits = Number(parseUnits(lot, decimals));
+    const grid = new Grid({
+      lotUnits,
+      baseDecimals: decimals,
+      tickUnits,
+      quoteDecimals: quote.decimals,
+    });
+    const base = { symbol: asset, decimals };
+    return { id, symbol, kind: "perpetual", base, quote, grid, view, isFounding: false };
+  });
+}
+
+/** The ids of the founding perpetual markets are theirs also if the node does not list them. */
+function firstLaterId(genesis: Genesis): number {
+  const perpetuals = genesis.version >= PERPETUALS_VERSION ? perpetualsOf(genesis).length : 0;
+  return genesis.exchange.markets.length + perpetuals;
 }
 
 /** All that the protocol opens in this network, in the order of their ids. */

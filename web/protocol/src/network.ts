@@ -5,13 +5,13 @@ import { unhex } from "./codec.ts";
 import type { Founding, Genesis } from "./genesis.ts";
 import {
   DEVELOPMENT_CHAINS,
+  listedPerpetuals,
   type Market,
   perpetualMarkets,
   spotMarkets,
-  type Token,
-  tokensOf,
 } from "./markets.ts";
 import { isRefused, misbehaved } from "./refused.ts";
+import { type Token, tokensOf } from "./tokens.ts";
 import type { Markets, Perpetuals } from "./views.ts";
 
 export type { Market, Token };
@@ -29,17 +29,22 @@ export class Network {
   /** Spot and perpetual ones, by id. */
   readonly markets: Market[];
 
-  constructor({ id, genesis }: Founding, spot: Markets, perpetual: Pick<Perpetuals, "markets">) {
+  constructor(
+    { id, genesis }: Founding,
+    spot: Pick<Markets, "markets"> & Partial<Markets>,
+    perpetual: Pick<Perpetuals, "markets">,
+  ) {
     this.id = id;
     this.idBytes = unhex(id);
     this.chainId = genesis.exchange.chain_id;
     this.vault = genesis.vault;
     this.genesis = genesis;
-    this.tokens = tokensOf(genesis);
+    this.tokens = tokensOf(genesis, spot.later_tokens);
     // Of two with one id or name, the one that the genesis vouches for stays.
     const all = [
-      ...spotMarkets(genesis, spot.markets),
+      ...spotMarkets(genesis, this.tokens, spot.markets),
       ...perpetualMarkets(genesis, perpetual.markets),
+      ...listedPerpetuals(genesis, perpetual.markets),
     ].sort((one, other) => Number(other.isFounding) - Number(one.isFounding));
     const isFirst = (market: Market) =>
       market === all.find(({ id, symbol }) => id === market.id || symbol === market.symbol);

@@ -64,6 +64,45 @@ test("a later market cannot take the id of a perpetual one that the node keeps q
   );
 });
 
+test("a later token has markets, unless it poses as another", () => {
+  const sound = { id: 9, symbol: "NEW", decimals: 6, contract: `0x${"ab".repeat(20)}`, scale: 1 };
+  const contract = today.genesis.contracts[1]?.address ?? "";
+  const lies = [
+    { id: 0 },
+    { id: 256 },
+    { symbol: "USD" },
+    { symbol: "usd" },
+    { contract },
+    { scale: 0 },
+  ];
+  const later_tokens = [...lies, {}].map((lie) => ({
+    ...sound,
+    size_units: 1,
+    payout_fee_units: 5,
+    ...lie,
+  }));
+  const markets = [spot({ id: 9, symbol: "NEW-USD", base: "NEW", base_token: 9 })];
+  const network = new Network(
+    readGenesis(today.genesis),
+    { markets, later_tokens },
+    { markets: [] },
+  );
+  const later = network.tokens.filter(({ isFounding }) => !isFounding);
+  assert.deepEqual(later, [network.market("NEW-USD")?.base]);
+  assert.deepEqual([later[0]?.address, later[0]?.scale], [sound.contract, 1]);
+});
+
+test("a listed perpetual market has the node's steps, but no founding id", () => {
+  const listed = (id: number, asset: string) =>
+    ({ id, asset, symbol: `${asset}-PERP`, lot: "0.01", tick_units: 10 }) as PerpetualView;
+  const markets = [listed(3, "ADA"), listed(9, "SOL")];
+  const network = new Network(readGenesis(today.genesis), { markets: [] }, { markets });
+  const found = network.markets
+    .slice(3)
+    .map(({ symbol, grid }) => [symbol, grid.sizeStep, grid.priceStep]);
+  assert.deepEqual(found, [["SOL-PERP", "0.01", "0.001"]]);
+});
+
 test("a genesis whose fields have exchanged their names is of another network", () => {
   const text = JSON.stringify(today.genesis);
   const forged = text.replace('"lot_units":10000,"tick_units"', '"tick_units":10000,"lot_units"');

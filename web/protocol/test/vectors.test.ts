@@ -115,6 +115,7 @@ const ACTIONS: Record<string, a.Action> = {
   convert: a.convert(ROUTE),
   "convert paying": a.convert({ ...ROUTE, isExactOutput: true }, SOMEBODY),
   flashLoan: a.flashLoan(2, LARGE),
+  proposeToken: a.proposeToken("NEW", SOMEBODY, 6),
 };
 
 test("values are encoded and decoded as in Python", () => {

@@ -75,6 +75,11 @@ export function MoneyForm(props: Props) {
       <AmountFields {...props} token={token} mistake={mistake} />
       {props.restriction && <p class="warning">{props.restriction}</p>}
       <dl class="facts">{facts}</dl>
+      {!token.isFounding && (
+        <p class="muted">
+          {t("account.laterToken", { symbol: token.symbol })} <code>{token.address}</code>
+        </p>
+      )}
       {children}
       <Problem text={problem || obstacle || ""} />
       <button

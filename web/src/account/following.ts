@@ -27,7 +27,7 @@ export function titleOf(transfer: Transfer): string {
 }
 
 function sumOf({ token, units }: Transfer): string {
-  const { decimals, symbol } = network.tokens[token] as Token;
+  const { decimals, symbol } = network.token(token) as Token;
   return `${amount(units, decimals)} ${symbol}`;
 }
 

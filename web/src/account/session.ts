@@ -14,7 +14,9 @@ import type {
   Trader,
 } from "@outcry/protocol";
 import { batch, computed, effect, signal, untracked } from "@preact/signals";
-import { stream } from "../app/connection.ts";
+import { network, stream } from "../app/connection.ts";
+import { notify } from "../app/notices.ts";
+import { t } from "../app/texts.ts";
 
 export type AccountNews = AccountSnapshot | AccountUpdate;
 export type AccountDialog = "connect" | "account" | "deposit" | "withdraw";
@@ -106,4 +108,9 @@ function update(news: AccountUpdate): void {
   }
 }
 
+const holdsNewToken = computed(() =>
+  balances.value.some(({ token, free }) => free && !network.token(token)),
+);
+
+holdsNewToken.subscribe((isSo) => isSo && notify(t("account.newToken"), "error"));
 onAccount((news) => batch(() => ("events" in news ? update(news) : begin(news))));

@@ -266,10 +266,10 @@ async function claimsOf(account: string): Promise<ClaimView[]> {
 
 /** Validators send the chain's own coin to no contract. */
 function canBeSent(token: number): boolean {
-  return !(isContract.value && isCoin(network.tokens[token] as Token));
+  return !(isContract.value && isCoin(network.token(token) as Token));
 }
 
 function askedFee(token: number): bigint | null {
-  const fee = network.genesis.exchange.tokens[token]?.payout_fee_units ?? null;
+  const fee = network.token(token)?.payoutFee ?? null;
   return fee === null ? null : BigInt(fee);
 }

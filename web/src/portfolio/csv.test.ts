@@ -5,8 +5,8 @@ import { csvLines, Unlisted } from "./csv.ts";
 import type { Happening } from "./history.ts";
 
 const TOKENS: Token[] = [
-  { id: 0, symbol: "USD", decimals: 6, address: "", scale: 1 },
-  { id: 1, symbol: "BTC", decimals: 8, address: "", scale: 1 },
+  { id: 0, symbol: "USD", decimals: 6, address: "", scale: 1, payoutFee: null, isFounding: true },
+  { id: 1, symbol: "BTC", decimals: 8, address: "", scale: 1, payoutFee: null, isFounding: true },
 ];
 const grid = new Grid({ lotUnits: 100_000, baseDecimals: 8, tickUnits: 100, quoteDecimals: 6 });
 const MARKET = { kind: "spot", grid, base: TOKENS[1], quote: TOKENS[0] } as Market;

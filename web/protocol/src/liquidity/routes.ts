@@ -4,7 +4,7 @@
 import type { Conversion, Side } from "../actions.ts";
 import { UNITS_MAX } from "../amounts.ts";
 import { ROUTE_MARKETS_MAX } from "../checks.ts";
-import type { Token } from "../markets.ts";
+import type { Token } from "../tokens.ts";
 import { ceilDiv, max, min, PPM } from "./arithmetic.ts";
 import type { Point } from "./curve.ts";
 import { LOTS_MAX, match, type Venue } from "./matching.ts";

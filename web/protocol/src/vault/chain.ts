@@ -21,6 +21,7 @@ export type ChainFaultKind =
   | "no_vault" // the wallet's chain has the right id, and no such contract
   | "ended" // the vault takes no deposits or requests any more
   | "refuses_coin" // the account's code would not take the chain's coin back
+  | "unregistered" // the vault does not have a later token as the node describes it
   | "reverted"
   | "silent"
   | "nonsense"

@@ -16,6 +16,7 @@ export const VAULT = {
   ),
   isClaimed: AbiFunction.from("function is_claimed(uint256, uint256) returns (bool)"),
   stopped: AbiFunction.from("function stopped() returns (bool)"),
+  token: AbiFunction.from("function token(uint256) returns (address, uint256)"),
   window: AbiFunction.from("function window_s() returns (uint256)"),
 };
 

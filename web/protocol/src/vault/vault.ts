@@ -1,4 +1,4 @@
-// One owner at the vault. Amounts are in the exchange's units; the genesis has their scales.
+// One owner at the vault. Amounts are in the exchange's units; the network has their scales.
 
 import * as AbiEvent from "ox/AbiEvent";
 import * as AbiFunction from "ox/AbiFunction";
@@ -86,6 +86,7 @@ export class Vault {
     onLeave: (leave: Leave) => void = () => {},
   ): Promise<Permit | null> {
     await this.#checkOpen();
+    if (!token.isFounding) await this.#checkRegistered(token);
     const [owner, spender, value] = [this.#owner, this.#address, units * this.#scale(token)];
     if (isCoin(token)) {
       if (await this.chain.acceptsCoin(owner, value)) return null;
@@ -157,6 +158,16 @@ export class Vault {
     if (await view(this.chain, this.#address, VAULT.stopped)) throw new ChainFault("ended");
   }
 
+  /** With a false id or scale, a node could have you deposit another token, or more. */
+  async #checkRegistered(token: Token): Promise<void> {
+    const reading = view(this.chain, this.#address, VAULT.token, BigInt(token.id));
+    const [contract, scale] = await reading.catch((error) => {
+      throw ChainFault.of(error).kind === "reverted" ? new ChainFault("unregistered") : error;
+    });
+    const isSame = contract.toLowerCase() === token.address && scale === this.#scale(token);
+    if (!isSame) throw new ChainFault("unregistered");
+  }
+
   /** One transaction can have the entries of several owners, if a bundler sends it (ERC-4337). */
   async #entryBy<T>(transaction: string, read: (log: Log) => T[]): Promise<T | null> {
     const receipt = await this.chain.receipt(transaction, this.#address);
@@ -193,9 +204,9 @@ export class Vault {
   }
 
   #scale(token: Token): bigint {
-    const contract = this.#network.genesis.contracts[token.id];
-    if (!contract) throw new RangeError(`the genesis has no token ${token.id}`);
-    return BigInt(contract.scale);
+    const known = this.#network.token(token.id);
+    if (!known) throw new RangeError(`the network has no token ${token.id}`);
+    return BigInt(known.scale);
   }
 }
 

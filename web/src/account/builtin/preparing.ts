@@ -55,7 +55,8 @@ async function fund({ account, vault }: Owner): Promise<void> {
 function tradedTokens(): Token[] {
   const quotes = network.markets.map(({ quote }) => quote.id);
   const bases = network.markets.flatMap((one) => (one.kind === "spot" ? [one.base.id] : []));
-  return [...new Set([...quotes, ...bases])].map((id) => network.tokens[id] as Token);
+  const tokens = [...new Set([...quotes, ...bases])].map((id) => network.token(id) as Token);
+  return tokens.filter(({ isFounding }) => isFounding); // the faucet has no others
 }
 
 function isCredited({ id }: Token): boolean {

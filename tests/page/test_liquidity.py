@@ -1,0 +1,172 @@
+"""Swapping and providing liquidity in the page, against what the SDK then sees."""
+
+import re
+from contextlib import contextmanager
+from decimal import Decimal
+
+import pytest
+from playwright.sync_api import expect
+
+from outcry.client.synchronous import Trader
+from outcry.devnet.cluster import Cluster
+from outcry.exchange.envelope import Scope
+from outcry.testing import local_node
+from tests.page.browser import PHONE, serious_faults
+from tests.page.test_pages import fits
+from tests.page.trading import fact, number, press, rows, show
+from tests.page.wallet import funded
+
+FUNDS = {"USD": 10_000, "XOM": 10_000, "ETH": 10}
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("network")
+    with local_node(folder, vault=True, realtime=True) as running:
+        yield running, Cluster(folder)
+
+
+@pytest.fixture(scope="module")
+def cluster(node):
+    """XOM-USD and BTC-USD have liquidity, and the first also a reward and cover."""
+    with other_trader(node) as trader:
+        amm, deposit = trader.amm, {"XOM": 20_000, "USD": 20_000}
+        for bounds in (("0.5", "2"), ("0.85", "1.12"), ("0.95", "1.06")):
+            trader.confirm(amm.add(amm.plan("XOM-USD", *bounds, deposit, price=1)))
+        deposit = {"BTC": 1, "USD": 60_000}
+        trader.confirm(amm.add(amm.plan("BTC-USD", 50_000, 72_000, deposit, price=60_000)))
+        trader.confirm(amm.fund_reward("XOM-USD", "XOM", 7_000, 7))
+        trader.confirm(amm.set_cover("XOM-USD", 5_000))
+    return node[1]
+
+
+@contextmanager
+def other_trader(node):
+    with Trader.connect(node[0].url, node[0].wallet(USD=10**6, XOM=10**6, BTC=5)) as trader:
+        trader.confirm(trader.authorize(Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW))
+        yield trader
+
+
+def field(page, name):
+    return page.get_by_role("textbox", name=name, exact=True)
+
+
+def expect_notice(page, text):
+    expect(page.get_by_role("region", name="Notices")).to_contain_text(text)
+
+
+def free(trader, address, symbol):
+    token, terms = trader.known_tokens.find(symbol)
+    return Decimal(trader.account(address).balances[token].free).scaleb(-terms.decimals)
+
+
+def middle(locator):
+    box = locator.bounding_box()
+    return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+
+
+def test_a_swap_brings_what_was_quoted_in_private_and_can_pay_somebody(node, cluster, sign_in):
+    page, asked = sign_in(wallet=funded(cluster.layout, FUNDS), path="#/swap"), set()
+    page.on("request", lambda sent: asked.add(sent.url.removeprefix(node[0].url)))
+    page.get_by_label("Token to get").select_option("BTC")
+    page.get_by_label("Token to pay").select_option("XOM")
+    field(page, "You pay").fill("99999999")
+    expect(page.get_by_role("alert")).to_contain_text("more than the markets offer")
+    field(page, "You pay").fill("1234")
+    expect(fact(page, "Route")).to_have_text("XOM → USD → BTC")
+    quoted = Decimal(field(page, "You get").input_value())
+    assert serious_faults(page) == []
+    assert not [url for url in asked if "1234" in url.partition("?")[2]]
+    press(page, "Swap")
+    expect_notice(page, "Swapped 1\u202f234.00 XOM")
+    expect(field(page, "You pay")).to_have_value("")
+
+    with other_trader(node) as payee:
+        assert free(payee, bytes.fromhex(page.wallet.address[2:]), "BTC") == quoted
+        page.get_by_label("Pay somebody else").check()
+        field(page, "Payee gets").fill("0.001")
+        expect(page.get_by_role("button", name="Swap and pay")).to_be_disabled()
+        field(page, "Payee").fill(payee.wallet.address)
+        press(page, "Swap and pay")
+        expect_notice(page, "has got the payment")
+        assert free(payee, payee.address, "BTC") == Decimal("5.001")
+    page.get_by_role("link", name="Trade", exact=True).click()
+    show(page, "Fills")
+    expect(rows(page, "Fills", "BTC-USD", "Buy").first).to_be_visible()
+
+
+def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
+    page = sign_in(wallet=funded(cluster.layout, {"USD": 1_001}), path="#/liquidity/XOM-USD")
+    position = page.get_by_role("article")
+    page.get_by_role("radio", name="Only USD").check()
+    field(page, "USD").fill("1000")
+    page.get_by_label("Cover my loss").check()
+    expect(page.get_by_role("alert")).to_contain_text("from half to twice")
+    press(page, "½ to 2×")
+    press(page, "Add liquidity")
+    assert 990 < number(fact(position, "Value")) < 1_000
+    assert 45 < number(fact(position, "Cover up to")) < 55
+
+    with other_trader(node) as trader:
+        trader.confirm(trader.buy("XOM-USD", 3_000))
+    node[0].advance(60, step=30)
+    press(position, "Collect")
+    expect_notice(page, "fees and rewards are in your balance")
+    assert number(fact(position, "Loss against holding")) < 0 < number(fact(position, "Fees earned"))
+    assert number(fact(position, "Rewards earned")) > 0
+    assert serious_faults(page) == []
+
+    press(position, "New range")
+    expect(page.get_by_text("would lose its cover")).to_be_visible()
+    field(page, "Lowest price").fill("0.9")
+    expect(fact(page, "Rounded range")).to_contain_text("0.897632 to")
+    page.get_by_role("slider", name="Lowest price").press("ArrowRight")
+    expect(field(page, "Lowest price")).to_have_value("0.903034")
+    x, y = middle(page.get_by_role("slider", name="Highest price"))
+    page.mouse.move(x, y)
+    page.mouse.down()
+    page.mouse.move(x + 170, y)
+    page.mouse.up()
+    expect(field(page, "Highest price")).to_have_value(re.compile(r"^1\.2"))
+    shown = fact(page, "Rounded range").inner_text()
+    press(page, "Move to this range")
+    expect(fact(position, "Range")).to_have_text(shown)
+    assert number(fact(position, "Value")) > 980
+
+    press(position, "Remove")
+    press(page.get_by_role("dialog"), "Remove")
+    expect(position).to_have_count(0)
+
+
+def test_on_a_phone_the_first_provider_sets_the_price_and_a_range_order_fills(node, cluster, sign_in):
+    page = sign_in(wallet=funded(cluster.layout, FUNDS), path="#/liquidity/ETH-USD", screen=PHONE)
+    field(page, "Starting price").fill("3000")
+    handle = page.get_by_role("slider", name="Lowest price")
+    handle.scroll_into_view_if_needed()
+    (x, y), screen = middle(handle), page.context.new_cdp_session(page)
+    for kind, places in (("touchStart", [x]), ("touchMove", [x + 40]), ("touchEnd", [])):
+        points = [{"x": place, "y": y} for place in places]
+        screen.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": points})
+    expect(field(page, "Lowest price")).to_have_value(re.compile("^28"))
+    field(page, "ETH").fill("1")
+    press(page, "Add liquidity")
+    expect(fact(page, "Pool price")).to_have_text("3\u202f000 USD")
+
+    field(page, "Lowest price").fill("3020")
+    field(page, "Highest price").fill("3060")
+    field(page, "ETH").fill("0.1")
+    page.get_by_label("Range order").check()
+    press(page, "Add liquidity")
+    expect(page.get_by_role("article").last).to_contain_text("Range order")
+    assert fits(page)
+    with other_trader(node) as trader:
+        trader.confirm(trader.buy("ETH-USD", "0.4", 3_120))
+    expect_notice(page, "Your range order in ETH-USD is filled")
+
+
+def test_before_version_7_there_is_nothing_to_send(visit):
+    with local_node(version=6) as old:
+        for path in ("#/swap", "#/liquidity"):
+            page = visit(url=f"{old.url}/", path=path)
+            expect(page.get_by_role("main")).to_contain_text("need version 7 of the protocol")
+            expect(page.locator("main form")).to_have_count(0)
