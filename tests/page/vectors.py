@@ -104,7 +104,6 @@ ACTIONS = {
     "openMarket": LISTING,
     "openMarket pool": amm.OpenMarketWithPoolFee(LISTING, 500),
     "closeMarket": types.CloseMarket(300),
-    "proposeToken": ProposeToken("LINK", SOMEBODY, 6),
     "bidForPledges": actions.Bid(2, 35_000, LARGE),
     "bidForPledges end": actions.Bid(2, 0, 0),
     "addLiquidity": amm.AddLiquidity(1, -887_220, 600, LARGE, 5, 99, 101, wants_cover=True),

@@ -98,7 +98,6 @@ const ACTIONS: Record<string, a.Action> = {
     poolFeePpm: 500,
   }),
   closeMarket: a.closeMarket(300),
-  proposeToken: a.proposeToken("LINK", SOMEBODY, 6),
   bidForPledges: a.bidForPledges(2, 35_000, LARGE),
   "bidForPledges end": a.bidForPledges(2, 0, 0),
   addLiquidity: a.addLiquidity({
