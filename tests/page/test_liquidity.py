@@ -11,23 +11,30 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
 from outcry.exchange.envelope import Scope
 from outcry.testing import local_node
+from tests.features.tokens import journey
 from tests.page.browser import PHONE, serious_faults
+from tests.page.test_money import ROLLUP_MS, expect_free
 from tests.page.test_pages import fits
 from tests.page.trading import fact, number, press, rows, show
 from tests.page.wallet import funded
+from tests.waiting import wait_until
 
 FUNDS = {"USD": 10_000, "XOM": 10_000, "ETH": 10}
 
 
 @pytest.fixture(scope="module")
-def node(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("network")
-    with local_node(folder, vault=True, realtime=True) as running:
-        yield running, Cluster(folder)
+def folder(tmp_path_factory):
+    return tmp_path_factory.mktemp("network")
 
 
 @pytest.fixture(scope="module")
-def cluster(node):
+def node(folder):
+    with local_node(folder, vault=True, realtime=True) as running:
+        yield running
+
+
+@pytest.fixture(scope="module")
+def cluster(node, folder):
     """XOM-USD and BTC-USD have liquidity, and the first also a reward and cover."""
     with other_trader(node) as trader:
         amm, deposit = trader.amm, {"XOM": 20_000, "USD": 20_000}
@@ -37,12 +44,13 @@ def cluster(node):
         trader.confirm(amm.add(amm.plan("BTC-USD", 50_000, 72_000, deposit, price=60_000)))
         trader.confirm(amm.fund_reward("XOM-USD", "XOM", 7_000, 7))
         trader.confirm(amm.set_cover("XOM-USD", 5_000))
-    return node[1]
+    return Cluster(folder)
 
 
 @contextmanager
 def other_trader(node):
-    with Trader.connect(node[0].url, node[0].wallet(USD=10**6, XOM=10**6, BTC=5)) as trader:
+    wallet = node.wallet(USD=10**6, XOM=10**6, BTC=5)
+    with Trader.connect(node.url, wallet, evm=node.evm) as trader:
         trader.confirm(trader.authorize(Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW))
         yield trader
 
@@ -67,7 +75,7 @@ def middle(locator):
 
 def test_a_swap_brings_what_was_quoted_in_private_and_can_pay_somebody(node, cluster, sign_in):
     page, asked = sign_in(wallet=funded(cluster.layout, FUNDS), path="#/swap"), set()
-    page.on("request", lambda sent: asked.add(sent.url.removeprefix(node[0].url)))
+    page.on("request", lambda sent: asked.add(sent.url.removeprefix(node.url)))
     page.get_by_label("Token to get").select_option("BTC")
     page.get_by_label("Token to pay").select_option("XOM")
     field(page, "You pay").fill("99999999")
@@ -96,7 +104,7 @@ def test_a_swap_brings_what_was_quoted_in_private_and_can_pay_somebody(node, clu
 
 
 def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
-    page = sign_in(wallet=funded(cluster.layout, {"USD": 1_001}), path="#/liquidity/XOM-USD")
+    page = sign_in(wallet=funded(cluster.layout, {"USD": 1_000}), path="#/liquidity/XOM-USD")
     position = page.get_by_role("article")
     page.get_by_role("radio", name="Only USD").check()
     field(page, "USD").fill("1000")
@@ -109,10 +117,12 @@ def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
 
     with other_trader(node) as trader:
         trader.confirm(trader.buy("XOM-USD", 3_000))
-    node[0].advance(60, step=30)
+    node.advance(60, step=30)
     press(position, "Collect")
     expect_notice(page, "fees and rewards are in your balance")
-    assert number(fact(position, "Loss against holding")) < 0 < number(fact(position, "Fees earned"))
+    assert (
+        number(fact(position, "Loss against holding")) < 0 < number(fact(position, "Fees earned"))
+    )
     assert number(fact(position, "Rewards earned")) > 0
     assert serious_faults(page) == []
 
@@ -138,7 +148,9 @@ def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
     expect(position).to_have_count(0)
 
 
-def test_on_a_phone_the_first_provider_sets_the_price_and_a_range_order_fills(node, cluster, sign_in):
+def test_on_a_phone_the_first_provider_sets_the_price_and_a_range_order_fills(
+    node, cluster, sign_in
+):
     page = sign_in(wallet=funded(cluster.layout, FUNDS), path="#/liquidity/ETH-USD", screen=PHONE)
     field(page, "Starting price").fill("3000")
     handle = page.get_by_role("slider", name="Lowest price")
@@ -162,6 +174,63 @@ def test_on_a_phone_the_first_provider_sets_the_price_and_a_range_order_fills(no
     with other_trader(node) as trader:
         trader.confirm(trader.buy("ETH-USD", "0.4", 3_120))
     expect_notice(page, "Your range order in ETH-USD is filled")
+
+
+@pytest.fixture
+def link(node, folder):
+    """The later token LINK, with liquidity in LINK-USD."""
+    operator = journey.operators(folder)[0]
+    with other_trader(node) as trader, Trader.connect(node.url, operator) as voter:
+        node.mint(trader.address)
+        contract = journey.deploy_link(node.evm, trader.wallet)
+        trader.confirm(trader.tokens.propose("LINK", contract))
+        proposal = journey.tried(trader)["LINK"].number
+        voter.confirm(voter.authorize(Scope.STAKE))
+        motion = voter.tokens.admission(proposal, contract, size="0.01", payout_fee=0)
+        voter.confirm(voter.batch([motion]))
+        journey.deposit_link(trader, node.evm)
+        trader.confirm(trader.listings.open_market("LINK-USD", price_step="0.01", size_step="0.1"))
+        wait_until(lambda: trader.markets() and not trader.book("LINK-USD").reopens_ms)
+        plan = trader.amm.plan("LINK-USD", 9, 11, {"LINK": 400, "USD": 4_000}, price=10)
+        trader.confirm(trader.amm.add(plan))
+
+
+@pytest.mark.usefixtures("link")
+def test_a_later_token_is_bought_withdrawn_and_deposited_as_the_vault_has_it(node, signed_in):
+    def tell_another_scale(route):
+        told = route.fetch().json()
+        told["later_tokens"][0]["scale"] //= 10
+        route.fulfill(json=told)
+
+    def move(verb, amount):
+        show(page, "Balances")
+        press(page, f"{verb} LINK")
+        dialog.get_by_label("Amount").fill(amount)
+        press(dialog, f"{verb} LINK")
+
+    page, dialog = signed_in, signed_in.get_by_role("dialog")
+    node.mint(page.wallet.address)
+    page.get_by_role("link", name="Swap").click()
+    page.get_by_label("Token to get").select_option("LINK")
+    field(page, "You pay").fill("100")
+    bought = Decimal(field(page, "You get").input_value())
+    press(page, "Swap")
+    expect_notice(page, "LINK")
+    page.goto(f"{node.url}/#/trade/LINK-USD")
+    move("Withdraw", "5")
+    expect(page.get_by_text("5 LINK has reached your wallet").first).to_be_visible(
+        timeout=ROLLUP_MS
+    )
+    press(dialog, "Close")
+    move("Deposit", "2")
+    expect_notice(page, "2 LINK")
+    page.route(re.compile(r"/v1/markets(\?|$)"), tell_another_scale)
+    page.reload()
+    expect_free(page, "LINK", str(bought - 3))
+    page.wallet.asked()
+    move("Deposit", "2")
+    expect(dialog.get_by_role("alert")).to_contain_text("does not have this token")
+    assert page.wallet.asked() == []
 
 
 def test_before_version_7_there_is_nothing_to_send(visit):

@@ -19,11 +19,12 @@ import type { Spending } from "./sending.ts";
 import { rateText } from "./wording.ts";
 import "./liquidity.css";
 
-const SLIPPAGES_PPM = [1_000, 5_000, 10_000, 30_000];
+const USUAL_SLIPPAGE_PPM = 5_000;
+const SLIPPAGES_PPM = [1_000, USUAL_SLIPPAGE_PPM, 10_000, 30_000];
 const IMPACT_PPM_MAX = 50_000; // a larger price impact has to be confirmed
 const STATUS_MS = 10_000;
 
-export const slippagePpm = remembered("slippage", 5_000, oneOf(SLIPPAGES_PPM));
+export const slippagePpm = remembered("slippage", USUAL_SLIPPAGE_PPM, oneOf(SLIPPAGES_PPM));
 
 /** Shows its children only on a network with pools: elsewhere their envelopes would be void. */
 export function WithPools({ children }: { children: ComponentChildren }) {
