@@ -35,8 +35,10 @@ def node(folder):
 
 @pytest.fixture(scope="module")
 def cluster(node, folder):
-    """XOM-USD and BTC-USD have liquidity, and the first also a reward and cover."""
+    """XOM-USD and BTC-USD have liquidity, the first also a reward and cover. ETH-USD has none."""
     with other_trader(node) as trader:
+        open_market(trader, "BTC-USD", "1", "0.00001")
+        open_market(trader, "ETH-USD", "0.1", "0.0001")
         amm, deposit = trader.amm, {"XOM": 20_000, "USD": 20_000}
         for bounds in (("0.5", "2"), ("0.85", "1.12"), ("0.95", "1.06")):
             trader.confirm(amm.add(amm.plan("XOM-USD", *bounds, deposit, price=1)))
@@ -53,6 +55,11 @@ def other_trader(node):
     with Trader.connect(node.url, wallet, evm=node.evm) as trader:
         trader.confirm(trader.authorize(Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW))
         yield trader
+
+
+def open_market(trader, symbol, price_step, size_step):
+    trader.confirm(trader.listings.open_market(symbol, price_step=price_step, size_step=size_step))
+    wait_until(lambda: trader.markets() and not trader.book(symbol).reopens_ms)
 
 
 def field(page, name):
@@ -110,7 +117,7 @@ def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
     field(page, "USD").fill("1000")
     page.get_by_label("Cover my loss").check()
     expect(page.get_by_role("alert")).to_contain_text("from half to twice")
-    press(page, "½ to 2×")
+    press(page, "½ to 2\u00d7")
     press(page, "Add liquidity")
     assert 990 < number(fact(position, "Value")) < 1_000
     assert 45 < number(fact(position, "Cover up to")) < 55
@@ -129,9 +136,9 @@ def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
     press(position, "New range")
     expect(page.get_by_text("would lose its cover")).to_be_visible()
     field(page, "Lowest price").fill("0.9")
-    expect(fact(page, "Rounded range")).to_contain_text("0.897632 to")
+    expect(fact(page, "Rounded range")).to_contain_text("0.90069 to")
     page.get_by_role("slider", name="Lowest price").press("ArrowRight")
-    expect(field(page, "Lowest price")).to_have_value("0.903034")
+    expect(field(page, "Lowest price")).to_have_value("0.90611")
     x, y = middle(page.get_by_role("slider", name="Highest price"))
     page.mouse.move(x, y)
     page.mouse.down()
@@ -163,6 +170,7 @@ def test_on_a_phone_the_first_provider_sets_the_price_and_a_range_order_fills(
     field(page, "ETH").fill("1")
     press(page, "Add liquidity")
     expect(fact(page, "Pool price")).to_have_text("3\u202f000 USD")
+    expect(field(page, "ETH")).to_have_value("")
 
     field(page, "Lowest price").fill("3020")
     field(page, "Highest price").fill("3060")
@@ -189,8 +197,7 @@ def link(node, folder):
         motion = voter.tokens.admission(proposal, contract, size="0.01", payout_fee=0)
         voter.confirm(voter.batch([motion]))
         journey.deposit_link(trader, node.evm)
-        trader.confirm(trader.listings.open_market("LINK-USD", price_step="0.01", size_step="0.1"))
-        wait_until(lambda: trader.markets() and not trader.book("LINK-USD").reopens_ms)
+        open_market(trader, "LINK-USD", "0.01", "0.1")
         plan = trader.amm.plan("LINK-USD", 9, 11, {"LINK": 400, "USD": 4_000}, price=10)
         trader.confirm(trader.amm.add(plan))
 

@@ -84,6 +84,12 @@ export function RangeChart({ venue, tick, range, onRange }: Props) {
   return (
     <div class="range-chart">
       <div class="range-plot" ref={plot}>
+        {range && (
+          <div
+            class="range-chosen"
+            style={{ left: place(range.lower), right: `${100 - percentOf(axis, range.upper)}%` }}
+          />
+        )}
         <svg
           viewBox="0 0 100 100"
           preserveAspectRatio="none"
@@ -92,12 +98,6 @@ export function RangeChart({ venue, tick, range, onRange }: Props) {
         >
           <path d={outlineOf(venue, axis)} />
         </svg>
-        {range && (
-          <div
-            class="range-chosen"
-            style={{ left: place(range.lower), right: `${100 - percentOf(axis, range.upper)}%` }}
-          />
-        )}
         <div class="range-price" style={{ left: place(tick) }} />
         {range && slider(range, "lower")}
         {range && slider(range, "upper")}

@@ -11,12 +11,17 @@ export interface Pool {
   venue: Venue;
 }
 
-export const REFRESH = { everyMs: 2_000 };
+export const REFRESH = { everyMs: 2_000, refreshers: new Set<() => Promise<void>>() };
 
 export const poolMarkets = network.markets.filter(
   (market): market is SpotMarket =>
     market.kind === "spot" && !market.view.auction_ms && !market.view.closed,
 );
+
+/** Read all that is shown anew, so that no quote is from before the account's own trade. */
+export function refreshAll(): Promise<unknown> {
+  return Promise.all([...REFRESH.refreshers].map((refresh) => refresh()));
+}
 
 /** With the rates of the account's tier. */
 export async function readOwnVenues(markets = poolMarkets): Promise<Venue[]> {

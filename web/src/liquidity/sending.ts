@@ -7,6 +7,7 @@ import { hasText, t } from "../app/texts.ts";
 import { drawing } from "../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../orders/sending.ts";
 import { failureText } from "../orders/wording.ts";
+import { refreshAll } from "./pools.ts";
 
 export type Spending = readonly (readonly [Token, bigint])[];
 
@@ -16,7 +17,7 @@ export function send(actions: readonly Action[], spending: Spending = [], signer
   return inTurn(() => {
     const funding = spending.flatMap(([token, units]) => drawing(token, units));
     const operations = [...funding, ...actions.map((action) => ({ account, action }))];
-    return carryOutAll(operations, undefined, signer);
+    return carryOutAll(operations, undefined, signer).finally(refreshAll);
   }).catch((error) => {
     const key = `liquidity.refusal.${error instanceof Refused && error.code}`;
     throw new Error(hasText(key) ? t(key, { code: error.code }) : failureText(error));

@@ -17,7 +17,7 @@ export function sumText(amounts: readonly (readonly [Units, Units | bigint])[]):
   for (const [id, units] of amounts) sums.set(id, (sums.get(id) ?? 0n) + BigInt(units));
   const parts = [...sums].flatMap(([id, units]) => {
     const token = network.token(Number(id));
-    return token && units ? [money(units, token)] : [];
+    return token && units ? [money(units, token).replace(" ", "\u00a0")] : [];
   });
   return parts.join(" + ") || NOTHING;
 }

@@ -14,30 +14,40 @@ export interface Loading<T> {
   again: () => void;
 }
 
+interface Repetition {
+  everyMs?: number;
+  /** While the component is shown, this set has a function that repeats the loading at once. */
+  refreshers?: Set<() => Promise<void>>;
+}
+
 /** Load something, anew when `inputs` change. A repetition that fails keeps the last value. */
 export function useLoaded<T>(
   load: () => Promise<T>,
   inputs: readonly unknown[],
-  { everyMs }: { everyMs?: number } = {},
+  { everyMs, refreshers }: Repetition = {},
 ): Loading<T> {
   const [state, setState] = useState<Omit<Loading<T>, "again">>({});
   const [attempt, setAttempt] = useState(0);
   useEffect(() => {
-    let isWanted = true;
+    let newest = 0;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const ask = async () => {
+      const turn = ++newest;
+      clearTimeout(timer);
       const news = await load().then(
         (value) => ({ value, error: undefined }),
         (error: unknown) => ({ error }),
       );
-      if (!isWanted) return;
+      if (turn !== newest) return;
       setState((before) => ({ ...before, ...news }));
       if (everyMs) timer = setTimeout(ask, everyMs);
     };
     setState({});
     void ask();
+    refreshers?.add(ask);
     return () => {
-      isWanted = false;
+      newest++;
+      refreshers?.delete(ask);
       clearTimeout(timer);
     };
   }, [...inputs, attempt]);
