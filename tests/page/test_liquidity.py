@@ -39,13 +39,13 @@ def cluster(node, folder):
     with other_trader(node) as trader:
         open_market(trader, "BTC-USD", "1", "0.00001")
         open_market(trader, "ETH-USD", "0.1", "0.0001")
-        amm, deposit = trader.amm, {"XOM": 20_000, "USD": 20_000}
+        pools, deposit = trader.liquidity, {"XOM": 20_000, "USD": 20_000}
         for bounds in (("0.5", "2"), ("0.85", "1.12"), ("0.95", "1.06")):
-            trader.confirm(amm.add(amm.plan("XOM-USD", *bounds, deposit, price=1)))
+            trader.confirm(pools.add(pools.plan("XOM-USD", *bounds, deposit, price=1)))
         deposit = {"BTC": 1, "USD": 60_000}
-        trader.confirm(amm.add(amm.plan("BTC-USD", 50_000, 72_000, deposit, price=60_000)))
-        trader.confirm(amm.fund_reward("XOM-USD", "XOM", 7_000, 7))
-        trader.confirm(amm.set_cover("XOM-USD", 5_000))
+        trader.confirm(pools.add(pools.plan("BTC-USD", 50_000, 72_000, deposit, price=60_000)))
+        trader.confirm(pools.fund_reward("XOM-USD", "XOM", 7_000, 7))
+        trader.confirm(pools.set_cover("XOM-USD", 5_000))
     return Cluster(folder)
 
 
@@ -198,8 +198,8 @@ def link(node, folder):
         voter.confirm(voter.batch([motion]))
         journey.deposit_link(trader, node.evm)
         open_market(trader, "LINK-USD", "0.01", "0.1")
-        plan = trader.amm.plan("LINK-USD", 9, 11, {"LINK": 400, "USD": 4_000}, price=10)
-        trader.confirm(trader.amm.add(plan))
+        plan = trader.liquidity.plan("LINK-USD", 9, 11, {"LINK": 400, "USD": 4_000}, price=10)
+        trader.confirm(trader.liquidity.add(plan))
 
 
 @pytest.mark.usefixtures("link")
