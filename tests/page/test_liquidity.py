@@ -15,7 +15,7 @@ from tests.features.tokens import journey
 from tests.page.browser import PHONE, serious_faults
 from tests.page.test_money import ROLLUP_MS, expect_free
 from tests.page.test_pages import fits
-from tests.page.trading import fact, number, press, rows, show
+from tests.page.trading import Form, cell, fact, number, press, rows, show
 from tests.page.wallet import funded
 from tests.waiting import wait_until
 
@@ -108,6 +108,9 @@ def test_a_swap_brings_what_was_quoted_in_private_and_can_pay_somebody(node, clu
     page.get_by_role("link", name="Trade", exact=True).click()
     show(page, "Fills")
     expect(rows(page, "Fills", "BTC-USD", "Buy").first).to_be_visible()
+    Form(page).choose("Market")
+    Form(page).fill(size="8000")
+    expect(page.get_by_text("sees only the best")).to_be_visible()
 
 
 def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
@@ -149,6 +152,9 @@ def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
     press(page, "Move to this range")
     expect(fact(position, "Range")).to_have_text(shown)
     assert number(fact(position, "Value")) > 980
+    page.get_by_role("link", name="Portfolio").click()
+    assert 980 < number(cell(rows(page, "Holdings", "Liquidity pools"), "Value")) < 1_020
+    page.go_back()
 
     press(position, "Remove")
     press(page.get_by_role("dialog"), "Remove")

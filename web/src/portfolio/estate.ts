@@ -1,6 +1,7 @@
 // What an owner has at present, in all accounts, and what has happened to it lately.
 
 import {
+  type AccountLiquidity,
   type AccountView,
   isRefused,
   type MarginView,
@@ -19,6 +20,7 @@ import { type Happening, listsOf, newestFirst } from "./history.ts";
 const RECENT_MAX = 1_000; // older ones are only in the download
 const ACCOUNTS_MAX = 17; // an owner has no more
 const NO_ACCOUNT = "E108";
+const NO_SUCH_ROUTE = "E404";
 const VALUE_PLACES = 2;
 
 export interface Estate {
@@ -29,6 +31,8 @@ export interface Estate {
   risks: RiskView[];
   margins: MarginView[];
   now: ValuePointView;
+  /** The part of that value which is in liquidity pools. */
+  pooled: bigint;
   /** The token in which values are. */
   reference: Token;
 }
@@ -52,12 +56,18 @@ export async function readEstate(address: string): Promise<Estate | null> {
     Promise.all(
       accounts.map((one) => api.get<T>(`/v1/accounts/${encodeURIComponent(one.address)}/${what}`)),
     );
-  const [risks, margins] = await Promise.all([
+  const [risks, margins, liquidity] = await Promise.all([
     ofEach<RiskView>("risk"),
     network.hasPerpetuals ? ofEach<OwnMargins>("margin") : [],
+    ofEach<AccountLiquidity>("liquidity").catch((error) =>
+      isRefused(error, NO_SUCH_ROUTE) ? [] : Promise.reject(error),
+    ),
   ]);
   const own = margins.flatMap((found) => found.margins.slice(0, 1));
-  return { owner, accounts, risks, margins: own, now, reference };
+  const hasPooled = liquidity.some((one) => one.positions[0] ?? one.rewards[0] ?? one.cover[0]);
+  const held = risks.flatMap(({ holdings }) => holdings.map((one) => one.value ?? 0));
+  const pooled = hasPooled ? BigInt(now.value) - sum([now.margin, ...held]) : 0n;
+  return { owner, accounts, risks, margins: own, now, pooled, reference };
 }
 
 export async function readRecent({ accounts }: Estate): Promise<Recent> {

@@ -5,12 +5,13 @@ import { useRef } from "preact/hooks";
 import { askToConnect, isContract, trader, wallet } from "../../account/session.ts";
 import { market } from "../../app/route.ts";
 import { t } from "../../app/texts.ts";
+import { SENT_LEVELS_MAX } from "../../market/depth.ts";
 import { best, last } from "../../market/quotes.ts";
 import { Choice } from "../../ui/Choice.tsx";
 import { draft, edit, isFormOpen, turnTo } from "../draft.ts";
 import { MarginDialog } from "../margin/MarginDialog.tsx";
 import { StepField } from "../StepField.tsx";
-import { form, judgement, setting, stake, usedMargin } from "../setting.ts";
+import { form, judgement, setting, stake, usedMargin, setting } from "../setting.ts";
 import type { Ticket } from "../ticket.ts";
 import { lotsText } from "../wording.ts";
 import { Figures } from "./Figures.tsx";
@@ -129,7 +130,10 @@ function Price() {
 function Shortfall({ ticket: { lifetime, trigger, costs, size, reduceOnly } }: { ticket: Ticket }) {
   if (lifetime !== "ioc" || trigger || reduceOnly || costs.taken >= size) return null;
   const offered = `${lotsText(market.value, costs.taken)} ${market.value.base.symbol}`;
-  return <p class="warning">{t("orders.form.thin", { offered })}</p>;
+  const { offers } = setting.value; // a pool fills all levels that a node sends
+  const seen = offers.reduce((lots, [, level]) => lots + level, 0);
+  const goesOn = offers.length >= SENT_LEVELS_MAX && costs.taken === seen;
+  return <p class="warning">{t(goesOn ? "orders.form.deep" : "orders.form.thin", { offered })}</p>;
 }
 
 function Send() {
