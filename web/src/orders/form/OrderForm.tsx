@@ -11,7 +11,7 @@ import { Choice } from "../../ui/Choice.tsx";
 import { draft, edit, isFormOpen, turnTo } from "../draft.ts";
 import { MarginDialog } from "../margin/MarginDialog.tsx";
 import { StepField } from "../StepField.tsx";
-import { form, judgement, setting, stake, usedMargin, setting } from "../setting.ts";
+import { form, judgement, setting, stake, usedMargin } from "../setting.ts";
 import type { Ticket } from "../ticket.ts";
 import { lotsText } from "../wording.ts";
 import { Figures } from "./Figures.tsx";
