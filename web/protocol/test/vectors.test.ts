@@ -90,12 +90,23 @@ const ACTIONS: Record<string, a.Action> = {
   lease: a.lease(CID, 4_096, HASH, 3),
   endLease: a.endLease(CID),
   openMarket: a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS }),
-  "openMarket pool": a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS, poolFeePpm: 500 }),
+  "openMarket pool": a.openMarket({
+    symbol: "ETH-BTC",
+    base: 2,
+    quote: 1,
+    ...STEPS,
+    poolFeePpm: 500,
+  }),
   closeMarket: a.closeMarket(300),
-  proposeToken: a.proposeToken("LINK", SOMEBODY, 6),
   bidForPledges: a.bidForPledges(2, 35_000, LARGE),
   "bidForPledges end": a.bidForPledges(2, 0, 0),
-  addLiquidity: a.addLiquidity({ ...RANGE, lower: -887_220, upper: 600, base: LARGE, wantsCover: true }),
+  addLiquidity: a.addLiquidity({
+    ...RANGE,
+    lower: -887_220,
+    upper: 600,
+    base: LARGE,
+    wantsCover: true,
+  }),
   "addLiquidity order": a.addLiquidity({ ...RANGE, isRangeOrder: true }),
   removeLiquidity: a.removeLiquidity(300),
   collect: a.collect(300),
@@ -104,6 +115,7 @@ const ACTIONS: Record<string, a.Action> = {
   convert: a.convert(ROUTE),
   "convert paying": a.convert({ ...ROUTE, isExactOutput: true }, SOMEBODY),
   flashLoan: a.flashLoan(2, LARGE),
+  proposeToken: a.proposeToken("NEW", SOMEBODY, 6),
 };
 
 test("values are encoded and decoded as in Python", () => {
