@@ -1,4 +1,4 @@
-"""Estimates an order in floats, without lots and ticks, to choose the routes worth a quote.
+"""Estimates an order in floats, without ticks, to choose the routes worth a quote.
 
 Here a *root* is the square root of what the taker gets for one more unit, after the pool's fee. It
 falls as an order proceeds, whichever side that is on.
@@ -12,6 +12,13 @@ from outcry.features.amm.client.offers import Offers
 from outcry.primitives.liquidity.arithmetic import PPM, Q96
 from outcry.primitives.liquidity.lots import FINE
 
+_SLACK = 1 + 1e-9  # so that an error of the floats never costs a whole lot
+
+
+def _whole(units: float, lot: int) -> float:
+    """Rounded up to lots."""
+    return units if units == inf else -(-units / _SLACK // lot) * lot
+
 
 class Estimate:
     """The best case of some `offers`. `rate` is that of their first unit, after all fees."""
@@ -23,16 +30,29 @@ class Estimate:
 
     def output(self, given: float) -> float:
         """The most that an order gets for so many units."""
+        lot = self.offers.market.lot_units
+        given += 1  # the fee before it was rounded down
+        if self.offers.is_buying:
+            return self._gross(given) * _SLACK // lot * lot * self._kept
+        return self._gross(given * _SLACK // lot * lot) * self._kept
+
+    def _gross(self, given: float) -> float:
         got = 0.0
         for takes, brings, root, liquidity in self._stretches():
             if given <= takes:
-                return (got + given * root * root / (1 + given * root / liquidity)) * self._kept
+                return got + given * root * root / (1 + given * root / liquidity)
             given, got = given - takes, got + brings
-        return got * self._kept
+        return got
 
     def input(self, got: float) -> float:
         """The least that an order gives for so many units."""
-        given, got = 0.0, got / self._kept
+        lot, gross = self.offers.market.lot_units, (got - 1) / self._kept
+        if self.offers.is_buying:
+            return self._cost(_whole(gross, lot))
+        return _whole(self._cost(gross), lot)
+
+    def _cost(self, got: float) -> float:
+        given = 0.0
         for takes, brings, root, liquidity in self._stretches():
             if got <= brings and (end := root - got / liquidity) > 0:
                 return given + got / (root * end)
