@@ -8,6 +8,7 @@ from outcry.exchange.admission import ENVELOPE_BYTES_MAX
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
+from outcry.exchange.matching.pools import ENVELOPE_STEPS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
 from outcry.exchange.orders.commitments import (
@@ -20,6 +21,7 @@ from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX, PLACES_PER_MAR
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.network import NODE_RECORD_BYTES_MAX
+from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.leases.rules import LEASES_ITEMS_MAX, LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
@@ -62,6 +64,9 @@ LIMITS = {
     "E283": [f"have {NAMES_PER_OWNER_ITEMS_MAX} names", f"counts for {REST_DAYS}"],
     "E286": [f"at most {ROOMS_ITEMS_MAX} community rooms"],
     "E287": [f"has had {MARKETS_EVER_ITEMS_MAX:,} markets"],
+    "E670": [f"its {ENVELOPE_STEPS_MAX} steps"],
+    "E674": [f"{SPONSORS_MAX} sponsors"],
+    "E675": [f"have {OWNER_POSITIONS_MAX} liquidity positions"],
 }
 
 

@@ -12,7 +12,7 @@ class NoLiquidityPool(ActionFault, code="E671"):
 class InvalidRange(ActionFault, code="E672"):
     """The bounds are out of order or off the pool's spacing, or a range order spans the price."""
 
-    advice = "correct the range; outcry liquidity add rounds it for you"
+    advice = "correct the range, or let outcry liquidity add round it"
 
 
 class PoolPriceMoved(ActionFault, code="E673"):
@@ -46,7 +46,7 @@ class PositionTooYoung(ActionFault, code="E677"):
 
 
 class CoverRefused(ActionFault, code="E678"):
-    """The range is too narrow for cover, the price is far from its mean, or no cover is free."""
+    """Cover needs a wide range, a price near its mean, and a sponsor's free money."""
 
     advice = "add the position without cover"
 
