@@ -68,9 +68,7 @@ class Loans(LoanFeature):
         self.terms = terms
         self._notes = context.the(Notes)
         self._notes.publisher.lending = self
-        self._counted = [0] * len(
-            context.genesis.tokens
-        )  # `owned` when conservation was last checked
+        self._counted = [0] * len(context.genesis.tokens)  # `owned` at the last check
         self._assemble(Lenders())
         context.the(Perpetuals).mark_users.append(self._needs_prices)
 

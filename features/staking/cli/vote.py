@@ -185,7 +185,7 @@ def admit_token(
 
 
 @app.command(
-    "perpetual", epilog="Example: outcry vote perpetual SOL --price-step 0.01 --size-step 0.1"
+    "perpetual", epilog="Example: outcry vote perpetual SOL --price-step 0.001 --size-step 0.1"
 )
 def list_perpetual(
     options: OwnerOptions,

@@ -215,10 +215,6 @@ export function openMarket(listing: Listing): Action {
 
 export const closeMarket = (market: number): Action => encode.closeMarket(market);
 
-/** Burn a fee, and have validators try the ERC-20 `contract` for a token with these `decimals`. */
-export const proposeToken = (symbol: string, contract: string, decimals: number): Action =>
-  encode.proposeToken(symbol, addressBytes(contract), decimals);
-
 /**
  * Set `units` of the lent token aside to buy seized pledges of `token`, at so much below their price
  * or cheaper. It replaces the account's bid for that token; with 0 units there is none.
