@@ -32,6 +32,7 @@ WHY_IT_ENDS = {
     "features/amm/rules/cover.py settle_due": "each step releases a position's cover",
     "features/amm/rules/rewards.py end_due": "each step ends a reward",
     "features/listings/rules.py owners_in": "raises if a step leaves the first order there",
+    "exchange/money/accounts.py content": "counts down",
     "exchange/money/inbox.py agreed": "each step consumes a reported entry",
     "exchange/money/volumes.py _forget": "each step removes a volume or a day",
     "exchange/money/withdrawals.py take": "counts up to a bound",
