@@ -80,7 +80,7 @@ def middle(locator):
     return box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
 
 
-def test_a_swap_brings_what_was_quoted_in_private_and_can_pay_somebody(node, cluster, sign_in):
+def test_a_swap_brings_what_was_quoted_in_private(node, cluster, sign_in):
     page, asked = sign_in(wallet=funded(cluster.layout, FUNDS), path="#/swap"), set()
     page.on("request", lambda sent: asked.add(sent.url.removeprefix(node.url)))
     page.get_by_label("Token to get").select_option("BTC")
@@ -96,15 +96,8 @@ def test_a_swap_brings_what_was_quoted_in_private_and_can_pay_somebody(node, clu
     expect_notice(page, "Swapped 1\u202f234.00 XOM")
     expect(field(page, "You pay")).to_have_value("")
 
-    with other_trader(node) as payee:
-        assert free(payee, bytes.fromhex(page.wallet.address[2:]), "BTC") == quoted
-        page.get_by_label("Pay somebody else").check()
-        field(page, "Payee gets").fill("0.001")
-        expect(page.get_by_role("button", name="Swap and pay")).to_be_disabled()
-        field(page, "Payee").fill(payee.wallet.address)
-        press(page, "Swap and pay")
-        expect_notice(page, "has got the payment")
-        assert free(payee, payee.address, "BTC") == Decimal("5.001")
+    with other_trader(node) as trader:
+        assert free(trader, bytes.fromhex(page.wallet.address[2:]), "BTC") == quoted
     page.get_by_role("link", name="Trade", exact=True).click()
     show(page, "Fills")
     expect(rows(page, "Fills", "BTC-USD", "Buy").first).to_be_visible()

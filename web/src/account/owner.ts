@@ -8,7 +8,7 @@ import { leave, walletChain } from "./connecting.ts";
 import { forgetKey, KEY_DAYS, keyHolder, traderOf } from "./key.ts";
 import { address, contracts, wallet } from "./session.ts";
 
-const TEMPORARY_DAYS = 1 / 96; // a quarter of an hour
+const WITHDRAWING_DAYS = 1 / 96; // a quarter of an hour
 
 /** The wallet and its account at one moment: work that has begun stays with them. */
 export interface Owner {
@@ -67,11 +67,11 @@ export async function enableTrading(): Promise<void> {
   await grant(owner, await keyHolder(owner.account), scope, KEY_DAYS);
 }
 
-/** A trader for a payment, or for a withdrawal before protocol version 6. It costs a signature.
+/** A trader that can withdraw, for networks before version 6 of the protocol. It costs a signature.
  * Its key is never stored, and soon expires. */
-export async function temporaryTrader(owner: Owner, scope: number): Promise<Trader> {
+export async function withdrawingTrader(owner: Owner): Promise<Trader> {
   const runner = await traderOf(owner.account, newSecret());
-  await grant(owner, runner, scope, TEMPORARY_DAYS);
+  await grant(owner, runner, SCOPE.withdraw, WITHDRAWING_DAYS);
   return runner;
 }
 

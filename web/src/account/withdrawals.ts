@@ -8,7 +8,6 @@ import {
   hasSignedWithdrawals,
   isRefused,
   Refused,
-  SCOPE,
   type Status,
   sendWithdrawal,
   signWithdrawal,
@@ -25,7 +24,7 @@ import {
   failSigning,
   type Owner,
   presentOwner,
-  temporaryTrader,
+  withdrawingTrader,
 } from "./owner.ts";
 import { chainPace } from "./pace.ts";
 import { followRequest, requestWithdrawal } from "./requests.ts";
@@ -159,7 +158,7 @@ async function spread(transfer: Transfer): Promise<void> {
 async function sendByKey({ id, token, units }: Transfer, owner: Owner, fee: bigint) {
   let stage: Transfer["stage"] = "signing";
   try {
-    const runner = await temporaryTrader(owner, SCOPE.withdraw);
+    const runner = await withdrawingTrader(owner);
     await runner.submit([withdrawAction(token, units, owner.account, fee)], (envelope) => {
       advance({ id, stage }, { stage: "executing", envelope });
       stage = "executing";

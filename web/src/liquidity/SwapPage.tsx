@@ -1,4 +1,4 @@
-// Converting one token into another, for yourself or for a payee.
+// Converting one token into another. Paying others would need a key that can withdraw.
 
 import { convert, formatUnits, parseUnits, type SpotMarket, type Token } from "@outcry/protocol";
 import {
@@ -9,23 +9,19 @@ import {
   routesOf,
   type Venue,
 } from "@outcry/protocol/liquidity";
-import { isAddress } from "@outcry/protocol/vault";
 import { type Signal, useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { Problem } from "../account/attempt.tsx";
-import { address } from "../account/session.ts";
 import { network } from "../app/connection.ts";
-import { notify } from "../app/notices.ts";
 import { market } from "../app/route.ts";
 import { t } from "../app/texts.ts";
 import { money, moneyNeeded } from "../orders/wording.ts";
 import { Field } from "../ui/Field.tsx";
-import { grouped, percent, shortened } from "../ui/format.ts";
+import { grouped, percent } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Facts } from "../ui/Report.tsx";
 import {
   Available,
-  Check,
   PoolForm,
   Select,
   type Submission,
@@ -34,16 +30,15 @@ import {
 } from "./controls.tsx";
 import { poolMarkets, REFRESH, readOwnVenues } from "./pools.ts";
 import { significant } from "./ranges.ts";
-import { send, sendPayment } from "./sending.ts";
+import { send } from "./sending.ts";
 import { sumText } from "./wording.ts";
 
 type End = "from" | "to";
 
-/** The amount `text` is for the end that is `exact`. `payee` is null for yourself. */
+/** The amount `text` is for the end that is `exact`. */
 interface Draft extends Record<End, Token> {
   exact: End;
   text: string;
-  payee: string | null;
 }
 
 const OTHER = { from: "to", to: "from" } as const;
@@ -83,20 +78,17 @@ function SwapForm({ venues, isStale }: { venues: Venue[]; isStale: boolean }) {
     to: first.base,
     exact: "from",
     text: "",
-    payee: null,
   });
-  const { from, to, exact, text, payee } = draft.value;
+  const { from, to, exact, text } = draft.value;
   const units = parseUnits(text, draft.value[exact].decimals);
   const quote = useMemo(() => {
     const ends = { from: from.id, to: to.id, isExactOutput: exact === "to" };
     return units ? bestQuote(venues, { ...ends, units }) : null;
   }, [venues, from, to, exact, units]);
-  const submission =
-    quote && (payee === null || isPayee(payee)) ? submissionOf(draft, quote) : null;
   return (
     <PoolForm
-      verb={t(payee === null ? "swap.send" : "swap.pay")}
-      submission={submission}
+      verb={t("swap.send")}
+      submission={quote && submissionOf(draft, quote)}
       isStale={isStale}
     >
       <Amount draft={draft} end="from" quoted={quote?.given} />
@@ -110,7 +102,6 @@ function SwapForm({ venues, isStale }: { venues: Venue[]; isStale: boolean }) {
         ↓↑
       </button>
       <Amount draft={draft} end="to" quoted={quote?.got} />
-      <Payee draft={draft} />
       {quote && <Terms {...draft.value} quote={quote} />}
       {!quote && !!units && (
         <Problem
@@ -122,7 +113,7 @@ function SwapForm({ venues, isStale }: { venues: Venue[]; isStale: boolean }) {
 }
 
 function Amount({ draft, end, quoted }: { draft: Signal<Draft>; end: End; quoted?: bigint }) {
-  const { [end]: token, [OTHER[end]]: other, exact, text, payee } = draft.value;
+  const { [end]: token, [OTHER[end]]: other, exact, text } = draft.value;
   const value = end === exact ? text : quoted ? formatUnits(quoted, token.decimals) : "";
   const isInvalid = value.trim() && parseUnits(value, token.decimals) === null;
   const choose = (chosen: Token) =>
@@ -130,7 +121,7 @@ function Amount({ draft, end, quoted }: { draft: Signal<Draft>; end: End; quoted
   return (
     <div class="swap-amount">
       <Field
-        label={t(end === "to" && payee !== null ? "swap.payee.gets" : `swap.${end}`)}
+        label={t(`swap.${end}`)}
         unit={token.symbol}
         suffix={
           <Select label={t(`swap.${end}.token`)} options={TOKENS} value={token} onValue={choose} />
@@ -141,32 +132,6 @@ function Amount({ draft, end, quoted }: { draft: Signal<Draft>; end: End; quoted
         onValue={(text) => edit(draft, { exact: end, text })}
       />
     </div>
-  );
-}
-
-function Payee({ draft }: { draft: Signal<Draft> }) {
-  const { payee } = draft.value;
-  return (
-    <>
-      <Check
-        label={t("swap.payee.choose")}
-        value={payee !== null}
-        onValue={(isOn) => edit(draft, { payee: isOn ? "" : null })}
-      />
-      {payee !== null && (
-        <>
-          <Field
-            label={t("swap.payee")}
-            inputMode="text"
-            placeholder="0x…"
-            value={payee}
-            problem={payee && !isPayee(payee) && t("swap.payee.invalid")}
-            onValue={(typed) => edit(draft, { payee: typed.trim() })}
-          />
-          <p class="report-note">{t("swap.payee.about")}</p>
-        </>
-      )}
-    </>
   );
 }
 
@@ -205,22 +170,14 @@ function Terms({ from, to, quote }: Draft & { quote: Quote }) {
 }
 
 function submissionOf(draft: Signal<Draft>, quote: Quote): Submission {
-  const { from, payee } = draft.value;
+  const { from } = draft.value;
   const conversion = conversionOf(quote, slippagePpm.value);
   const spending = [[from, conversion.give]] as const;
   const work = async () => {
-    if (payee) {
-      await sendPayment(convert(conversion, payee), spending);
-      notify(t("swap.news.paid", { payee: shortened(payee) }));
-    } else await send([convert(conversion)], spending);
+    await send([convert(conversion)], spending);
     edit(draft, { text: "" });
   };
   return { spending, impactPpm: impactPpm(quote.legs), work };
-}
-
-/** Only an address will do: whom a name stands for would be a node's word. */
-function isPayee(text: string): boolean {
-  return isAddress(text) && text.toLowerCase() !== address.value;
 }
 
 function edit(draft: Signal<Draft>, change: Partial<Draft>): void {

@@ -109,11 +109,10 @@ export function carryOut(actions: readonly Action[], account: string): Promise<v
 export async function carryOutAll(
   operations: readonly Operation[],
   finish?: () => Promise<void>,
-  signer?: Trader,
 ): Promise<void> {
   const done: Operation[] = [];
   try {
-    const partly = await perform(operations, (...sent) => execute(...sent, signer), done);
+    const partly = await perform(operations, execute, done);
     if (partly) notify(t("orders.left.done", { reason: refusalText(partly) }), "error");
     await finish?.();
   } catch (error) {
@@ -236,11 +235,8 @@ async function whileChanging(some: Order[], change: Change, work: () => Promise<
   mark(undefined);
 }
 
-async function execute(
-  actions: readonly Action[],
-  account: string,
-  signer = trader.peek(),
-): Promise<EnvelopeView> {
+async function execute(actions: readonly Action[], account: string): Promise<EnvelopeView> {
+  const signer = trader.peek();
   if (!signer) throw new Error(t("orders.notConnected"));
   const { envelope } = await deliver(signer, actions, account);
   const outcome = await signer.outcome(envelope);
