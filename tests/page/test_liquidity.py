@@ -1,6 +1,8 @@
 """Swapping and providing liquidity in the page, against what the SDK then sees."""
 
 import re
+import subprocess
+import sys
 from contextlib import contextmanager
 from decimal import Decimal
 
@@ -106,6 +108,21 @@ def test_a_swap_brings_what_was_quoted_in_private(node, cluster, sign_in):
     expect(page.get_by_text("sees only the best")).to_be_visible()
 
 
+def check_download(page, node):
+    """The portfolio's file has the lines of `outcry export` about positions."""
+    press(page, "Download CSV")
+    with page.expect_download() as download:
+        press(page, "Download")
+    page.keyboard.press("Escape")
+    command = [sys.executable, "-m", "outcry.cli.main", "export", page.wallet.address]
+    exported = subprocess.check_output([*command, "--node", node.url], text=True)
+    saved, printed = (
+        sorted(line for line in text.splitlines() if ",liquidity " in line)
+        for text in (download.value.path().read_text(), exported)
+    )
+    assert saved == printed != []
+
+
 def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
     page = sign_in(wallet=funded(cluster.layout, {"USD": 1_000}), path="#/liquidity/XOM-USD")
     position = page.get_by_role("article")
@@ -147,6 +164,7 @@ def test_a_position_from_one_token_earns_moves_and_ends(node, cluster, sign_in):
     assert number(fact(position, "Value")) > 980
     page.get_by_role("link", name="Portfolio").click()
     assert 980 < number(cell(rows(page, "Holdings", "Liquidity pools"), "Value")) < 1_020
+    check_download(page, node)
     page.go_back()
 
     press(position, "Remove")
@@ -219,6 +237,7 @@ def test_a_later_token_is_bought_withdrawn_and_deposited_as_the_vault_has_it(nod
     page.get_by_role("link", name="Swap").click()
     page.get_by_label("Token to get").select_option("LINK")
     field(page, "You pay").fill("100")
+    expect(fact(page, "Route")).to_contain_text("LINK")
     bought = Decimal(field(page, "You get").input_value())
     press(page, "Swap")
     expect_notice(page, "LINK")

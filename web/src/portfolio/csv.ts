@@ -18,6 +18,15 @@ const MARGIN_TYPES: Partial<Record<MarginEntryView["kind"], [string, string]>> =
   socialised: ["shared loss", "shared loss"],
   collateral: ["collateral sale", "collateral sale"],
 };
+const POOL_TYPES: Record<string, [string, string]> = {
+  principal: ["liquidity removed", "liquidity added"],
+  fees: ["liquidity fees", "liquidity fees"],
+  rewards: ["liquidity reward", "liquidity reward"],
+  cover: ["cover received", "cover received"],
+  move: ["pool price move", "pool price move"],
+  reward_funding: ["reward returned", "reward funded"],
+  cover_funding: ["cover returned", "cover funded"],
+};
 
 export const HEAD = `${COLUMNS.join(",")}\n`;
 
@@ -57,6 +66,7 @@ function written(line: Line): string {
 
 function linesOf(happening: Happening, network: Known): Line[] {
   if (happening.kind === "margin") return marginLines(happening.entry, network);
+  if (happening.kind === "liquidity") return [poolLine(happening, network)];
   return [happening.kind === "move" ? moveLine(happening, network) : tradeLine(happening, network)];
 }
 
@@ -105,6 +115,16 @@ function marginLines(entry: MarginEntryView, network: Known): Line[] {
     lines.push({ ...about, type: "futures fee", ...paid });
   }
   return lines;
+}
+
+function poolLine({ entry }: Of<"liquidity">, network: Known): Line {
+  const { kind, market, position, ended } = entry;
+  const token = Number(entry.token);
+  const [units, [came, went]] = [BigInt(entry.units), POOL_TYPES[kind] ?? [kind, kind]];
+  const about = { market, reference: position ? `position ${position} ${ended}`.trim() : "" };
+  return units > 0n
+    ? { ...about, type: came, ...cells("received", token, units, network) }
+    : { ...about, type: went, ...cells("sent", token, -units, network) };
 }
 
 function moveLine({ move, account }: Of<"move">, network: Known): Line {

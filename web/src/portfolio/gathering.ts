@@ -1,13 +1,13 @@
 // The whole history of an owner as one file: all pages of a node, and the logs of the EVM chain.
 
-import { allClaims, type Blocks } from "@outcry/protocol";
+import { allClaims, type Blocks, hasLiquidityPools, type Status } from "@outcry/protocol";
 import { Chain, moves, readOnly } from "@outcry/protocol/vault";
 import { wallet } from "../account/session.ts";
 import { api, directory, network } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
 import { csvLines, HEAD, Unlisted } from "./csv.ts";
 import type { Estate } from "./estate.ts";
-import { BrokenList, type Happenings, listsOf, newestFirst } from "./history.ts";
+import { BrokenList, type Happenings, listsOf, newestFirst, poolPaymentsOf } from "./history.ts";
 
 const PIECE_LINES = 500; // become one blob, which the browser may keep on disk
 const LINES_MAX = 5_000_000; // more: the download is given up
@@ -40,6 +40,9 @@ export async function gather(
 ): Promise<Gathered> {
   const progress = { lines: 0, searched: 0 };
   const lists = listsOf(api, network.markets, estate.accounts);
+  if (hasLiquidityPools(await api.get<Status>("/v1/status"))) {
+    lists.push(...estate.accounts.map((account) => poolPaymentsOf(api, account)));
+  }
   const searching = (searched: number) => goOn(Object.assign(progress, { searched }));
   if (chain) lists.push(chainList(chain, estate, searching));
   const pieces: Blob[] = [];

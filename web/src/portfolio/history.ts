@@ -4,6 +4,8 @@
 import type {
   AccountView,
   Api,
+  LiquidityEntryView,
+  LiquidityHistory,
   MarginEntryView,
   MarginHistory,
   Market,
@@ -22,6 +24,7 @@ export type Happening = { timeMs: number; account: number | null } & (
   | { kind: "trade"; symbol: string; trade: OwnTradeView }
   | { kind: "private"; symbol: string; trade: PrivateTradeView }
   | { kind: "margin"; entry: MarginEntryView }
+  | { kind: "liquidity"; entry: LiquidityEntryView }
   | { kind: "move"; move: Move }
 );
 export type Happenings = AsyncGenerator<Happening>;
@@ -64,6 +67,17 @@ export function listsOf(
     );
     return [...trades, offers, ...(perpetual.length ? [entries] : [])];
   });
+}
+
+/** An account's payments to and from liquidity pools. */
+export function poolPaymentsOf(api: Reader, { address, subaccount: account }: AccountView) {
+  const path = `/v1/accounts/${encodeURIComponent(address)}/liquidity/history`;
+  return paged<LiquidityHistory>(api, path, {}, (page) =>
+    page.entries.map((entry) => [
+      Number(entry.number),
+      { kind: "liquidity", timeMs: Number(entry.time_ms), account, entry },
+    ]),
+  );
 }
 
 /** One list of several, each of which has its newest first. */
