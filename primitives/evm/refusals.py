@@ -45,6 +45,8 @@ def is_busy(method: str, code: int, message: str) -> bool:
     For `eth_getLogs` a limit or a time that ran out means that fewer blocks should be asked for,
     unless it is plainly one of the requests in a time.
     """
+    if is_revert({"code": code, "message": message}):
+        return False  # a contract chooses these words
     words = message.lower()
     if _BEHIND.search(words):
         return True

@@ -121,3 +121,9 @@ def test_what_a_contract_refuses_is_told_from_what_an_endpoint_refuses():
     assert is_revert({"code": -32000, "message": "execution reverted: not due"})
     assert is_revert({"code": -32015, "message": "VM execution error: Reverted 0x"})
     assert not is_revert({"code": -32000, "message": "missing trie node"})
+
+
+@pytest.mark.parametrize("code", [3, -32000])
+@pytest.mark.parametrize("reason", ["busy", "header not found", "timeout"])
+def test_a_contract_s_reason_says_nothing_about_the_endpoint(code, reason):
+    assert not is_busy("eth_call", code, f"execution reverted: {reason}")
