@@ -49,6 +49,7 @@ from outcry.settlement.rollups import LAST_ROLLUP, RollupStatement, Signer, Vaul
 log = structlog.get_logger(__name__)
 
 THREADS_MAX = 4  # further calls wait for a free one
+UNTRUSTED_THREADS_MAX = 2  # for calls to contracts that anybody can choose; further ones wait
 CALL_DEADLINE_S = 30.0
 CONFIRMATIONS_MAX = 1_000
 
@@ -130,6 +131,7 @@ class Chain:
         self._vault = artifacts.load("Vault")
         self._threads = trio.CapacityLimiter(THREADS_MAX)
         self._claimed_threads = trio.CapacityLimiter(CLAIMED_THREADS_MAX)
+        self._untrusted_threads = trio.CapacityLimiter(UNTRUSTED_THREADS_MAX)
         self._reading = trio.Lock()
         self._sending = trio.Lock()
         self._nonsense = 0
@@ -225,6 +227,10 @@ class Chain:
     async def inspect(self, work: Callable[[Web3], T]) -> T:
         """The result of a function of `settlement.deploying` that only reads the chain."""
         return await self._run(partial(work, self._web3))
+
+    async def inspect_untrusted(self, work: Callable[[Web3], T]) -> T:
+        """`inspect` in threads of its own: slow work keeps its thread beyond the deadline."""
+        return await self._run(partial(work, self._web3), threads=self._untrusted_threads)
 
     async def gas_balance(self, account: bytes) -> int:
         """Wei of `account`."""

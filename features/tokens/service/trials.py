@@ -74,7 +74,7 @@ async def try_proposal(chain: Chain, proposal: Proposal) -> TrialReport:
             return failed("unsound", f"this is the contract of {token.symbol}")
     given = terms.symbol, terms.contract, terms.decimals, proposal.proposer
     try:
-        scale, untried = await chain.inspect(lambda web3: try_proposed(web3, *given))
+        scale, untried = await chain.inspect_untrusted(lambda web3: try_proposed(web3, *given))
     except TokenUnsound as fault:
         return failed("unsound", fault.why)
     except TokenUnfit as fault:
