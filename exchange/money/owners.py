@@ -23,7 +23,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import BROKER_SCOPES, Account, TradingKey
 from outcry.exchange.money.custody import custodians
 from outcry.exchange.money.transfers import Transfers
-from outcry.exchange.money.withdrawals import WithdrawalQueue
+from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX, WithdrawalQueue
 from outcry.exchange.orders.action_context import ActionContext, Handler
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.switches import Switches
@@ -59,7 +59,7 @@ class Owners(Feature):
         From: an envelope of the account with the scopes TRADE, TRANSFER and WITHDRAW.
         Checks: no validator stands behind it, it has no position, nothing of it waits for an
             auction, its owner's other accounts have no orders if it is the main one; there is room
-            for its withdrawals.
+            for its withdrawals, or no others wait.
         Effects: `Closed` and `Disarmed` for its orders, `LeaseEnded` for its files, `RoomClosed`
             for its rooms, `Named` if it has a name, `Transferred` or `Withdrawn` for each token,
             `Authorized` with scope 0 for each key, `AccountClosed`.
@@ -73,12 +73,14 @@ class Owners(Feature):
         for custodian in custodians(self.context):
             held.update(*(custodian.holdings(one) for one in (account, *others)))
         if not account.number:
-            withdrawals.check_room(account, len(held))
+            withdrawals.check_room(account, min(len(held), WITHDRAWALS_PER_OWNER_MAX))
+        # Anybody can pay an account more tokens than its owner may withdraw at once.
+        withdraw = withdrawals.act if len(held) < WITHDRAWALS_PER_OWNER_MAX else withdrawals.enqueue
         self._cancel_all(request)
         self._disappear(request)
         for other in others:
-            self._bring_home(replace(request, account=other), withdrawals.act)
-        self._bring_home(request, withdrawals.act)
+            self._bring_home(replace(request, account=other), withdraw)
+        self._bring_home(request, withdraw)
         self.revoked.update(self._revoke_keys(account, request.source))
         self.context.engine.emit(AccountClosed(request.source, account.address))
 

@@ -105,6 +105,11 @@ class WithdrawalQueue(Feature):
             )
         self._put(self._waiting, request, action)
 
+    def enqueue(self, request: ActionContext) -> None:
+        """Queue a withdrawal of units that are free, however many wait. Effects: `Withdrawn`."""
+        assert isinstance(request.action, Withdraw)
+        self._put(self._waiting, request, request.action)
+
     def insist(self, request: ActionContext) -> None:
         """Queue a withdrawal of units that are free, in a queue of its own, however many wait.
 

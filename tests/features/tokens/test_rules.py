@@ -7,6 +7,7 @@ from outcry.exchange import BlockInput, EntryKind
 from outcry.exchange.admission import version_of
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.system_accounts import burn_address
+from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import CloseAccount, Pay, Transfer, Withdraw
 from outcry.exchange.types.genesis import Token
@@ -66,6 +67,11 @@ class Network(StakingWorld):
         self.ask(self.alice, PROPOSE)
         self.report(SOUND, SOUND, SOUND)
         assert codes(self.vote(ADMIT)) == []
+
+    def add_tokens(self, ids):
+        for number in ids:
+            token, contract = Token(f"T{number}X", 6), bytes([number]) + bytes(19)
+            self.exchange.context.add_token(AdmittedToken(number, token, contract, 1, 1))
 
     def enter(self, trader, token, units, kind=EntryKind.DEPOSIT):
         return self.run(report=[self.chain.add(trader.address, token, units, kind)])
@@ -211,16 +217,22 @@ def test_the_id_of_lenders_shares_is_no_token(world):
 
 
 def test_the_last_id_before_those_of_funds_works_and_no_further_one_is_given(world):
-    for number in range(LINK, FIRST_FUND_ID - 1):
-        token = Token(f"T{number}X", 6)
-        world.exchange.context.add_token(
-            AdmittedToken(number, token, bytes([number]) + bytes(19), 1, 1)
-        )
+    world.add_tokens(range(LINK, FIRST_FUND_ID - 1))
     world.admit()
     world.enter(world.alice, FIRST_FUND_ID - 1, 9)
     world.ask(world.alice, Pay(FIRST_FUND_ID - 1, 4, world.bob.address))
     assert world.leaf(world.bob)[FIRST_FUND_ID - 1 :] == (4,)
     assert codes(world.ask(world.bob, ProposeToken("UNI", b"u" * 20, 6))) == [TokenRefused.code]
+
+
+def test_gifts_of_many_tokens_do_not_keep_an_account_from_closing(world):
+    ids, bob = range(LINK, LINK + WITHDRAWALS_PER_OWNER_MAX), world.bob
+    world.add_tokens(ids)
+    world.run(report=[world.chain.add(bob.address, token, 1) for token in ids])
+    assert codes(world.ask(bob, Withdraw(BASE, 1, bob.address), CloseAccount())) == ["E210"]
+    world.begin()
+    assert codes(world.ask(bob, CloseAccount())) == []
+    assert not any(world.leaf(bob))
 
 
 def test_an_id_from_16_on_is_malformed_before_version_7():
