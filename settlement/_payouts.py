@@ -66,6 +66,17 @@ class PayoutPlanner:
         is_coin = one.token < len(tokens) and tokens[one.token].is_coin
         return read_code(self._web3, one.account) if is_coin else b""
 
+    def groups(self, codes: dict[int, bytes]) -> list[dict[int, bytes]]:
+        """Divide `codes`: first the tokens of the founding, then each later token by itself.
+
+        If a token refuses to pay the sender's fees, the whole transaction reverts.
+        """
+        found: dict[int, dict[int, bytes]] = {0: {}}
+        for place, code in codes.items():
+            token = self._withdrawals[place].token
+            found.setdefault(0 if token < len(self._deployment.tokens) else token, {})[place] = code
+        return list(found.values())
+
     def batches(self, codes: dict[int, bytes]) -> list[Batch]:
         """Divide withdrawals, given as `receiver_code` by place, among transactions.
 

@@ -330,13 +330,24 @@ class Chain:
             place: await self._run(partial(planner.receiver_code, place))
             for place in places_in(chosen)
         }
-        paid = 0
-        for batch in await self._run(partial(planner.batches, codes)):
-            paid |= await self._pay_batch(planner, batch)
+        first, *later = planner.groups(codes)
+        paid = await self._pay_group(planner, first)
+        for group in later:
+            try:
+                paid |= await self._pay_group(planner, group)
+            except (TransactionReverted, TransactionRefused, ChainContradiction) as fault:
+                log.warning("payouts_failed", number=number, code=fault.code, reason=fault.sentence)
         if paid != chosen and (unpaid := chosen & ~paid & ~await self.claimed(number)):
             places = places_in(unpaid)
             log.warning("withdrawals_unpaid", number=number, places=places, next="owners can claim")
         return paid.bit_count()
+
+    async def _pay_group(self, planner: PayoutPlanner, codes: dict[int, bytes]) -> int:
+        """Send the batches of some withdrawals; a bit for each that the vault has paid."""
+        paid = 0
+        for batch in await self._run(partial(planner.batches, codes)):
+            paid |= await self._pay_batch(planner, batch)
+        return paid
 
     async def _pay_batch(self, planner: PayoutPlanner, batch: Batch) -> int:
         """Send what the vault would pay of a batch; a bit for each withdrawal that it has paid."""
