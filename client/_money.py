@@ -10,7 +10,7 @@ from outcry.client._logs import get_logger
 from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
-from outcry.client.evm.chain import Chain, Mined
+from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, Chain, Mined
 from outcry.client.faults import (
     ChainRefused,
     ChainUnreachable,
@@ -274,6 +274,7 @@ class Money(Withdrawing):
         for `withdrawals`.
         """
         paid: list[tuple[ClaimView, Mined]] = []
+        failure: ClientFault | None = None
         for item in await self.withdrawals(dust=dust, later=later):
             place = item.rollup, item.index
             if item.state != "payable" or await self.chain.is_claimed(*place):
@@ -290,10 +291,15 @@ class Money(Withdrawing):
             except ClientFault as fault:
                 if isinstance(fault, Reverted) and await self.chain.is_claimed(*place):
                     continue  # somebody else was faster
-                for _, earlier in paid:
-                    fault.add_note(f"an earlier withdrawal was paid, in 0x{earlier.tx.hex()}")
-                raise
+                failure, is_later = fault, item.token >= len(self.genesis.contracts)
+                if is_later and isinstance(fault, BROKEN_TOKEN_FAULTS):
+                    continue  # it must not keep the other tokens in
+                break
             paid.append((item, mined))
+        if failure is not None:
+            for _, earlier in paid:
+                failure.add_note(f"an earlier withdrawal was paid, in 0x{earlier.tx.hex()}")
+            raise failure
         return paid
 
     # Where no node can refuse

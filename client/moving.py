@@ -26,7 +26,7 @@ import trio
 
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
-from outcry.client.evm.chain import COIN
+from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, COIN
 from outcry.client.faults import ClientFault
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
@@ -85,7 +85,7 @@ class _Progress(msgspec.Struct):
     successor: str
     done: set[tuple[int, int]]
     awaited: int
-    owned: list[int]
+    owned: list[int | None]
     is_closed: bool = False
     parts: list[Moved] | None = None
     deposited: int = 0
@@ -135,8 +135,7 @@ async def move(
         _save(path, progress)
     if progress.parts is None:
         on_step("waiting until the old vault pays")
-        withdrawals = await _payable(old, progress)
-        await old.claim(later=True)
+        withdrawals = await _claim(old, await _payable(old, progress), on_step)
         arrived = await _arrived(old, withdrawals, progress.owned)
         progress.parts = [_split(old, new, *paid) for paid in arrived.items() if paid[1]]
         _save(path, progress)
@@ -154,7 +153,7 @@ async def move(
 
 
 async def _begun(old: Trader, named: Moving) -> _Progress:
-    owned = [await old.chain.token_balance(token) for token in old.known_tokens]
+    owned = [await _owned(old, token) for token in old.known_tokens]
     paid = {
         (item.rollup, item.index)
         for item in await old.withdrawals(later=True)
@@ -162,6 +161,16 @@ async def _begun(old: Trader, named: Moving) -> _Progress:
     }
     held = {item.token for one in await old.accounts() for item in one.all_balances if item.free}
     return _Progress(named.network.hex(), paid, len(held), owned)
+
+
+async def _owned(old: Trader, token: int) -> int | None:
+    """The wallet's balance on the chain; None if a later token's contract does not show it."""
+    try:
+        return await old.chain.token_balance(token)
+    except BROKEN_TOKEN_FAULTS:
+        if token not in old.known_tokens.later:
+            raise
+        return None
 
 
 def _resumed(path: Path, named: Moving) -> _Progress | None:
@@ -197,7 +206,27 @@ async def _payable(old: Trader, progress: _Progress) -> list[ClaimView]:
     return withdrawals
 
 
-async def _arrived(old: Trader, withdrawals: list[ClaimView], owned: list[int]) -> dict[int, int]:
+async def _claim(
+    old: Trader, withdrawals: list[ClaimView], on_step: Callable[[str], None]
+) -> list[ClaimView]:
+    """Claim all; those that are paid then. Anybody can pay the account a broken later token."""
+    await old.claim()
+    try:
+        await old.claim(later=True)
+    except BROKEN_TOKEN_FAULTS:
+        on_step("the old vault cannot pay a later token now; repeat that with: outcry wallet claim")
+        return [
+            item
+            for item in withdrawals
+            if item.token < len(old.genesis.contracts)
+            or await old.chain.is_claimed(item.rollup, item.index)
+        ]
+    return withdrawals
+
+
+async def _arrived(
+    old: Trader, withdrawals: list[ClaimView], owned: list[int | None]
+) -> dict[int, int]:
     """The units that these have brought the wallet, by token. Gas has taken some of the coin.
 
     Errors: `MoveUnpaid`.
@@ -207,7 +236,9 @@ async def _arrived(old: Trader, withdrawals: list[ClaimView], owned: list[int]) 
         reported[withdrawal.token] += withdrawal.units - withdrawal.fee
     arrived = {}
     for (number, contract), before in zip(old.known_tokens.contracts.items(), owned, strict=False):
-        gained = max(0, await old.chain.token_balance(number) - before) // contract.scale
+        if before is None or (now := await _owned(old, number)) is None:
+            continue
+        gained = max(0, now - before) // contract.scale
         if gained < reported[number] and contract.address != COIN:
             token = old.known_tokens[number]
             raise MoveUnpaid(

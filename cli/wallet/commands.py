@@ -100,6 +100,7 @@ async def _balances(
     from decimal import Decimal
 
     from outcry.client import RefusedByNode, plain, text
+    from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS
 
     try:
         held = {item.token: item for item in await trader.all_balances()}
@@ -115,8 +116,9 @@ async def _balances(
         row["reserved"] = text(item.reserved if item else 0, token)
         if with_chain:
             scale = trader.known_tokens.contracts[number].scale
-            owned = Decimal(await trader.chain.token_balance(number)) / scale
-            row["chain"] = plain(owned.scaleb(-token.decimals))
+            with suppress(*BROKEN_TOKEN_FAULTS if number in trader.known_tokens.later else ()):
+                owned = Decimal(await trader.chain.token_balance(number)) / scale
+                row["chain"] = plain(owned.scaleb(-token.decimals))
         rows.append(row)
     if not with_chain:
         return rows, None

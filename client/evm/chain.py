@@ -35,6 +35,9 @@ APPROVED_S = 15.0  # an endpoint that has not seen an approval by then is believ
 
 COIN = bytes(20)  # stands for the chain's own coin where a token's contract is named
 
+# A token's contract has reverted, has burnt all gas, or is gone.
+BROKEN_TOKEN_FAULTS = Reverted, ChainRefused, NodeMisbehaved
+
 APPROVE = "approve(address,uint256)"
 ALLOWANCE = "allowance(address,address)"
 BALANCE_OF = "balanceOf(address)"

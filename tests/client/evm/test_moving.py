@@ -4,14 +4,17 @@ from types import SimpleNamespace
 
 import pytest
 
+from outcry.answers.markets import LaterTokenView
 from outcry.answers.settlement import ClaimView
 from outcry.client import Trader, moving
 from outcry.client.evm.chain import COIN
+from outcry.client.faults import Reverted
+from outcry.client.markets.known_tokens import KnownTokens
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import TokenContract
 
 NETWORK, VAULT = b"n" * 32, b"v" * 20
-USD, ETH = 0, 1
+USD, ETH, LINK = 0, 1, 3
 SAVINGS = 1_000
 
 
@@ -28,6 +31,7 @@ class Both:
     def __init__(self, tells, gains):
         self.chain, self.tells, self.gains = self, tells, gains
         self.is_closed, self.deposits = False, []
+        self.known_tokens = KnownTokens(self.genesis)
 
     async def proven_counter(self, _tag):
         return NETWORK, VAULT, "http://new", 0
@@ -35,7 +39,7 @@ class Both:
     async def token_balance(self, token):
         return SAVINGS + self.is_closed * self.gains.get(token, 0)
 
-    async def withdrawals(self):
+    async def withdrawals(self, **_which):
         told = enumerate(self.tells if self.is_closed else [])
         return [ClaimView(1, index, "", *paid, 0, [], "paid") for index, paid in told]
 
@@ -51,10 +55,10 @@ class Both:
         self.deposits.append(wanted)
         return wanted
 
-    async def _nothing(self, *_):
+    async def _nothing(self, *_, **_how):
         return []
 
-    accounts = authorize = confirm = claim = wait_credited = _nothing
+    accounts = authorize = confirm = claim = is_claimed = wait_credited = _nothing
 
 
 async def test_a_node_cannot_have_other_money_of_the_wallet_deposited(tmp_path):
@@ -91,3 +95,22 @@ async def test_a_move_calls_an_override_of_close(tmp_path):
     both = Guarded(tells=[], gains={})
     with pytest.raises(PermissionError):
         await moving.move(both, both, tmp_path / "move")
+
+
+@pytest.mark.parametrize("shows_balances", [True, False])
+async def test_a_broken_later_token_keeps_no_other_from_moving(tmp_path, shows_balances):
+    class Broken(Both):
+        async def token_balance(self, token):
+            if token == LINK and not shows_balances:
+                raise Reverted("eth_call", "paused")
+            return await super().token_balance(token)
+
+        async def claim(self, *, later=False):
+            if later:
+                raise Reverted("the claim", "paused")
+
+    both, steps = Broken(tells=[(USD, 5), (LINK, 1)], gains={USD: 5}), []
+    both.known_tokens.learn([LaterTokenView(LINK, "LINK", 0, "0x" + "11" * 20, 1, 1, None)])
+    await moving.move(both, both, tmp_path / "move", steps.append)
+    assert both.deposits == [("USD", "5")]
+    assert "outcry wallet claim" in str(steps)

@@ -55,13 +55,13 @@ def tried(viewer):
     return {one.symbol: one for one in viewer.tokens.proposals()}
 
 
-def deposit_link(trader, evm):
-    """Deposit 500 LINK as soon as the vault takes it."""
+def deposit_link(trader, evm, amount="500", symbol="LINK"):
+    """Deposit LINK, or another later token, as soon as the vault takes it."""
     wait_until(lambda: trader.markets() and trader.known_tokens.later)
-    number, vault = trader.known_tokens.find("LINK")[0], checksum_address(trader.genesis.vault)
+    number, vault = trader.known_tokens.find(symbol)[0], checksum_address(trader.genesis.vault)
     with Deployer(evm, dev_key(0)) as deployer:
         wait_until(lambda: later_token(deployer._web3, vault, number))
-    trader.wait_credited(trader.deposit("LINK", "500"))
+    trader.wait_credited(trader.deposit(symbol, amount))
 
 
 def trade_and_withdraw(provider, buyer):

@@ -1,0 +1,49 @@
+"""A later token whose contract breaks after its admission keeps no other money in."""
+
+import pytest
+
+from outcry.primitives.evm.calldata import calldata
+from tests.cli.conftest import outcry  # noqa: F401
+from tests.features.tokens import journey
+from tests.features.tokens.test_network import scene as scene
+from tests.waiting import wait_until
+
+pytestmark = pytest.mark.long
+USD = 1
+SOUND, REFUSES_FEES, REVERTS, BURNS_GAS = range(4)
+
+
+def admit(scene, symbol, mode, options=""):
+    """Admit a token, let Alice deposit some, and then set its mode."""
+    alice, evm = scene.alice, scene.node.evm
+    contract = journey.deploy_odd(evm, "BreakingToken", alice.wallet)
+    alice.confirm(alice.tokens.propose(symbol, contract))
+    number = journey.tried(alice)[symbol].number
+    scene.run(f"vote token {number} 0x{contract.hex()} --size 0.01 {options} --wallet operator")
+    journey.deposit_link(alice, evm, "50", symbol)
+    alice.chain.send(contract, calldata("behave(uint256)", mode), "behave")
+
+
+def test_validators_pay_the_other_withdrawals_of_its_rollup_block(scene):
+    admit(scene, "LINK", REFUSES_FEES, "--payout-fee 0.1")
+    alice = scene.alice
+    alice.confirm(alice.batch([alice.withdrawal(token, "20") for token in ("LINK", "USD")]))
+    wait_until(lambda: alice.chain.token_balance(USD))
+
+
+def test_an_owner_claims_and_sees_the_other_tokens(scene):
+    alice, modes = scene.alice, {"LINK": REVERTS, "AAVE": BURNS_GAS, "UNI": SOUND}
+    for symbol, mode in modes.items():
+        admit(scene, symbol, mode)
+    for command, code, owned in (("wallet claim", 1, 55), ("exit", 0, 60)):
+        count = count_final(alice) + len(modes)
+        alice.confirm(alice.batch([alice.withdrawal(token, "5") for token in reversed(modes)]))
+        wait_until(lambda count=count: count_final(alice) == count)
+        scene.run(f"{command} --wallet alice", code=code)
+        assert alice.chain.token_balance(alice.known_tokens.find("UNI")[0]) == owned * 10**6
+    rows = scene.run("wallet balance --wallet alice --json")["tokens"]
+    assert [row["chain"] for row in rows[-3:]] == [None, None, "60"]
+
+
+def count_final(trader):
+    return sum(one.state in ("payable", "paid") for one in trader.withdrawals(later=True))
