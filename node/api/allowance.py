@@ -12,16 +12,20 @@ ended are dropped, and if none has, newcomers share one entry.
 import ipaddress
 import math
 import time
-from collections.abc import Callable
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final
+
+import trio
 
 from outcry.node.faults import TooManyRequests
 
 CLIENTS_ITEMS_MAX: Final = 20_000  # further clients share one entry until windows end
 PROOFS_PER_SECOND_MAX: Final = 100  # that one client has checked and carried; more: E429
 ENTRIES_PER_SECOND_MAX: Final = 200_000  # of the pool's log that one client reads; more: E429
+DEPTH_MS_PER_SECOND_MAX: Final = 200  # of processor time for one client's books; then it waits
 WINDOW_S: Final = 1.0
 _KEYS_ITEMS_MAX: Final = 4_096  # addresses whose key is at hand; that of others is computed
 _V6_PREFIX_BITS: Final = 64  # what one IPv6 customer usually has
@@ -162,6 +166,21 @@ class Allowance:
         Errors: `TooManyRequests`; then it gets none of them.
         """
         self._spend("entries", client, count)
+
+    @asynccontextmanager
+    async def computing_depth(self, client: str) -> AsyncIterator[None]:
+        """Wait until `client` has processor time left for books and pools, and count the body's.
+
+        A pool's levels can cost as much as hundreds of other requests. The body must not wait.
+        """
+        most_ns = DEPTH_MS_PER_SECOND_MAX * 1_000_000
+        while (window := self._windows.now("depth", client)).count >= most_ns:
+            await trio.sleep(max(0.0, window.ends - self._clock()))
+        began_ns = time.thread_time_ns()
+        try:
+            yield
+        finally:
+            window.count += time.thread_time_ns() - began_ns
 
     def _spend(self, what: str, client: str, count: int) -> None:
         window = self._windows.now(what, client)

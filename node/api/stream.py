@@ -11,6 +11,7 @@ here ever waits for a client but the task that writes to it. Binary messages car
 
 from collections import Counter
 from collections.abc import Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -314,9 +315,11 @@ class _Stream:
             )
         if len(self._subscriptions) >= SUBSCRIPTIONS_MAX:
             raise faults.TooManySubscriptions(SUBSCRIPTIONS_MAX)
-        self._subscriptions[topic] = await self._hub.subscribe(
-            topic, self.outbox, request.id, self._integers
-        )
+        computing = self._services.allowance.computing_depth
+        async with computing(self._client) if topic.channel == "book" else nullcontext():
+            self._subscriptions[topic] = await self._hub.subscribe(
+                topic, self.outbox, request.id, self._integers
+            )
 
     def _unsubscribe(self, request: Unsubscribe) -> None:
         """Errors: `BadRequest`, `UnknownMarket`, `NotSubscribed`."""

@@ -32,7 +32,8 @@ async def list_liquidity_pools(call: Call[Nothing, Nothing]) -> responses.Liquid
     """All pools, also those that were never used."""
     exchange = call.node.exchange
     amm, books = exchange.context.get(Amm), filter(views.has_pool, exchange.engine.books)
-    pools = [] if amm is None else [views.pool_view(amm.pool(book.market)) for book in books]
+    async with call.services.allowance.computing_depth(call.client):
+        pools = [] if amm is None else [views.pool_view(amm.pool(book.market)) for book in books]
     return responses.LiquidityPools(exchange.height, pools)
 
 
@@ -42,18 +43,20 @@ async def read_liquidity_pool(
     """One pool. Errors: `UnknownMarket`, `NoLiquidityPool`."""
     exchange = call.node.exchange
     market = market_id(exchange, call.parameters.symbol)
-    return views.pool_detail(_amm(exchange).pool(market), exchange.height)
+    async with call.services.allowance.computing_depth(call.client):
+        return views.pool_detail(_amm(exchange).pool(market), exchange.height)
 
 
 async def list_depths(call: Call[DepthsQuery, Nothing]) -> responses.MarketDepths:
     """The depths of several markets after one block. Errors: `UnknownMarket`, `NoLiquidityPool`."""
     exchange, markets = call.node.exchange, set(map(int, call.parameters.markets.split(",")))
     pools = _amm(exchange).pools
-    depths = [
-        views.depth_view(book, pools.get(book.market))
-        for book in map(exchange.engine.book, sorted(markets))
-        if views.has_pool(book) and not book.is_calling
-    ]
+    async with call.services.allowance.computing_depth(call.client):
+        depths = [
+            views.depth_view(book, pools.get(book.market))
+            for book in map(exchange.engine.book, sorted(markets))
+            if views.has_pool(book) and not book.is_calling
+        ]
     return responses.MarketDepths(exchange.height, depths)
 
 

@@ -212,7 +212,8 @@ async def read_book(call: Call[BookQuery, Nothing]) -> BookView:
     """The best levels of a market's book. Errors: `UnknownMarket`."""
     query, exchange = call.parameters, call.node.exchange
     market = market_id(call.node.exchange, query.symbol)
-    book = exchange.book(market, query.depth, query.group)
+    async with call.services.allowance.computing_depth(call.client):
+        book = exchange.book(market, query.depth, query.group)
     return BookView(
         query.symbol,
         exchange.height,

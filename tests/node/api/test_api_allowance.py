@@ -1,8 +1,11 @@
 """What a client may ask per second, and that counting it stays small."""
 
-import pytest
+from itertools import count
 
-from outcry.node.api.allowance import Allowance, client_key
+import pytest
+import trio
+
+from outcry.node.api.allowance import DEPTH_MS_PER_SECOND_MAX, Allowance, client_key
 from outcry.node.faults import TooManyRequests
 
 
@@ -86,3 +89,12 @@ def test_messages_have_an_allowance_of_their_own():
     made.spend_envelopes("a", 10)
     made.spend_messages("b", 5)
     assert made.statistics().refused_messages == 1
+
+
+async def test_a_client_whose_books_were_costly_waits_alone(monkeypatch, autojump_clock):
+    monkeypatch.setattr("time.thread_time_ns", count(0, DEPTH_MS_PER_SECOND_MAX * 500_000).__next__)
+    limits, began_s = Allowance(1, 1, 1, clock=autojump_clock.current_time), []
+    for client in "aaba":
+        async with limits.computing_depth(client):
+            began_s.append(trio.current_time())
+    assert began_s == [0, 0, 0, 1]

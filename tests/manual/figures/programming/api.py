@@ -11,7 +11,11 @@ from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
 from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQUIDATIONS
 from outcry.features.perpetuals.types.queries import ROWS
-from outcry.node.api.allowance import ENTRIES_PER_SECOND_MAX, PROOFS_PER_SECOND_MAX
+from outcry.node.api.allowance import (
+    DEPTH_MS_PER_SECOND_MAX,
+    ENTRIES_PER_SECOND_MAX,
+    PROOFS_PER_SECOND_MAX,
+)
 from outcry.node.api.channels.blocks import SNAPSHOT_BLOCKS
 from outcry.node.api.channels.book import GROUPED_INTERVAL_S, STREAM_LEVELS
 from outcry.node.api.channels.candles import SNAPSHOT_CANDLES
@@ -87,6 +91,7 @@ FIGURES = [
     f"valid for fewer than {HEIGHTS_LEFT_MIN} more heights",
     f"| private payments a second | {PROOFS_PER_SECOND_MAX} |",
     f"| entries of the pool's log a second | {ENTRIES_PER_SECOND_MAX:,} |",
+    f"| processor time for books and liquidity pools | {DEPTH_MS_PER_SECOND_MAX} ms a second |",
     f"| messages a second on one WebSocket | {MESSAGES_PER_SECOND_MAX} |",
     f"| subscriptions on one WebSocket | {SUBSCRIPTIONS_MAX} |",
     f"| WebSockets | {STREAMS_MAX // 2}, if no other client has any |",
