@@ -165,6 +165,7 @@ async def pay(
     """
     from outcry.primitives.evm.gas import state_factor
     from outcry.settlement import TransactionReverted
+    from outcry.settlement.faults import TransactionRefused
 
     if gas_max is not None:
         gas_max *= state_factor(await chain.probe_gas())
@@ -178,6 +179,11 @@ async def pay(
                 mined = await chain.send(payment.data, payment.to, wei)
                 done[payment] = {"tx": "0x" + mined.tx.hex(), "refused": None}
             except TransactionReverted as fault:
+                done[payment] = {"tx": None, "refused": fault.sentence}
+            except TransactionRefused as fault:  # also if a later token burns all gas
+                is_later = payment.token > len(chain.deployment.tokens)
+                if not is_later or "insufficient funds" in fault.sentence.lower():
+                    raise
                 done[payment] = {"tx": None, "refused": fault.sentence}
             advance(count)
     return done

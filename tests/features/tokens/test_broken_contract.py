@@ -1,8 +1,13 @@
 """A later token whose contract breaks after its admission keeps no other money in."""
 
+from types import SimpleNamespace
+
 import pytest
 
+from outcry.cli.exits.vault import pay
 from outcry.primitives.evm.calldata import calldata
+from outcry.settlement.exits import Payment
+from outcry.settlement.faults import TransactionRefused
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.tokens import journey
 from tests.features.tokens.test_network import scene as scene
@@ -47,3 +52,14 @@ def test_an_owner_claims_and_sees_the_other_tokens(scene):
 
 def count_final(trader):
     return sum(one.state in ("payable", "paid") for one in trader.withdrawals(later=True))
+
+
+async def test_an_exit_goes_on_if_the_endpoint_calls_burnt_gas_no_revert():
+    async def send(data, *_):
+        if data == b"burns":
+            raise TransactionRefused("gas required exceeds allowance (30000000)")
+        return SimpleNamespace(tx=b"\x01")
+
+    chain = SimpleNamespace(send=send, deployment=SimpleNamespace(tokens=["XOM", "USD"]))
+    payments = [Payment("exit", "", 3, 1, b"burns"), Payment("claim", "", USD, 1, b"")]
+    assert [one["tx"] for one in (await pay(chain, payments)).values()] == [None, "0x01"]
