@@ -49,6 +49,7 @@ from outcry.settlement.rollups import LAST_ROLLUP, RollupStatement, Signer, Vaul
 log = structlog.get_logger(__name__)
 
 THREADS_MAX = 4  # further calls wait for a free one
+UNTRUSTED_THREADS_MAX = 2  # for calls to contracts that anybody can choose; further ones wait
 CALL_DEADLINE_S = 30.0
 CONFIRMATIONS_MAX = 1_000
 
@@ -130,6 +131,7 @@ class Chain:
         self._vault = artifacts.load("Vault")
         self._threads = trio.CapacityLimiter(THREADS_MAX)
         self._claimed_threads = trio.CapacityLimiter(CLAIMED_THREADS_MAX)
+        self._untrusted_threads = trio.CapacityLimiter(UNTRUSTED_THREADS_MAX)
         self._reading = trio.Lock()
         self._sending = trio.Lock()
         self._nonsense = 0
@@ -225,6 +227,10 @@ class Chain:
     async def inspect(self, work: Callable[[Web3], T]) -> T:
         """The result of a function of `settlement.deploying` that only reads the chain."""
         return await self._run(partial(work, self._web3))
+
+    async def inspect_untrusted(self, work: Callable[[Web3], T]) -> T:
+        """`inspect` in threads of its own: slow work keeps its thread beyond the deadline."""
+        return await self._run(partial(work, self._web3), threads=self._untrusted_threads)
 
     async def gas_balance(self, account: bytes) -> int:
         """Wei of `account`."""
@@ -324,13 +330,24 @@ class Chain:
             place: await self._run(partial(planner.receiver_code, place))
             for place in places_in(chosen)
         }
-        paid = 0
-        for batch in await self._run(partial(planner.batches, codes)):
-            paid |= await self._pay_batch(planner, batch)
+        first, *later = planner.groups(codes)
+        paid = await self._pay_group(planner, first)
+        for group in later:
+            try:
+                paid |= await self._pay_group(planner, group)
+            except (TransactionReverted, TransactionRefused, ChainContradiction) as fault:
+                log.warning("payouts_failed", number=number, code=fault.code, reason=fault.sentence)
         if paid != chosen and (unpaid := chosen & ~paid & ~await self.claimed(number)):
             places = places_in(unpaid)
             log.warning("withdrawals_unpaid", number=number, places=places, next="owners can claim")
         return paid.bit_count()
+
+    async def _pay_group(self, planner: PayoutPlanner, codes: dict[int, bytes]) -> int:
+        """Send the batches of some withdrawals; a bit for each that the vault has paid."""
+        paid = 0
+        for batch in await self._run(partial(planner.batches, codes)):
+            paid |= await self._pay_batch(planner, batch)
+        return paid
 
     async def _pay_batch(self, planner: PayoutPlanner, batch: Batch) -> int:
         """Send what the vault would pay of a batch; a bit for each withdrawal that it has paid."""
