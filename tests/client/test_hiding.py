@@ -42,7 +42,7 @@ class Direct(Trader):
         self.world = World(markets=MARKETS)
         exchange = make_genesis(markets=MARKETS)
         self.genesis: Any = SimpleNamespace(
-            exchange=exchange, version=1, network_id=lambda: NETWORK
+            exchange=exchange, contracts=[], version=1, network_id=lambda: NETWORK
         )
         self.network, self._known = NETWORK, KnownMarkets(self.genesis)
         self.address = self.world.alice.address
@@ -51,7 +51,7 @@ class Direct(Trader):
         self._submitter: Any = SimpleNamespace(lately=SentLately())
         self.height = 1
 
-    async def balances(self) -> list[BalanceView]:
+    async def all_balances(self) -> list[BalanceView]:
         held = (self.world.balance(self.world.alice, token) for token in (BASE, QUOTE))
         return [BalanceView(token, "", *units) for token, units in enumerate(held)]
 

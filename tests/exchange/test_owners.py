@@ -271,6 +271,7 @@ def test_what_a_broker_can_ask_for_is_known():
         *("Reduce", "Bracket", "Iceberg", "Twap", "Participate", "AllOrNone"),
         *("Cancel", "CancelClient", "CancelAll", "CancelAfter", "Fence"),
         *("AddMargin", "RemoveMargin", "SetLeverage", "Leveraged", "Backstop", "Bid"),
+        *("AddLiquidity", "RemoveLiquidity", "Collect", "Convert", "FlashLoan"),
     }
 
 
