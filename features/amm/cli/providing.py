@@ -126,6 +126,9 @@ def collect(options: SendOptions, market: MarketArgument, position: PositionsArg
     async def work(trader: "Trader") -> Fields:
         chosen, young = await _chosen(trader, market, position)
         old = [one for one in chosen if one not in young] or chosen
+        for one in chosen:
+            if one not in old:
+                say(f"position {one.position} is less than a minute old; collect from it later")
         return await _pay_out(trader, [Collect(one.position) for one in old], options)
 
     run_sending(options, work, lambda result: _paid_text(result, "collected from"))

@@ -15,6 +15,7 @@ from outcry.features.amm.client.offers import Offers, curve_of
 from outcry.features.amm.client.prices import bound_text, root_text
 from outcry.features.amm.client.routing import Quote, with_slippage
 from outcry.features.amm.types.actions import AddLiquidity, Convert, RemoveLiquidity
+from outcry.features.amm.types.cover import check_cover
 from outcry.features.amm.types.errors import DepositTooSmall, InvalidRange, PoolPriceMoved
 from outcry.features.amm.types.responses import (
     LiquidityPoolDetail,
@@ -31,6 +32,7 @@ from outcry.primitives.liquidity.arithmetic import (
     liquidity_for,
     root_at,
     root_of,
+    tick_at,
 )
 from outcry.primitives.liquidity.curve import Curve, Point
 from outcry.primitives.liquidity.lots import FINE
@@ -108,7 +110,8 @@ class Planner:
         self._target = request.price or self._suggested_price()
 
     def plan(self) -> PositionPlan:
-        """Errors: `InvalidRange`, `NoRoute`, `PoolPriceMoved`, `DepositTooSmall`."""
+        """Errors: `InvalidRange`, `NoRoute`, `PoolPriceMoved`, `DepositTooSmall`,
+        `CoverRefused`."""
         request, grid = self._request, self._grid
         bounds = request.lower, request.upper
         swap = self._balancing_swap() if request.may_swap else None
@@ -128,6 +131,11 @@ class Planner:
         self._check(root, base, quote)
         prices = (target, target) if target else self._around(root, request.slippage_ppm)
         options = request.is_range_order, request.wants_cover
+        deposit = AddLiquidity(grid.market, *bounds, *funds, *prices, *options)
+        if request.wants_cover:
+            pool = self._snapshot.pool
+            mean_tick = pool.mean_tick if pool.positions else None
+            check_cover(deposit, tick_at(root), mean_tick, pool.cover)
         return PositionPlan(
             market=grid.symbol,
             low=bound_text(grid, request.lower),
@@ -138,7 +146,7 @@ class Planner:
             quote=quote,
             replaces=None if request.replaces is None else request.replaces.position,
             swap=swap,
-            deposit=AddLiquidity(grid.market, *bounds, *funds, *prices, *options),
+            deposit=deposit,
         )
 
     def _check(self, root: int, base: int, quote: int) -> None:

@@ -25,9 +25,9 @@ from outcry.features.amm.types.actions import (
     RemoveLiquidity,
     SetCover,
 )
-from outcry.features.amm.types.errors import InvalidRange, UnknownPosition
+from outcry.features.amm.types.errors import InvalidRange, TooManyPositions, UnknownPosition
 from outcry.features.amm.types.responses import LiquidityPositionView
-from outcry.features.amm.types.terms import YOUNG_MS
+from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, YOUNG_MS
 
 
 class AmmTrader(AmmViewer, TraderNamespace):
@@ -78,7 +78,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
         the `swap`, and its `actions`.
 
         Errors: `InvalidRange`, `DepositTooSmall`, `NoPoolPrice`, `PoolPriceMoved`, `NoRoute`,
-        `MarketHalted`.
+        `MarketHalted`, `CoverRefused`.
         """
         snapshot = await self._snapshot(market)
         funds = {self._side(market, one[0]): self._units(*one)[1] for one in deposit.items()}
@@ -128,10 +128,12 @@ class AmmTrader(AmmViewer, TraderNamespace):
     async def add(self, plan: PositionPlan) -> Submission:
         """Send a plan in one envelope. If one of its actions is refused, the others stand.
 
-        Errors: `InsufficientFunds`, before a swap whose deposit could not follow.
+        Errors: `InsufficientFunds` and `TooManyPositions`, before a swap without its deposit.
         """
         if plan.swap is not None and plan.replaces is None:
             await self._check_funds(plan, plan.swap)
+            if len(await self.positions()) >= OWNER_POSITIONS_MAX:
+                raise TooManyPositions(f"the account has {OWNER_POSITIONS_MAX} positions")
         return await self._client.batch(plan.actions)
 
     async def remove(self, position: int) -> Submission:

@@ -12,8 +12,7 @@ from outcry.features.amm.rules.custody import NO_SOURCE, Custody
 from outcry.features.amm.rules.deposits import check_size
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.types import terms
-from outcry.features.amm.types.actions import AddLiquidity
-from outcry.features.amm.types.errors import CoverRefused, DepositTooSmall
+from outcry.features.amm.types.errors import DepositTooSmall
 from outcry.primitives.liquidity.arithmetic import BASE, PPM, QUOTE, root_at
 
 
@@ -58,15 +57,6 @@ class Cover:
         self._custody.transfer(sponsor, pool, pool.book.quote, units, "cover_funding", source)
 
     # ---- positions ----------------------------------------------------------------------------
-
-    def check(self, pool: Pool, action: AddLiquidity, tick: int) -> None:
-        """Check that a position can get cover at this pool tick. Errors: `CoverRefused`."""
-        if not any(pool.cover.values()):
-            raise CoverRefused(f"no cover is free in {pool.book.symbol}")
-        if min(tick - action.lower, action.upper - tick) < terms.COVER_REACH_TICKS_MIN:
-            raise CoverRefused("cover needs a range from half to twice the price; widen it")
-        if pool.positions and abs(tick - pool.mean_tick) > terms.COVER_DISTANCE_TICKS_MAX:
-            raise CoverRefused("the price is more than 1% from its mean of the last day")
 
     def set_aside(self, position: Position) -> None:
         """Give a new position cover from the sponsor who has most."""

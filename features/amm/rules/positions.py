@@ -12,6 +12,7 @@ from outcry.features.amm.rules.deposits import Deposit, least_size, plan_deposit
 from outcry.features.amm.rules.pool import FEE_COUNTERS, Pool
 from outcry.features.amm.types import terms
 from outcry.features.amm.types.actions import AddLiquidity
+from outcry.features.amm.types.cover import check_cover
 from outcry.features.amm.types.errors import PositionTooYoung, TooManyPositions, UnknownPosition
 from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved
 from outcry.primitives.liquidity.arithmetic import BASE, QUOTE
@@ -50,7 +51,8 @@ class Positions:
             raise TooManyPositions(f"the owner has {terms.OWNER_POSITIONS_MAX} positions")
         deposit = plan_deposit(pool, action)
         if action.wants_cover:
-            self._cover.check(pool, action, deposit.move.end.tick)
+            mean_tick = pool.mean_tick if pool.positions else None
+            check_cover(action, deposit.move.end.tick, mean_tick, sum(pool.cover.values()))
         return deposit
 
     def add(self, account: Account, pool: Pool, action: AddLiquidity, source: bytes) -> None:

@@ -12,6 +12,7 @@ from outcry.devnet.live.pools import fill_pools
 from outcry.exchange.types.faults import InsufficientFunds, MalformedEnvelope
 from outcry.features.amm.client.faults import NoPoolPrice, NoRoute
 from outcry.features.amm.types.errors import (
+    CoverRefused,
     DepositTooSmall,
     InvalidRange,
     InvalidRoute,
@@ -98,6 +99,7 @@ def test_what_cannot_work_is_refused_before_it_is_sent(connect):
         (DepositTooSmall, lambda: pools.plan(MARKET, 2, 3, {"XOM": 9})),
         (PoolPriceMoved, lambda: pools.plan(MARKET, 1, 3, both, price=2)),
         (InsufficientFunds, lambda: pools.add(pools.plan(MARKET, 0, 2, {"USD": 2_000}))),
+        (CoverRefused, lambda: pools.plan(MARKET, 0, 3, {"USD": 100}, cover=True)),
         (NoRoute, lambda: pools.quote(10**6, "USD", "XOM")),
         (NoRoute, lambda: pools.quote(1, "USD", "BTC")),
         (InvalidRoute, lambda: pools.quote(1, "USD", "USD", via=[MARKET, MARKET])),
@@ -162,7 +164,7 @@ def test_the_manual_s_programs_work(connect):
     gained = free(poor)["USD"]
     assert gained > 20 * USD
     for program in programs:
-        exec(program, {"trader": trader, "payee": poor.address})  # noqa: S102
+        exec(program, {"trader": trader, "payee": poor.wallet.address})  # noqa: S102
     assert free(poor)["USD"] == gained + 25 * USD
 
 
