@@ -25,7 +25,7 @@ def record_of(height: int) -> storage.ChainRecord:
     time_ms = 1_000_000_000 + height * 10_000
     batch = dagcbor.encode(["batch", height, b"e" * 4_000])
     block = dagcbor.encode(["block", height, dagcbor.Link(cid_of(batch))])
-    first = height * ORDERS
+    first = (height + 1) * ORDERS  # no order has the number 0
     orders = [
         storage.OrderRow(
             first + at, account(at), 0, 1 + at % 2, 100 + at, 4 - 2 * (at % 2), 0, "open",

@@ -202,10 +202,10 @@ def test_orders_are_found_by_market_and_status_in_pages(index, record_of):
         index.record_block(record_of(height))
     maker, taker = (0).to_bytes(20, "big"), (1).to_bytes(20, "big")
     mine = index.orders(maker, limit=10)
-    assert [row.order for row in mine] == [60, 40, 20, 0]
-    assert [row.order for row in index.orders(maker, 0, "open", limit=10)] == [60, 40, 20, 0]
+    assert [row.order for row in mine] == [80, 60, 40, 20]
+    assert [row.order for row in index.orders(maker, 0, "open", limit=10)] == [80, 60, 40, 20]
     assert index.orders(maker, 0, "filled", limit=10) == []
-    assert [row.order for row in index.orders(taker, None, "filled", limit=10)] == [61, 41, 21, 1]
+    assert [row.order for row in index.orders(taker, None, "filled", limit=10)] == [81, 61, 41, 21]
     page = index.orders(maker, limit=2)
     rest = index.orders(maker, limit=2, before=page[-1].position)
     assert page + rest == mine
@@ -214,8 +214,8 @@ def test_orders_are_found_by_market_and_status_in_pages(index, record_of):
 
 def test_an_order_that_never_rests_is_closed_in_its_own_block(index, record_of):
     record = record_of(0)
-    index.record_block(replace(record, closed=[*record.closed, OrderClosed(0, 0, "cancelled")]))
-    found = index.order(0, 0)
+    index.record_block(replace(record, closed=[*record.closed, OrderClosed(0, 20, "cancelled")]))
+    found = index.order(0, 20)
     assert found
     assert (found.filled, found.status) == (2, "cancelled")
 
