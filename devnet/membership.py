@@ -131,12 +131,16 @@ async def rotate_keys(cluster: Cluster, name: str) -> None:
     cluster.layout.save(cluster.state)
 
 
+def operator_wallet(cluster: Cluster, name: str) -> Wallet:
+    """The wallet of a validator's operator, with a new trading key."""
+    return Wallet.from_hex(_keys(cluster, name).evm.hex())
+
+
 @asynccontextmanager
 async def operator(cluster: Cluster, name: str, api: str) -> AsyncIterator[Trader]:
     """The operator of a validator, connected through the node at `api`, with a key that may act
     for its stake."""
-    wallet = Wallet.from_hex(_keys(cluster, name).evm.hex())
-    async with Trader.connect(api, wallet) as trader:
+    async with Trader.connect(api, operator_wallet(cluster, name)) as trader:
         yield trader
 
 

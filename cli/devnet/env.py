@@ -17,7 +17,10 @@ _TRADERS_NAMED_MAX = 8  # in a message
 
 def env(
     trader: Annotated[
-        str, typer.Argument(help="A funded account, as `outcry devnet status` lists it.")
+        str,
+        typer.Argument(
+            help="A funded account of `outcry devnet status`, or a validator for its operator."
+        ),
     ] = "alice",
     directory: DirectoryOption = UP_DIRECTORY,
 ) -> None:
@@ -30,6 +33,10 @@ def env(
     cluster = running_cluster(directory)
     state = cluster.state
     secrets = {one.name: one.evm_secret for one in state.traders}
+    if any((node.name, node.role) == (trader, "validator") for node in state.nodes):
+        from outcry.devnet.membership import operator_wallet
+
+        secrets[trader] = operator_wallet(cluster, trader).evm.secret.hex()
     if trader not in secrets:
         names = ", ".join(list(secrets)[:_TRADERS_NAMED_MAX])
         raise typer.BadParameter(f"no funded account is called {trader!r}; choose one of {names}")

@@ -1,6 +1,7 @@
 """`outcry devnet` as a person uses it: the demo, its check, Ctrl-C, and wrong use."""
 
 import json
+import shlex
 import signal
 import subprocess
 import sys
@@ -195,6 +196,8 @@ def test_down_ends_a_network_with_bots_as_it_ends_one_without(tmp_path):
     assert page.startswith("Trading page: http://127.0.0.1:")
     with Viewer.connect(page.split()[-1].rstrip("/")) as viewer:
         assert [pool.positions for pool in viewer.liquidity.pools()] == [3, 3, 3]
+    vote = shlex.join(OUTCRY[:-1]) + " vote perpetual SOL --price-step 0.001 --size-step 0.1"
+    subprocess.run(["sh", "-c", devnet("env", "v0", cwd=tmp_path).stdout + vote], check=True)
     assert devnet("down", cwd=tmp_path).returncode == 0
     rest, _ = up.communicate(timeout=TROUBLE_S_MAX / 2)  # the bots would try for all of that time
     assert (up.returncode, "another command has stopped them" in rest) == (0, True), rest
