@@ -160,7 +160,7 @@ def test_kill_9_at_any_point_leaves_whole_blocks(tmp_path, network, record_of):
         assert_whole(index, record_of(newest.height // 2))
         after = newest.height + 1
         assert index.transactions_at(after, ROWS_MAX) == []
-        assert index.order(0, after * 20) is None
+        assert index.order(0, record_of(after).orders[0].order) is None
         assert index.statistics().blocks.blocks == 2 * after
         index.check()
         index.close()
