@@ -86,7 +86,7 @@ export class Vault {
     onLeave: (leave: Leave) => void = () => {},
   ): Promise<Permit | null> {
     await this.#checkOpen();
-    if (!token.isFounding) await this.#checkRegistered(token);
+    if (!this.#network.genesis.contracts[token.id]) await this.#checkRegistered(token);
     const [owner, spender, value] = [this.#owner, this.#address, units * this.#scale(token)];
     if (isCoin(token)) {
       if (await this.chain.acceptsCoin(owner, value)) return null;
@@ -204,7 +204,7 @@ export class Vault {
   }
 
   #scale(token: Token): bigint {
-    const known = this.#network.token(token.id);
+    const known = this.#network.genesis.contracts[token.id] ?? this.#network.token(token.id);
     if (!known) throw new RangeError(`the network has no token ${token.id}`);
     return BigInt(known.scale);
   }
