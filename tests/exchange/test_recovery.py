@@ -36,6 +36,7 @@ from outcry.exchange.types.events import Closed, Disarmed, Filled, Withdrawn
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.exchange.types.pauses import Paused, Resumed
+from outcry.exchange.types.tokens import TrialReport
 from outcry.features.staking.rules.convictions import Convictions
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.events import Slashed
@@ -346,6 +347,7 @@ def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind
     plant(monkeypatch, kind, hook)
     network.begin_epoch(0, 1, 2, 3)
     network.tick()
+    network.carry_out(replace(next_block(network), trials=((0, TrialReport(1, "sound")),)))
     owner = network.carrier
     assert of(network.act(owner, CancelAll(None), Withdraw(1, 5, owner.address)), Withdrawn)
     assert network.recoveries == 1
