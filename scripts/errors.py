@@ -35,7 +35,7 @@ LOADED_BY = {
     "client": "client",
     "cli": "cli",
 }
-NOT_OF_NODES = ("client", "cli", "devnet", "testing")  # no API answers with their faults
+NOT_OF_NODES = ("client", "routing", "cli", "devnet", "testing")  # no API has their faults
 INTRODUCTION = """\
 # Errors
 

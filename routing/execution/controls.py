@@ -1,0 +1,92 @@
+"""The trader's controls over swaps: limits, the allowlist, stop, pause and the circuit breaker.
+
+Stop and pause are records, so they reach the swaps of other programs, and outlast a restart.
+"""
+
+from outcry.client.wallet import parse_address
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.routing.execution.swap import Swap
+from outcry.routing.faults import LimitExceeded, SwapEnding, SwapsPaused
+from outcry.routing.quoting import SwapQuote
+from outcry.routing.records import Records
+from outcry.routing.settings import SwapLimits
+from outcry.routing.tokens import ChainToken, TokenList
+
+PPM_PER_PERCENT = 10_000
+
+
+class Controls:
+    """Decides whether a swap may begin, and whether it may sign."""
+
+    def __init__(self, records: Records, limits: SwapLimits, tokens: TokenList) -> None:
+        self._records, self._limits = records, limits
+        self._tokens = {tokens.find(name) for name in limits.tokens}
+        self._receivers = set(map(parse_address, limits.receivers))
+
+    @property
+    def paused(self) -> str | None:
+        """Why swaps are paused, if they are."""
+        return self._records.get("pause", str)
+
+    def pause(self, reason: str = "you have paused them") -> None:
+        """Let no swap sign anything. What is signed already may still trade."""
+        self._records.put("pause", reason)
+
+    def unpause(self) -> None:
+        """End a pause, and reset the circuit breaker."""
+        self._records.remove("failures")
+        self._records.remove("pause")
+
+    def stop(self, swap: Swap) -> None:
+        """Let one swap sign nothing more."""
+        self._records.put(f"stops/{swap.id}", True)
+
+    def is_stopped(self, swap: Swap) -> bool:
+        """Whether `stop` was called for it."""
+        return bool(self._records.get(f"stops/{swap.id}", bool))
+
+    def count_success(self) -> None:
+        """Tell the circuit breaker of a trade."""
+        self._records.remove("failures")
+
+    def count_failure(self) -> None:
+        """Tell the circuit breaker of something that was sent, and has not traded."""
+        failures = (self._records.get("failures", int) or 0) + 1
+        self._records.put("failures", failures)
+        if failures >= self._limits.failures_max:
+            self.pause(f"the circuit breaker has seen {failures} failures in a row")
+
+    def check_tokens(self, *tokens: ChainToken) -> None:
+        """Errors: `LimitExceeded`."""
+        for token in tokens:
+            if self._tokens and token not in self._tokens:
+                raise LimitExceeded(f"{token.symbol} is not in limits.tokens")
+
+    def check_quote(self, quote: SwapQuote) -> None:
+        """Errors: `LimitExceeded`, `SwapsPaused`."""
+        terms, limits = quote.terms, self._limits
+        self.check_pause()
+        self.check_tokens(terms.sell, terms.buy)
+        if terms.receiver and self._receivers and terms.receiver not in self._receivers:
+            raise LimitExceeded(f"{checksum_address(terms.receiver)} is not in limits.receivers")
+        for name, ppm, most in (
+            ("slippage", terms.slippage_ppm, limits.slippage_percent_max),
+            ("impact", quote.impact_ppm, limits.impact_percent_max),
+        ):
+            if (percent := ppm / PPM_PER_PERCENT) > most:
+                raise LimitExceeded(
+                    f"the {name} is {percent:g}%, and limits.{name}_percent_max is {most:g}"
+                )
+
+    def check_pause(self) -> None:
+        """Errors: `SwapsPaused`."""
+        if (reason := self.paused) is not None:
+            raise SwapsPaused(f"swaps are paused: {reason}")
+
+    def check_signing(self, swap: Swap, now_s: float) -> None:
+        """Errors: `SwapEnding`, `SwapsPaused`."""
+        if self.is_stopped(swap):
+            raise SwapEnding("the swap was stopped")
+        if now_s >= swap.deadline_s:
+            raise SwapEnding("the swap's time is over")
+        self.check_pause()

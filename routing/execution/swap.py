@@ -1,0 +1,77 @@
+"""A swap as it is stored and reported."""
+
+from typing import Literal
+
+import msgspec
+
+from outcry.primitives.liquidity.arithmetic import PPM
+from outcry.routing.intent import SwapOrder, SwapTerms
+
+SwapState = Literal["open", "filled", "stopped", "expired", "failed"]
+Place = Literal["chain", "safe", "outcry"]
+
+
+class SwapPart(msgspec.Struct, frozen=True):
+    """An order for one place. Whatever is signed for it is stored under its `key`."""
+
+    key: str
+    place: Place
+    order: SwapOrder
+
+
+class SwapFill(msgspec.Struct, frozen=True):
+    """How a trade changed balances. `reference` is a transaction's hash or an envelope's id."""
+
+    place: Place
+    account: bytes
+    sold: int
+    bought: int
+    reference: bytes
+    time_s: int
+
+
+class Swap(msgspec.Struct, kw_only=True):
+    """A swap and what it has traded. `reason` says why it waits or has ended, with a `code`."""
+
+    id: str
+    terms: SwapTerms
+    order: SwapOrder
+    quoted_sold: int
+    quoted_bought: int
+    needs_approvals: bool
+    begun_s: int
+    times_s: list[float]  # of the slices to come
+    state: SwapState = "open"
+    reason: str = ""
+    code: str = ""
+    attempts: int = 0
+    parts: list[SwapPart] = []  # of the present slice, without a known outcome
+    is_last_slice: bool = False  # and none of its parts has failed
+    fills: list[SwapFill] = []
+    gas_wei: int = 0  # also of approvals, and of transactions that failed
+
+    @property
+    def deadline_s(self) -> int:
+        """The time after which nothing trades."""
+        return self.begun_s + self.terms.within_s
+
+    @property
+    def sold(self) -> int:
+        """The input so far."""
+        return sum(fill.sold for fill in self.fills)
+
+    @property
+    def bought(self) -> int:
+        """The output so far."""
+        return sum(fill.bought for fill in self.fills)
+
+    @property
+    def left(self) -> int:
+        """What has not traded of the exact amount."""
+        return max(0, self.order.amount - self.terms.sides(self.sold, self.bought)[0])
+
+    @property
+    def shortfall_ppm(self) -> int:
+        """How much worse than the first quote the price was, before gas; below 0 if better."""
+        expected = self.sold * self.quoted_bought
+        return round(PPM * (1 - self.bought * self.quoted_sold / expected)) if expected else 0

@@ -1,0 +1,181 @@
+"""Reads the venues at one block, and finds routes there that count the price of gas."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+from functools import cached_property
+
+from outcry.client.faults import ClientFault
+from outcry.primitives.liquidity.arithmetic import PPM
+from outcry.routing.chain import ChainReader, EvmBlock
+from outcry.routing.faults import InvalidIntent, NoLiquidity
+from outcry.routing.gas import GasFees, GasOracle
+from outcry.routing.intent import SwapOrder, SwapTerms
+from outcry.routing.protection import LEVELS
+from outcry.routing.router.route import SwapRoute
+from outcry.routing.router.search import SplitRouter
+from outcry.routing.settings import SwapLimits
+from outcry.routing.tokens import TokenList
+from outcry.routing.venues.base import OUTCRY, Venue, VenuePool
+
+HOP_BYTES, HOP_GAS = 200, 100_000  # of a usual hop: they turn a rollup's data fee into gas
+
+
+@dataclass(frozen=True)
+class SwapQuote:
+    """The best route at a block, and the `order` that bounds the whole swap.
+
+    `gas_cost` is in the bought token, and None if no pool gives the coin a price. `single` is the
+    best route on one venue. `skipped` says why venues were left out.
+    """
+
+    terms: SwapTerms
+    order: SwapOrder
+    route: SwapRoute
+    block: EvmBlock
+    impact_ppm: int
+    gas_wei: int
+    gas_cost: int | None
+    single: SwapRoute | None
+    skipped: dict[str, str]
+    needs_approvals: bool
+
+
+@dataclass(frozen=True)
+class VenueSnapshot:
+    """The pools that one swap may use, at one block. One gas costs `gas_wei`, with its data."""
+
+    terms: SwapTerms
+    block: EvmBlock
+    sell: bytes
+    buy: bytes
+    pools: Sequence[VenuePool]
+    fees: GasFees
+    gas_wei: int
+    coin_price: float | None
+    gas_max: int
+    skipped: dict[str, str]
+
+    @cached_property
+    def router(self) -> SplitRouter:
+        """The router over these pools."""
+        return SplitRouter(self.pools)
+
+    def only(self, venue: str) -> "VenueSnapshot":
+        """The pools of one venue."""
+        return replace(self, pools=[pool for pool in self.pools if pool.venue == venue])
+
+    def on_chain(self, without: Collection[bytes] = ()) -> "VenueSnapshot":
+        """The pools on the chain, except those at some addresses."""
+        return replace(self, pools=[p for p in self.pools if p.call and p.address not in without])
+
+    def search(self, amount: int) -> SwapRoute | None:
+        """The best route for an amount on the swap's exact side, if there is one."""
+        search = self.router.buy if self.terms.is_exact_output else self.router.sell
+        return search(self.sell, self.buy, amount, self._gas_price, self.gas_max)
+
+    def route(self, amount: int, funds: int | None = None) -> SwapRoute:
+        """The same. What the `funds` on the chain cannot pay goes to Outcry, if that can take it.
+
+        Errors: `NoLiquidity`.
+        """
+        route = self.search(amount)
+        if route is None:
+            token = self.terms.buy if self.terms.is_exact_output else self.terms.sell
+            reasons = "".join(f" ({name}: {why})" for name, why in self.skipped.items())
+            pair = f"{self.terms.sell.symbol} to {self.terms.buy.symbol}"
+            raise NoLiquidity(f"no route from {pair} trades {token.text(amount)}{reasons}")
+        if funds is not None and self.terms.is_exact_output:
+            funds = funds * PPM // (PPM + self.terms.slippage_ppm)
+        if funds is None or route.on_chain.sold <= funds:
+            return route
+        return self.best([self.only(OUTCRY).search(amount), self._spending(funds, amount)]) or route
+
+    def best(self, routes: Sequence[SwapRoute | None]) -> SwapRoute | None:
+        """The route with the best price after gas."""
+        return max(
+            filter(None, routes),
+            key=lambda route: (route.bought - route.gas * self._gas_price) / route.sold,
+            default=None,
+        )
+
+    def _spending(self, funds: int, amount: int) -> SwapRoute | None:
+        """A route that sells `funds` on the chain, and the rest on Outcry."""
+        router = self.on_chain().router
+        first = funds and router.sell(self.sell, self.buy, funds, self._gas_price, self.gas_max)
+        if not first or (rest := amount - self.terms.sides(first.sold, first.bought)[0]) <= 0:
+            return None
+        second = self.only(OUTCRY).search(rest)
+        return second and replace(first, hops=first.hops + second.hops)
+
+    @property
+    def _gas_price(self) -> float:
+        return self.gas_wei * (self.coin_price or 0.0)
+
+
+class VenueReader:
+    """Reads all venues of a chain. A venue that fails is left out, unless all do."""
+
+    def __init__(
+        self,
+        chain: ChainReader,
+        venues: Sequence[Venue],
+        tokens: TokenList,
+        gas: GasOracle,
+        limits: SwapLimits,
+    ) -> None:
+        self.venues = {venue.name: venue for venue in venues}
+        self._chain, self._tokens, self._gas, self._limits = chain, tokens, gas, limits
+
+    async def pools(
+        self, tokens: Sequence[bytes], block: EvmBlock
+    ) -> tuple[list[VenuePool], dict[str, ClientFault]]:
+        """The pools among these tokens and those that routes may pass, and the venues' errors."""
+        tokens = list(dict.fromkeys([*tokens, *self._tokens.via]))
+        pools, faults = list[VenuePool](), dict[str, ClientFault]()
+        for name, venue in self.venues.items():
+            try:
+                pools += await venue.pools(tokens, block)
+            except ClientFault as fault:
+                faults[name] = fault
+        if faults and not pools:
+            raise next(iter(faults.values()))
+        return pools, faults
+
+    async def snapshot(self, terms: SwapTerms) -> VenueSnapshot:
+        """The pools for a swap at the newest block. Errors: `InvalidIntent`."""
+        allowed = self._allowed(terms)
+        sell, buy = self._tokens.pooled(terms.sell), self._tokens.pooled(terms.buy)
+        block = await self._chain.head()
+        pools, faults = await self.pools([sell, buy], block)
+        fees = await self._gas.fees(terms.urgency, block)
+        data_wei = await self._gas.data_fee(HOP_BYTES, block) // HOP_GAS
+        return VenueSnapshot(
+            terms=terms,
+            block=block,
+            sell=sell,
+            buy=buy,
+            pools=[pool for pool in pools if pool.venue in allowed],
+            fees=fees,
+            gas_wei=fees.base + fees.tip + data_wei,
+            coin_price=SplitRouter(pools).price(self._tokens.wrapped, buy),
+            gas_max=self._limits.gas_max // (4 if terms.is_exact_output else 2),
+            skipped={name: fault.told()[0] for name, fault in faults.items() if name in allowed},
+        )
+
+    async def volume(self, snapshot: VenueSnapshot, since_s: float) -> int:
+        """How much of the sold token a snapshot's pools have traded after a time."""
+        total = 0
+        for name, venue in self.venues.items():
+            if pools := [one for one in snapshot.only(name).pools if snapshot.sell in one.tokens]:
+                total += await venue.volume(pools, snapshot.sell, since_s, snapshot.block)
+        return total
+
+    def _allowed(self, terms: SwapTerms) -> set[str]:
+        for name in terms.venues:
+            if name not in self.venues:
+                known = ", ".join(self.venues)
+                raise InvalidIntent(f"there is no venue {name[:40]!r}; choose among {known}")
+        allowed = set(terms.venues or self.venues)
+        if terms.receiver or LEVELS[terms.protection].is_stealth:
+            allowed.discard(OUTCRY)  # a part there pays the trader's own, public account
+        return allowed

@@ -1,0 +1,1 @@
+"""The best split of an order over pools, without I/O."""

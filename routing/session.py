@@ -1,0 +1,249 @@
+"""`Routing`: quotes and swaps of one wallet on one chain."""
+
+import re
+import secrets
+import time
+from collections.abc import AsyncIterator, Callable, Sequence
+from contextlib import asynccontextmanager, suppress
+from fractions import Fraction
+from pathlib import Path
+from random import Random, SystemRandom
+from typing import Self
+
+import trio
+
+from outcry.client.evm.rpc import Rpc
+from outcry.client.trader import Trader
+from outcry.client.wallet import Wallet, parse_address
+from outcry.routing import faults
+from outcry.routing.chain import ChainReader
+from outcry.routing.contracts.aggregator import Aggregator
+from outcry.routing.execution.controller import SwapController, SwapProgress, split
+from outcry.routing.execution.controls import Controls
+from outcry.routing.execution.on_chain import VALID_S, ChainExecutor, SimulatedSwap
+from outcry.routing.execution.on_outcry import OutcryExecutor
+from outcry.routing.execution.outbox import Outbox
+from outcry.routing.execution.place import PartExecutor
+from outcry.routing.execution.strategies import slice_times
+from outcry.routing.execution.swap import Place, Swap
+from outcry.routing.execution.through_safe import SafeExecutor
+from outcry.routing.gas import GasOracle
+from outcry.routing.intent import Intent
+from outcry.routing.protection import LEVELS
+from outcry.routing.quoting import SwapQuote, VenueReader, VenueSnapshot
+from outcry.routing.records import Records
+from outcry.routing.router.search import SplitRouter, impact_ppm
+from outcry.routing.settings import RoutingSettings
+from outcry.routing.tokens import ChainToken, TokenList
+from outcry.routing.venues.base import Venue
+from outcry.routing.venues.kinds import open_venues
+from outcry.routing.venues.outcry import OutcryVenue
+from outcry.routing.wallets.manager import Wallets
+
+_SWAP_ID = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
+
+
+class Routing:
+    """Quotes and swaps. Its `tokens`, `gas`, `wallets` and `controls` can be used alone, too."""
+
+    def __init__(
+        self,
+        settings: RoutingSettings,
+        wallet: Wallet,
+        records: Records,
+        chain: ChainReader,
+        private: ChainReader | None = None,
+        trader: Trader | None = None,
+        rng: Random | None = None,
+    ) -> None:
+        self.settings, self.records, self.chain, self.trader = settings, records, chain, trader
+        self.tokens = tokens = TokenList.load(settings, trader)
+        self.gas = GasOracle(chain)
+        self.controls = controls = Controls(records, settings.limits, tokens)
+        self.outbox = outbox = Outbox(chain, private, self.gas, records, settings)
+        self.wallets = Wallets(wallet, settings, tokens, chain, outbox, records, trader)
+        self.aggregator = Aggregator(chain, settings)
+        venues = open_venues(settings, chain, records)
+        self.reader = reader = VenueReader(chain, venues, tokens, self.gas, settings.limits)
+        self._on_chain = ChainExecutor(chain, reader, self.aggregator, outbox, self.wallets)
+        executors: dict[Place, PartExecutor] = {"chain": self._on_chain}
+        if trader is not None and trader.genesis.exchange.chain_id == settings.chain_id:
+            self.add_venue(outcry := OutcryVenue(trader, tokens))
+            executors["outcry"] = OutcryExecutor(outcry, records)
+        if settings.safe is not None:
+            executors["safe"] = SafeExecutor(self._on_chain, records, settings)
+        self._controller = SwapController(
+            chain=chain,
+            reader=reader,
+            wallets=self.wallets,
+            outbox=outbox,
+            executors=executors,
+            controls=controls,
+            records=records,
+            rng=rng or SystemRandom(),
+            retry_s=settings.retry_s,
+        )
+
+    @classmethod
+    @asynccontextmanager
+    async def connect(
+        cls,
+        settings: RoutingSettings,
+        wallet: Wallet,
+        folder: Path | str,
+        *,
+        trader: Trader | None = None,
+        clock: Callable[[], float] = time.time,
+        rng: Random | None = None,
+    ) -> AsyncIterator[Self]:
+        """Swap with a wallet, and keep the records in `folder`. With a `trader`, Outcry is one of
+        the venues. `clock` and `rng` are for tests.
+        """
+
+        def reader(endpoints: Sequence[str]) -> ChainReader:
+            return ChainReader(Rpc(endpoints, settings.chain_id), settings.chain_id, clock)
+
+        records = Records(Path(folder, f"{settings.chain_id}-{wallet.address}"))
+        chain = reader(settings.endpoints)
+        private = reader(settings.private_endpoints) if settings.private_endpoints else None
+        try:
+            yield cls(settings, wallet, records, chain, private, trader, rng)
+        finally:
+            with trio.CancelScope(shield=True):
+                for one in filter(None, (chain, private)):
+                    await one.rpc.aclose()
+
+    def add_venue(self, venue: Venue) -> None:
+        """Route over a further venue, such as one made from `venues/template.py`."""
+        self.reader.venues[venue.name] = venue
+
+    async def price(self, token: ChainToken, unit: ChainToken) -> float | None:
+        """The units of `unit` that one unit of `token` is worth; None if no pools connect them."""
+        pair = self.tokens.pooled(token), self.tokens.pooled(unit)
+        if pair[0] == pair[1]:
+            return 1.0
+        pools, _ = await self.reader.pools(pair, await self.chain.head())
+        return SplitRouter(pools).price(*pair)
+
+    async def quote(self, intent: Intent) -> SwapQuote:
+        """The best route for the whole amount at once. Errors: `InvalidIntent`, `NoLiquidity`."""
+        terms = intent.terms(self.tokens)
+        snapshot = await self.reader.snapshot(terms)
+        route = snapshot.route(terms.amount, await self.wallets.funds(terms, snapshot.block))
+        if needs_approvals := await self.needs_approvals(terms.sell, route.sold):
+            snapshot = snapshot.on_chain()
+            route = snapshot.route(terms.amount)
+        exact, quoted = terms.sides(route.sold, route.bought)
+        amount = min(exact, terms.amount)  # Outcry trades whole lots
+        limits = [] if terms.limit is None else [Fraction(terms.limit * amount, terms.amount)]
+        gas_wei = route.gas * snapshot.gas_wei
+        singles = [snapshot.only(name).search(terms.amount) for name in self.reader.venues]
+        return SwapQuote(
+            terms=terms,
+            order=terms.order(amount, terms.with_slippage(quoted), *limits),
+            route=route,
+            block=snapshot.block,
+            impact_ppm=impact_ppm(route),
+            gas_wei=gas_wei,
+            gas_cost=None if snapshot.coin_price is None else round(gas_wei * snapshot.coin_price),
+            single=snapshot.best(singles),
+            skipped=snapshot.skipped,
+            needs_approvals=needs_approvals,
+        )
+
+    async def needs_approvals(self, token: ChainToken, amount: int) -> bool:
+        """Whether selling so much is the Safe's matter. It is if the token has no price."""
+        if (safe := self.settings.safe) is None:
+            return False
+        unit = self.tokens.find(safe.token)
+        price = await self.price(token, unit)
+        return price is None or amount * Fraction(price) > unit.units(safe.above)
+
+    async def dry_run(self, quote: SwapQuote) -> SimulatedSwap | None:
+        """Check a swap, and simulate its part on the chain; nothing is signed. None if it has no
+        such part, or if its addresses get their money later, or only need it for a slice.
+        """
+        await self._check(quote)
+        order = split(quote.terms, quote.order, quote.route).get("chain")
+        if order is None:
+            return None
+        snapshot = await self.reader.snapshot(quote.terms)
+        payer = await self._holder(quote, snapshot, order.sold_max)
+        if payer is None:
+            return None
+        expires_s = int(self.chain.now_s()) + VALID_S
+        return await self._on_chain.simulate(snapshot, order, payer, expires_s)
+
+    async def swap(
+        self, quote: SwapQuote, *, swap_id: str = "", progress: SwapProgress = lambda _: None
+    ) -> Swap:
+        """Carry out a quote. The result's `state` says whether all has traded. If there is a swap
+        with this `swap_id` already, that one goes on instead.
+
+        Errors: `LimitExceeded`, `BalanceTooLow`, and those of `resume`.
+        """
+        swap_id = swap_id or secrets.token_hex(6)
+        if not _SWAP_ID.fullmatch(swap_id):
+            raise faults.InvalidIntent("not an id; use up to 64 small letters, digits, - and _")
+        async with self.records.lock(f"swaps/{swap_id}"):
+            swap = self.records.get(f"swaps/{swap_id}", Swap) or await self._begin(swap_id, quote)
+            await self._controller.run(swap, progress)
+        return swap
+
+    async def resume(self, swap_id: str, *, progress: SwapProgress = lambda _: None) -> Swap:
+        """Go on with a swap whose program has ended.
+
+        Errors: `UnknownSwap`; `AlreadyRunning`, `SwapsPaused` and `OutcomeUnknown` leave it open.
+        """
+        async with self.records.lock(f"swaps/{self.status(swap_id).id}"):
+            swap = self.status(swap_id)
+            await self._controller.run(swap, progress)
+        return swap
+
+    async def stop(self, swap_id: str, *, progress: SwapProgress = lambda _: None) -> Swap:
+        """Let a swap sign nothing more, and wait for what it has signed. If another program runs
+        the swap, that one waits, and the result is still open.
+        """
+        self.controls.stop(self.status(swap_id))
+        with suppress(faults.AlreadyRunning):
+            await self.resume(swap_id, progress=progress)
+        return self.status(swap_id)
+
+    def status(self, swap_id: str) -> Swap:
+        """A swap as it was last stored. Errors: `UnknownSwap`."""
+        if _SWAP_ID.fullmatch(swap_id) and (swap := self.records.get(f"swaps/{swap_id}", Swap)):
+            return swap
+        raise faults.UnknownSwap(f"there is no swap {swap_id[:64]!r}")
+
+    def swaps(self) -> list[Swap]:
+        """All swaps, the oldest first."""
+        return sorted(map(self.status, self.records.names("swaps")), key=lambda one: one.begun_s)
+
+    async def _begin(self, swap_id: str, quote: SwapQuote) -> Swap:
+        await self._check(quote)
+        begun_s = int(self.chain.now_s())
+        return Swap(
+            id=swap_id,
+            terms=quote.terms,
+            order=quote.order,
+            quoted_sold=quote.route.sold,
+            quoted_bought=quote.route.bought,
+            needs_approvals=quote.needs_approvals,
+            begun_s=begun_s,
+            times_s=slice_times(quote.terms, begun_s, self._controller.rng),
+        )
+
+    async def _check(self, quote: SwapQuote) -> None:
+        """Refuse a swap that could not go to its end."""
+        self.controls.check_quote(quote)
+        terms, head = quote.terms, await self.chain.head()
+        if order := split(terms, quote.order, quote.route).get("chain"):
+            self.outbox.endpoints(LEVELS[terms.protection].is_private)
+            await self.aggregator.verify(head)
+            if not quote.needs_approvals:
+                await self.wallets.check(terms, order.sold_max, head)
+
+    async def _holder(self, quote: SwapQuote, snapshot: VenueSnapshot, amount: int) -> bytes | None:
+        if quote.needs_approvals and self.settings.safe is not None:
+            return parse_address(self.settings.safe.address)
+        return await self.wallets.holder(quote.terms, amount, snapshot.block)

@@ -1,0 +1,1 @@
+"""Exchanges behind one interface: see `base`, and `template` for a new one."""
