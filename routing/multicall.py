@@ -41,12 +41,13 @@ async def call_many(
     return answers
 
 
-async def read_words(
-    chain: ChainReader, block: EvmBlock, calls: Mapping[K, ContractCall], least: int = 1
-) -> dict[K, list[int]]:
-    """The words of those answers that have at `least` so many."""
-    answers = zip(calls, await call_many(chain, block, list(calls.values())), strict=True)
-    return {key: words_of(one) for key, one in answers if one and len(one) >= least * WORD_BYTES}
+async def read_groups(
+    chain: ChainReader, block: EvmBlock, groups: Mapping[K, Sequence[ContractCall]]
+) -> dict[K, list[list[int]]]:
+    """The words of each answer in each group; none for a view that fails."""
+    calls = list(dict.fromkeys(call for group in groups.values() for call in group))
+    found = dict(zip(calls, await call_many(chain, block, calls), strict=True))
+    return {key: [words_of(found[call] or b"") for call in groups[key]] for key in groups}
 
 
 def view(contract: bytes, signature: str, *arguments: int | bytes) -> ContractCall:
@@ -64,6 +65,12 @@ def to_word(value: int | bytes) -> bytes:
 def words_of(data: bytes) -> list[int]:
     """Data as unsigned words."""
     return [int.from_bytes(data[at : at + WORD_BYTES]) for at in range(0, len(data), WORD_BYTES)]
+
+
+def array_in(words: Sequence[int], result: int = 0) -> list[int]:
+    """The array that is one of a view's results, as far as the words have it."""
+    array = words[words[result] // WORD_BYTES :] if result < len(words) else []
+    return list(array[1 : 1 + array[0]]) if array else []
 
 
 def signed(word: int) -> int:

@@ -22,7 +22,8 @@ class VenueSettings(Section, frozen=True):
     factory: str
     code_hash: str
     fee_ppm: int = 3_000  # of a fork of Uniswap v2
-    first_block: int = 0
+    first_block: int = 0  # of a search for Balancer's pools by events; 0: by the factory's nonces
+    code_gaps: tuple[Annotated[int, Meta(ge=0)], ...] = ()  # offsets of words hashed as zeros
 
 
 class SwapLimits(Section, frozen=True):

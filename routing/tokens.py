@@ -18,7 +18,7 @@ from outcry.primitives.text.human_text import harmless
 from outcry.primitives.text.text_files import TextUnreadable, parse_json_as, read_text
 from outcry.primitives.text.wording import listed, quoted, suggestion
 from outcry.routing.chain import ChainReader, EvmBlock
-from outcry.routing.multicall import read_words, view
+from outcry.routing.multicall import read_groups, view
 from outcry.routing.settings import RoutingSettings
 from outcry.routing.venues.deployments import ListEntry, known_chain
 from outcry.routing.venues.faults import InvalidTokenList, TokenNotListed
@@ -123,12 +123,12 @@ class TokenList:
 
     async def verify(self, chain: ChainReader, block: EvmBlock, *tokens: ChainToken) -> None:
         """Compare decimals with those that the contracts state. Errors: `InvalidTokenList`."""
-        calls = {
-            t: view(t.address, "decimals()") for t in tokens if t.address not in self._verified
-        }
-        for token, words in (await read_words(chain, block, calls)).items():
-            _check_decimals(token, words[0], "its contract")
-            self._verified.add(token.address)
+        new = [token for token in tokens if token.address not in self._verified]
+        calls = {token: [view(token.address, "decimals()")] for token in new}
+        for token, [words] in (await read_groups(chain, block, calls)).items():
+            if words:  # ERC-20 does not require the function
+                _check_decimals(token, words[0], "its contract")
+                self._verified.add(token.address)
 
 
 def _check_decimals(token: ChainToken, decimals: int, source: str) -> None:

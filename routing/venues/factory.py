@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 from outcry.client.wallet import parse_address
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing.chain import ChainReader, EvmBlock, EvmLog, from_hex, to_hex
-from outcry.routing.multicall import address_in, read_words, view
+from outcry.routing.multicall import WORD_BYTES, address_in, read_groups, view
 from outcry.routing.records import Records
 from outcry.routing.settings import VenueSettings
 from outcry.routing.venues.base import Venue, VenuePool
@@ -65,14 +65,16 @@ class FactoryVenue(Venue):
         self, block: EvmBlock, signature: str, keys: Sequence[tuple[Any, ...]]
     ) -> dict[bytes, tuple[Any, ...]]:
         """The pools that a function of the factory names, each with its arguments."""
-        calls = {key: view(self.factory, signature, *key) for key in keys}
-        found = await read_words(self.chain, block, calls)
-        return {address_in(words[0]): key for key, words in found.items() if words[0]}
+        calls = {key: [view(self.factory, signature, *key)] for key in keys}
+        found = await read_groups(self.chain, block, calls)
+        return {address_in(words[0]): key for key, [words] in found.items() if any(words)}
 
     async def _verify(self, block: EvmBlock) -> None:
         if self._is_verified:
             return
         code = await self.chain.code(block, self.factory)
+        for start in self.settings.code_gaps:
+            code = code[:start] + bytes(len(code[start:][:WORD_BYTES])) + code[start:][WORD_BYTES:]
         if keccak(code) != from_hex(self.settings.code_hash):
             found = f"the unexpected code hash {to_hex(keccak(code))}" if code else "no code"
             raise UnexpectedFactory(f"the factory of {self.name} has {found}")

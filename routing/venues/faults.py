@@ -24,4 +24,4 @@ class UnexpectedFactory(ClientFault, code="E582"):
 class DiscoveryUnfinished(ClientFault, code="E583"):
     """The search for a venue's pools has not reached the newest block yet."""
 
-    advice = "ask again, which continues it, or set the venue's first_block in routing.toml"
+    advice = "ask again, which continues the search"

@@ -5,11 +5,16 @@ from collections.abc import Callable
 from outcry.routing.chain import ChainReader
 from outcry.routing.records import Records
 from outcry.routing.settings import RoutingSettings, VenueSettings
+from outcry.routing.venues.balancer import BalancerStable, BalancerWeighted
 from outcry.routing.venues.base import Venue
 from outcry.routing.venues.uniswap_v2 import UniswapV2
+from outcry.routing.venues.uniswap_v3 import UniswapV3
 
 KINDS: dict[str, Callable[[VenueSettings, ChainReader, Records], Venue]] = {
     "uniswap-v2": UniswapV2,
+    "uniswap-v3": UniswapV3,
+    "balancer-weighted": BalancerWeighted,
+    "balancer-stable": BalancerStable,
 }
 
 

@@ -7,7 +7,7 @@ from math import sqrt
 from outcry.client.evm.chain import BALANCE_OF
 from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.routing.chain import EvmBlock, EvmLog
-from outcry.routing.multicall import read_words, view, words_of
+from outcry.routing.multicall import read_groups, view, words_of
 from outcry.routing.venues.base import PoolCall, PriceRange, SwapInterface, VenuePool
 from outcry.routing.venues.factory import FactoryVenue
 
@@ -36,7 +36,7 @@ class ProductPool(VenuePool):
         net = amount * (PPM - self.fee_ppm)
         return net * self.reserves[1 - side] // (self.reserves[side] * PPM + net)
 
-    def gas(self, side: int, amount: int) -> int:
+    def gas(self, side: int, amount: int) -> int:  # noqa: ARG002
         return SWAP_GAS
 
     def ranges(self, side: int) -> Sequence[PriceRange]:
@@ -53,15 +53,17 @@ class UniswapV2(FactoryVenue):
 
     async def read_pools(self, tokens: Sequence[bytes], block: EvmBlock) -> list[VenuePool]:
         pairs = await self.look_up(block, "getPair(address,address)", [*combinations(tokens, 2)])
-        calls = {(at, at): view(at, "getReserves()") for at in pairs}
-        calls |= {(at, token): view(token, BALANCE_OF, at) for at in pairs for token in pairs[at]}
-        found, pools = await read_words(self.chain, block, calls), list[VenuePool]()
-        for at, pair in pairs.items():
-            reserves = [*found.get((at, at), [0]), 0][:2]
-            balances = [found.get((at, token), [0])[0] for token in pair]
-            # A pair with less than its reserves, as after a rebase, does not pay by them.
-            if all(0 < reserves[side] <= balances[side] <= RESERVE_MAX for side in (0, 1)):
-                pools.append(ProductPool(self.name, at, pair, reserves, self.settings.fee_ppm))
+        calls = {
+            at: [view(at, "getReserves()"), *(view(token, BALANCE_OF, at) for token in pair)]
+            for at, pair in pairs.items()
+        }
+        pools, fee_ppm = list[VenuePool](), self.settings.fee_ppm
+        for at, answers in (await read_groups(self.chain, block, calls)).items():
+            match answers:
+                case [x, y, *_], [held_x, *_], [held_y, *_]:
+                    # A pair with less than its reserves, as after a rebase, does not pay by them.
+                    if 0 < x <= held_x < RESERVE_MAX and 0 < y <= held_y < RESERVE_MAX:
+                        pools.append(ProductPool(self.name, at, pairs[at], (x, y), fee_ppm))
         return pools
 
     def traded(self, log: EvmLog, token: bytes, pools: Mapping[bytes, VenuePool]) -> int:
