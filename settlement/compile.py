@@ -21,8 +21,8 @@ EVM_VERSION = "prague"
 ROOM = Path(__file__).parent
 
 
-def compile_contract(source: Path) -> Artifact:
-    """The artifact of one `.vy` file, with the modules beside it and those of this package.
+def compiler_output(source: Path, *formats: str) -> dict[str, Any]:
+    """What vyper makes of one `.vy` file, with the modules beside it and those of this package.
 
     Errors: `CompilerMissing`; vyper's own exceptions for a source that does not compile.
     """
@@ -37,13 +37,18 @@ def compile_contract(source: Path) -> Artifact:
         raise CompilerMissing(f"vyper is {vyper.__version__}, not {COMPILER_VERSION}")
     bundle: Any = FilesystemInputBundle  # untyped
     # A relative path keeps the place of the checkout out of whatever the compiler records.
-    output = compile_code(
+    return compile_code(
         source.read_text(encoding="utf-8"),
         contract_path=source.name,
         input_bundle=bundle([ROOM / "contracts", source.parent]),  # the last one goes first
-        output_formats=["abi", "bytecode"],
+        output_formats=formats,
         settings=Settings(evm_version=EVM_VERSION),
     )
+
+
+def compile_contract(source: Path) -> Artifact:
+    """The artifact of one `.vy` file. Errors: those of `compiler_output`."""
+    output = compiler_output(source, "abi", "bytecode")
     return Artifact(
         contract=source.stem,
         compiler=f"vyper {COMPILER_VERSION}",

@@ -1,0 +1,1 @@
+"""The contracts of swaps in Vyper, and the calls of them."""

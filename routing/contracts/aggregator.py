@@ -1,0 +1,130 @@
+"""Writes and reads the calls of `Aggregator.vy`, and reads its event."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from fractions import Fraction
+from typing import Any, NamedTuple
+
+from outcry.client.evm.chain import COIN
+from outcry.client.faults import NodeMisbehaved
+from outcry.primitives.evm.anchors import keccak, word
+from outcry.primitives.evm.calldata import SELECTOR_BYTES, calldata
+from outcry.routing.chain import ChainReader, ContractCall, EvmLog, decoded, from_hex
+from outcry.routing.contracts.deployment import SharedContract
+from outcry.routing.contracts.faults import NotASwap
+from outcry.routing.intent import SwapOrder
+from outcry.routing.router.route import SwapRoute
+from outcry.routing.settings import RoutingSettings
+
+_HOP = "uint8,address,uint256,address,address,uint256,uint256"
+_SWAP = f"address,address,uint256,uint256,uint256,address,uint256,({_HOP})[]"
+_EVENT = "address,address,address,uint256,uint256,uint256"
+SWAPPED = keccak(f"Swapped(address,{_EVENT})".encode())  # the second topic is the payer
+
+
+class HopCall(NamedTuple):
+    """A `PoolCall` that sells `part / whole` of what the swap holds of `sell` at its turn."""
+
+    interface: int
+    contract: bytes
+    parameter: int
+    sell: bytes
+    buy: bytes
+    part: int = 1
+    whole: int = 1
+
+
+class SwapCall(NamedTuple):
+    """The arguments of a swap. It sells `amount`, and more only to reach `bought_min`."""
+
+    sell: bytes
+    buy: bytes
+    amount: int
+    sold_max: int
+    bought_min: int
+    receiver: bytes
+    expires_s: int
+    hops: tuple[HopCall, ...]
+
+    @classmethod
+    def decode(cls, data: bytes) -> "SwapCall":
+        """The swap in a transaction's data. Errors: `NotASwap`."""
+        with suppress(NodeMisbehaved):
+            values = _plain(decoded(_SWAP, data[SELECTOR_BYTES:]))
+            values[-1] = tuple(HopCall(*_plain(hop)) for hop in values[-1])
+            if (swap := cls(*values)).encode() == data:
+                return swap
+        raise NotASwap("the data is not a swap through the aggregator")
+
+    def encode(self) -> bytes:
+        """The data of its transaction."""
+        return calldata(f"swap({_SWAP})", *self)
+
+    def at(self, aggregator: bytes) -> ContractCall:
+        """The call. If it sells the coin, it pays `sold_max` and gets the rest back."""
+        return ContractCall(aggregator, self.encode(), self.sold_max if self.sell == COIN else 0)
+
+
+class SwapEvent(NamedTuple):
+    """What a payer's balance has lost in a swap, and what the receiver's has gained."""
+
+    receiver: bytes
+    sell: bytes
+    buy: bytes
+    sold: int
+    bought: int
+    expires_s: int
+
+    @classmethod
+    def parse(cls, log: EvmLog) -> "SwapEvent":
+        """The event in a log with the topic `SWAPPED`. Errors: `NodeMisbehaved`."""
+        return cls(*_plain(decoded(_EVENT, log.data)))
+
+
+class Aggregator(SharedContract):
+    """The contract that trades a whole route in one transaction."""
+
+    def __init__(self, chain: ChainReader, settings: RoutingSettings) -> None:
+        super().__init__(chain, "Aggregator", settings.aggregator)
+
+    def swap(
+        self, order: SwapOrder, route: SwapRoute, receiver: bytes, expires_s: int
+    ) -> ContractCall:
+        """The call that trades a route on the chain, within the bounds of an order."""
+        return SwapCall(
+            sell=order.sell.address,
+            buy=order.buy.address,
+            amount=route.sold,
+            sold_max=order.sold_max,
+            bought_min=order.bought_min,
+            receiver=receiver,
+            expires_s=expires_s,
+            hops=tuple(_hop_calls(route)),
+        ).at(self.address)
+
+    def result(self, logs: Iterable[EvmLog], payer: bytes) -> tuple[int, int]:
+        """What a payer has sold and bought in a transaction. Errors: `NodeMisbehaved`."""
+        for log in logs:
+            if (log.address, *log.topics) == (self.address, SWAPPED, word(payer)):
+                event = SwapEvent.parse(log)
+                return event.sold, event.bought
+        raise NodeMisbehaved("the EVM endpoint", "a swap's receipt without its event")
+
+
+def _hop_calls(route: SwapRoute) -> Iterator[HopCall]:
+    """Exact fractions: unchanged pools get the quoted amounts, and a token's last hop takes all."""
+    held = Counter[bytes]()
+    for hop in route.hops:
+        held[hop.sell] += hop.sold
+    for hop in route.hops:
+        if hop.pool.call is None:
+            raise ValueError("a part of the route is not on the chain")
+        share = Fraction(hop.sold, held[hop.sell])
+        held[hop.sell] -= hop.sold
+        yield HopCall(*hop.pool.call, hop.sell, hop.buy, *share.as_integer_ratio())
+
+
+def _plain(values: Iterable[Any]) -> list[Any]:
+    """Decoded values, with addresses as bytes."""
+    return [from_hex(one) if isinstance(one, str) else one for one in values]
