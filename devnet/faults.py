@@ -40,6 +40,7 @@ RemoteFault
     PriceNotGood      E937  a market had no good price in time
     MoneyMissing      E938  the money does not add up, or the nodes have different roots
     SteeringRefused   E939  see `devnet.steering`
+    OutsidePoolsFailed E599  the chain has not taken the pools for swaps
 """
 
 from pathlib import Path
@@ -345,3 +346,9 @@ class ProcessesInvalid(DevnetFault, code="E884"):
     """`OUTCRY_DEVNET_PROCESSES` is no number of processes that a validator can have."""
 
     advice = "set it to 1 or 2, or remove it"
+
+
+class OutsidePoolsFailed(DevnetFault, code="E599"):
+    """The development chain has not taken the pools for swaps."""
+
+    advice = "read evm/evm.log in the network's directory, then repeat outcry devnet up"

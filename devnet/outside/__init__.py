@@ -1,0 +1,1 @@
+"""Exchanges beside Outcry on a development chain, so that swaps have somewhere to go."""
