@@ -55,6 +55,14 @@ class VenuePool(ABC):
     def ranges(self, side: int) -> Sequence[PriceRange]:
         """An approximation of `quote` for the search, best prices first."""
 
+    def takes(self, _side: int, amount: int, /) -> int:
+        """How much of an amount it would trade: less than all if it trades whole lots."""
+        return amount
+
+    def offers(self, side: int) -> Sequence[PriceRange]:
+        """Its `ranges` for a trader with unlimited funds, which give tokens their prices."""
+        return self.ranges(side)
+
 
 class Venue(ABC):
     """An exchange."""
