@@ -1,0 +1,143 @@
+"""Chooses the pools of a split: those that fit into one transaction, and earn their gas."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from math import ceil, inf
+
+from outcry.routing.router.flows import FlowProblem, FlowSplit
+from outcry.routing.router.graph import PoolEdge, conflicts, connecting
+from outcry.routing.router.plans import UNITS_MAX, RouteRequest
+from outcry.routing.router.route import TRANSACTION_GAS
+
+TOLL_MAX = 0.5
+DOUBT_FACTOR = 3  # an edge whose surplus is so many times its gas stays without a trial
+FITTINGS_MAX = 64  # rounds of making a split smaller; then only single paths remain
+
+
+class PoolSelection:
+    """The search for one order's split. `prices` are rough, and in the bought token."""
+
+    def __init__(
+        self, request: RouteRequest, edges: Sequence[PoolEdge], prices: Mapping[bytes, float]
+    ) -> None:
+        self._request, self._edges = request, edges
+        self._prices = {token: price / prices[request.ends[1]] for token, price in prices.items()}
+        self._gas_price = request.gas_price * self._prices[request.buy]
+
+    def splits(self) -> Iterator[FlowSplit]:
+        """The splits that are worth exact quotes."""
+        # No pool gets more than the whole order, so gas takes at least this share of what it gets.
+        worth = self._request.amount * self._prices[self._request.ends[0]]
+        tolls = {edge: edge.gas * self._gas_price / worth for edge in self._edges}
+        split = self._solve_tradable(self._edges, self._prices, tolls)
+        split = self._fit(self._solve(split.flows, split.prices))
+        if not split.is_balanced:
+            return
+        yield (split := self._prune(split))
+        tolls = {
+            edge: (gas - edge.gas) * self._gas_price / split.flows[edge].worth
+            for edge, gas in _gas(split).items()
+        }
+        if any(tolls.values()):  # it may pay to cross fewer ticks
+            yield self._solve(split.flows, split.prices, tolls)
+
+    def losses(self, edges: Sequence[PoolEdge]) -> list[float]:
+        """For each edge, by which share the price over the others is worse; 1 without a price."""
+        whole = self._solve(edges, self._prices)
+        splits = (self._solve(_without(edges, [edge]), whole.prices) for edge in edges)
+        return [
+            max(0.0, 1 - (rest.value / whole.value) ** self._request.sign)
+            if rest.is_balanced and 0 < rest.value * whole.value < inf
+            else 1.0
+            for rest in splits
+        ]
+
+    def _solve(
+        self,
+        edges: Iterable[PoolEdge],
+        prices: dict[bytes, float],
+        tolls: Mapping[PoolEdge, float] | None = None,
+        floor: float = -inf,
+    ) -> FlowSplit:
+        edges = connecting(list(edges), self._request.sell, self._request.buy)
+        if not edges:
+            return FlowSplit(-inf, prices, {}, is_balanced=False)
+        shares = [min(tolls[edge], TOLL_MAX) for edge in edges] if tolls else []
+        split = FlowProblem(self._request, edges, shares).solve(prices, floor)
+        return split if split.is_balanced else split._replace(prices=prices)
+
+    def _solve_tradable(
+        self,
+        edges: Sequence[PoolEdge],
+        prices: dict[bytes, float],
+        tolls: Mapping[PoolEdge, float] | None = None,
+    ) -> FlowSplit:
+        """A split without conflicts, in which each pool pays for its input."""
+        while True:
+            split = self._solve(edges, prices, tolls)
+            largest_first = sorted(split.flows, key=lambda edge: -split.flows[edge].worth)
+            unusable = list(conflicts(largest_first)) or [
+                edge
+                for edge, sold in _inputs(split).items()
+                if not edge.pool.quote(edge.side, edge.pool.takes(edge.side, sold))
+            ]
+            if not unusable:
+                return split
+            edges, prices = _without(edges, unusable), split.prices
+
+    def _fit(self, split: FlowSplit) -> FlowSplit:
+        """Give up the edges or ticks that bring least, until one transaction holds the rest."""
+        request = self._request
+        spare = [edge for edge in self._edges if {edge.sell, edge.buy} == {*request.ends}]
+        for _ in range(FITTINGS_MAX):
+            gas = _gas(split)
+            if not split.is_balanced or self._fits(gas):
+                break
+            spare = _without(spare, gas)
+            heavy = max(gas, key=gas.__getitem__)
+            if gas[heavy] - heavy.gas > request.gas_max / 3 and len(heavy.ranges) > 1:
+                shorter = replace(heavy, ranges=heavy.ranges[: len(heavy.ranges) * 3 // 4])
+                edges = [*_without(gas, [heavy]), shorter]
+            else:
+                edges = _weakest_first(split, gas)[max(1, (len(gas) - request.hops_max) // 2) :]
+            split = self._solve_tradable(edges + spare, split.prices)
+        return split
+
+    def _prune(self, split: FlowSplit) -> FlowSplit:
+        """Try to do without each doubtful edge, the weakest first."""
+        gas, tried = _gas(split), set[PoolEdge]()
+        while untried := _without(_weakest_first(split, gas), tried):
+            tried.add(edge := untried[0])
+            saving_max = DOUBT_FACTOR * gas[edge] * self._gas_price
+            if split.flows[edge].surplus >= saving_max:
+                break
+            trial = self._solve(_without(gas, [edge]), split.prices, floor=split.value - saving_max)
+            if trial.is_balanced and self._fits(less := _gas(trial)):
+                saving = (_total(gas) - _total(less)) * self._gas_price
+                if trial.value + saving > split.value:
+                    split, gas = trial, less
+        return split
+
+    def _fits(self, gas: Mapping[PoolEdge, int]) -> bool:
+        return len(gas) <= self._request.hops_max and _total(gas) <= self._request.gas_max
+
+
+def _inputs(split: FlowSplit) -> dict[PoolEdge, int]:
+    return {edge: ceil(min(flow.sold, UNITS_MAX)) for edge, flow in split.flows.items()}
+
+
+def _gas(split: FlowSplit) -> dict[PoolEdge, int]:
+    return {edge: edge.pool.gas(edge.side, sold) for edge, sold in _inputs(split).items()}
+
+
+def _total(gas: Mapping[PoolEdge, int]) -> int:
+    return TRANSACTION_GAS + sum(gas.values()) if any(edge.pool.call for edge in gas) else 0
+
+
+def _weakest_first(split: FlowSplit, gas: Mapping[PoolEdge, int]) -> list[PoolEdge]:
+    return sorted(gas, key=lambda edge: split.flows[edge].surplus / gas[edge] if gas[edge] else inf)
+
+
+def _without(edges: Iterable[PoolEdge], unwanted: Iterable[PoolEdge]) -> list[PoolEdge]:
+    excluded = set(unwanted)
+    return [edge for edge in edges if edge not in excluded]
