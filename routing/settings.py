@@ -7,6 +7,8 @@ from msgspec import Meta, field
 
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 
+ROTATING_ITEMS_MAX = 200  # addresses of a wallet; a search looks at all of them
+
 Percent = Annotated[float, Meta(ge=0, le=100)]
 
 
@@ -49,7 +51,7 @@ class SafeSettings(Section, frozen=True):
 class WalletSettings(Section, frozen=True):
     """The addresses that trade, and who signs for the main one."""
 
-    addresses: Annotated[int, Meta(ge=1, le=200)] = 5
+    addresses: Annotated[int, Meta(ge=1, le=ROTATING_ITEMS_MAX)] = 5
     rotation: Literal["trade", "day", "strategy"] = "trade"
     signer: str = ""
     signer_address: str = ""

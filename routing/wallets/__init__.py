@@ -1,0 +1,1 @@
+"""The addresses of one recovery phrase: their keys, their money, and which one trades."""
