@@ -336,6 +336,7 @@ class WrongChain(ClientFault, code="E454"):
             f"the EVM endpoint serves chain {found}, the network's money is on chain {expected}; "
             "name an endpoint of that chain in --evm or OUTCRY_EVM"
         )
+        self.found = found
 
 
 class KeysUnproven(ClientFault, code="E492"):

@@ -1,0 +1,1 @@
+"""The commands for swaps over Outcry and outside exchanges."""
