@@ -5,13 +5,13 @@ A contract that reverts, burns gas or answers at length spoils only its own answ
 
 from collections.abc import Mapping, Sequence
 from functools import cache
-from importlib.resources import files
 from typing import TypeVar
 
 from outcry.client.faults import NodeMisbehaved
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata, selector
-from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, decoded, from_hex
+from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, decoded
+from outcry.routing.contracts.artifacts import bytecode
 
 CALLS_ITEMS_MAX = 256  # in one request, as in Multicall.vy; the rest follows in the next
 WORD_BYTES = 32
@@ -19,7 +19,6 @@ WORD_BYTES = 32
 K = TypeVar("K")
 
 _READER = keccak(b"outcry/multicall")[:20]
-_CODE = from_hex(files("outcry.routing").joinpath("contracts/Multicall.hex").read_text())
 _selector = cache(selector)
 
 
@@ -33,7 +32,7 @@ async def call_many(
     while batch := calls[len(answers) : len(answers) + CALLS_ITEMS_MAX]:
         packed = b"".join(call.to + len(call.data).to_bytes(12) + call.data for call in batch)
         request = ContractCall(_READER, calldata("read(bytes)", packed))
-        data = await chain.call(block, request, codes={_READER: _CODE})
+        data = await chain.call(block, request, codes={_READER: bytecode("Multicall").runtime})
         found = decoded("bytes[]", data)[0] if data else ()
         if not 0 < len(found) <= len(batch):
             raise NodeMisbehaved("the EVM endpoint", "no support for eth_call with overrides")

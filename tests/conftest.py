@@ -47,6 +47,7 @@ EXTRAS = {
     "kubo": ROOT / ".extras" / "kubo" / "bin" / "ipfs",
     "promtool": PROMTOOL,
     "uniswap": ROOT / ".extras" / "uniswap" / "node_modules" / "@uniswap" / "v3-core",
+    "venues": ROOT / ".extras" / "venues" / "node_modules",
 }
 
 CLUSTERS = ("clusters 1", "clusters 2")

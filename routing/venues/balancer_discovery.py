@@ -68,7 +68,7 @@ class PoolDiscovery:
 
     async def _created(self, span: range) -> list[bytes]:
         if not self._first_block:
-            return [_created_at(self._factory, nonce) for nonce in span]
+            return [created_at(self._factory, nonce) for nonce in span]
         where = {"address": to_hex(self._factory), "topics": [event_topic("PoolCreated(address)")]}
         logs = await self._chain.logs(where, span[0], span[-1])
         return [to_word(topic)[-20:] for log in logs for topic in log.topics[1:]]
@@ -84,7 +84,7 @@ class PoolDiscovery:
         return {key: list(map(address_in, array_in(words))) for key, [words] in found.items()}
 
 
-def _created_at(creator: bytes, nonce: int) -> bytes:
+def created_at(creator: bytes, nonce: int) -> bytes:
     """The address that CREATE gives: from the RLP of both, for a nonce above 0."""
     digits = nonce.to_bytes((nonce.bit_length() + 7) // 8)
     fields = b"\x94" + creator + (digits if nonce < 0x80 else bytes([0x80 + len(digits)]) + digits)
