@@ -22,7 +22,7 @@ import httpx
 import psutil
 
 from outcry.devnet import processes
-from outcry.devnet.faults import ClusterRunning, ProcessDied, UnknownNode
+from outcry.devnet.faults import ClusterRunning, OutsidePoolsFailed, ProcessDied, UnknownNode
 from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.devnet.wiring import DIRECT, Wiring, forced_processes, write_configs
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
@@ -104,6 +104,8 @@ class Cluster:
             self._repair_ports()
         else:
             self._create(plan)
+        if plan.has_outside_pools:
+            self._open_outside_pools()
 
     def start_nodes(self) -> None:
         """Start all nodes; returns when all answer. Errors: `ProcessDied`, `NotReadyInTime`."""
@@ -143,6 +145,19 @@ class Cluster:
         self._state = creation.create(self.layout, plan, self._state.evm)
         self._state.evm_pid = evm_pid
         self.layout.save(self._state)
+
+    def _open_outside_pools(self) -> None:
+        """The network itself does not need them, so it starts even if this fails."""
+        from outcry.devnet.outside.chain import DevChain
+        from outcry.devnet.outside.pools import open_pools
+
+        self._progress("opening outside pools for swaps")
+        tokens = {symbol: bytes.fromhex(at[2:]) for symbol, at in self.state.tokens.items()}
+        try:
+            with DevChain(self.state.evm) as chain:
+                open_pools(chain, tokens, self.layout.routing)
+        except OutsidePoolsFailed as fault:
+            self._progress(f"going on without outside pools: {fault}")
 
     def refresh(self) -> None:
         """Learn of nodes that another process added to the cluster."""

@@ -5,6 +5,7 @@ devnet-state/
   genesis.json
   passphrase           of all keystores; this is a development network
   steering.json        what simulated prices obey, if anybody has steered them
+  routing.toml         the settings of swaps over the outside pools; tokens.json lists their tokens
   evm/                 the chain's state
   nodes/v0/            config.toml, directory.toml, keys.json, data/, node.log
   traders/alice.json   funded accounts with their EVM keys
@@ -69,6 +70,7 @@ class Layout:
         self.genesis = self.root / "genesis.json"
         self.passphrase = self.root / "passphrase"
         self.steering = self.root / "steering.json"
+        self.routing = self.root / "routing.toml"
         self.evm = self.root / "evm"
 
     def node(self, name: str) -> Path:

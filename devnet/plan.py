@@ -23,6 +23,8 @@ class Plan:
 
     It begins with that `version` of the protocol. Perpetual markets pay funding once in
     `funding_ms`, and their insurance begins with `insurance_usd` dollars.
+
+    If it `has_outside_pools`, its chain gets them at any start at which they are missing.
     """
 
     validators: int = 5
@@ -38,3 +40,4 @@ class Plan:
     version: int = NEWEST
     funding_ms: int = MINUTE_MS
     insurance_usd: int = INSURANCE_USD
+    has_outside_pools: bool = False

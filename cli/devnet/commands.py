@@ -163,7 +163,7 @@ def up(
         say("validators, markets and epochs stay as they are; another --dir starts a new network")
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
-        plan = replace(plan, funding_ms=funding_s * 1_000)
+        plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
         cluster.up(replace(plan, silence_s=silence_s, deadline_s=deadline_s))
         _show_cluster(cluster)
         write_json(json_file, cluster.state)

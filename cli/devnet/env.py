@@ -6,6 +6,7 @@ from typing import Annotated
 import typer
 
 from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, running_cluster
+from outcry.routing.locations import SETTINGS_VARIABLE
 
 _USE = 'eval "$(outcry devnet env {})"'
 EXAMPLE = f"Example: outcry devnet env alice; to set the variables: {_USE.format('alice')}"
@@ -26,7 +27,7 @@ def env(
 ) -> None:
     """Print the variables with which this terminal trades as a funded account.
 
-    They name the network's nodes, its chain and vault, and a wallet with the account's key.
+    They name the network's nodes, chain, vault and outside pools, and the account's wallet.
     """
     from outcry.client import Wallet
 
@@ -52,6 +53,8 @@ def env(
         "OUTCRY_WALLET": str(file),
         "OUTCRY_WALLET_PASSPHRASE": _PASSPHRASE,
     }
+    if cluster.layout.routing.exists():
+        variables[SETTINGS_VARIABLE] = str(cluster.layout.routing)
     for name, value in variables.items():
         typer.echo(f"export {name}={quote(value)}")
     place = "" if directory == UP_DIRECTORY else f" --dir {quote(str(directory))}"

@@ -4,6 +4,7 @@ All addresses follow from the code. So a second run adds only what an interrupte
 """
 
 import json
+import re
 from collections import Counter
 from collections.abc import Mapping
 from pathlib import Path
@@ -39,10 +40,14 @@ POOLS = (  # the venue, the tokens, and the dollars on each side
 )
 TOKEN_LIST = "tokens.json"
 
+_ENDPOINT = re.compile(rb'(?<=endpoints = \[")http://127\.0\.0\.1:\d+')
+
 
 def open_pools(chain: DevChain, tokens: Mapping[str, bytes], file: Path) -> None:
-    """Deploy what is missing. Write a token list beside `file`, and the settings into it unless it
-    exists: it may have a trader's limits. Errors: `OutsidePoolsFailed`.
+    """Deploy what is missing. Write the settings into `file`, and a token list beside it.
+
+    A file that exists may have a trader's limits, so only the chain's port is renewed there.
+    Errors: `OutsidePoolsFailed`.
     """
     names = "TestWrappedCoin", "TestAnnouncer", "TestPair", "Aggregator", "LimitOrders"
     wrapped, announcer, pair, *_ = (chain.create(bytecode(name).creation) for name in names)
@@ -70,8 +75,8 @@ def open_pools(chain: DevChain, tokens: Mapping[str, bytes], file: Path) -> None
         ),
     )
     replace_file(file.with_name(TOKEN_LIST), _token_list(chain.chain_id, tokens).encode())
-    if not file.exists():
-        replace_file(file, _toml(settings).encode())
+    text = file.read_bytes() if file.exists() else _toml(settings).encode()
+    replace_file(file, _ENDPOINT.sub(chain.url.encode(), text))
 
 
 def _add_liquidity(
