@@ -5,6 +5,7 @@ from outcry.client.faults import (
     ChainUnreachable,
     ClientFault,
     NodeMisbehaved,
+    NodeUnreachable,
     Reverted,
 )
 
@@ -105,6 +106,7 @@ TEMPORARY = (
     ChainUnreachable,
     GasBeyondLimit,
     NodeMisbehaved,
+    NodeUnreachable,
     NoLiquidity,
     PriceBeyondLimit,
     Reverted,

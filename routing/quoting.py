@@ -16,6 +16,7 @@ from outcry.routing.router.search import SplitRouter
 from outcry.routing.settings import SwapLimits
 from outcry.routing.tokens import TokenList
 from outcry.routing.venues.base import OUTCRY, Venue, VenuePool
+from outcry.routing.venues.outcry import with_room
 
 HOP_BYTES, HOP_GAS = 200, 100_000  # of a usual hop: they turn a rollup's data fee into gas
 
@@ -154,7 +155,7 @@ class VenueReader:
             block=block,
             sell=sell,
             buy=buy,
-            pools=[pool for pool in pools if pool.venue in allowed],
+            pools=[with_room(pool, terms) for pool in pools if pool.venue in allowed],
             fees=fees,
             gas_wei=fees.base + fees.tip + data_wei,
             coin_price=SplitRouter(pools).price(self._tokens.wrapped, buy),

@@ -147,14 +147,19 @@ class Submitter:
         return other
 
     async def submit(
-        self, actions: Sequence[Action], lifetime_blocks: int, instead_of: Sent | None = None
+        self,
+        actions: Sequence[Action],
+        lifetime_blocks: int,
+        instead_of: Sent | None = None,
+        on_signed: Callable[[bytes, int, int], None] = lambda *_: None,
     ) -> Submission:
         """Sign one envelope with these actions and have it accepted.
 
         An account that has not as much free as a seal may cost still has to get out of its orders:
         what places none, or only closes a position, is sent open then, but not on the word of one
         node where there are others.
-        It takes the place of `instead_of`, which can have no effect any more.
+        It takes the place of `instead_of`, which can have no effect any more. `on_signed` gets each
+        envelope with its nonce and last valid height, before it is sent.
         Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable`, `OutcomeUnknown`,
             `ReceiptInvalid`.
         """
@@ -169,6 +174,7 @@ class Submitter:
             group = await self._group(actions, seals)
             wire = self._sign(nonce, last_valid, actions, group)
             self._note(wire, actions, lifetime_blocks, nonce, instead_of)
+            on_signed(wire, nonce, last_valid)
             try:
                 return replace(await self.deliver(wire, last_valid), actions=len(actions))
             except faults.RefusedByNode as fault:

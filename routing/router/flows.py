@@ -2,8 +2,7 @@
 
 At any prices of the tokens, each pool trades until its marginal rate is their ratio. The order's
 worth plus the pools' surplus is convex in the prices, and least where the flows of every token
-balance. Those flows are the best split. Source: Diamandis, Resnick, Chitra and Angeris, "An
-Efficient Algorithm for Optimal Routing Through Constant Function Market Makers", section 2.
+balance. Those flows are the best split.
 """
 
 from collections.abc import Mapping, Sequence

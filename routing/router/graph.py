@@ -15,6 +15,7 @@ from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.routing.venues.base import PriceRange, VenuePool
 
 FLOAT_MIN, FLOAT_MAX = 1e-80, 1e80  # other ranges and prices are ignored, so products are finite
+USABLE_SHARE = 0.9998  # of a pool's liquidity: floats are not exact enough to count on the rest
 DUST_SHARE = 1e-4  # of what a pool can pay: its first offers up to this do not set its price
 
 
@@ -34,7 +35,7 @@ class PoolEdge:
     def of(cls, pool: VenuePool, side: int, ranges: Sequence[PriceRange]) -> Self:
         """The edge with those of the ranges that make sense."""
         ranges = [
-            (upper, lower or FLOAT_MIN, size)
+            (upper, lower or FLOAT_MIN, size * USABLE_SHARE)
             for upper, lower, size in ranges
             if FLOAT_MIN <= (lower or FLOAT_MIN) < upper < FLOAT_MAX > size > FLOAT_MIN
         ]

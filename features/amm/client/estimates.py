@@ -38,7 +38,7 @@ class Estimate:
 
     def _gross(self, given: float) -> float:
         got = 0.0
-        for takes, brings, root, liquidity in self._stretches():
+        for takes, brings, root, liquidity in self.stretches():
             if given <= takes:
                 return got + given * root * root / (1 + given * root / liquidity)
             given, got = given - takes, got + brings
@@ -53,13 +53,13 @@ class Estimate:
 
     def _cost(self, got: float) -> float:
         given = 0.0
-        for takes, brings, root, liquidity in self._stretches():
+        for takes, brings, root, liquidity in self.stretches():
             if got <= brings and (end := root - got / liquidity) > 0:
                 return given + got / (root * end)
             given, got = given + takes, got - brings
         return inf
 
-    def _stretches(self) -> Iterator[tuple[float, float, float, float]]:
+    def stretches(self) -> Iterator[tuple[float, float, float, float]]:
         """The input, output, first root and liquidity of each part of the offers, in order."""
         before, in_range = inf, 0
         for root, change, resting in self._stops:

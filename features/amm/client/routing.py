@@ -108,7 +108,7 @@ class Router:
             return Estimate(Offers(markets[number], depths[number], given, ppm))
 
         self._token = token
-        self._routes: list[list[Estimate]] = []
+        self.routes: list[list[Estimate]] = []
         for route in routes:
             hops, given = [], token
             for number in route:
@@ -117,11 +117,11 @@ class Router:
                 hops.append(hop)
                 given = other_token(markets[number], given)
             else:
-                self._routes.append(hops)
+                self.routes.append(hops)
 
     def exact_input(self, units: int, slippage_ppm: int) -> Quote | None:
         """The conversion that gets most for at most `units`; None if no route fills it."""
-        route, legs = _search(self._routes, units, _FORWARDS)
+        route, legs = _search(self.routes, units, _FORWARDS)
         if not legs:
             return None
         least = ceil_div(legs[-1].got * (PPM - slippage_ppm), PPM)
@@ -129,7 +129,7 @@ class Router:
 
     def exact_output(self, units: int, slippage_ppm: int) -> Quote | None:
         """The conversion that gives least for at least `units`; None if no route fills it."""
-        route, legs = _search([hops[::-1] for hops in self._routes], units, _BACKWARDS)
+        route, legs = _search([hops[::-1] for hops in self.routes], units, _BACKWARDS)
         if not legs:
             return None
         most = with_slippage(legs[-1].given, slippage_ppm)
