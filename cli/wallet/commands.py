@@ -20,6 +20,7 @@ from outcry.cli._options import MAIN_ACCOUNT, EvmOption, TokenArgument, days_in,
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.extensions import Remark
+from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
@@ -46,6 +47,7 @@ app.command("passphrase", epilog="Example: outcry wallet passphrase --wallet ali
 )
 app.command("export-key", epilog="Example: outcry wallet export-key --yes > key.hex")(export_key)
 app.command("phrase", epilog="Example: outcry wallet phrase --wallet alice.json")(show_phrase)
+app.add_commands(addresses.app)
 
 SCOPES_DEFAULT = "trade,transfer,withdraw,chat"
 SCOPES_OF_BROKERS = "trade,chat"

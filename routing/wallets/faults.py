@@ -37,3 +37,9 @@ class TransferOpen(ClientFault, code="E785"):
     """Money is still on its way to or from one of the wallet's addresses."""
 
     advice = "repeat the command, which sends nothing twice"
+
+
+class InvalidTransfer(ClientFault, code="E786"):
+    """A transfer names a sender or a receiver with which it makes no sense."""
+
+    advice = "name another address"

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from functools import cached_property
+from itertools import product
 
 from outcry.client.evm.chain import COIN
 from outcry.client.trader import Trader
@@ -21,7 +22,7 @@ from outcry.routing.wallets.addresses import AddressBalances, OwnAddresses
 from outcry.routing.wallets.faults import NoShieldedFunding
 from outcry.routing.wallets.rotation import RotatingPayers
 from outcry.routing.wallets.signers import TransactionSigner
-from outcry.routing.wallets.stealth import StealthPayers
+from outcry.routing.wallets.stealth import StealthLeases, StealthPayers
 from outcry.routing.wallets.transfers import CallSender
 
 SLICE_GAS = 600_000  # counted for a slice whose route is not known yet
@@ -47,6 +48,7 @@ class Wallets:
         self.addresses = OwnAddresses(wallet, settings, chain, records)
         self.main, self.coin = self.addresses.main, tokens.at(COIN)
         self.sender = CallSender(chain, outbox, GasOracle(chain))
+        self.leases = StealthLeases(self.addresses, records)
         self._rotating = RotatingPayers(self.addresses, chain, records, settings.wallets, self.coin)
 
     @cached_property
@@ -60,7 +62,9 @@ class Wallets:
         from outcry.routing.wallets.shielded import ShieldedFunds  # loads the prover
 
         pool, announcer = ShieldedFunds(self._trader, self.sender), self._settings.announcer
-        return StealthPayers(self.addresses, pool, self.sender, self._records, self.coin, announcer)
+        return StealthPayers(
+            self.addresses, self.leases, pool, self.sender, self._records, self.coin, announcer
+        )
 
     def signer(self, address: bytes) -> TransactionSigner:
         """Who signs for an address. Errors: `ForeignAddress`."""
@@ -70,6 +74,17 @@ class Wallets:
         """What each address in use holds on the chain, the main one first."""
         return await self.addresses.balances(self.addresses.known(), list(tokens), block)
 
+    async def under_way(self, tokens: Iterable[ChainToken], block: EvmBlock) -> AddressBalances:
+        """What is between the shielded pool and each derived address, in either direction."""
+        if not self.has_pool:
+            return {}
+        owners = [owner for owner, kind in self.addresses.known().items() if kind != "main"]
+        pool, found = self.stealth.pool, AddressBalances({owner: {} for owner in owners})
+        for token, owner in product(filter(pool.has, tokens), owners):
+            leaving = await pool.under_way(owner, token, block)
+            found[owner][token] = leaving or await pool.in_account(owner, token)
+        return found
+
     async def search(self, tokens: Iterable[ChainToken], block: EvmBlock) -> None:
         """Find the addresses that were used before a recovery, or on another machine."""
         if self.has_pool:
@@ -77,7 +92,7 @@ class Wallets:
         await self.addresses.search({*tokens, self.coin}, block)
 
     async def funds(self, terms: SwapTerms, block: EvmBlock) -> int | None:
-        """What the part on the chain can sell. None for stealth addresses: they are funded later."""
+        """What the part on the chain can sell. None if its addresses are funded later."""
         if LEVELS[terms.protection].is_stealth:
             return None
         held = sorted((await self._spendable(terms, block)).values())

@@ -19,6 +19,7 @@ from outcry.client.wallet import Wallet
 from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+from outcry.features.notes.client.faults import NoPool
 from outcry.features.notes.client.spender import viewing_key_of
 from outcry.features.notes.lib.drafts import shield
 from outcry.features.notes.lib.habits import Assessment
@@ -35,8 +36,8 @@ from outcry.routing.wallets.transfers import CallSender
 PAYOUT_S_MAX = 900.0  # for money from the pool to reach an address; then E785
 KEY_VALID_S = 3_600  # of the trading key with which an address shields
 
-# The last funded account of the mnemonic that anvil and the embedded chain publish.
-_DEVELOPMENT_KEY = "2a871d0798f97d79848a013d4936a73bf4cc922c825d33c1cf7073dff6d409c6"
+# Account 8 of the public mnemonic of anvil and the embedded chain; their faucet has account 9.
+_DEVELOPMENT_KEY = "dbda1821b80551c9d65939329250298aa3472ba22feea921c0cf5d620ea67b97"
 
 Notify = Callable[[str], None]
 
@@ -87,10 +88,13 @@ class ShieldedFunds:
 
     async def withdrawals(self) -> list[Movement]:
         """All that the notes have paid to accounts."""
-        return [one for one in await self.notes.history() if one.kind is Kind.WITHDRAWN]
+        try:
+            return [one for one in await self.notes.history() if one.kind is Kind.WITHDRAWN]
+        except NoPool:  # it has not opened yet
+            return []
 
     async def under_way(self, owner: bytes, token: ChainToken, block: EvmBlock) -> int:
-        """What has left the pool for an address, and was not paid out by this block."""
+        """What has left the pool for an address, and the vault will pay it after this block."""
         if (number := self._numbers.get(token.address)) is None:
             return 0
         moved = await self.withdrawals()
@@ -99,7 +103,7 @@ class ShieldedFunds:
             question = self._genesis.vault, IS_CLAIMED, "bool", claim.rollup, claim.index
             if claim.state != "signed" and (await self._chain.read(block, *question))[0]:
                 units -= claim.units
-        return max(0, units) * self._scale(number)
+        return max(0, units - self._payout_fee(number)) * self._scale(number)
 
     async def draw(self, owner: bytes, needs: Mapping[ChainToken, int], notify: Notify) -> None:
         """Take from the notes what an address lacks beyond what is under way."""
@@ -118,8 +122,7 @@ class ShieldedFunds:
                 await self.check(token)
                 number = self._number(token)
                 scale, fee = self._scale(number), self._payout_fee(number)
-                units = -(-missing // scale)
-                units -= max(0, await self.under_way(owner, token, head) // scale - fee)
+                units = -((await self.under_way(owner, token, head) - missing) // scale)
                 if units > 0:  # no payout's fee may be more than half of it
                     amount = self._amount(number, max(units, fee) + fee)
                     await self.notes.withdraw(*amount, owner, approve=tell)
@@ -165,7 +168,7 @@ class ShieldedFunds:
         if (units := amount // self._scale(number)) > fee:
             await self._deposit(owner, token, units)
         head = await self._chain.head()
-        [entries] = await self._chain.read(head, self._genesis.vault, "inbox_size()", "uint256")
+        [entries] = await self._chain.read(head, self._genesis.vault, "entry_count()", "uint256")
         await account.wait_credited(Mined(b"", head.number, 0, entries - 1))
         if (units := await self._free(owner.address, number) - fee) <= 0:
             return 0

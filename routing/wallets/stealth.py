@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 NOTES_WAIT_S_MAX = 600.0  # while another swap draws from the notes; then E570
 
-_LEASES = "addresses/leases"  # the swap of each stealth address that may not have traded
+_LEASES = "addresses/leases"
 _UNFINISHED = (
     client.NodeUnreachable,
     client.NotExecuted,
@@ -42,10 +42,58 @@ def gas_money(wei: int) -> int:
 
 
 @dataclass(frozen=True)
-class StealthPayers:
-    """Chooses stealth addresses, and funds them from the shielded pool."""
+class StealthLeases:
+    """Which swap has each stealth address that has not traded yet."""
 
     addresses: OwnAddresses
+    records: Records
+
+    async def retire(self, address: bytes) -> None:
+        """Let no swap use an address. Errors: `TransferOpen` if one is about to."""
+        async with self.records.lock(_LEASES, NOTES_WAIT_S_MAX):
+            leases = self._leases()
+            for number, swap in list(leases.items()):
+                if self.addresses.keys.stealth(number).address == address:
+                    if swap.state == "open":
+                        raise TransferOpen(
+                            f"a swap is using this address; wait, or: outcry swap stop {swap.id}"
+                        )
+                    del leases[number]
+            self._store(leases)
+
+    async def take(self, swap: Swap) -> StealthSigner:
+        """The swap's address that has not traded, or else an idle one, or else a new one."""
+        async with self.records.lock(_LEASES, NOTES_WAIT_S_MAX):
+            leases = self._leases()
+            own = [number for number, holder in leases.items() if holder.id == swap.id]
+            number, *_ = *own, *self.idle(), self.addresses.used("stealth")
+            self.addresses.note_used("stealth", number + 1)
+            self._store(leases | {number: swap})
+        return self.addresses.keys.stealth(number)
+
+    def idle(self) -> list[int]:
+        """The numbers of the addresses that ended swaps have left unused."""
+        return [number for number, swap in self._leases().items() if swap.state != "open"]
+
+    def _leases(self) -> dict[int, Swap]:
+        leases = {}
+        for number, swap_id in (self.records.get(_LEASES, dict[int, str]) or {}).items():
+            swap = self.records.get(f"swaps/{swap_id}", Swap)
+            address = self.addresses.keys.stealth(number).address
+            if swap and all(fill.account != address for fill in swap.fills):
+                leases[number] = swap
+        return leases
+
+    def _store(self, leases: dict[int, Swap]) -> None:
+        self.records.put(_LEASES, {number: swap.id for number, swap in leases.items()})
+
+
+@dataclass(frozen=True)
+class StealthPayers:
+    """Funds stealth addresses from the shielded pool."""
+
+    addresses: OwnAddresses
+    leases: StealthLeases
     pool: "ShieldedFunds"
     sender: CallSender
     records: Records
@@ -59,10 +107,10 @@ class StealthPayers:
         if not self.pool.is_free(self.coin):
             await self.pool.check(self.coin)
             needs[self.coin] += terms.slices * gas_money(gas_wei)
-        idle = [self.addresses.keys.stealth(n).address for n in self._idle()[: terms.slices]]
+        idle = [self.addresses.keys.stealth(n).address for n in self.leases.idle()]
         for token, needed in needs.items():
             held = await self.pool.spendable(token, terms.slices)
-            for owner in idle:
+            for owner in idle[: terms.slices]:
                 held += await self.sender.chain.balance(block, token.address, owner)
                 held += await self.pool.under_way(owner, token, block)
             if held < needed:
@@ -81,7 +129,8 @@ class StealthPayers:
 
         order, chain = context.part.order, self.sender.chain
         try:
-            payer = await self._lease(context.swap)
+            await self.find_funded()
+            payer = await self.leases.take(context.swap)
             await self.fund(payer, order.sell, order.sold_max, gas_wei, notify)
             if self.announcer and not await chain.nonce(await chain.head(), payer.address):
                 context.check()
@@ -106,41 +155,3 @@ class StealthPayers:
     async def find_funded(self) -> None:
         """Learn from the pool's log which addresses are in use, also by other machines."""
         self.addresses.note_funded({one.account for one in await self.pool.withdrawals()})
-
-    async def retire(self, address: bytes) -> None:
-        """Let no swap use an address. Errors: `TransferOpen` if one is about to."""
-        async with self.records.lock(_LEASES, NOTES_WAIT_S_MAX):
-            leases = self._leases()
-            for number, swap in list(leases.items()):
-                if self.addresses.keys.stealth(number).address == address:
-                    if swap.state == "open":
-                        raise TransferOpen(
-                            f"a swap is using this address; wait, or: outcry swap stop {swap.id}"
-                        )
-                    del leases[number]
-            self._store(leases)
-
-    async def _lease(self, swap: Swap) -> StealthSigner:
-        async with self.records.lock(_LEASES, NOTES_WAIT_S_MAX):
-            await self.find_funded()
-            leases = self._leases()
-            own = [number for number, holder in leases.items() if holder.id == swap.id]
-            number, *_ = *own, *self._idle(), self.addresses.used("stealth")
-            self.addresses.note_used("stealth", number + 1)
-            self._store(leases | {number: swap})
-        return self.addresses.keys.stealth(number)
-
-    def _idle(self) -> list[int]:
-        return [number for number, swap in self._leases().items() if swap.state != "open"]
-
-    def _leases(self) -> dict[int, Swap]:
-        leases = {}
-        for number, swap_id in (self.records.get(_LEASES, dict[int, str]) or {}).items():
-            swap = self.records.get(f"swaps/{swap_id}", Swap)
-            address = self.addresses.keys.stealth(number).address
-            if swap and all(fill.account != address for fill in swap.fills):
-                leases[number] = swap
-        return leases
-
-    def _store(self, leases: dict[int, Swap]) -> None:
-        self.records.put(_LEASES, {number: swap.id for number, swap in leases.items()})

@@ -18,6 +18,11 @@ from outcry.routing.wallets.signers import TransactionSigner
 CALL_BYTES = 400  # of a transaction, for the data fee of rollups
 
 
+def call_name(sender: bytes, call: ContractCall) -> str:
+    """A name for the records of a call."""
+    return keccak(sender + call.to + call.data + call.value.to_bytes(32))[:16].hex()
+
+
 @dataclass(frozen=True)
 class ChainTransfer:
     """A payment on the chain."""
@@ -58,8 +63,7 @@ class CallSender:
     async def key(self, sender: bytes, call: ContractCall) -> str:
         """The call's key in the outbox. It stays the same until the sender's nonce is used."""
         nonce = await self.chain.nonce(await self.chain.head(), sender)
-        name = keccak(sender + call.to + call.data + call.value.to_bytes(32))
-        return f"wallets/{name[:16].hex()}-{nonce}"
+        return f"wallets/{call_name(sender, call)}-{nonce}"
 
     async def send(
         self, signer: TransactionSigner, call: ContractCall, key: str = ""
