@@ -7,6 +7,7 @@ scripts/sdk.py writes.
 import inspect
 from collections.abc import Iterator
 from functools import cache, wraps
+from importlib import import_module
 from typing import Any
 
 from outcry import features
@@ -31,6 +32,14 @@ class NamespaceAttribute:
         if "__call__" not in dir(self.kind):
             return self
         return _without_self(_method(self.kind, "__call__"))  # which it was in earlier releases
+
+
+class _RoutingAttribute(NamespaceAttribute):
+    """`trader.routing`. It is no feature and has no hooks, but stands above `client`, too."""
+
+    @property
+    def kind(self) -> type[Namespace]:
+        return import_module("outcry.routing.namespace").RoutingTrader
 
 
 class Alias:
@@ -94,3 +103,4 @@ def _base(roles: tuple[str, ...], released: dict[str, str]) -> type:
 
 ViewerFeatures = _base(("Viewer",), aliases.VIEWER_METHODS)
 TraderFeatures = _base(("Trader", "Viewer"), aliases.TRADER_METHODS)
+TraderFeatures.routing = _RoutingAttribute("routing", ("Trader",))

@@ -36,7 +36,7 @@ class Wallet:
     private payments, and `withdrawals` of `withdrawing`; they lie beside its file.
     """
 
-    __slots__ = ("evm", "notes", "payments", "trading", "trading_seed", "withdrawals")
+    __slots__ = ("_file", "evm", "notes", "payments", "trading", "trading_seed", "withdrawals")
 
     def __init__(self, evm_secret: bytes, trading_seed: bytes) -> None:
         """Errors: `InvalidKey` unless both are 32 bytes that make a key."""
@@ -46,6 +46,7 @@ class Wallet:
         except ValueError as error:
             raise InvalidKey(f"not a private key ({error}); give 32 bytes") from None
         self.trading_seed = trading_seed
+        self._file: Path | None = None
         self.notes, self.payments, self.withdrawals = Notes(), Notes(), LockedNotes()
 
     @classmethod
@@ -104,6 +105,7 @@ class Wallet:
         self._keep_notes_beside(Path(path))
 
     def _keep_notes_beside(self, path: Path) -> None:
+        self._file = path.absolute()
         for notes in (self.notes, self.payments, self.withdrawals):
             notes.keep_beside(path)
 

@@ -22,6 +22,7 @@ from outcry.client.namespace import Namespace, TraderNamespace
 from outcry.client.private_chat import Private
 from outcry.client.private_chat._listener import Listener
 from outcry.features.notes.client.shielded_wallet import ShieldedWallet
+from outcry.routing.session import Routing
 
 ROOT = Path(__file__).resolve().parent.parent
 TYPES = ROOT / "client" / "synchronous.pyi"
@@ -36,7 +37,7 @@ NAMESPACES = {  # each class with the attribute by which programs reach it
     for name, member in vars(base).items()
     if isinstance(member, NamespaceAttribute) and member.kind is not Namespace
 }
-CLASSES = [Viewer, Trader, *NAMESPACES, Chain, Private, ShieldedWallet, Stream, Listener]
+CLASSES = [Viewer, Trader, *NAMESPACES, Chain, Private, ShieldedWallet, Routing, Stream, Listener]
 HEADINGS = {  # of the reference, by the class that has the methods
     "Viewer": "Reading: `Viewer` and `Trader`",
     "Listener": "Public chat: `Viewer` and `Trader`",
@@ -58,6 +59,7 @@ HEADINGS = {  # of the reference, by the class that has the methods
     "ShieldedWallet": "Private payments: `notes.wallet`",
     "Lender": "Lending: `notes.wallet`",
     "Borrower": "Borrowing: `notes.wallet`",
+    "Routing": "Swaps: `routing.session`",
     "Chain": "The EVM chain: `Trader.chain`",
     "Stream": "Streams: `stream`",
 }
@@ -258,7 +260,7 @@ def reference() -> str:
     """
     parts: dict[str, list[list[Method]]] = {name: [] for name in HEADINGS}
     entries: dict[tuple[str, str], list[Method]] = {}
-    for real in (Viewer, Trader, *NAMESPACES, Private, ShieldedWallet, Chain, Stream):
+    for real in (Viewer, Trader, *NAMESPACES, Private, ShieldedWallet, Routing, Chain, Stream):
         family = "Viewer" if issubclass(real, Viewer) else real.__name__
         for method in methods(real, Viewer if real is Trader else object):
             if method.name == "__anext__" or (real in NAMESPACES and method.owner is not real):

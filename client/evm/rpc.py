@@ -107,6 +107,7 @@ class Rpc:
     def __init__(self, endpoints: Sequence[str], chain_id: int) -> None:
         if not 0 < len(endpoints) <= ENDPOINTS_ITEMS_MAX:
             raise ValueError(f"1 to {ENDPOINTS_ITEMS_MAX} EVM endpoints")
+        self.urls = tuple(endpoints)
         self._endpoints = [_Endpoint(url) for url in endpoints]
         self._chain_id = chain_id
         self._newest = 0
