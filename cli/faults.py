@@ -16,6 +16,7 @@ LocalFault
   PagePortTaken      E427  the port for the trading page cannot be used
   PathUnusable       E760  the operating system refuses a file or folder
   CommandFailed      E761  the command has ended with an unexpected error
+  SwapIncomplete     E953  a swap has ended before all of its amount traded
 """
 
 from outcry.primitives.faults import LocalFault, RemoteFault
@@ -136,3 +137,9 @@ class CommandFailed(LocalFault, code="E761"):
             f"the command has failed unexpectedly, and {log} has the details; check what it has "
             "done before you repeat it, and report this with that file"
         )
+
+
+class SwapIncomplete(LocalFault, code="E953"):
+    """A swap has ended before all of its amount traded."""
+
+    advice = "read its reason in outcry swap status ID, then swap only what is left"

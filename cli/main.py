@@ -37,6 +37,7 @@ _EXITS = {
     "E455": EXIT_NOT_THERE,  # a request through the vault may have arrived
     "E456": EXIT_NOT_THERE,  # a deposit is on the chain, but not credited yet
     "E186": EXIT_NOT_THERE,  # a private payment may still be executed
+    "E568": EXIT_NOT_THERE,  # a swap has signed something that may still trade
     "E488": EXIT_NOT_THERE,  # no Kubo answered
     "E913": EXIT_NOT_THERE,  # no Dask scheduler answered
     "E460": EXIT_WRONG_USE,  # an amount that does not fit
@@ -47,6 +48,10 @@ _EXITS = {
     "E170": EXIT_WRONG_USE,  # not a private address, a viewing key or a proof
     "E171": EXIT_WRONG_USE,  # a memo that is too long
     "E180": EXIT_WRONG_USE,  # not a recovery phrase
+    "E560": EXIT_WRONG_USE,  # not a possible swap
+    "E561": EXIT_WRONG_USE,  # no settings for swaps, or wrong ones
+    "E569": EXIT_WRONG_USE,  # no such swap
+    "E580": EXIT_WRONG_USE,  # a token that no list has
     "E932": EXIT_WRONG_USE,  # not a market
 }
 

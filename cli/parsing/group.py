@@ -32,6 +32,7 @@ OTHER_NAMES = {
     "market statistics": ("price", "ticker", "quote", "stats"),
     "market candles": ("chart", "ohlcv"),
     "market perpetuals": ("perps", "futures"),
+    "swap status": ("swaps",),
     "book": ("orderbook", "depth"),
     "lend add": ("supply", "earn", "deposit"),
     "lend redeem": ("withdraw",),

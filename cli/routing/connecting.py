@@ -80,7 +80,7 @@ async def open_routing(
 
     Errors: those of `find_settings`.
     """
-    from outcry.client import NodeUnreachable, Wallet
+    from outcry.client import ChainUnreachable, NodeUnreachable, Wallet
     from outcry.client.faults import WrongChain
     from outcry.routing.session import Routing
 
@@ -94,7 +94,7 @@ async def open_routing(
             connecting = open_trader(options.node, wallet, ",".join(settings.endpoints))
             try:
                 trader = await stack.enter_async_context(connecting)
-            except (NodeUnreachable, WrongChain) as fault:
+            except (ChainUnreachable, NodeUnreachable, WrongChain) as fault:
                 say(f"going on without Outcry: {fault.told()[0]} ({fault.code})")
         async with Routing.connect(settings, wallet, folder, trader=trader) as routing:
             yield routing

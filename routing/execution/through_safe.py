@@ -11,7 +11,7 @@ from pathlib import Path
 import msgspec
 import trio
 
-from outcry.client.faults import ClientFault, Reverted
+from outcry.client.faults import Reverted
 from outcry.client.wallet import parse_address
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing import faults, safe
@@ -64,11 +64,11 @@ class SafeExecutor:
             try:
                 if fill := await self._step(context, proposed):
                     return fill
-            except (faults.TradeFailed, faults.SwapEnding, *faults.INTERRUPTIONS):
+            except (faults.TradeFailed, faults.SwapEnding):
                 raise
             except Reverted:
                 context.notify("the approved swap would revert now; it is tried until its deadline")
-            except ClientFault as fault:
+            except faults.TEMPORARY as fault:
                 context.notify(str(fault))
             if self._chain.now_s() > context.swap.deadline_s + PATIENCE_S:
                 raise faults.OutcomeUnknown("no confirmed block shows what the Safe has done")
@@ -131,7 +131,7 @@ class SafeExecutor:
                 raise
             raise faults.OutcomeUnknown(
                 "the swap is stopped, but other owners can still execute its proposal; wait for "
-                f"its deadline or use the Safe's nonce {proposal.nonce}, then run outcry swap resume"
+                f"its deadline or use the Safe's nonce {proposal.nonce}, then repeat this"
             ) from None
 
     def _execution_key(self, part: SwapPart) -> str | None:
