@@ -7,6 +7,8 @@ from msgspec import Meta, field
 
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 
+ROTATING_ITEMS_MAX = 200  # addresses of a wallet; a search looks at all of them
+
 Percent = Annotated[float, Meta(ge=0, le=100)]
 
 
@@ -22,7 +24,8 @@ class VenueSettings(Section, frozen=True):
     factory: str
     code_hash: str
     fee_ppm: int = 3_000  # of a fork of Uniswap v2
-    first_block: int = 0
+    first_block: int = 0  # of a search for Balancer's pools by events; 0: by the factory's nonces
+    code_gaps: tuple[Annotated[int, Meta(ge=0)], ...] = ()  # offsets of words hashed as zeros
 
 
 class SwapLimits(Section, frozen=True):
@@ -49,7 +52,7 @@ class SafeSettings(Section, frozen=True):
 class WalletSettings(Section, frozen=True):
     """The addresses that trade, and who signs for the main one."""
 
-    addresses: Annotated[int, Meta(ge=1, le=200)] = 5
+    addresses: Annotated[int, Meta(ge=1, le=ROTATING_ITEMS_MAX)] = 5
     rotation: Literal["trade", "day", "strategy"] = "trade"
     signer: str = ""
     signer_address: str = ""
