@@ -1,0 +1,1 @@
+"""Bots that trade one spot market by the settings of a small file."""

@@ -1,0 +1,27 @@
+"""The errors of bots and portfolios."""
+
+from outcry.client.faults import ClientFault
+
+
+class InvalidBotFile(ClientFault, code="E960"):
+    """A bot's file is unreadable, or does not fit its market or the bot's earlier trades."""
+
+    advice = "correct it as docs/trading/bots.md shows"
+
+
+class LossLimitReached(ClientFault, code="E961"):
+    """A bot's own trades have lost as much as its file allows, so it has stopped."""
+
+    advice = "raise loss_max, or count from zero with --reset"
+
+
+class InvalidWeights(ClientFault, code="E962"):
+    """The target weights of a portfolio are malformed, or do not add up to 100%."""
+
+    advice = "name each token once with its percentage, as in ETH=60 USD=40"
+
+
+class HedgeFailed(ClientFault, code="E963"):
+    """An arbitrage bot has stopped, because its swap has failed for a reason that does not pass."""
+
+    advice = "remove the cause that outcry swap status shows, and start the bot again"
