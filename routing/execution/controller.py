@@ -118,7 +118,7 @@ class SwapController:
         order = terms.order(size, swap.order.bound * share - bounded, terms.with_slippage(quoted))
         check_price(order, route)
         swap.attempts += 1
-        swap.times_s = [time_s for time_s in swap.times_s if time_s > now_s]
+        swap.times_s = [now_s, *(time_s for time_s in swap.times_s if time_s > now_s)]
         swap.is_last_slice = size == swap.left
         swap.parts = [
             SwapPart(f"{swap.id}/{swap.attempts}-{at}", "safe" if swap.needs_approvals else at, one)
@@ -148,6 +148,8 @@ class SwapController:
         swap.gas_wei += self.outbox.gas_wei(part.key)
         swap.fills.append(fill)
         swap.parts, swap.reason, swap.code = swap.parts[1:], "", ""
+        if not swap.parts:
+            del swap.times_s[0]
 
     def _abandon(self, swap: Swap) -> None:
         """Give up the rest of a slice. Parts trade in turn, so the later ones signed nothing."""

@@ -167,7 +167,7 @@ class ChainExecutor:
     def _rest(context: PartContext) -> int:
         """The most that this part and later slices sell."""
         swap = context.swap
-        return swap.order.sold_max - swap.sold if swap.times_s else context.part.order.sold_max
+        return context.part.order.sold_max if swap.is_last_slice else swap.order.sold_max - swap.sold
 
     def _endpoints(self, terms: SwapTerms) -> ChainReader:
         return self.outbox.endpoints(LEVELS[terms.protection].is_private)

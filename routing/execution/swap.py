@@ -40,7 +40,7 @@ class Swap(msgspec.Struct, kw_only=True):
     quoted_bought: int
     needs_approvals: bool
     begun_s: int
-    times_s: list[float]  # of the slices to come
+    times_s: list[float]  # of the present slice, and of those to come
     state: SwapState = "open"
     reason: str = ""
     code: str = ""

@@ -1,0 +1,222 @@
+"""Whatever endpoints, the chain and the process do: no trade twice, and none forgotten."""
+
+import json
+from contextlib import suppress
+from itertools import count
+
+import pytest
+
+from outcry.client.evm import rpc
+from outcry.routing import faults
+from outcry.routing.chain import to_hex
+from outcry.routing.execution import outbox
+from outcry.routing.records import Records
+from outcry.routing.settings import WalletSettings
+from tests import providers
+from tests.providers import SEND, Manners, Silence, Told
+from tests.routing.endpoints import Scripted
+from tests.routing.execution.scene import fields, intent
+
+pytestmark = pytest.mark.extras("anvil")
+PRIVATE = intent(protection="enhanced")
+
+
+class Killed(BaseException):
+    """Ends a swap as a signal would: nothing more is stored."""
+
+
+class Forgets(Manners):
+    """Has blocks before it has their receipts."""
+
+    def answer(self, chain, method, params):
+        is_late = method == "eth_getTransactionReceipt" and self.asked[method] < 4
+        return None if is_late else chain(method, *params)
+
+
+class FallsBack(Manners):
+    """After a receipt, a server that is one block behind answers a few times."""
+
+    stale = 0
+
+    def answer(self, chain, method, params):
+        if method == "eth_getTransactionReceipt":
+            self.stale = 2
+        if params[:1] == ["latest"] and self.stale:
+            self.stale -= 1
+            params = [hex(int(chain("eth_blockNumber"), 16) - 1), False]
+        return chain(method, *params)
+
+
+@pytest.mark.parametrize(
+    "endpoints",
+    [
+        lambda: [providers.TakesAndDenies(Silence(), 2)],
+        lambda: [providers.TakesAndDenies(Told(-32000, "nonce too low"), 2)],
+        lambda: [providers.Busy(SEND, code=-32000, message="txpool is closed")],
+        lambda: [providers.Loses(2)],
+        lambda: [providers.Stands(), Manners()],
+        lambda: [providers.Hangs(), Manners()],
+        lambda: [Forgets()],
+    ],
+    ids=["is silent", "denies", "refuses", "loses", "lags", "hangs", "lacks receipts"],
+)
+async def test_a_swap_trades_once_if_an_endpoint(scene, endpoints):
+    async with scene.routing(*endpoints()) as routing:
+        scene.assert_traded(await scene.swap(routing))
+
+
+async def test_a_swap_waits_for_an_endpoint_that_lags_behind_its_approval(scene):
+    reasons = []
+    async with scene.routing(endpoint := FallsBack()) as routing:
+        swap = await scene.swap(routing, watch=lambda swap: reasons.append(swap.reason))
+    scene.assert_traded(swap)
+    assert any("1 blocks behind" in reason for reason in reasons)
+    assert endpoint.asked["eth_estimateGas"] >= 2
+
+
+@pytest.mark.parametrize("strategy", ["twap", "vwap", "adaptive"])
+async def test_a_swap_survives_a_kill_before_and_after_each_record(scene, monkeypatch, strategy):
+    put, deaths = Records.put, []
+
+    def die_once(*moment):
+        if moment not in deaths:
+            deaths.append(moment)
+            raise Killed
+
+    def dying_put(records, key, record):
+        names = "attempts", "parts", "state", "outcome"
+        step = key, repr([getattr(record, name, None) for name in names])
+        die_once("before", step)
+        put(records, key, record)
+        die_once("after", step)
+
+    monkeypatch.setattr(Records, "put", dying_put)
+    async with scene.routing() as routing:
+        quote, swap = await routing.quote(intent(strategy=strategy, slices=2)), None
+    while swap is None:
+        with suppress(Killed):
+            async with scene.routing() as routing:
+                swap = await routing.swap(quote, swap_id="one", progress=scene.follow())
+    scene.assert_traded(swap, 2)
+    assert len(deaths) >= 20
+
+
+async def test_each_slice_trades_once_while_another_program_takes_nonces(world, scene):
+    offers = count()
+
+    def take_the_nonce(_, forward):
+        if next(offers) % 2 == 0:
+            scene.approve()
+        forward()
+        world.mine()
+
+    scene.approve()
+    async with scene.routing(Scripted(take_the_nonce)) as routing:
+        swap = await scene.swap(routing, intent(strategy="twap", slices=2))
+    scene.assert_traded(swap, 2)
+    assert [fill.sold for fill in swap.fills] == [500 * 10**6] * 2
+
+
+async def test_a_trade_is_open_again_after_a_reorganisation(world, scene):
+    offers = []
+
+    def mine(raw, forward):
+        offers.append(raw)
+        forward()
+        world.mine(1 if len(offers) == 1 else 4)
+
+    def reorganise(swap):
+        if "not confirmed" in swap.reason and len(offers) == 1:
+            assert (len(scene.trades()), swap.fills) == (1, [])
+            world.rpc("anvil_reorg", 2, [])
+            assert scene.trades() == []
+
+    scene.approve()
+    world.mine(4)
+    async with scene.routing(Scripted(mine), confirmations=4) as routing:
+        scene.assert_traded(await scene.swap(routing, watch=reorganise))
+    assert len(offers) == 2
+
+
+async def test_a_swap_without_an_outcome_stays_open_and_is_found_later(world, scene, monkeypatch):
+    scene.approve()
+    async with scene.routing(endpoint := Scripted(lambda *_: None)) as routing:
+        with monkeypatch.context() as patch:
+            patch.setattr(outbox, "PATIENCE_S", 0)
+            with pytest.raises(faults.OutcomeUnknown):
+                await scene.swap(routing)
+        (part,) = routing.status("one").parts
+        world.rpc(SEND, to_hex(routing.outbox.find(f"{part.key}/swap").versions[0]))
+        scene.advance(0)
+        scene.advance(3_600)
+        scene.assert_traded(await routing.stop("one"))
+    assert endpoint.sent == []
+
+
+async def test_a_damaged_record_stops_a_swap_instead_of_repeating_it(scene):
+    async with scene.routing() as routing:
+        await scene.swap(routing)
+        (routing.records.folder / "swaps" / "one.json").write_text("{")
+        with pytest.raises(faults.RecordUnusable, match="damaged"):
+            await scene.swap(routing)
+    assert len(scene.trades()) == 1
+
+
+async def private_swap(scene, builder, public=None, **hooks):
+    private = {"private_endpoints": scene.urls(builder), "wallets": WalletSettings(addresses=1)}
+    async with scene.routing(public or Manners(), **private) as routing:
+        scene.world.fund(routing.wallets.rotating[0], USD=5_000, GAS=1)
+        return await scene.swap(routing, PRIVATE, **hooks)
+
+
+@pytest.mark.parametrize("late_s", [0, 200])
+async def test_a_dropped_private_transaction_leaves_no_gap_and_never_trades(world, scene, late_s):
+    held = []
+
+    def hold_the_first_swap(raw, forward):
+        if fields(raw)["to"] != world.aggregator or held:
+            forward()
+        else:
+            held.append(raw)
+            scene.advance(late_s)
+
+    swap = await private_swap(scene, builder := Scripted(hold_the_first_swap))
+    assert fields(builder.sent[-1])["nonce"] == fields(held[0])["nonce"]
+    with pytest.raises(Exception, match="nonce too low"):
+        world.rpc(SEND, to_hex(held[0]))
+    scene.assert_traded(swap)
+
+
+async def test_a_private_transaction_that_is_released_after_its_retry_trades_once(world, scene):
+    held = []
+
+    def release_the_first(raw, forward):
+        if fields(raw)["to"] != world.aggregator:
+            forward()
+            return
+        held.append(forward)
+        if len(held) == 2:
+            held[0]()
+
+    scene.assert_traded(await private_swap(scene, Scripted(release_the_first)))
+
+
+async def test_public_endpoints_learn_nothing_if_the_builder_hangs(world, scene, monkeypatch):
+    def hang(raw, forward):
+        if fields(raw)["to"] != world.aggregator:
+            return forward()
+        scene.advance(700)
+        builder.over.wait()
+        raise Silence
+
+    async def impatient(self, method, *params):
+        monkeypatch.setattr(rpc, "CALL_S_MAX", 0.5 if method == SEND else 30)
+        return await call(self, method, *params)
+
+    call, builder = rpc.Rpc.call, Scripted(hang)
+    monkeypatch.setattr(rpc.Rpc, "call", impatient)
+    swap = await private_swap(scene, builder, public := Scripted())
+    assert (swap.state, public.sent, scene.trades()) == ("expired", [], [])
+    amount = f"{swap.order.amount:064x}"
+    assert amount in json.dumps(builder.calls)
+    assert amount not in json.dumps(public.calls)
