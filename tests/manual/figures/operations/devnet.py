@@ -12,6 +12,7 @@ from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
 from outcry.devnet.outcomes import TROUBLE_S_MAX
+from outcry.devnet.outside.pools import FEES_BPS, PRICES_USD
 from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.traders import FUNDS_TOKENS
@@ -40,6 +41,8 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
+    *(f"| {venue} | {bps / 100}% |" for venue, bps in FEES_BPS.items()),
+    "{ETH:,} USD for ETH, {BTC:,} for BTC and {XOM} for XOM".format(**PRICES_USD),
     f"makes {inspect.signature(payments).parameters['count'].default} [private payments]",
     f"has {BONDS // 10 ** TOKENS[STAKE_TOKEN].decimals} XOM for its bonds",
     f"Up to {PEOPLE_ITEMS_MAX} people shield",
