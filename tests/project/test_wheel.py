@@ -90,6 +90,7 @@ def test_the_wheel_holds_every_file_that_a_package_needs(contents: set[str]) -> 
     assert {
         f"outcry/settlement/artifacts/{name}.json" for name in ("Vault", "TestToken")
     } <= contents
+    assert "outcry/routing/contracts/artifacts/Aggregator.json" in contents
 
 
 def test_the_wheel_carries_its_licence(contents: set[str]) -> None:

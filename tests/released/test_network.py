@@ -116,6 +116,7 @@ def test_an_older_network_goes_on_and_starts_again_with_its_converted_files(
     with running(network) as up:
         assert lost(*holdings(stored, up)) == []
         trio.run(place_an_order, stored, up["nodes"][0])
+        assert Layout(network).routing.exists(), "it has got the outside pools"
         _, before = holdings(stored, up)
     with running(network) as up:
         assert lost(before, holdings(stored, up)[1]) == []

@@ -171,6 +171,8 @@ def test_ctrl_c_and_sigterm_stop_everything_and_up_continues_the_history(tmp_pat
 
     up, again = start()
     assert again == first
+    swap = shlex.join(OUTCRY[:-1]) + " swap 100 USD ETH --yes"
+    subprocess.run(["sh", "-c", devnet("env", cwd=tmp_path).stdout + swap], check=True)
     assert " v0 " in devnet("status", cwd=tmp_path).stdout
     load, _ = begin("load", "--seconds", "600", cwd=tmp_path, until="sending")
     for running, wanted in ((load, 130), (up, 0)):
