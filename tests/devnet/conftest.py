@@ -41,7 +41,7 @@ def outcry_clusters(tmp_path_factory):
 def outcry_cluster(tmp_path_factory):
     """Five validators, a gateway and a chain, shared by the tests that leave them whole."""
     with new_cluster(tmp_path_factory) as cluster:
-        cluster.up(Plan(validators=5, gateways=1, traders=6))
+        cluster.up(Plan(validators=5, gateways=1, traders=6, has_outside_pools=True))
         yield cluster
 
 
