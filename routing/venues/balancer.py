@@ -24,7 +24,7 @@ from outcry.routing.venues.factory import FactoryVenue, event_topic
 PAIR_POOLS_MAX = 8  # of one factory for two tokens; those with less of them are left out
 BALANCE_MAX = 2**112 - 1  # a swap that leaves more in a pool reverts
 DECIMALS_MAX = 18
-WEIGHTED_GAS, STABLE_GAS, STABLE_TOKEN_GAS = 100_000, 90_000, 10_000
+WEIGHTED_GAS, STABLE_GAS, STABLE_TOKEN_GAS = 80_000, 75_000, 7_500
 
 _Holdings = dict[bytes, int]
 

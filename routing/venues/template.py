@@ -35,8 +35,8 @@ class ExamplePool(VenuePool):
         return net * self.reserves[1 - side] // (self.reserves[side] * PPM + net)
 
     def gas(self, side: int, amount: int) -> int:  # noqa: ARG002
-        """Measure a swap through the aggregator, and subtract `TRANSACTION_GAS`."""
-        return 75_000
+        """Measure what one more hop adds to a swap through the aggregator."""
+        return 50_000
 
     def ranges(self, side: int) -> Sequence[PriceRange]:
         """A constant product is one range. Sample other curves as `BalancerPool` does."""

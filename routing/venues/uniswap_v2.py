@@ -12,7 +12,7 @@ from outcry.routing.venues.base import PoolCall, PriceRange, SwapInterface, Venu
 from outcry.routing.venues.factory import FactoryVenue
 
 RESERVE_MAX = 2**112 - 1  # a swap that leaves more in a pool reverts
-SWAP_GAS = 75_000
+SWAP_GAS = 50_000
 
 
 class ProductPool(VenuePool):

@@ -32,7 +32,7 @@ TICKS_ITEMS_MAX = 128  # read on each side of the price; no quote goes further
 WORDS_ITEMS_MAX = 8  # of the ticks' bitmap, likewise
 WORD_TICKS = 256
 SPACINGS = {100: 1, 500: 10, 3_000: 60, 10_000: 200}  # of ticks, by the fee in millionths
-SWAP_GAS, TICK_GAS, WORD_GAS = 85_000, 25_000, 6_000
+SWAP_GAS, TICK_GAS, WORD_GAS = 60_000, 25_000, 6_000
 
 
 class TickState(NamedTuple):
