@@ -1,0 +1,194 @@
+"""Each connector beside its maker's contracts."""
+
+from random import Random
+
+import pytest
+
+from outcry.routing.router.route import TRANSACTION_GAS
+from outcry.routing.venues import balancer, uniswap_v3
+from tests.sizes import sized
+
+pytestmark = pytest.mark.extras("anvil", "venues")
+DOLLARS = {"USD": 1_000_000, "DAI": 1_000_000}
+
+
+def capacity(pool, side):
+    return sum(size / lower - size / upper for upper, lower, size in pool.ranges(side))
+
+
+def estimate(pool, side, amount):
+    """What the pool's ranges say that it pays."""
+    paid = 0
+    for upper, lower, size in pool.ranges(side):
+        taken = min(amount, size / lower - size / upper)
+        paid, amount = paid + taken * upper / (1 / upper + taken / size), amount - taken
+    return paid
+
+
+async def check_exact(view, count):
+    """Random amounts of all sizes that the pools take; the pools."""
+    rng, pools = Random(1), await view.pools()
+    for _ in range(count):
+        pool, side = rng.choice(pools), rng.randrange(2)
+        most = 0.99 * capacity(pool, side)
+        units = int(rng.choice([most ** rng.random(), most * rng.random()])) + 1
+        quoted = pool.quote(side, units)
+        assert quoted == await view.pays(pool, side, units), (pool.state, pool.tokens, side, units)
+        if min(units, quoted) > 10**7 and units > most / 10**6:  # rounding no longer matters
+            assert quoted == pytest.approx(estimate(pool, side, units), rel=5e-3)
+    return pools
+
+
+def one_of_each(real):
+    return [
+        real.pair(**DOLLARS),
+        real.concentrated(500, [10, 30, 50, 70, 90, 9_000], USD=20_000, DAI=20_000),
+        real.weighted([60, 40], USD=1_500_000, DAI=1_000_000),
+        real.stable(200, **DOLLARS),
+    ]
+
+
+async def test_v3_is_exact_over_ticks_words_and_gaps(real):
+    for fee in uniswap_v3.SPACINGS:
+        pool = real.concentrated(fee, [0, 70, 600], ETH=100, USD=300_000)
+        real.provide(pool, (-90_000, -1_500, 10**15), (1_300, 400_000, 10**16))
+    async with real.opened("ETH", "USD") as view:
+        assert len(await check_exact(view, sized(30, 1_500))) == 4
+
+
+async def test_v3_is_exact_at_the_end_of_all_prices(real):
+    pool = real.concentrated(10_000, [], ETH=10**18, DAI="1e-18")
+    real.change(pool, [(-887_200, 887_200, 2**110)])
+    async with real.opened("ETH", "DAI") as view:
+        [pool] = await check_exact(view, sized(10, 200))
+        assert pool.quote(0, 2**255) == pool.quote(1, 2**255) == 0
+
+
+async def test_dust_ticks_cost_gas_and_end_what_is_read(real, monkeypatch):
+    monkeypatch.setattr(uniswap_v3, "TICKS_ITEMS_MAX", most := sized(8, 128))
+    pool = real.concentrated(100, [1_000], **DOLLARS)
+    real.provide(pool, *((-n, n, 1) for n in range(most + 4)))
+    async with real.opened(*DOLLARS) as view:
+        [pool] = await check_exact(view, 4)
+    assert len(pool.state.nets) == 2 * most
+    assert pool.quote(0, int(1.01 * capacity(pool, 0))) == 0
+    assert pool.gas(0, int(0.999 * capacity(pool, 0))) > most * uniswap_v3.TICK_GAS
+
+
+@pytest.mark.parametrize("version", ["1", "pairs", "2", "3"])
+async def test_weighted_pools_are_exact_up_to_their_limit(real, version):
+    rates = real.stable(5, XOM=1_000, DAI=1_700)  # its shares have a rate, as a yielding token does
+    real.trade(rates, 900, "XOM", "DAI")
+    real.weighted([99, 1], version, rates=rates, ETH=33_000, DAI=1_000_000)
+    if version == "pairs":
+        real.weighted([50, 50], version, ETH=1_000, USD=3_000_000)
+    else:
+        real.weighted([40, 20, 10, 10, 20], version, ETH=400, USD=6e5, DAI=3e5, BTC=5, XOM=7)
+    async with real.opened("ETH", "USD", "DAI", "BTC") as view:
+        pool = (await check_exact(view, sized(20, 1_000)))[0]
+        most = int(capacity(pool, 0))
+        for units, is_taken in (most, True), (most * 103 // 100, False):
+            assert pool.quote(0, units) == await view.pays(pool, 0, units)
+            assert bool(pool.quote(0, units)) == is_taken
+
+
+async def test_a_weighted_pool_may_have_eight_tokens(real):
+    for symbol in "ABC":
+        real.world.add_token(symbol, 2)
+    real.weighted([30, *[10] * 7], **DOLLARS, ETH=1, BTC=2, XOM=3, A=4e6, B=5e6, C=6e6)
+    async with real.opened("USD", "A", "C") as view:
+        assert len(await check_exact(view, 4)) == 3
+
+
+async def test_stable_pools_are_exact_with_two_to_five_tokens(real):
+    real.stable(5_000, **DOLLARS)
+    real.stable(1, USD=5_000, DAI=900_000, XOM=70_000)
+    real.stable(137, **DOLLARS, XOM=1_300_000, ETH=200_000, BTC=999_999)
+    async with real.opened("USD", "DAI", "XOM") as view:
+        assert len(await check_exact(view, sized(30, 2_000))) == 7
+
+
+async def test_a_changing_amplification_is_that_of_the_block(real):
+    pool, world = real.stable(50, USD=1_000_000, DAI=300_000), real.world
+    ramp = "startAmplificationParameterUpdate(uint256,uint256)"
+    world.send(pool, ramp, 100, world.time_s() + 2 * 86_400)
+    async with real.opened(*DOLLARS) as view:
+        [before] = await check_exact(view, 2)
+        world.advance(50_000)
+        [after] = await check_exact(view, 4)
+    assert before.state.curve.amplification < after.state.curve.amplification < 100_000
+
+
+async def test_paused_pools_are_left_out(real):
+    paused, other = real.stable(200, **DOLLARS), real.weighted([50, 50], "1", **DOLLARS)
+    async with real.opened(*DOLLARS) as view:
+        real.govern(paused, "pause()")
+        assert [pool.address for pool in await view.pools()] == [other]
+        real.govern(real.vault, "setPaused(bool)", True)
+        assert await view.pools() == []
+
+
+async def test_dust_pools_do_not_crowd_out_a_deep_one(real, monkeypatch):
+    monkeypatch.setattr(balancer, "PAIR_POOLS_MAX", 1)
+    pools = [real.stable(200, USD=amount, DAI=amount) for amount in (1, 1_000, 2)]
+    async with real.opened(*DOLLARS) as view:
+        assert [pool.address for pool in await view.pools()] == [pools[1]]
+
+
+async def test_quotes_stay_exact_while_others_mint_burn_and_swap(real):
+    pair, ticks, *balanced = addresses = one_of_each(real)
+    seen = set()
+
+    async def check():
+        for pool in await view.pools():
+            sale = pool.tokens.index(real.world.tokens["USD"]), 50_000 * 10**6
+            assert pool.quote(*sale) == await view.pays(pool, *sale) > 0
+            seen.add(pool.quote(*sale))
+
+    async with real.opened(*DOLLARS) as view:
+        await check()
+        real.pair(**DOLLARS)
+        [(lower, upper, _)] = real.provide(ticks, (-20, 20, 10**19))
+        for pool in balanced:
+            real.join(pool, USD=70_000, DAI=1_000)
+        await check()
+        real.change(ticks, [(lower, upper, -(10**18))])
+        for pool in pair, *balanced:
+            real.burn(pool, 30)
+        await check()
+        for pool in addresses:
+            real.trade(pool, 40_000, "DAI", "USD")
+        await check()
+    assert len(seen) == 16
+
+
+async def test_volume_counts_both_directions_after_a_time(real):
+    world, addresses = real.world, one_of_each(real)
+    for pool in addresses:
+        real.trade(pool, 999, "USD", "DAI")
+    since_s = world.time_s()
+    world.advance(10)
+    async with real.opened(*DOLLARS) as view:
+        for venue, pool in zip(view.venues, await view.pools(), strict=True):
+            real.trade(pool.address, 100, "USD", "DAI")
+            bought, _ = real.trade(pool.address, 30, "DAI", "USD")
+            found = await venue.volume(
+                [pool], world.tokens["USD"], since_s, await view.chain.head()
+            )
+            assert found == 100 * 10**6 + bought
+
+
+async def test_gas_is_estimated_within_a_fifth(real):
+    addresses = one_of_each(real)
+    addresses.append(real.stable(200, **DOLLARS, XOM=10**6, ETH=10**6, BTC=10**6))
+    for pool in addresses:  # as in any pool that is in use, the storage is no longer empty
+        real.world.advance(1)
+        real.trade(pool, 1, "DAI", "USD")
+        real.trade(pool, 110_000, "USD", "DAI")
+        real.trade(pool, 107_000, "DAI", "USD")
+    async with real.opened(*DOLLARS) as view:
+        for amount in 10, 110_000:
+            for pool in await view.pools():
+                gas = pool.gas(pool.tokens.index(real.world.tokens["USD"]), amount * 10**6)
+                _, used = real.trade(pool.address, amount, "USD", "DAI")
+                assert TRANSACTION_GAS + gas == pytest.approx(used, rel=0.2), pool.venue
