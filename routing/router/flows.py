@@ -18,8 +18,10 @@ from outcry.routing.router.plans import RouteRequest
 NEWTON_STEPS_MAX = 100
 LINE_STEPS_MAX = 30
 RADIUS_FIRST, RADIUS_MAX = 0.003, 0.9  # the share by which one step may change a price
+STEP_MIN = 1e-14  # a smaller change is lost in rounding
 # These are shares of the order's worth.
-IMBALANCE_GOAL = 1e-6
+IMBALANCE_FINE = 1e-6
+IMBALANCE_ROUGH = 3e-4  # enough to compare values, whose error is about its square
 IMBALANCE_MAX = 1e-3  # with more, the pools cannot trade the amount
 FLOW_MIN = 1e-6  # an edge with less is unused
 
@@ -76,16 +78,18 @@ class FlowProblem:
         self._upper, self._lower, self._size = ranges
 
     @np.errstate(all="ignore")  # what overflows never balances
-    def solve(self, prices: Mapping[bytes, float], floor: float = -inf) -> FlowSplit:
-        """Newton's method from these prices. It gives up once the value must be below `floor`."""
+    def solve(self, prices: Mapping[bytes, float], goal: float, floor: float) -> FlowSplit:
+        """Newton's method from these prices, until the imbalance is below `goal`, or the value
+        below `floor`: it only falls.
+        """
         start = np.array([prices[token] for token in self._tokens])
         point, radius = self._at(start / start[1]), RADIUS_FIRST
         for _ in range(NEWTON_STEPS_MAX):
-            if point.value < floor or not self._imbalance(point) > IMBALANCE_GOAL:
+            if point.value < floor or not self._imbalance(point) > goal:
                 break
             step = self._newton_step(point, radius)
             point, length = self._line_search(point, step)
-            if not length:
+            if not length * abs(step).max() > STEP_MIN:
                 break
             radius = min(RADIUS_MAX, radius * max(0.25, 3 * length))
         found = {**prices, **dict(zip(self._tokens, point.prices.tolist(), strict=True))}
@@ -133,7 +137,7 @@ class FlowProblem:
             return np.zeros(count)
 
     def _line_search(self, start: _DualPoint, step: Floats) -> tuple[_DualPoint, float]:
-        """A point near the lowest one along a step, and its share of the step.
+        """A point near the lowest one along a step, and its share of the step; 0 if it is stuck.
 
         It goes by slopes: beside a deep pool, differences of values are lost in rounding.
         """
@@ -146,13 +150,10 @@ class FlowProblem:
             if slope <= 0:
                 best, low = point, length
                 if length == 1 or slope > 0.9 * first:
-                    break
-            elif point.value < start.value and slope < -OVER * first:
+                    return point, length
+            elif point.value < start.value and slope < -10 * first:
                 return point, length
             else:
                 high = length
             length = low + (high - low) / (2 if low else 4)
-        return best, low
-
-
-OVER = 10
+        return best, 0.0

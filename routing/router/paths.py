@@ -29,10 +29,12 @@ def single_paths(
     (first, last), sign, is_backwards = request.ends, request.sign, request.is_exact_output
     paths = {first: _PartialPath(0, float(request.amount), 0, {}, frozenset())}
     complete = list[_PartialPath]()
-    for _ in range(PATH_HOPS_MAX):
+    steps = [(e.buy, e.sell, e) if is_backwards else (e.sell, e.buy, e) for e in edges]
+    for length in range(1, PATH_HOPS_MAX + 1):
+        if length == PATH_HOPS_MAX:
+            steps = [step for step in steps if step[1] == last]
         longer = dict[bytes, _PartialPath]()
-        for edge in edges:
-            start, end = (edge.buy, edge.sell) if is_backwards else (edge.sell, edge.buy)
+        for start, end, edge in steps:
             path = paths.get(start)
             if path is None or end in path.visited or edge.pool.address in path.visited:
                 continue

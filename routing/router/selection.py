@@ -4,13 +4,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import ceil, inf
 
-from outcry.routing.router.flows import FlowProblem, FlowSplit
+from outcry.routing.router.flows import IMBALANCE_FINE, IMBALANCE_ROUGH, FlowProblem, FlowSplit
 from outcry.routing.router.graph import PoolEdge, conflicts, connecting
 from outcry.routing.router.plans import UNITS_MAX, RouteRequest
 from outcry.routing.router.route import TRANSACTION_GAS
 
 TOLL_MAX = 0.5
 DOUBT_FACTOR = 3  # an edge whose surplus is so many times its gas stays without a trial
+DETOUR_SHARE = 0.003  # of a dropped edge's flow: about the fee that it pays on another way
 FITTINGS_MAX = 64  # rounds of making a split smaller; then only single paths remain
 
 
@@ -33,13 +34,14 @@ class PoolSelection:
         split = self._fit(self._solve(split.flows, split.prices))
         if not split.is_balanced:
             return
-        yield (split := self._prune(split))
+        split = self._prune(split)
+        yield self._solve(split.flows, split.prices, goal=IMBALANCE_FINE)
         tolls = {
             edge: (gas - edge.gas) * self._gas_price / split.flows[edge].worth
             for edge, gas in _gas(split).items()
         }
         if any(tolls.values()):  # it may pay to cross fewer ticks
-            yield self._solve(split.flows, split.prices, tolls)
+            yield self._solve(split.flows, split.prices, tolls, IMBALANCE_FINE)
 
     def losses(self, edges: Sequence[PoolEdge]) -> list[float]:
         """For each edge, by which share the price over the others is worse; 1 without a price."""
@@ -57,13 +59,14 @@ class PoolSelection:
         edges: Iterable[PoolEdge],
         prices: dict[bytes, float],
         tolls: Mapping[PoolEdge, float] | None = None,
+        goal: float = IMBALANCE_ROUGH,
         floor: float = -inf,
     ) -> FlowSplit:
         edges = connecting(list(edges), self._request.sell, self._request.buy)
         if not edges:
             return FlowSplit(-inf, prices, {}, is_balanced=False)
         shares = [min(tolls[edge], TOLL_MAX) for edge in edges] if tolls else []
-        split = FlowProblem(self._request, edges, shares).solve(prices, floor)
+        split = FlowProblem(self._request, edges, shares).solve(prices, goal, floor)
         return split if split.is_balanced else split._replace(prices=prices)
 
     def _solve_tradable(
@@ -99,7 +102,8 @@ class PoolSelection:
                 shorter = replace(heavy, ranges=heavy.ranges[: len(heavy.ranges) * 3 // 4])
                 edges = [*_without(gas, [heavy]), shorter]
             else:
-                edges = _weakest_first(split, gas)[max(1, (len(gas) - request.hops_max) // 2) :]
+                dropped = max(1, (len(gas) - request.hops_max) // 2)
+                edges = _weakest_first(split, gas, DETOUR_SHARE)[dropped:]
             split = self._solve_tradable(edges + spare, split.prices)
         return split
 
@@ -111,7 +115,8 @@ class PoolSelection:
             saving_max = DOUBT_FACTOR * gas[edge] * self._gas_price
             if split.flows[edge].surplus >= saving_max:
                 break
-            trial = self._solve(_without(gas, [edge]), split.prices, floor=split.value - saving_max)
+            rest, floor = _without(gas, [edge]), split.value - saving_max
+            trial = self._solve(rest, split.prices, floor=floor)
             if trial.is_balanced and self._fits(less := _gas(trial)):
                 saving = (_total(gas) - _total(less)) * self._gas_price
                 if trial.value + saving > split.value:
@@ -134,8 +139,12 @@ def _total(gas: Mapping[PoolEdge, int]) -> int:
     return TRANSACTION_GAS + sum(gas.values()) if any(edge.pool.call for edge in gas) else 0
 
 
-def _weakest_first(split: FlowSplit, gas: Mapping[PoolEdge, int]) -> list[PoolEdge]:
-    return sorted(gas, key=lambda edge: split.flows[edge].surplus / gas[edge] if gas[edge] else inf)
+def _weakest_first(
+    split: FlowSplit, gas: Mapping[PoolEdge, int], share: float = 0
+) -> list[PoolEdge]:
+    """The edges by what one gas brings: their surplus, and a `share` of their flow."""
+    gains = {edge: flow.surplus + share * flow.worth for edge, flow in split.flows.items()}
+    return sorted(gas, key=lambda edge: gains[edge] / gas[edge] if gas[edge] else inf)
 
 
 def _without(edges: Iterable[PoolEdge], unwanted: Iterable[PoolEdge]) -> list[PoolEdge]:
