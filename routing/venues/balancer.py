@@ -22,7 +22,7 @@ from outcry.routing.venues.base import PoolCall, PriceRange, SwapInterface, Venu
 from outcry.routing.venues.factory import FactoryVenue, event_topic
 
 PAIR_POOLS_MAX = 8  # of one factory for two tokens; those with less of them are left out
-BALANCE_MAX = 2**112 - 1  # a swap that leaves more in a pool reverts
+BALANCE_UNITS_MAX = 2**112 - 1  # a swap that leaves more in a pool reverts
 DECIMALS_MAX = 18
 WEIGHTED_GAS, STABLE_GAS, STABLE_TOKEN_GAS = 80_000, 75_000, 7_500
 
@@ -50,7 +50,7 @@ class BalancerPool(VenuePool):
 
     def quote(self, side: int, amount: int) -> int:
         state, sold, bought = self.state, self._indexes[side], self._indexes[1 - side]
-        if not 0 < amount <= BALANCE_MAX - state.balances[sold]:
+        if not 0 < amount <= BALANCE_UNITS_MAX - state.balances[sold]:
             return 0
         net = amount * (ONE - state.fee) // ONE * state.scales[sold] // ONE
         try:

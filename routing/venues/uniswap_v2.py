@@ -11,7 +11,7 @@ from outcry.routing.multicall import read_groups, view, words_of
 from outcry.routing.venues.base import PoolCall, PriceRange, SwapInterface, VenuePool
 from outcry.routing.venues.factory import FactoryVenue
 
-RESERVE_MAX = 2**112 - 1  # a swap that leaves more in a pool reverts
+RESERVE_UNITS_MAX = 2**112 - 1  # a swap that leaves more in a pool reverts
 SWAP_GAS = 50_000
 
 
@@ -31,7 +31,7 @@ class ProductPool(VenuePool):
         self.call = PoolCall(SwapInterface.UNISWAP_V2, address, fee_ppm)
 
     def quote(self, side: int, amount: int) -> int:
-        if not 0 < amount <= RESERVE_MAX - self.reserves[side]:
+        if not 0 < amount <= RESERVE_UNITS_MAX - self.reserves[side]:
             return 0
         net = amount * (PPM - self.fee_ppm)
         return net * self.reserves[1 - side] // (self.reserves[side] * PPM + net)
@@ -42,7 +42,7 @@ class ProductPool(VenuePool):
     def ranges(self, side: int) -> Sequence[PriceRange]:
         held, offered = self.reserves[side] / (1 - self.fee_ppm / PPM), self.reserves[1 - side]
         upper = sqrt(offered / held)
-        lower = upper * (self.reserves[side] / RESERVE_MAX)
+        lower = upper * (self.reserves[side] / RESERVE_UNITS_MAX)
         return [(upper, lower, sqrt(held * offered))] if lower < upper else []
 
 
@@ -62,7 +62,7 @@ class UniswapV2(FactoryVenue):
             match answers:
                 case [x, y, *_], [held_x, *_], [held_y, *_]:
                     # A pair with less than its reserves, as after a rebase, does not pay by them.
-                    if 0 < x <= held_x < RESERVE_MAX and 0 < y <= held_y < RESERVE_MAX:
+                    if 0 < x <= held_x and 0 < y <= held_y and held_x + held_y < RESERVE_UNITS_MAX:
                         pools.append(ProductPool(self.name, at, pairs[at], (x, y), fee_ppm))
         return pools
 
