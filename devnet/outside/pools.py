@@ -68,7 +68,7 @@ def open_pools(chain: DevChain, tokens: Mapping[str, bytes], file: Path) -> None
         wrapped_coin=checksum_address(wrapped),
         announcer=checksum_address(announcer),
         token_lists=(TOKEN_LIST,),
-        via=("USD", "ETH", "BTC"),
+        via=tuple(symbol for symbol in ("USD", "ETH", "BTC") if symbol in tokens),
         venues=tuple(
             VenueSettings(name, "uniswap-v2", checksum_address(at), code_hash, FEES_BPS[name] * 100)
             for name, at in factories.items()
@@ -84,6 +84,8 @@ def _add_liquidity(
 ) -> None:
     pools, needed = [], Counter[str]()
     for venue, base, quote, dollars in POOLS:
+        if base not in tokens or quote not in tokens:  # the first release had no ETH and BTC
+            continue
         amounts = {one: dollars * 10 ** DECIMALS[one] // PRICES_USD[one] for one in (base, quote)}
         pools.append((factories[venue], [tokens[base], tokens[quote]], list(amounts.values())))
         needed.update(amounts)
@@ -108,6 +110,7 @@ def _token_list(chain_id: int, tokens: Mapping[str, bytes]) -> str:
             "decimals": decimals,
         }
         for symbol, decimals in DECIMALS.items()
+        if symbol in tokens
     ]
     version = {"major": 1, "minor": 0, "patch": 0}
     about = {"name": "Outcry devnet", "timestamp": "2026-01-01T00:00:00Z", "version": version}
