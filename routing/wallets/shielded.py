@@ -17,7 +17,7 @@ from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
 from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
-from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.faults import InsufficientFunds, UnknownAccount
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.features.notes.client.faults import NoPool
 from outcry.features.notes.client.spender import viewing_key_of
@@ -195,7 +195,12 @@ class ShieldedFunds:
                     raise
 
     async def _free(self, owner: bytes, number: int) -> int:
-        balances = (await self._trader.account(owner)).balances
+        try:
+            balances = (await self._trader.account(owner)).balances
+        except RefusedByNode as fault:
+            if fault.code != UnknownAccount.code:
+                raise
+            return 0
         return sum(one.free for one in balances if one.token == number)
 
     async def _claims(self, owner: bytes, number: int) -> list[ClaimView]:

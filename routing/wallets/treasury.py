@@ -69,6 +69,8 @@ class Treasury:
             moves += [(main, at, -more) for at, more in excess.items() if -more > tolerance]
         plan = [ChainTransfer(sender, receiver, token, units) for sender, receiver, units in moves]
         await self._check_funds(plan, head)
+        for transfer in plan:  # the balances show that no earlier one of these counts
+            self._records.remove(_begun(transfer))
         return plan
 
     async def plan_payment(
