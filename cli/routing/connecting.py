@@ -74,11 +74,11 @@ def with_routing(
 
 @asynccontextmanager
 async def open_routing(
-    options: RoutingOptions, wallet: "Wallet | None"
+    options: RoutingOptions, wallet: "Wallet | None", *, needs_node: bool = False
 ) -> "AsyncIterator[Routing]":
     """The swaps of the opened wallet, or without one of an empty wallet that leaves no records.
 
-    Errors: those of `find_settings`.
+    Errors: those of `find_settings`; with `needs_node` also those of a node that is named.
     """
     from outcry.client import ChainUnreachable, NodeUnreachable, Wallet
     from outcry.client.faults import WrongChain
@@ -95,6 +95,8 @@ async def open_routing(
             try:
                 trader = await stack.enter_async_context(connecting)
             except (ChainUnreachable, NodeUnreachable, WrongChain) as fault:
+                if needs_node:
+                    raise
                 say(f"going on without Outcry: {fault.told()[0]} ({fault.code})")
         async with Routing.connect(settings, wallet, folder, trader=trader) as routing:
             yield routing

@@ -47,7 +47,7 @@ async def begin(routing: Routing, options: SwapOptions, intent: Intent, swap_id:
     if options.dry_run:
         show(routing, routing.status(swap_id), as_json=options.as_json)
         return
-    with _followed(routing) as tell:
+    with followed(routing) as tell:
         swap = await work(progress=tell)
     show(routing, swap, as_json=options.as_json)
     check_filled(swap)
@@ -68,7 +68,7 @@ async def follow(
 
     async def one(swap_id: str) -> None:
         try:
-            with _followed(routing) as tell:
+            with followed(routing) as tell:
                 await work(swap_id, progress=tell)
         except ClientFault as fault:
             errors.append(fault)
@@ -124,7 +124,7 @@ def _earlier(routing: Routing, terms: SwapTerms, swap_id: str) -> Swap | None:
 
 
 @contextmanager
-def _followed(routing: Routing) -> Iterator[SwapProgress]:
+def followed(routing: Routing) -> Iterator[SwapProgress]:
     """Print a line for each change of one swap, and the next steps if it is left open."""
     last: Swap | None = None
     said = ""
