@@ -53,6 +53,8 @@ _EXITS = {
     "E569": EXIT_WRONG_USE,  # no such swap
     "E580": EXIT_WRONG_USE,  # a token that no list has
     "E932": EXIT_WRONG_USE,  # not a market
+    "E960": EXIT_WRONG_USE,  # not a bot's file
+    "E962": EXIT_WRONG_USE,  # not the weights of a portfolio
 }
 
 app = typer.Typer(

@@ -60,6 +60,8 @@ _CORE = [
     Command("quote", Heading.TRADING, "outcry.cli.routing.quote"),
     Command("swap", Heading.TRADING, "outcry.cli.routing.swap"),
     Command("gas", Heading.TRADING, "outcry.cli.routing.quote"),
+    Command("portfolio", Heading.TRADING, "outcry.cli.routing.portfolio"),
+    Command("bot", Heading.TRADING, "outcry.cli.routing.bot"),
     Command("status", Heading.REPORTS, "outcry.cli.status"),
     Command("risk", Heading.REPORTS, "outcry.cli.risk"),
     Command("fees", Heading.REPORTS, "outcry.cli.fees"),

@@ -73,7 +73,7 @@ class PortfolioPlan(NamedTuple):
 
 
 def read_weights(text: str, tokens: TokenList) -> dict[ChainToken, Fraction]:
-    """The shares in "ETH=60 USD=40". Errors: `AmountOffGrid`, `InvalidWeights`, `TokenNotListed`."""
+    """The shares in "ETH=60 USD=40". Errors: `InvalidWeights`, `TokenNotListed`."""
     if rest := _WEIGHT.sub("", text).strip():
         raise InvalidWeights(f"{quoted(rest)} is no token with a weight")
     found = [(tokens.find(name), ppm_or_zero(part, PPM)) for name, part in _WEIGHT.findall(text)]
@@ -119,6 +119,19 @@ def plan_swaps(
     return swaps
 
 
+def out_of_reach(
+    assets: Sequence[PortfolioAsset], swaps: Sequence[PlannedSwap]
+) -> dict[ChainToken, int]:
+    """The surpluses that these swaps leave, if they are more than swaps too small to plan."""
+    total, found = sum(one.value for one in assets), {}
+    for asset in assets:
+        sold = sum(swap.amount for swap in swaps if swap.sell == asset.token)
+        left = asset.held - sold - total * asset.target // asset.price
+        if left * asset.price * PPM > total * SWAP_PPM_MIN * len(assets):
+            found[asset.token] = left
+    return found
+
+
 @dataclass(frozen=True)
 class PortfolioRebalancer:
     """Plans and makes the swaps. `gas_reserve` wei of the main address are no part of any plan."""
@@ -143,7 +156,13 @@ class PortfolioRebalancer:
         """Quote and simulate the swaps, if the drift is beyond the threshold."""
         plan = PortfolioPlan(await self.assets(), [], [])
         if drift(plan.assets) > self.threshold:
-            for swap in plan_swaps(plan.assets, self._traded_on_outcry()):
+            swaps = plan_swaps(plan.assets, self._traded_on_outcry())
+            plan.skipped.extend(
+                f"{token.text(units)} are in orders, at other addresses, or without a market on "
+                "Outcry; bring them to the main address"
+                for token, units in out_of_reach(plan.assets, swaps).items()
+            )
+            for swap in swaps:
                 try:
                     plan.quotes.append(await self._quote(swap))
                 except _UNFIT as fault:
@@ -170,7 +189,9 @@ class PortfolioRebalancer:
             held = main + sum(others) + free + reserved
             assets.append(PortfolioAsset(token, target, Fraction(price), held, main, free))
         if not any(one.held for one in assets):
-            raise faults.BalanceTooLow("the wallet has none of these tokens; name those that it has")
+            raise faults.BalanceTooLow(
+                "the wallet has none of these tokens; name those that it has"
+            )
         return assets
 
     async def _quote(self, swap: PlannedSwap) -> SwapQuote:

@@ -27,6 +27,7 @@ from outcry.routing.bots.settings import BotSettings
 ORDER_S = 30  # an order's lifetime, or `ORDER_ROUNDS` intervals if that is longer
 ORDER_ROUNDS = 4
 CLOCK_SKEW_MS_MAX = 5_000  # by which a node's time may be ahead of the next block's
+STATUS_MS = 60_000  # between two events "status"
 
 T = TypeVar("T")
 
@@ -55,7 +56,7 @@ class BotAccount:
         self._start_price = _setting(settings, "start_price", grid.price) if has_price else None
         self._lifetime_ms = int(1_000 * max(ORDER_S, ORDER_ROUNDS * settings.interval_s))
         self._open: list[OrderView] = []
-        self._now_ms, self._price = 0, Decimal(0)
+        self._now_ms, self._status_ms, self._price = 0, 0, Decimal(0)
 
     @property
     def resting(self) -> list[BotOrder]:
@@ -117,6 +118,9 @@ class BotAccount:
             fault.args = (f"{grid.symbol} has no price yet; wait, or set start_price",)
             raise fault
         self._price = Decimal(price) * grid.price_step
+        if self._now_ms >= self._status_ms + STATUS_MS:
+            self._status_ms = self._now_ms
+            self.report_result("status", price=grid.price_text(Decimal(price)))
         free = {one.token: one.free for one in await trader.all_balances()}
         market = trader._known[grid.market]
         reserved = sum(ticks * lots for ticks, lots in own_bids.items())
@@ -169,10 +173,10 @@ class BotAccount:
         self.trader.check_actions(replace(done, rejections=rejected), 1)
 
     async def cancel(self) -> None:
-        """Cancel its orders, also those that are under way."""
+        """Cancel its orders, also those that are under way, and count."""
         if not self.is_dry and (cancels := self._cancels()):
             await self.trader.wait_executed(await self.trader.batch(cancels))
-            await self.count()
+        await self.count()
 
     def _cancels(self) -> list[CancelClient]:
         names = [one.client_id for one in self._open] + self.record.pending

@@ -48,12 +48,15 @@ class BotView:
 
     def taking(self, lots: int, slippage_percent: float) -> BotOrder:
         """The allowed order for as many of these lots as the book has near the price."""
-        side, found, worst = BUY if lots > 0 else SELL, 0, 1
+        side, offered, order = BUY if lots > 0 else SELL, 0, BotOrder(0, 0)
         for price, size in self.asks if side == BUY else self.bids:
-            if found >= abs(lots) or side * (price / self.price - 1) * 100 > slippage_percent:
+            offered += size
+            deeper = self.allowed(BotOrder(side * min(offered, abs(lots)), price))
+            is_near = side * (price / self.price - 1) * 100 <= slippage_percent
+            if not is_near or abs(deeper.lots) <= abs(order.lots):
                 break
-            found, worst = found + size, price
-        return self.allowed(BotOrder(side * min(found, abs(lots)), worst))
+            order = deeper
+        return order
 
     def proceeds(self, order: BotOrder) -> tuple[float, float]:
         """The lots and the money that an order from `taking` brings, after the fee."""

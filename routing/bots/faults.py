@@ -25,3 +25,9 @@ class HedgeFailed(ClientFault, code="E963"):
     """An arbitrage bot has stopped, because its swap has failed for a reason that does not pass."""
 
     advice = "remove the cause that outcry swap status shows, and start the bot again"
+
+
+class WeightsMissed(ClientFault, code="E964"):
+    """A portfolio is beyond its threshold, because some of its swaps cannot be made."""
+
+    advice = "see with --dry-run why swaps are left out"

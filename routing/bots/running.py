@@ -59,7 +59,8 @@ async def run_round(strategy: BotStrategy) -> None:
     """Look at the market once, and trade. Errors: `LossLimitReached`, and any of a node."""
     account = strategy.account
     view = await account.view()
-    account.check_loss()
+    if not account.record.swap:  # else the result is not known yet, and the round only hedges
+        account.check_loss()
     if not account.record.pending:
         await strategy.trade(view)
     if view.base_funds < 1 and view.quote_funds < view.price:
@@ -76,7 +77,7 @@ async def run_bot(strategy: BotStrategy, interval_s: float, rounds: int | None =
     finally:
         with trio.move_on_after(FINISH_S_MAX, shield=True), suppress(ClientFault):
             await strategy.finish()
-            is_finished = not account.record.pending
+            is_finished = account.is_dry or not (account.record.pending or account.resting)
         if not is_finished:
             account.report("unfinished", reason="orders expire; the next start counts and hedges")
         account.report_result("stopped")

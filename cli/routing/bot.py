@@ -1,0 +1,98 @@
+"""`outcry bot`: one strategy from a file, until Ctrl-C or its loss limit."""
+
+import time
+from contextlib import AsyncExitStack, suppress
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from outcry.cli._connect import open_trader, open_wallet
+from outcry.cli._option_groups import App, TraderOptions
+from outcry.cli._options import NODE_DEFAULT, NodeOption
+from outcry.cli._output import instant, print_json_line
+from outcry.cli.routing.connecting import DryRunOption, RoutingOptions, open_routing
+from outcry.primitives.text.human_text import harmless
+from outcry.routing.locations import records_folder
+
+if TYPE_CHECKING:
+    from outcry.client import Wallet
+    from outcry.routing.bots.settings import StrategySettings
+
+RoundsOption = Annotated[
+    int | None, typer.Option("--rounds", min=1, help="End after so many rounds; default: never.")
+]
+
+app = App()
+
+
+@dataclass(frozen=True)
+class BotOptions(TraderOptions, RoutingOptions):
+    """The options of a bot. Only an arbitrage uses those of the chain."""
+
+    node: NodeOption = NODE_DEFAULT
+    dry_run: DryRunOption = False
+    rounds: RoundsOption = None
+    reset: Annotated[
+        bool, typer.Option("--reset", help="Count its position and loss from zero.")
+    ] = False
+
+
+@app.command("bot", epilog="Example: outcry bot docs/examples/maker.toml --dry-run")
+def bot(
+    options: BotOptions,
+    file: Annotated[Path, typer.Argument(help="TOML file with the strategy and its limits.")],
+) -> None:
+    """Run a bot: market making, trend following, or arbitrage with outside pools.
+
+    It runs until Ctrl-C or its loss limit, and then cancels its own orders. Its position and loss
+    are kept under the file's name, beside the wallet.
+    """
+    from outcry.cli._run import run
+    from outcry.routing.bots.settings import load_bot
+
+    settings, wallet = load_bot(file), open_wallet(options.wallet)
+    with suppress(KeyboardInterrupt):
+        run(partial(_run, options, wallet, settings, file.resolve().name))
+
+
+def print_event(event: str, *, as_json: bool, **fields: object) -> None:
+    """One line of a program that keeps running."""
+    now = instant(int(time.time()) * 1_000)
+    if as_json:
+        print_json_line({"time": now, "event": event, **fields})
+    else:
+        words = (f"{name} {value}" for name, value in fields.items() if value not in (None, False))
+        typer.echo(harmless(f"{now}  {event:11} {', '.join(words)}".rstrip()))
+
+
+async def _run(
+    options: BotOptions, wallet: "Wallet", settings: "StrategySettings", name: str
+) -> None:
+    from outcry.routing.bots.running import open_account, run_bot
+    from outcry.routing.bots.settings import MakerSettings, TrendSettings
+    from outcry.routing.bots.strategies import BotStrategy, MakerStrategy, TrendStrategy
+
+    folder, report = records_folder(options.wallet), partial(print_event, as_json=options.as_json)
+    async with (
+        open_trader(options.node, wallet, account=options.account) as trader,
+        open_account(
+            trader, settings, name, folder, report, dry_run=options.dry_run, reset=options.reset
+        ) as account,
+        AsyncExitStack() as stack,
+    ):
+        strategy: BotStrategy
+        if isinstance(settings, MakerSettings):
+            strategy = MakerStrategy(account, settings)
+        elif isinstance(settings, TrendSettings):
+            strategy = TrendStrategy(account, settings)
+        else:
+            from outcry.routing.bots.arbitrage import ArbitrageStrategy
+
+            opening = open_routing(options, wallet, needs_node=True)
+            strategy = ArbitrageStrategy(
+                account, settings, await stack.enter_async_context(opening)
+            )
+        await run_bot(strategy, settings.interval_s, options.rounds)

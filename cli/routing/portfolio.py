@@ -1,0 +1,69 @@
+"""`outcry portfolio`: target weights over the money on Outcry and on the chain."""
+
+from contextlib import nullcontext, suppress
+from dataclasses import dataclass
+from functools import partial
+from typing import Annotated
+
+import typer
+
+from outcry.cli._connect import open_wallet
+from outcry.cli._option_groups import App
+from outcry.cli._options import span
+from outcry.cli._output import waiting_may_end
+from outcry.cli.routing.bot import RoundsOption
+from outcry.cli.routing.connecting import SigningOptions
+
+EVERY_S_MIN = 0.1
+
+app = App(
+    help="Keep your tokens at target weights.",
+    epilog="Example: outcry portfolio rebalance ETH=60 USD=40",
+    no_args_is_help=True,
+)
+
+
+@dataclass(frozen=True)
+class PortfolioOptions(SigningOptions):
+    """The options of `outcry portfolio rebalance`."""
+
+    threshold: Annotated[
+        str,
+        typer.Option(
+            metavar="POINTS", help="Trade only if a weight is off by more percentage points."
+        ),
+    ] = "1"
+    slippage: Annotated[str, typer.Option(metavar="PERCENT", help="Of each swap.")] = "0.5"
+    gas_reserve: Annotated[
+        str, typer.Option(metavar="AMOUNT", help="Of the chain's coin: not counted, and not sold.")
+    ] = "0.05"
+    watch: Annotated[bool, typer.Option("--watch", help="Keep the weights until Ctrl-C.")] = False
+    every: Annotated[
+        float, typer.Option(parser=span, metavar="DURATION", help="Between two rounds of --watch.")
+    ] = 60
+    rounds: RoundsOption = None
+
+
+@app.command("rebalance", epilog="Example: outcry portfolio rebalance ETH=40 BTC=20 USD=40")
+def rebalance(
+    options: PortfolioOptions,
+    weights: Annotated[
+        list[str], typer.Argument(metavar="TOKEN=PERCENT...", help="They add up to 100.")
+    ],
+) -> None:
+    """Show the swaps that bring these tokens to their weights, ask, and make them.
+
+    Your money on Outcry and on the chain counts as one portfolio. If an earlier run has left a swap
+    open, that one is finished first.
+    """
+    from outcry.cli._run import run
+    from outcry.cli.routing.portfolio_rounds import keep_weights
+
+    if options.every < EVERY_S_MIN:
+        raise typer.BadParameter(f"--every is too short; give {EVERY_S_MIN} seconds or more")
+    if not options.watch and (options.rounds or options.every != PortfolioOptions.every):
+        raise typer.BadParameter("--every and --rounds are for repeated rounds; add --watch")
+    wallet = open_wallet(options.wallet)
+    ending = suppress(KeyboardInterrupt) if options.watch else nullcontext()
+    with ending, waiting_may_end("the same command"):
+        run(partial(keep_weights, options, wallet, " ".join(weights)))
