@@ -75,7 +75,8 @@ async def run_bot(strategy: BotStrategy, interval_s: float, rounds: int | None =
     try:
         await repeat(partial(run_round, strategy), interval_s, rounds, account.report)
     finally:
-        with trio.move_on_after(FINISH_S_MAX, shield=True), suppress(ClientFault):
+        deadline = trio.current_time() + FINISH_S_MAX
+        with trio.CancelScope(deadline=deadline, shield=True), suppress(ClientFault):
             await strategy.finish()
             is_finished = account.is_dry or not (account.record.pending or account.resting)
         if not is_finished:
