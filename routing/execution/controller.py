@@ -89,7 +89,7 @@ class SwapController:
             return
         while not (end := self._end(swap)):
             self.controls.check_pause()
-            wait_s = swap.times_s[0] - self.chain.now_s() if swap.times_s else 0
+            wait_s = swap.times_s[0] - self.chain.now_s()
             if wait_s <= 0:
                 await self._plan(swap)
                 return

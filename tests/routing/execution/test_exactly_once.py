@@ -16,6 +16,7 @@ from tests import providers
 from tests.providers import SEND, Manners, Silence, Told
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import fields, intent
+from tests.sizes import sized
 
 pytestmark = pytest.mark.extras("anvil")
 PRIVATE = intent(protection="enhanced")
@@ -74,7 +75,7 @@ async def test_a_swap_waits_for_an_endpoint_that_lags_behind_its_approval(scene)
     assert endpoint.asked["eth_estimateGas"] >= 2
 
 
-@pytest.mark.parametrize("strategy", ["twap", "vwap", "adaptive"])
+@pytest.mark.parametrize("strategy", sized(["vwap"], ["twap", "vwap", "adaptive"]))
 async def test_a_swap_survives_a_kill_before_and_after_each_record(scene, monkeypatch, strategy):
     put, deaths = Records.put, []
 
@@ -165,7 +166,7 @@ async def test_a_damaged_record_stops_a_swap_instead_of_repeating_it(scene):
 async def private_swap(scene, builder, public=None, **hooks):
     private = {"private_endpoints": scene.urls(builder), "wallets": WalletSettings(addresses=1)}
     async with scene.routing(public or Manners(), **private) as routing:
-        scene.world.fund(routing.wallets.rotating[0], USD=5_000, GAS=1)
+        scene.world.fund(routing.wallets.addresses.rotating()[0], USD=5_000, GAS=1)
         return await scene.swap(routing, PRIVATE, **hooks)
 
 

@@ -14,6 +14,8 @@ pytestmark = pytest.mark.extras("anvil")
     "wanted", [intent(50_000), intent(2, "GAS", "BTC"), intent(1, "XOM", "GAS", exact_output=True)]
 )
 async def test_a_swap_pays_its_quote_to_the_unit(world, scene, wanted):
+    for token in "USD", "XOM":  # after an approval's block, gas may favour another split
+        world.approve(world.alice, token, 10**30)
     changes = {token: -world.balance(world.alice, token) for token in world.tokens}
     async with scene.routing() as routing:
         swap = await scene.swap(routing, wanted)
