@@ -16,7 +16,7 @@ ONE = 10**18
 INPUT_PERCENT_MAX = 30  # of its balance; a weighted pool refuses more
 NEWTON_STEPS_MAX = 255  # then a stable pool reverts
 AMPLIFICATION_UNIT = 1_000
-WEIGHTED_SAMPLES, STABLE_SAMPLES = 12, 48
+WEIGHTED_SAMPLES, STABLE_SAMPLES = 24, 48
 
 _FINE = 10**20
 _POWER_ERROR = 10**14  # a power is raised by one part in so many, in the pool's favour
