@@ -37,13 +37,14 @@ def compiler_output(source: Path, *formats: str) -> dict[str, Any]:
         raise CompilerMissing(f"vyper is {vyper.__version__}, not {COMPILER_VERSION}")
     bundle: Any = FilesystemInputBundle  # untyped
     # A relative path keeps the place of the checkout out of whatever the compiler records.
-    return compile_code(
+    output: dict[str, Any] = compile_code(
         source.read_text(encoding="utf-8"),
         contract_path=source.name,
         input_bundle=bundle([ROOM / "contracts", source.parent]),  # the last one goes first
         output_formats=formats,
         settings=Settings(evm_version=EVM_VERSION),
     )
+    return output
 
 
 def compile_contract(source: Path) -> Artifact:
