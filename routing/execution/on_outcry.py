@@ -17,13 +17,21 @@ from outcry.client.transport.http import BUSY
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.envelope import envelope_id, sign_envelope
 from outcry.exchange.types.actions import Together
+from outcry.exchange.types.faults import Expired, NonceUsed
 from outcry.features.amm.types.actions import Convert
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.liquidity.arithmetic import ceil_div
 from outcry.routing.chain import to_hex
 from outcry.routing.execution.place import PartContext
 from outcry.routing.execution.swap import SwapFill, SwapPart
-from outcry.routing.faults import NoLiquidity, OutcomeUnknown, PriceBeyondLimit, TradeFailed
+from outcry.routing.faults import (
+    NoLiquidity,
+    OutcomeUnknown,
+    PriceBeyondLimit,
+    SwapEnding,
+    SwapsPaused,
+    TradeFailed,
+)
 from outcry.routing.intent import SwapOrder
 from outcry.routing.records import Records
 from outcry.routing.venues.outcry import OutcryVenue
@@ -127,15 +135,15 @@ class OutcryExecutor:
             return await self._fill(signed)
         if status is not None and status.state in {*EXECUTED, "rejected"}:
             failure = f"was rejected: {status.message}"
-        elif await self._has_expired(signed):
-            failure = "has expired"
-        elif status is None and not await self._resend(signed, context):
-            failure = "was withdrawn" if await self._withdraw(signed) else ""
+        elif status is not None and (await self._trader.status()).height <= signed.last_valid:
+            return None
+        elif (node := await self._offer(signed, context)) and await self._is_absent(signed, node):
+            failure = "has expired, or another one has taken its nonce"
         else:
-            failure = ""
-        if failure and not await self._has_traded_elsewhere(signed):
-            raise TradeFailed(f"envelope {to_hex(signed.id)} {failure}")
-        return None
+            return None
+        if await self._has_traded_elsewhere(signed):
+            return None
+        raise TradeFailed(f"envelope {to_hex(signed.id)} {failure}")
 
     async def _status(self, identity: bytes) -> EnvelopeView | None:
         try:
@@ -151,33 +159,35 @@ class OutcryExecutor:
         views = (await self._trader._nodes.get_each(path, EnvelopeView)).values()
         return any(view.state in EXECUTED and not view.rejections for view in views)
 
-    async def _has_expired(self, signed: SignedConversion) -> bool:
-        """Whether one node has all blocks of the envelope's lifetime, and none has executed it."""
-        trader, node = self._trader, self._trader.endpoints[0]
-        if (await trader.status()).height <= signed.last_valid:
-            return False
-        for height in signed.last_valid - LIFETIME_BLOCKS + 1, signed.last_valid + 1:
-            await trader.export(height, height)  # refused if the node does not keep it
+    async def _offer(self, signed: SignedConversion, context: PartContext) -> str | None:
+        """Send the envelope again; if the swap or the node refuses, an empty group with its nonce.
+
+        The result is the node that says that no further block can have either, if one does.
+        """
+        trader = self._trader
+        with suppress(RefusedByNode, SwapEnding, SwapsPaused):
+            context.check()
+            await trader._submitter.deliver(signed.wire, signed.last_valid)
+            return None
+        signer = trader.wallet.trading, trader.network, trader.address
+        empty = sign_envelope(*signer, signed.nonce, signed.last_valid, [Together()])
+        try:
+            await trader._submitter.deliver(empty, signed.last_valid)
+        except RefusedByNode as fault:
+            if fault.code not in (Expired.code, NonceUsed.code):
+                raise
+            return fault.endpoint
+        status = await self._status(envelope_id(empty, trader.network))
+        return trader.endpoints[0] if status and status.state in EXECUTED else None
+
+    async def _is_absent(self, signed: SignedConversion, node: str) -> bool:
+        """Whether a node has all blocks of the envelope's life so far, and none has executed it."""
+        trader = self._trader
+        newest = (await trader.account(trader.address)).height
+        for height in signed.last_valid - LIFETIME_BLOCKS + 1, signed.last_valid:
+            await trader._nodes.ask("GET", f"/v1/blocks/{min(height, newest)}")  # or it is refused
         status = await self._status(signed.id)
         return (status is None or status.state == "accepted") and trader.endpoints[0] == node
-
-    async def _resend(self, signed: SignedConversion, context: PartContext) -> bool:
-        """Whether the swap still wants the envelope, and a node has taken it."""
-        with suppress(ClientFault):
-            context.check()
-            await self._trader._submitter.deliver(signed.wire, signed.last_valid)
-            return True
-        return False
-
-    async def _withdraw(self, signed: SignedConversion) -> bool:
-        """Send an empty group with the same nonce; whether that has been executed."""
-        trader = self._trader
-        signer = trader.wallet.trading, trader.network, trader.address
-        wire = sign_envelope(*signer, signed.nonce, signed.last_valid, [Together()])
-        if status := await self._status(envelope_id(wire, trader.network)):
-            return status.state in EXECUTED
-        await trader._submitter.deliver(wire, signed.last_valid)
-        return False
 
     async def _fill(self, signed: SignedConversion) -> SwapFill | None:
         """What the first order of the conversion gave, and what the last one got."""

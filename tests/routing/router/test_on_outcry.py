@@ -8,6 +8,7 @@ import pytest
 import trio
 
 from outcry.client import Trader, Wallet
+from outcry.client.envelopes.nonces import Nonces
 from outcry.client.faults import NodeUnreachable, RefusedByNode
 from outcry.routing import faults
 from outcry.routing.execution import on_outcry
@@ -53,7 +54,9 @@ class Program:
     """One run of a trader's program."""
 
     def __init__(self, trader, folder):
-        settings = RoutingSettings(chain_id=trader.genesis.exchange.chain_id, endpoints=())
+        settings = RoutingSettings(
+            chain_id=trader.genesis.exchange.chain_id, endpoints=(), coin="GAS"
+        )
         self.trader, self.tokens = trader, TokenList.load(settings, trader)
         self.xom, self.usd = map(self.tokens.find, ("XOM", "USD"))
         self.venue = OutcryVenue(trader, self.tokens)
@@ -104,7 +107,8 @@ def start(node, tmp_path):
 
 async def signed_but_unsent(start):
     async with start() as program:
-        assert await program.is_killed(context := program.context(), lambda step: step == "POST")
+        context = program.context()
+        assert await program.is_killed(context, lambda step: step == "POST")
         assert program.executor.has_signed(context.part)
         return context
 
@@ -209,7 +213,7 @@ async def test_an_unsent_envelope_of_a_stopped_swap_can_never_trade(start, tmp_p
     context = await signed_but_unsent(start)
     async with start() as program:
         for one in replace(context, check=stopped), context:
-            with pytest.raises(faults.TradeFailed, match="withdrawn"):
+            with pytest.raises(faults.TradeFailed, match="taken its nonce"):
                 await program.executor.trade(one)
         signed = Records(tmp_path).get("envelopes/swap/1", on_outcry.SignedConversion)
         assert (await program.trader.send_many([signed.wire]))[0].code == "E104"
@@ -224,11 +228,16 @@ async def test_an_expired_envelope_has_failed(start, node, monkeypatch):
             await program.executor.trade(context)
 
 
-async def test_a_rejected_conversion_has_failed(start):
+@pytest.mark.parametrize(("nonce", "reason"), [(5, "taken its nonce"), (6, "rejected")])
+async def test_a_conversion_fails_if_an_order_takes_its_nonce_or_funds(
+    start, monkeypatch, nonce, reason
+):
+    monkeypatch.setattr(Nonces, "take", lambda _: 5)
     context = await signed_but_unsent(start)
+    monkeypatch.setattr(Nonces, "take", lambda _: nonce)
     async with start() as program:
         await program.trader.confirm(await program.trader.sell("XOM-USD", 8_000, 2))
-        with pytest.raises(faults.TradeFailed, match="rejected"):
+        with pytest.raises(faults.TradeFailed, match=reason):
             await program.executor.trade(context)
 
 
