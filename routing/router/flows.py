@@ -17,7 +17,7 @@ from outcry.routing.router.plans import RouteRequest
 
 NEWTON_STEPS_MAX = 100
 LINE_STEPS_MAX = 30
-RADIUS_FIRST, RADIUS_MAX = 0.003, 0.9  # the share by which one step may change a price
+RADIUS_FIRST, RADIUS_MAX = 0.01, 0.9  # the share by which one step may change a price
 STEP_MIN = 1e-14  # a smaller change is lost in rounding
 # These are shares of the order's worth.
 IMBALANCE_FINE = 1e-6

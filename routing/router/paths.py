@@ -6,7 +6,7 @@ from typing import NamedTuple
 from outcry.routing.router.graph import PoolEdge
 from outcry.routing.router.plans import RouteRequest
 
-PATH_HOPS_MAX = 4
+PATH_HOPS_MAX = 3
 PATHS_ITEMS_MAX = 3  # through other tokens, that get exact quotes
 
 

@@ -24,6 +24,7 @@ class PoolSelection:
         self._request, self._edges = request, edges
         self._prices = {token: price / prices[request.ends[1]] for token, price in prices.items()}
         self._gas_price = request.gas_price * self._prices[request.buy]
+        self._solved: dict[frozenset[PoolEdge], FlowSplit] = {}
 
     def splits(self) -> Iterator[FlowSplit]:
         """The splits that are worth exact quotes."""
@@ -31,7 +32,7 @@ class PoolSelection:
         worth = self._request.amount * self._prices[self._request.ends[0]]
         tolls = {edge: edge.gas * self._gas_price / worth for edge in self._edges}
         split = self._solve_tradable(self._edges, self._prices, tolls)
-        split = self._fit(self._solve(split.flows, split.prices))
+        split = self._fit(self._thin(self._solve(split.flows, split.prices)))
         if not split.is_balanced:
             return
         split = self._prune(split)
@@ -65,9 +66,16 @@ class PoolSelection:
         edges = connecting(list(edges), self._request.sell, self._request.buy)
         if not edges:
             return FlowSplit(-inf, prices, {}, is_balanced=False)
+        key = frozenset(edges)
+        if not tolls and goal == IMBALANCE_ROUGH and key in self._solved:
+            return self._solved[key]
         shares = [min(tolls[edge], TOLL_MAX) for edge in edges] if tolls else []
         split = FlowProblem(self._request, edges, shares).solve(prices, goal, floor)
-        return split if split.is_balanced else split._replace(prices=prices)
+        if not split.is_balanced:
+            return split._replace(prices=prices)
+        if not tolls:
+            self._solved[key] = split
+        return split
 
     def _solve_tradable(
         self,
@@ -87,6 +95,17 @@ class PoolSelection:
             if not unusable:
                 return split
             edges, prices = _without(edges, unusable), split.prices
+
+    def _thin(self, split: FlowSplit) -> FlowSplit:
+        """Do without all edges at once that seem to bring less than their gas, if that pays."""
+        kept = [
+            edge
+            for edge, flow in split.flows.items()
+            if flow.surplus + DETOUR_SHARE * flow.worth >= edge.gas * self._gas_price
+        ]
+        saving = self._gas_price * sum(edge.gas for edge in _without(split.flows, kept))
+        trial = self._solve(kept, split.prices, floor=split.value - saving)
+        return trial if trial.is_balanced else split
 
     def _fit(self, split: FlowSplit) -> FlowSplit:
         """Give up the edges or ticks that bring least, until one transaction holds the rest."""

@@ -183,6 +183,7 @@ async def test_an_older_network_is_skipped_with_the_reason(outcry_node, tmp_path
 
 
 @pytest.mark.parametrize("rows", [2, 500])
+@pytest.mark.long
 async def test_the_volume_counts_trades_or_else_candles(start, node, monkeypatch, rows):
     monkeypatch.setattr(venue_module, "VOLUME_ROWS_MAX", rows)
     node.advance(120, step=120)
@@ -193,6 +194,7 @@ async def test_the_volume_counts_trades_or_else_candles(start, node, monkeypatch
         assert await program.venue.volume([], program.xom.address, since_s, None) == 3 * ONE
 
 
+@pytest.mark.long
 async def test_a_part_trades_once_wherever_its_program_is_killed(start):
     for last in count():
         async with start() as program:
