@@ -3,6 +3,7 @@
 With `-s` it prints the table of docs/internals/routing/protection.md.
 """
 
+from collections.abc import Callable
 from contextlib import ExitStack
 from fractions import Fraction
 from functools import partial
@@ -33,20 +34,22 @@ class Case(NamedTuple):
     slippage: str = "0.5"
     slices: int = 1
     does_builder_leak: bool = False
-    shields_exactly: bool = False
+    shielded: Callable[[int], int] = lambda _sale: 50_000
+    is_hasty: bool = False
 
 
 CASES = {  # with the least and the most that the bot takes, in basis points, and the share linked
     "naive": (Case("none", slippage="3"), 150, 300, 1),
-    "none": (Case("none"), 25, 50, 1),
     "basic": (Case("basic"), 25, 50, 1),
     "enhanced": (Case("enhanced"), 0, 0, 1),
     "maximum": (Case("maximum"), 0, 0, 1 / TRADERS),
 }
 FURTHER_CASES = {
+    "none": (Case("none"), 25, 50, 1),
     "basic in slices": (Case("basic", slices=5), 0, 0, 1),
     "leaking builder": (Case("enhanced", does_builder_leak=True), 25, 50, 1),
-    "exact shielding": (Case("maximum", shields_exactly=True), 0, 0, 1),
+    "exact shielding": (Case("maximum", shielded=lambda sale: sale + 1), 0, 0, 1),
+    "hasty shielding": (Case("maximum", is_hasty=True), 0, 0, 1),
 }
 CASES |= sized({}, FURTHER_CASES)
 
@@ -81,9 +84,12 @@ async def test_each_level_protects_as_much_as_it_says(world, name):
         if LEVELS[case.level].is_stealth:
             stack.enter_context(node_on(world))
             for wallet, sale in sales.items():
-                await shield(world, wallet, USD=sale + 1 if case.shields_exactly else 50_000, GAS=1)
+                await shield(world, wallet, USD=case.shielded(sale), GAS=1)
         swaps = {}
         for wallet, sale in sales.items():
+            if case.is_hasty:
+                world.node.advance(4_000, step=4_000)
+                await shield(world, wallet, USD=case.shielded(sale))
             swaps[wallet.account] = swap = await sell(world, case, wallet, sale, **endpoints)
             world.trade("alpha", Fraction(swap.bought, 10**18), "ETH", "USD")  # the price returns
         if world.node:
@@ -101,4 +107,4 @@ async def test_each_level_protects_as_much_as_it_says(world, name):
     print(f"\n| {name} | {taken_bp:.0f} | {lost_bp:.0f} | {watched:.0%} | {linked:.0%} |")
     assert least_bp <= taken_bp <= most_bp
     assert watched == (case.level == "none")
-    assert linked == pytest.approx(linked_share, abs=0.15)
+    assert linked == pytest.approx(linked_share)
