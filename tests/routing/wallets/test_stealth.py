@@ -1,6 +1,7 @@
 """Swaps at the protection maximum, through the shielded pool of a real node."""
 
 import shutil
+from unittest.mock import AsyncMock, patch
 
 import pytest
 from coincurve import PublicKey
@@ -12,7 +13,9 @@ from outcry.routing.faults import BalanceTooLow
 from outcry.routing.intent import Intent
 from outcry.routing.wallets.faults import TransferOpen
 from outcry.routing.wallets.treasury import Treasury
+from outcry.settlement import Chain
 from tests.routing.wallets.network import node_on, shield, swap_now, with_pool
+from tests.waiting import until
 
 pytestmark = pytest.mark.extras("anvil")
 
@@ -117,3 +120,30 @@ async def test_on_a_devnet_the_next_swap_uses_what_a_stopped_one_has_drawn(world
             assert (await swap_now(routing, INTENT)).state == "filled"
             with pytest.raises(BalanceTooLow, match="outcry private shield USD"):
                 await swap_now(routing, INTENT)
+
+
+@pytest.mark.full
+@pytest.mark.usefixtures("quick_proofs")
+async def test_each_slice_sells_the_coin_from_a_new_address(world):
+    intent = Intent(1, "GAS", "USD", protection="maximum", strategy="twap", slices=2)
+    with node_on(world):
+        await shield(world, world.alice, GAS=2)
+        async with with_pool(world) as routing:
+            swap = await swap_now(routing, intent)
+    assert (swap.sold, len({fill.account for fill in swap.fills})) == (10**18, 2)
+
+
+@pytest.mark.full
+@pytest.mark.usefixtures("quick_proofs")
+async def test_an_address_claims_what_validators_have_not_paid_out(world):
+    with node_on(world, takes_coin=False), patch.object(Chain, "pay_out", AsyncMock()) as pay_out:
+        await shield(world, world.alice, USD=150)
+        async with with_pool(world) as routing:
+            await killed_after(routing, routing.wallets.stealth.pool, "_withdraw")
+        await until(lambda: pay_out.called)
+        async with with_pool(world) as routing:
+            await routing.stop(routing.swaps()[0].id)
+            usd, stealth = routing.tokens.find("USD"), [*routing.wallets.addresses.known()][-1]
+            treasury = Treasury(routing)
+            await treasury.send(await treasury.plan_payment(stealth, STRANGER, usd))
+    assert world.balance(STRANGER, "USD") == usd.units(100)
