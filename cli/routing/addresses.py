@@ -76,7 +76,7 @@ def rebalance(
         str | None,
         typer.Option(
             metavar="AMOUNT",
-            help="What each is to hold; the main address pays or gets the difference. 0 collects "
+            help="The target of each; the main address pays or gets the difference. 0 collects "
             "all. Default: their mean.",
         ),
     ] = None,

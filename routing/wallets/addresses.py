@@ -16,7 +16,7 @@ from outcry.routing.wallets.faults import ForeignAddress, WouldLink
 from outcry.routing.wallets.keys import STEALTH_SCHEME, DerivedKeys
 from outcry.routing.wallets.signers import LocalSigner, OutsideSigner, TransactionSigner
 
-STEALTH_GAP_MAX = 50  # unused stealth addresses in a row; a search ends there
+STEALTH_GAP_ITEMS_MAX = 50  # unused stealth addresses in a row; a search ends there
 REGISTRY = bytes.fromhex("6538e6bf4b0ebd30a8ea093027ac2422ce5d6538")  # ERC-6538, on every chain
 
 AddressBalances = dict[bytes, dict[ChainToken, int]]
@@ -54,7 +54,7 @@ class OwnAddresses:
     def note_funded(self, accounts: Collection[bytes]) -> None:
         """Remember the stealth addresses among the accounts that the shielded pool has paid."""
         number = count = self.used("stealth")
-        while number < count + STEALTH_GAP_MAX:
+        while number < count + STEALTH_GAP_ITEMS_MAX:
             if self.keys.stealth(number).address in accounts:
                 count = number + 1
             number += 1
@@ -98,7 +98,7 @@ class OwnAddresses:
             if any(held.values()):
                 self.note_used("rotating", count)
         count = self.used("stealth")
-        while numbers := range(count, self.used("stealth") + STEALTH_GAP_MAX):
+        while numbers := range(count, self.used("stealth") + STEALTH_GAP_ITEMS_MAX):
             stealth = [self.keys.stealth(n).address for n in numbers]
             for owner, held in (await self.balances(stealth, tokens, block)).items():
                 count += 1
@@ -123,7 +123,7 @@ class OwnAddresses:
             raise WouldLink(f"{text} has registered stealth keys, so no stealth address pays it")
 
     def _possible(self) -> Iterable[tuple[AddressKind, TransactionSigner]]:
-        return self._signers(ROTATING_ITEMS_MAX, self.used("stealth") + STEALTH_GAP_MAX)
+        return self._signers(ROTATING_ITEMS_MAX, self.used("stealth") + STEALTH_GAP_ITEMS_MAX)
 
     def _signers(
         self, rotating: int, stealth: int

@@ -2,7 +2,7 @@
 
 from outcry.routing.protection import LEVELS
 from outcry.routing.settings import ROTATING_ITEMS_MAX, WalletSettings
-from outcry.routing.wallets.addresses import STEALTH_GAP_MAX
+from outcry.routing.wallets.addresses import STEALTH_GAP_ITEMS_MAX
 from outcry.routing.wallets.shielded import PAYOUT_S_MAX
 from outcry.routing.wallets.signers import CONFIRMATION_S_MAX
 from outcry.routing.wallets.treasury import THRESHOLD_PPM
@@ -11,7 +11,7 @@ FIGURES = [
     *(f"{one.hides} | {one.from_whom} | {one.shows} | {one.cost}" for one in LEVELS.values()),
     f"by default to within {THRESHOLD_PPM / 10**4:g}%",
     f"all {ROTATING_ITEMS_MAX} possible",
-    f"until {STEALTH_GAP_MAX} in a row",
+    f"until {STEALTH_GAP_ITEMS_MAX} in a row",
     f"by default {WalletSettings().addresses}, and",
     f"{CONFIRMATION_S_MAX:g} seconds to confirm",
     f"After {PAYOUT_S_MAX / 60:g} minutes",
