@@ -38,7 +38,8 @@ class _Proposed(msgspec.Struct, frozen=True):
 
 def proposal_file(records: Records, part: SwapPart) -> Path:
     """The file that owners sign. Copies beside it count if their names begin like its own."""
-    return records.folder / "proposals" / f"{part.key.replace('/', '-')}.json"
+    name = part.key.rpartition("-")[0].replace("/", "-")  # the swap's id, and the attempt
+    return records.folder.absolute() / "proposals" / f"{name}-safe.json"
 
 
 class SafeExecutor:
