@@ -38,6 +38,7 @@ import outcry, outcry.talk
 from outcry.client import aio, synchronous, private_chat, phrase
 from outcry.client.transport import websocket
 from outcry.features.notes.client import checks, shielded_wallet
+from outcry.routing import approving, session
 for feature in outcry.features.NAMES:
     outcry.features.load(feature, "client")
 wallet = outcry.Wallet.create()
