@@ -1,8 +1,10 @@
 """Processes that kill themselves in the middle of their work."""
 
+import gc
 import os
 import signal
 import sys
+import traceback
 from collections.abc import Callable
 from types import FrameType
 
@@ -11,6 +13,7 @@ def crash_at(call: int, work: Callable[[], object]) -> bool:
     """Do `work` in a process that kills itself at its n-th call; whether it came to the end."""
     child = os.fork()
     if child == 0:
+        gc.disable()  # the finalizers of other tests' objects would count as calls
         left = call
 
         def count(_frame: FrameType, event: str, _argument: object) -> None:
@@ -23,10 +26,14 @@ def crash_at(call: int, work: Callable[[], object]) -> bool:
         sys.setprofile(count)
         try:
             work()
-        finally:
             sys.setprofile(None)
             os._exit(0)
+        finally:
+            sys.setprofile(None)
+            traceback.print_exc()
+            os._exit(1)
     _, status = os.waitpid(child, 0)
+    assert os.waitstatus_to_exitcode(status) in (0, -signal.SIGKILL), "the work has failed"
     return os.WIFEXITED(status)
 
 

@@ -181,6 +181,7 @@ def test_death_at_any_point_leaves_a_whole_graph_with_a_name_or_nothing(tmp_path
             draft.put_many(LEAVES[:9])
             draft.put(*node(*(cid for cid, _ in LEAVES[:9])))
             draft.keep("file", node(*(cid for cid, _ in LEAVES[:9]))[0])
+        collect(index)
         index.pins.unpin("file")
         collect(index)
 
@@ -196,5 +197,5 @@ def test_death_at_any_point_leaves_a_whole_graph_with_a_name_or_nothing(tmp_path
         index.check()
         index.close()
 
-    assert every_crash(work, 27, check) > 20  # the name is there for about thirty calls
+    assert every_crash(work, 27, check) > 20
     assert states == {False, True}
