@@ -12,7 +12,7 @@ from outcry.primitives.secp256k1 import ADDRESS_BYTES, checksum_address
 from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, field, from_hex, items, to_hex
 
 HISTORY_BLOCKS = 20
-USED_RATIO_MIN = 0.05  # the tips of an emptier block say nothing about competition
+USED_PERCENT_MIN = 5  # the tips of an emptier block say nothing about competition
 TIP_WEI_MIN = 10**6  # builders pass over a transaction that pays them nothing
 BASE_FEE_FACTOR = 2  # outlasts five full blocks; only the block's own base fee is paid
 TREND_PERCENT_MIN = 10  # a smaller change of the base fee is "steady"
@@ -117,7 +117,7 @@ class GasOracle:
                 for used, row in zip(
                     history.gas_used_ratio or (), history.reward or (), strict=False
                 )
-                if used >= USED_RATIO_MIN and len(row) == len(PERCENTILES)
+                if 100 * used >= USED_PERCENT_MIN and len(row) == len(PERCENTILES)
             ] or [[integer(await rpc.call("eth_maxPriorityFeePerGas"))] * len(PERCENTILES)]
             self._last = block.hash, bases, [median_low(tips) for tips in zip(*rows, strict=True)]
         return self._last[1:]

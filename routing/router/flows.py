@@ -18,12 +18,12 @@ from outcry.routing.router.plans import RouteRequest
 NEWTON_STEPS_MAX = 100
 LINE_STEPS_MAX = 30
 RADIUS_FIRST, RADIUS_MAX = 0.01, 0.9  # the share by which one step may change a price
-STEP_MIN = 1e-14  # a smaller change is lost in rounding
+ROUNDING_SHARE = 1e-14  # a smaller change is lost in rounding
 # These are shares of the order's worth.
 IMBALANCE_FINE = 1e-6
 IMBALANCE_ROUGH = 3e-4  # enough to compare values, whose error is about its square
-IMBALANCE_MAX = 1e-3  # with more, the pools cannot trade the amount
-FLOW_MIN = 1e-6  # an edge with less is unused
+IMBALANCE_ACCEPTED = 1e-3  # with more, the pools cannot trade the amount
+NEGLIGIBLE_SHARE = 1e-6  # an edge with less is unused
 
 Floats = NDArray[np.float64]
 
@@ -89,18 +89,18 @@ class FlowProblem:
                 break
             step = self._newton_step(point, radius)
             point, length = self._line_search(point, step)
-            if not length * abs(step).max() > STEP_MIN:
+            if not length * abs(step).max() > ROUNDING_SHARE:
                 break
             radius = min(RADIUS_MAX, radius * max(0.25, 3 * length))
         found = {**prices, **dict(zip(self._tokens, point.prices.tolist(), strict=True))}
         spent, surplus = (np.bincount(self._edge, x).tolist() for x in (point.spent, point.surplus))
-        least = FLOW_MIN * self._worth(point)
+        least = NEGLIGIBLE_SHARE * self._worth(point)
         flows = {
             edge: EdgeFlow(worth / found[edge.sell], worth, gain)
             for edge, worth, gain in zip(self._edges, spent, surplus, strict=True)
             if least < worth < inf
         }
-        is_balanced = point.value >= floor and self._imbalance(point) < IMBALANCE_MAX
+        is_balanced = point.value >= floor and self._imbalance(point) < IMBALANCE_ACCEPTED
         return FlowSplit(point.value, found, flows, is_balanced)
 
     def _at(self, prices: Floats) -> _DualPoint:
@@ -128,7 +128,7 @@ class FlowProblem:
         count = len(self._tokens)
         links = np.bincount(self._pair, point.curvature, count * count).reshape(count, count)
         hessian = (links + links.T) / -2
-        damping = abs(point.excess) / radius + FLOW_MIN * self._worth(point)
+        damping = abs(point.excess) / radius + NEGLIGIBLE_SHARE * self._worth(point)
         hessian.flat[:: count + 1] = damping - hessian.sum(0) * (1 + 1e-12)
         hessian[1], hessian[:, 1], hessian[1, 1] = 0, 0, 1
         try:

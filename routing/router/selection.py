@@ -9,7 +9,7 @@ from outcry.routing.router.graph import PoolEdge, conflicts, connecting
 from outcry.routing.router.plans import UNITS_MAX, RouteRequest
 from outcry.routing.router.route import TRANSACTION_GAS
 
-TOLL_MAX = 0.5
+TOLL_PERCENT_MAX = 50
 DOUBT_FACTOR = 3  # an edge whose surplus is so many times its gas stays without a trial
 DETOUR_SHARE = 0.003  # of a dropped edge's flow: about the fee that it pays on another way
 FITTINGS_MAX = 64  # rounds of making a split smaller; then only single paths remain
@@ -69,7 +69,7 @@ class PoolSelection:
         key = frozenset(edges)
         if not tolls and goal == IMBALANCE_ROUGH and key in self._solved:
             return self._solved[key]
-        shares = [min(tolls[edge], TOLL_MAX) for edge in edges] if tolls else []
+        shares = [min(tolls[edge], TOLL_PERCENT_MAX / 100) for edge in edges] if tolls else []
         split = FlowProblem(self._request, edges, shares).solve(prices, goal, floor)
         if not split.is_balanced:
             return split._replace(prices=prices)

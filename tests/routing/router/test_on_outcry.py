@@ -133,6 +133,7 @@ async def test_a_fill_is_its_quote_and_the_change_of_balances(start, is_exact_ou
 
 
 @pytest.mark.parametrize(("buy", "price"), [("USD", DOLLAR), ("ETH", ONE // 3_000)])
+@pytest.mark.long
 async def test_a_split_has_whole_lots_within_the_funds_and_no_other_is_better(start, buy, price):
     async with start() as program:
         pool = await program.venue.pool(program.xom, program.tokens.find(buy))
@@ -175,6 +176,7 @@ async def test_a_wallet_without_an_account_gets_a_price_and_no_route(node, tmp_p
 
 
 @pytest.mark.outcry(version=6)
+@pytest.mark.long
 async def test_an_older_network_is_skipped_with_the_reason(outcry_node, tmp_path):
     async with Trader.connect(outcry_node.url, Wallet.create()) as trader:
         program = Program(trader, tmp_path)
@@ -221,6 +223,7 @@ async def test_an_unsent_envelope_of_a_stopped_swap_can_never_trade(start, tmp_p
         assert (await program.trader.send_many([signed.wire]))[0].code == "E104"
 
 
+@pytest.mark.long
 async def test_an_expired_envelope_has_failed(start, node, monkeypatch):
     monkeypatch.setattr(on_outcry, "LIFETIME_BLOCKS", 2)
     context = await signed_but_unsent(start)
