@@ -9,6 +9,8 @@ log, the account and the vault show, so any machine with the phrase can finish w
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 
+import trio
+
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client.evm.chain import CLAIM, COIN, DEPOSIT, IS_CLAIMED, Mined
@@ -28,12 +30,14 @@ from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.routing.chain import ContractCall, EvmBlock, from_hex
 from outcry.routing.contracts.allowances import approvals
+from outcry.routing.faults import BalanceTooLow
 from outcry.routing.tokens import ChainToken
 from outcry.routing.wallets.faults import NoShieldedFunding, TransferOpen
 from outcry.routing.wallets.signers import LocalSigner
 from outcry.routing.wallets.transfers import CallSender
 
 PAYOUT_S_MAX = 900.0  # for money from the pool to reach an address; then E785
+CLAIM_AFTER_S = 60.0  # validators have so long for a payout
 KEY_VALID_S = 3_600  # of the trading key with which an address shields
 
 # Account 8 of the public mnemonic of anvil and the embedded chain; their faucet has account 9.
@@ -49,6 +53,7 @@ class ShieldedFunds:
         self._trader, self._sender, self._chain = trader, sender, sender.chain
         self._genesis, self._tokens = trader.genesis, trader.genesis.exchange.tokens
         self._numbers = {one.address: n for n, one in enumerate(trader.genesis.contracts)}
+        self._due: dict[tuple[int, int], float] = {}
         self.notes = trader.notes.wallet(trader.wallet)
 
     def has(self, token: ChainToken) -> bool:
@@ -136,6 +141,7 @@ class ShieldedFunds:
             awaited = [one for one in tokens if await self.under_way(owner.address, one, head)]
             for token in awaited:
                 await self._withdraw(owner, self._number(token))
+                await self._claim(owner, self._number(token))
             if not awaited:
                 self._chain.require(head.number)
                 return True
@@ -144,15 +150,6 @@ class ShieldedFunds:
 
         if not await poll(has_arrived, PAYOUT_S_MAX):
             raise TransferOpen(reason)
-
-    async def claim(self, owner: LocalSigner, token: ChainToken) -> None:
-        """Claim, with an address' own gas, what validators have failed to pay out to it."""
-        for one in await self._claims(owner.address, self._number(token)):
-            if one.state == "payable":
-                paid = owner.address, one.token, one.units, one.fee, [*map(from_hex, one.proof)]
-                data = calldata(CLAIM, one.rollup, one.index, *paid)
-                with suppress(Reverted):  # somebody else was faster
-                    await self._sender.send(owner, ContractCall(self._genesis.vault, data))
 
     async def in_account(self, owner: bytes, token: ChainToken) -> int:
         """What the account of an address has free on Outcry."""
@@ -193,6 +190,16 @@ class ShieldedFunds:
             except RefusedByNode as fault:
                 if fault.code != InsufficientFunds.code:
                     raise
+
+    async def _claim(self, owner: LocalSigner, number: int) -> None:
+        """Claim what validators have failed to pay out, if the address has the gas."""
+        for one in await self._claims(owner.address, number):
+            now, place = trio.current_time(), (one.rollup, one.index)
+            if one.state == "payable" and now >= self._due.setdefault(place, now + CLAIM_AFTER_S):
+                paid = owner.address, one.token, one.units, one.fee, [*map(from_hex, one.proof)]
+                call = ContractCall(self._genesis.vault, calldata(CLAIM, *place, *paid))
+                with suppress(BalanceTooLow, Reverted):
+                    await self._sender.send(owner, call)
 
     async def _free(self, owner: bytes, number: int) -> int:
         try:

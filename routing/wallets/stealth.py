@@ -127,15 +127,15 @@ class StealthPayers:
             context.check()
             context.notify(reason)
 
-        order, chain = context.part.order, self.sender.chain
+        order = context.part.order
         try:
             await self.find_funded()
             payer = await self.leases.take(context.swap)
             await self.fund(payer, order.sell, order.sold_max, gas_wei, notify)
-            if self.announcer and not await chain.nonce(await chain.head(), payer.address):
+            if self.announcer:
                 context.check()
                 call = ContractCall(parse_address(self.announcer), payer.announcement())
-                await self.sender.send(payer, call)
+                await self.sender.send(payer, call, f"announcements/{payer.address.hex()}")
         except _UNFINISHED as fault:
             raise OutcomeUnknown(f"a stealth address is not ready: {fault.told()[0]}") from None
         return payer

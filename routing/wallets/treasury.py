@@ -9,7 +9,6 @@ A plan signs nothing. After an interruption, plan and send the same again.
 
 from collections import Counter
 from collections.abc import Callable, Iterator
-from contextlib import suppress
 
 from outcry.client.wallet import parse_address
 from outcry.primitives.liquidity.arithmetic import PPM
@@ -18,7 +17,7 @@ from outcry.routing.chain import EvmBlock
 from outcry.routing.faults import BalanceTooLow, LimitExceeded, TradeFailed
 from outcry.routing.session import Routing
 from outcry.routing.tokens import ChainToken
-from outcry.routing.wallets.faults import InvalidTransfer, NoShieldedFunding
+from outcry.routing.wallets.faults import InvalidTransfer
 from outcry.routing.wallets.keys import StealthSigner
 from outcry.routing.wallets.signers import LocalSigner
 from outcry.routing.wallets.transfers import ChainTransfer, call_name
@@ -26,6 +25,7 @@ from outcry.routing.wallets.transfers import ChainTransfer, call_name
 THRESHOLD_PPM = 100_000  # an address that is nearer to its target stays as it is
 COIN_TRANSFER_GAS = 35_000
 TOKEN_TRANSFER_GAS = 80_000
+CLAIM_GAS = 250_000
 DEPOSIT_GAS = 250_000  # with its approval
 
 
@@ -142,11 +142,11 @@ class Treasury:
             return
         await self._wallets.leases.retire(owner)
         if self._wallets.has_pool:
-            stealth = self._wallets.stealth
+            stealth, head = self._wallets.stealth, await self._chain.head()
+            if await stealth.pool.under_way(owner, token, head):
+                gas_wei += await self._sender.gas_wei(CLAIM_GAS, head)
             if token != self._wallets.coin:
                 await stealth.fund(signer, token, 0, gas_wei, self._notify)
-            with suppress(BalanceTooLow, NoShieldedFunding):
-                await stealth.pool.claim(signer, token)
             await stealth.pool.receive(signer, [token], self._notify)
 
     async def _spendable(

@@ -3,13 +3,21 @@
 import pytest
 
 from outcry.features.notes.client import cache, keys
+from outcry.routing.wallets import shielded
 from tests.cli.conftest import outcry  # noqa: F401
+from outcry.routing.wallets import shielded
 from tests.client.notes.pool_network import Forger
+from tests.waiting import WAIT_S
 
 
 @pytest.fixture(autouse=True)
 def _own_cache(monkeypatch, tmp_path):
     monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
+
+
+@pytest.fixture(autouse=True)
+def _short_patience(monkeypatch):
+    monkeypatch.setattr(shielded, "PAYOUT_S_MAX", WAIT_S)
 
 
 @pytest.fixture

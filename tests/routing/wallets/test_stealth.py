@@ -11,11 +11,11 @@ from outcry.primitives.evm.anchors import keccak, word
 from outcry.routing.chain import decoded
 from outcry.routing.faults import BalanceTooLow
 from outcry.routing.intent import Intent
+from outcry.routing.wallets import shielded
 from outcry.routing.wallets.faults import TransferOpen
 from outcry.routing.wallets.treasury import Treasury
 from outcry.settlement import Chain
 from tests.routing.wallets.network import node_on, shield, swap_now, with_pool
-from tests.waiting import until
 
 pytestmark = pytest.mark.extras("anvil")
 
@@ -135,12 +135,12 @@ async def test_each_slice_sells_the_coin_from_a_new_address(world):
 
 @pytest.mark.full
 @pytest.mark.usefixtures("quick_proofs")
-async def test_an_address_claims_what_validators_have_not_paid_out(world):
-    with node_on(world, takes_coin=False), patch.object(Chain, "pay_out", AsyncMock()) as pay_out:
+async def test_an_address_claims_what_validators_have_not_paid_out(world, monkeypatch):
+    monkeypatch.setattr(shielded, "CLAIM_AFTER_S", 0)
+    with node_on(world, takes_coin=False), patch.object(Chain, "pay_out", AsyncMock()):
         await shield(world, world.alice, USD=150)
         async with with_pool(world) as routing:
             await killed_after(routing, routing.wallets.stealth.pool, "_withdraw")
-        await until(lambda: pay_out.called)
         async with with_pool(world) as routing:
             await routing.stop(routing.swaps()[0].id)
             usd, stealth = routing.tokens.find("USD"), [*routing.wallets.addresses.known()][-1]
