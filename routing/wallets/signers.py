@@ -130,7 +130,7 @@ def _typed_digest(typed: dict[str, Any]) -> bytes:
 def _sender(raw: bytes, fields: dict[str, Any]) -> bytes | None:
     """Who has signed `raw`, if it is a transaction with exactly these fields."""
     import rlp  # type: ignore[import-untyped]
-    from eth_account.typed_transactions import TypedTransaction
+    from eth_account.typed_transactions.typed_transaction import TypedTransaction
 
     try:
         *unsigned, parity, r, s = rlp.decode(raw[1:])
