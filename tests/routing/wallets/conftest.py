@@ -5,7 +5,6 @@ import pytest
 from outcry.features.notes.client import cache, keys
 from outcry.routing.wallets import shielded
 from tests.cli.conftest import outcry  # noqa: F401
-from outcry.routing.wallets import shielded
 from tests.client.notes.pool_network import Forger
 from tests.waiting import WAIT_S
 
