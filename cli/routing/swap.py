@@ -22,7 +22,8 @@ class _StartsByDefault(Group):
     """`outcry swap 100 USD ETH` means `outcry swap start 100 USD ETH`."""
 
     def parse_args(self, ctx: Any, args: list[str]) -> list[str]:
-        is_start = args and args[0] not in HELP_WORDS and not args[0][:1].isalpha()
+        first = args[0] if args else "help"
+        is_start = first not in HELP_WORDS and (first == "all" or not first[:1].isalpha())
         return super().parse_args(ctx, ["start", *args] if is_start else args)
 
 

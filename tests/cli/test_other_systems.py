@@ -80,7 +80,7 @@ def test_a_trader_s_day_in_the_light_installation_needs_no_unix(outcry_node, tmp
 
 def test_two_more_packages_bring_checks_and_exits_but_no_node(outcry_node):
     exits = "from outcry.settlement import Chain, Exits, loan_exit, pool_exit\n"
-    program = alone(ELSEWHERE + exits + COMMANDS, "numpy", "web3")
+    program = alone(ELSEWHERE + exits + COMMANDS, "web3")
     lines = [f"verify-order 2 --node {outcry_node.url}", "node run --config node.toml"]
     done = subprocess.run([*program, *lines], cwd=ROOT, capture_output=True, text=True, timeout=60)
     assert done.stderr.endswith(f"ended: outcry {lines[-1]}\n"), done.stderr

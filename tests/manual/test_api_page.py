@@ -18,7 +18,7 @@ from tests.manual.pages import PAGES
 from tests.test_tidy import ROOT
 
 PAGE = PAGES["docs/programming/api.md"]
-PACKAGES = ("cli", "client", "features", "node", "settlement")  # whose variables the page lists
+PACKAGES = ("cli", "client", "features", "node", "routing", "settlement")  # with listed variables
 TOO_LONG, MISTAKE = 1009, 1011  # closed by the server before the stream hears of it; never due
 
 

@@ -29,8 +29,11 @@ def test_programs_of_each_style_share_their_swaps_with_commands(node_world, comm
 def test_a_quote_shows_outcry_with_and_without_money_there(node_world, commands_in):
     run, node = commands_in(node_world), node_world.node
     with synchronous.Trader.connect(node.url, node.wallet(XOM=1_000, USD=100)) as maker:
+        maker.confirm(maker.authorize())
         maker.confirm(maker.sell("XOM-USD", 1_000, "0.5"))
-    node.wallet(USD=1_000).save("bob.json", "secret", light=True)
+    with synchronous.Trader.connect(node.url, node.wallet(USD=1_000)) as bob:
+        bob.confirm(bob.authorize())
+        bob.wallet.save("bob.json", "secret", light=True)
     typed = f"100 USD XOM --node {node.url}"
     assert "if you deposit there first" in run(f"quote {typed} --wallet none.json")
     assert "from your account on Outcry" in run(f"swap {typed} --wallet bob.json --yes")
