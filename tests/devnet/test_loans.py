@@ -107,6 +107,7 @@ async def dishonest_loans(borrower, carrier):
     ]
 
 
+@pytest.mark.full
 async def test_real_validators_refuse_attacks_and_anybody_takes_what_is_exposed(
     tmp_path_factory,
 ):

@@ -15,6 +15,7 @@ from outcry.node.validators.remembered import PARTICIPATION
 from outcry.primitives import sections
 from outcry.primitives.codec import Record
 from tests.node.validators.participation_world import live
+from tests.sizes import sized
 
 REPORTS_KEPT = 5  # so that the oldest ones go
 PRICES_ROUND_MS = 100  # several rounds fit into these epochs
@@ -71,7 +72,7 @@ def answers(account):
     )
 
 
-@pytest.mark.parametrize("often", [0.05, 0.5, 1.0])
+@pytest.mark.parametrize("often", sized([0.05], [0.05, 0.5, 1.0]))
 @pytest.mark.long
 def test_an_account_that_was_restored_goes_on_like_one_that_was_not(history, often):
     dice, one, other = Random(often), history.account(), history.account()

@@ -137,6 +137,8 @@ def test_a_dask_cluster_gives_the_same_outcomes(dask: DaskCluster) -> None:
 
 
 @pytest.mark.process
+@pytest.mark.long
+@pytest.mark.full
 def test_a_worker_killed_in_the_middle_loses_no_seed(dask: DaskCluster) -> None:
     victim = dask.start_worker()
     dask.start_worker()

@@ -27,6 +27,7 @@ from outcry.devnet.lab.simulation.scenario import EAGER, scenario_from, scenario
 from outcry.devnet.lab.simulation.set_lies import SET_HABITS
 from outcry.devnet.lab.simulation.set_plan import SetPlan, is_sound
 from outcry.primitives import codec
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -169,7 +170,7 @@ def test_one_that_missed_its_own_leaving_asks_for_blocks(monkeypatch: pytest.Mon
 
 
 @pytest.mark.parametrize("habit", SET_HABITS)
-@pytest.mark.parametrize("index", [0, 5])
+@pytest.mark.parametrize("index", sized([0], [0, 5]))
 def test_a_liar_about_sets_harms_nobody(habit: str, index: int) -> None:
     outcome = World(changing(liars=(Liar(index, (habit,)),))).run()
     assert outcome.violation is None

@@ -18,8 +18,9 @@ from outcry.devnet.lab.simulation.twins import search
 from outcry.devnet.lab.simulation.twins.twins_space import Move, Shape, Space, Votes
 from outcry.devnet.lab.simulation.twins.twins_world import Case, play
 from tests.devnet.lab.simulation.time_to_search import turns
+from tests.sizes import sized
 
-LONG_BATCH = 200  # scenarios between two looks at the clock
+LONG_BATCH = sized(32, 200)  # scenarios between two looks at the clock
 
 # The space
 
@@ -351,7 +352,7 @@ def test_the_command_plays_one_scenario_step_by_step():
 
 @pytest.mark.process
 def test_workers_find_what_one_process_finds():
-    plan = search.Plan(4, scenarios=200, seed=9)
+    plan = search.Plan(4, scenarios=search.CHUNK_SCENARIOS + 10, seed=9)
     one, two = search.sweep(plan), search.sweep(plan, workers=2)
     assert (one.events, one.commits, one.with_evidence) == (
         two.events,
