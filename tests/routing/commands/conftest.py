@@ -39,6 +39,7 @@ def interrupted(run, world, monkeypatch):
 
     async def offer_and_interrupt(*given):
         await offer(*given)
+        world.mine()  # anvil answers before it mines
         raise KeyboardInterrupt
 
     def interrupt(typed):
