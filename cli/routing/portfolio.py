@@ -18,7 +18,7 @@ EVERY_S_MIN = 0.1
 
 app = App(
     help="Keep your tokens at target weights.",
-    epilog="Example: outcry portfolio rebalance ETH=60 USD=40",
+    epilog="Example: outcry portfolio rebalance USD=52 XOM=48",
     no_args_is_help=True,
 )
 
@@ -44,7 +44,7 @@ class PortfolioOptions(SigningOptions):
     rounds: RoundsOption = None
 
 
-@app.command("rebalance", epilog="Example: outcry portfolio rebalance ETH=40 BTC=20 USD=40")
+@app.command("rebalance", epilog="Example: outcry portfolio rebalance USD=52 XOM=48 --dry-run")
 def rebalance(
     options: PortfolioOptions,
     weights: Annotated[
