@@ -10,7 +10,7 @@ class NotSignedOutside(ClientFault, code="E780"):
 
 
 class SignedOtherwise(ClientFault, code="E781"):
-    """The outside signer has signed something else, or with another key. It was not sent."""
+    """The outside signer has signed something else, or with another key, so nothing was sent."""
 
     advice = "check wallets.signer_address, and change nothing of a request in the signer"
 
