@@ -71,9 +71,9 @@ class SplitRouter:
                 return -route.sold * prices[request.sell] - cost
             return route.bought * request.amount / route.sold - cost
 
-        routes = filter(None, (RoutePlan(request, inputs).route() for inputs in plans))
+        routes = [route for inputs in plans if (route := RoutePlan(request, inputs).route())]
         best = max(routes, key=net, default=None)
-        return best and self._with_gains(best, selection)
+        return best and self._with_gains(best, routes, selection)
 
     def _usable(self, sell: bytes, buy: bytes) -> tuple[list[PoolEdge], dict[bytes, float]]:
         """The edges that a route may take, and the prices of their tokens in the bought one."""
@@ -87,11 +87,20 @@ class SplitRouter:
         tokens = {sell, *islice(prices, TOKENS_ITEMS_MAX - 1)} if sell in prices else set()
         return [edge for edge in edges if edge.sell in tokens and edge.buy in tokens], prices
 
-    def _with_gains(self, route: SwapRoute, selection: PoolSelection) -> SwapRoute:
+    def _with_gains(
+        self, route: SwapRoute, others: Sequence[SwapRoute], selection: PoolSelection
+    ) -> SwapRoute:
+        """A hop's gain is over the route's other pools, or over another route without its pool."""
         losses = selection.losses([self._edges[id(hop.pool), hop.side] for hop in route.hops])
-        bought = route.bought
-        gains = (bought if loss == 1 else int(loss * bought) for loss in losses)
-        hops = (replace(hop, gain=gain) for hop, gain in zip(route.hops, gains, strict=True))
+        rivals = [
+            (one.bought * route.sold // one.sold, {hop.pool.address for hop in one.hops})
+            for one in others
+        ]
+        hops, bought = [], route.bought
+        for hop, loss in zip(route.hops, losses, strict=True):
+            rival = max((pays for pays, used in rivals if hop.pool.address not in used), default=0)
+            gain = min(bought if loss == 1 else int(loss * bought), bought - rival)
+            hops.append(replace(hop, gain=max(0, gain)))
         return replace(route, hops=tuple(hops))
 
 

@@ -89,7 +89,7 @@ def test_an_order_is_split_only_if_the_second_pool_earns_its_gas():
         for factor in (0.9, 1.1)
     )
     assert [hop.gain for hop in cheap.hops] == pytest.approx([gain, gain], rel=0.01)
-    assert [hop.gain for hop in dear.hops] == [dear.bought]
+    assert [hop.gain for hop in dear.hops] == [0]  # the other pool pays as much
 
 
 def many_ticks():
