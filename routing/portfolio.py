@@ -6,7 +6,7 @@ repeats nothing.
 
 import re
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fractions import Fraction
 from itertools import product
 from secrets import token_hex
@@ -119,6 +119,17 @@ def plan_swaps(
     return swaps
 
 
+def after_impact(assets: Sequence[PortfolioAsset], swap: PlannedSwap, impact_ppm: int) -> int:
+    """The amount that is enough, because the swap moves the price by about twice its impact.
+
+    That shifts the weights, too. The whole amount would overshoot, and a later plan trade it back.
+    """
+    by_token, total = {one.token: one for one in assets}, sum(one.value for one in assets)
+    sell, buy = by_token[swap.sell], by_token[swap.buy]
+    exposed = total * sell.target * buy.target / (sell.target + buy.target) / sell.price
+    return max(1, swap.amount**2 // (swap.amount + exposed * 2 * max(0, impact_ppm) / PPM))
+
+
 def out_of_reach(
     assets: Sequence[PortfolioAsset], swaps: Sequence[PlannedSwap]
 ) -> dict[ChainToken, int]:
@@ -164,7 +175,7 @@ class PortfolioRebalancer:
             )
             for swap in swaps:
                 try:
-                    plan.quotes.append(await self._quote(swap))
+                    plan.quotes.append(await self._quote(plan.assets, swap))
                 except _UNFIT as fault:
                     what = f"{swap.sell.text(swap.amount)} for {swap.buy.symbol}"
                     plan.skipped.append(f"{what}: {fault} ({fault.code})")
@@ -194,7 +205,7 @@ class PortfolioRebalancer:
             )
         return assets
 
-    async def _quote(self, swap: PlannedSwap) -> SwapQuote:
+    async def _quote(self, assets: Sequence[PortfolioAsset], swap: PlannedSwap) -> SwapQuote:
         outside = tuple(name for name in self.routing.reader.venues if name != OUTCRY)
         intent = Intent(
             swap.sell.decimal(swap.amount),
@@ -205,6 +216,8 @@ class PortfolioRebalancer:
             venues={"any": (), "chain": outside, "outcry": (OUTCRY,)}[swap.place],
         )
         quote = await self.routing.quote(intent)
+        if (amount := after_impact(assets, swap, quote.impact_ppm)) < swap.amount:
+            quote = await self.routing.quote(replace(intent, amount=swap.sell.decimal(amount)))
         if quote.needs_approvals:  # it would trade the Safe's money, and never reach the target
             raise faults.LimitExceeded("it needs the Safe's approvals; make it with outcry swap")
         if (quote.gas_cost or 0) * 100 > quote.route.bought * GAS_PERCENT_MAX:

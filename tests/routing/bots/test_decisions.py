@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from outcry.routing.bots import decisions
 from outcry.routing.bots.decisions import BotOrder, BotView
 from outcry.routing.bots.settings import MakerSettings, TrendSettings
-from outcry.routing.portfolio import PortfolioAsset, out_of_reach, plan_swaps
+from outcry.routing.portfolio import PortfolioAsset, after_impact, out_of_reach, plan_swaps
 from outcry.routing.tokens import ChainToken
 
 LIMITS = {"market": "XOM-USD", "size": 1, "position_max": 1, "loss_max": 1}
@@ -117,6 +117,14 @@ def test_money_on_the_chain_is_kept_for_what_outcry_does_not_trade():
     assets = [asset(USD, 0, 400, 600), asset(XOM, 60), asset(ETH, 40)]
     assert plan_swaps(assets, [USD, XOM]) == [(USD, ETH, 400, "chain"), (USD, XOM, 600, "outcry")]
     assert out_of_reach(assets, plan_swaps(assets, [])) == {USD: 600}
+
+
+def test_a_swap_that_moves_the_price_does_not_overshoot():
+    assets, pool = [asset(USD, 52, 10**6), asset(XOM, 48, 10**6)], 900_000
+    (swap,) = plan_swaps(assets, [])
+    sold = after_impact(assets, swap, 10**6 * swap.amount // (pool + swap.amount))
+    usd, xom = 10**6 + sold * pool / (pool + sold), (10**6 - sold) * (pool / (pool + sold)) ** 2
+    assert usd / (usd + xom) == pytest.approx(0.52, abs=0.001)
 
 
 @given(st.lists(st.integers(10**6, 10**9), min_size=6, max_size=6))
