@@ -6,6 +6,7 @@ from outcry.routing import faults
 from outcry.routing.execution.outbox import RETRIES_MAX
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import fields, intent, signed_swap
+from tests.routing.real import RealVenues
 
 pytestmark = pytest.mark.extras("anvil")
 
@@ -131,3 +132,22 @@ async def test_a_dry_run_needs_no_allowance_and_signs_nothing(scene):
         simulated = await routing.dry_run(quote)
         assert (simulated.route.bought, len(simulated.approvals)) == (quote.route.bought, 1)
         assert (endpoint.sent, routing.swaps()) == ([], [])
+
+
+@pytest.mark.extras("anvil", "venues")
+async def test_a_swap_succeeds_if_ticks_are_added_after_its_estimate(world, scene):
+    real, estimates = RealVenues(world), []
+    pool = real.concentrated(500, [2_000], ETH=100, USD=300_000)
+
+    def add_ticks(raw, forward):
+        call = signed_swap(raw).at(world.aggregator)
+        estimates.append(int(world.rpc("eth_estimateGas", call.request(world.alice.account)), 16))
+        real.provide(pool, *((-width, width, 10**9) for width in range(10, 90, 10)))
+        forward()
+
+    scene.approve()
+    async with scene.routing(Scripted(add_ticks), venues=real.venues, retry_s=60) as routing:
+        scene.assert_traded(await scene.swap(routing, intent(30_000)))
+    (estimate,) = estimates
+    used = int(world.rpc("eth_getTransactionReceipt", *scene.trades())["gasUsed"], 16)
+    assert used > 1.5 * estimate
