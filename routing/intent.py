@@ -69,10 +69,15 @@ class SwapTerms(msgspec.Struct, frozen=True):
         """A trade's amount on the exact side, and that on the bounded side."""
         return (bought, sold) if self.is_exact_output else (sold, bought)
 
-    def with_slippage(self, quoted: int) -> Fraction:
-        """The worst that the slippage allows on the bounded side."""
+    def bounds(self, exact: int, quoted: int) -> list[Fraction]:
+        """The worst that the slippage and the limit price allow on a trade's bounded side."""
         sign = 1 if self.is_exact_output else -1
-        return Fraction(quoted * (PPM + sign * self.slippage_ppm), PPM)
+        limits = [] if self.limit is None else [Fraction(self.limit * exact, self.amount)]
+        return [Fraction(quoted * (PPM + sign * self.slippage_ppm), PPM), *limits]
+
+    def sellable(self, funds: int) -> int:
+        """The most that a route may sell. For an exact output, the funds also pay the slippage."""
+        return funds * PPM // (PPM + self.slippage_ppm) if self.is_exact_output else funds
 
     def order(self, amount: int, *bounds: Fraction | int) -> SwapOrder:
         """An order with the strictest of these bounds, rounded in the trader's favour."""
@@ -110,6 +115,8 @@ class Intent:
         sell, buy = tokens.find(self.sell), tokens.find(self.buy)
         if tokens.pooled(sell) == tokens.pooled(buy):
             raise InvalidIntent(f"{sell.symbol} and {buy.symbol} are one token; name two")
+        if paid := next((token for token in tokens if token.address == self.receiver), None):
+            raise InvalidIntent(f"the receiver is the contract of {paid.symbol}; name a wallet")
         amount = (buy if self.exact_output else sell).units(self.amount)
         return SwapTerms(
             sell=sell,
@@ -147,6 +154,10 @@ class Intent:
         is_possible = type(self.slices) is int and 1 <= self.slices <= most
         if self.strategy != "immediate" and not is_possible:
             raise InvalidIntent(f"that number of slices does not fit; give 1 to {most}")
+        if type(self.exact_output) is not bool:
+            raise InvalidIntent("exact_output is no truth value; give True or False")
+        if not (isinstance(self.label, str) and self.label.isprintable()):
+            raise InvalidIntent("the label is no text; use printable characters")
         to = self.receiver
         if to is not None and not (isinstance(to, bytes) and len(to) == ADDRESS_BYTES and any(to)):
             raise InvalidIntent("the receiver is no address; give its 20 bytes, not all zero")

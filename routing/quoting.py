@@ -5,7 +5,6 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from outcry.client.faults import ClientFault
-from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.routing.chain import ChainReader, EvmBlock
 from outcry.routing.faults import InvalidIntent, NoLiquidity
 from outcry.routing.gas import GasFees, GasOracle
@@ -85,9 +84,7 @@ class VenueSnapshot:
             reasons = "".join(f" ({name}: {why})" for name, why in self.skipped.items())
             pair = f"{self.terms.sell.symbol} to {self.terms.buy.symbol}"
             raise NoLiquidity(f"no route from {pair} trades {token.text(amount)}{reasons}")
-        if funds is not None and self.terms.is_exact_output:
-            funds = funds * PPM // (PPM + self.terms.slippage_ppm)
-        if funds is None or route.on_chain.sold <= funds:
+        if funds is None or route.on_chain.sold <= (funds := self.terms.sellable(funds)):
             return route
         return self.best([self.only(OUTCRY).search(amount), self._spending(funds, amount)]) or route
 

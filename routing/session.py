@@ -131,16 +131,20 @@ class Routing:
         snapshot = await self.reader.snapshot(terms)
         route = snapshot.route(terms.amount, await self.wallets.funds(terms, snapshot.block))
         if needs_approvals := await self.needs_approvals(terms.sell, route.sold):
+            if LEVELS[terms.protection].is_stealth:
+                raise faults.InvalidIntent(
+                    "so large a swap trades from the Safe, whose address is public; swap less, or "
+                    "choose the protection enhanced"
+                )
             snapshot = snapshot.on_chain()
             route = snapshot.route(terms.amount)
         exact, quoted = terms.sides(route.sold, route.bought)
         amount = min(exact, terms.amount)  # Outcry trades whole lots
-        limits = [] if terms.limit is None else [Fraction(terms.limit * amount, terms.amount)]
         gas_wei = route.gas * snapshot.gas_wei
         singles = [snapshot.only(name).search(terms.amount) for name in self.reader.venues]
         return SwapQuote(
             terms=terms,
-            order=terms.order(amount, terms.with_slippage(quoted), *limits),
+            order=terms.order(amount, *terms.bounds(amount, quoted)),
             route=route,
             block=snapshot.block,
             impact_ppm=impact_ppm(route),
@@ -229,6 +233,7 @@ class Routing:
             quoted_sold=quote.route.sold,
             quoted_bought=quote.route.bought,
             needs_approvals=quote.needs_approvals,
+            is_quoted_on_outcry=bool(quote.route.on_outcry.hops),
             begun_s=begun_s,
             times_s=slice_times(quote.terms, begun_s, self._controller.rng),
         )

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 from random import Random
 
+import msgspec
 import trio
 
 from outcry.client.faults import ClientFault
@@ -17,7 +18,8 @@ from outcry.routing.execution.place import PartContext, PartExecutor
 from outcry.routing.execution.strategies import slice_size
 from outcry.routing.execution.swap import Place, Swap, SwapPart, SwapState
 from outcry.routing.intent import SwapOrder, SwapTerms
-from outcry.routing.quoting import VenueReader
+from outcry.routing.protection import LEVELS
+from outcry.routing.quoting import VenueReader, VenueSnapshot
 from outcry.routing.records import Records
 from outcry.routing.router.route import SwapRoute
 from outcry.routing.wallets.manager import Wallets
@@ -28,11 +30,13 @@ SwapProgress = Callable[[Swap], None]
 
 
 def split(terms: SwapTerms, order: SwapOrder, route: SwapRoute) -> dict[Place, SwapOrder]:
-    """The order for each place. They share the bound in the proportions of the route."""
+    """The order for each place. They share the bound in the proportions of the route. The best
+    price is first, so the bound also holds if the other order fails.
+    """
     orders, whole = dict[Place, SwapOrder](), terms.sides(route.sold, route.bought)[1]
     parts: dict[Place, SwapRoute] = {"chain": route.on_chain, "outcry": route.on_outcry}
-    for place, part in parts.items():
-        if part.hops:
+    for place in sorted(parts, key=lambda at: -parts[at].bought / max(1, parts[at].sold)):
+        if (part := parts[place]).hops:
             exact, bounded = terms.sides(part.sold, part.bought)
             bound = Fraction(order.bound * bounded, whole)
             orders[place] = terms.order(min(exact, order.amount), bound)
@@ -111,11 +115,11 @@ class SwapController:
         if swap.needs_approvals:
             route = snapshot.on_chain().route(size)
         else:
-            route = snapshot.route(size, await self.wallets.funds(terms, snapshot.block))
+            size, route = await self._affordable(swap, snapshot, size)
         exact, quoted = terms.sides(route.sold, route.bought)
         done, bounded = terms.sides(swap.sold, swap.bought)
         share = min(Fraction(done + exact, swap.order.amount), Fraction(1))
-        order = terms.order(size, swap.order.bound * share - bounded, terms.with_slippage(quoted))
+        order = terms.order(size, swap.order.bound * share - bounded, *terms.bounds(exact, quoted))
         check_price(order, route)
         swap.attempts += 1
         swap.times_s = [now_s, *(time_s for time_s in swap.times_s if time_s > now_s)]
@@ -124,6 +128,24 @@ class SwapController:
             SwapPart(f"{swap.id}/{swap.attempts}-{at}", "safe" if swap.needs_approvals else at, one)
             for at, one in split(terms, order, route).items()
         ]
+
+    async def _affordable(
+        self, swap: Swap, snapshot: VenueSnapshot, size: int
+    ) -> tuple[int, SwapRoute]:
+        """A slice and its route. It shrinks to what one rotating address can pay."""
+        terms = swap.terms
+        funds = await self.wallets.funds(msgspec.structs.replace(terms, slices=1), snapshot.block)
+        route = snapshot.route(size, funds)
+        if funds is None or route.on_chain.sold <= (most := terms.sellable(funds)):
+            return size, route
+        is_rotating = LEVELS[terms.protection].addresses == "rotating"
+        if is_rotating and (smaller := size * most // route.sold):
+            return smaller, snapshot.route(smaller, funds)
+        if swap.is_quoted_on_outcry:
+            raise faults.NoLiquidity(
+                "Outcry cannot take this slice now, and the wallet has too little on the chain"
+            )
+        return size, route  # its part will name the address that lacks the money
 
     async def _trade(self, swap: Swap, part: SwapPart, notify: Callable[[str], None]) -> None:
         def check() -> None:
@@ -148,7 +170,7 @@ class SwapController:
         swap.gas_wei += self.outbox.gas_wei(part.key)
         swap.fills.append(fill)
         swap.parts, swap.reason, swap.code = swap.parts[1:], "", ""
-        if not swap.parts:
+        if not swap.parts and len(swap.times_s) > 1:  # the last time also serves for any rest
             del swap.times_s[0]
 
     def _abandon(self, swap: Swap) -> None:

@@ -68,10 +68,8 @@ class ChainExecutor:
         """See `PartExecutor`. Each retry has a fresh route, and the part's first bound."""
         terms, order, key = context.swap.terms, context.part.order, f"{context.part.key}/swap"
         delivery = Delivery(terms.urgency, LEVELS[terms.protection].is_private, context.notify)
-        if signed := self.outbox.find(key):
-            payer = self.wallets.signer(signed.sender)
-        else:
-            payer = await self._ready_payer(context, delivery)
+        signed = self.outbox.find(key)
+        payer = self.wallets.signer(signed.sender) if signed else await self._payer(context)
 
         async def prepare() -> Draft:
             snapshot = await self.reader.snapshot(terms)
@@ -80,7 +78,10 @@ class ChainExecutor:
             context.check()
             return Draft(simulated.call, expires_s, partial(swap_gas_limit, order))
 
-        outcome = await self.outbox.send(key, payer, prepare, delivery)
+        async with self.outbox.allowances(payer.address):
+            if not signed:
+                await self._approve(context, payer, delivery)
+            outcome = await self.outbox.send(key, payer, prepare, delivery)
         if outcome.state != "succeeded":
             raise TradeFailed(outcome.describe())
         sold, bought = self.aggregator.result(outcome.logs, payer.address)
@@ -143,31 +144,39 @@ class ChainExecutor:
             )
         return SimulatedSwap(route, before, call)
 
-    async def _ready_payer(self, context: PartContext, delivery: Delivery) -> TransactionSigner:
-        """An address that has the part's tokens and gas, and has approved the aggregator."""
+    async def _payer(self, context: PartContext) -> TransactionSigner:
+        """An address that has the part's tokens and gas."""
         swap, order = context.swap, context.part.order
         context.check()
         snapshot = await self.reader.snapshot(swap.terms)
         gas = swap_gas_limit(order, snapshot.on_chain().route(order.amount).gas) + APPROVALS_GAS
-        payer = await self.wallets.payer(context, gas * snapshot.fees.fee_max)
-        if (await self.chain.head()).hash != snapshot.block.hash:
-            snapshot = await self.reader.snapshot(swap.terms)
+        return await self.wallets.payer(context, gas * snapshot.fees.fee_max)
+
+    async def _approve(
+        self, context: PartContext, payer: TransactionSigner, delivery: Delivery
+    ) -> None:
+        """Let the aggregator take the part's tokens, if the swap works in a simulation."""
+        swap, order = context.swap, context.part.order
+        snapshot = await self.reader.snapshot(swap.terms)
         simulated = await self.simulate(snapshot, order, payer.address, self._expiry_s(context))
         calls = simulated.approvals
         if calls and swap.terms.protection == "none":  # one approval serves all slices
             rest = order.sell.address, payer.address, self.aggregator.address
             calls = await approvals(self.chain, snapshot.block, *rest, self._rest(context))
         for number, call in enumerate(calls, start=-len(calls)):
-            context.check()
-            draft = Draft(call, self._expiry_s(context))
-            await self.outbox.call(f"{context.part.key}/approval{number}", payer, draft, delivery)
-        return payer
+            key, draft = (
+                f"{context.part.key}/approval{number}",
+                Draft(call, self._expiry_s(context)),
+            )
+            await self.outbox.call(key, payer, draft, delivery, context.check)
 
     @staticmethod
     def _rest(context: PartContext) -> int:
         """The most that this part and later slices sell."""
         swap = context.swap
-        return context.part.order.sold_max if swap.is_last_slice else swap.order.sold_max - swap.sold
+        return (
+            context.part.order.sold_max if swap.is_last_slice else swap.order.sold_max - swap.sold
+        )
 
     def _endpoints(self, terms: SwapTerms) -> ChainReader:
         return self.outbox.endpoints(LEVELS[terms.protection].is_private)

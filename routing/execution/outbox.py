@@ -7,6 +7,7 @@ a confirmed block does, in which the nonce is used or the transaction's deadline
 """
 
 from collections.abc import Awaitable, Callable
+from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
 from typing import Any
 
@@ -37,6 +38,7 @@ from outcry.routing.wallets.signers import TransactionSigner
 RETRIES_MAX = 3  # further versions with higher fees; then the last one is waited for
 PATIENCE_S = 600.0  # without an outcome or a further confirmation: `OutcomeUnknown`
 POLL_S_MIN, POLL_S_MAX = 0.02, 2.0
+SERIALS = 1_000  # then they repeat
 GWEI = 10**9
 
 
@@ -98,12 +100,25 @@ class Outbox:
         found = (self.find(f"{group}/{n}") for n in self._records.names(f"transactions/{group}"))
         return sum(one.outcome.gas_wei for one in found if one and one.outcome)
 
+    def allowances(self, owner: bytes) -> AbstractAsyncContextManager[None]:
+        """The lock to hold from an approval until its use. Errors: `AlreadyRunning`."""
+        return self._records.lock(f"allowances/{owner.hex()}", PATIENCE_S)
+
     async def call(
-        self, key: str, signer: TransactionSigner, draft: Draft, delivery: Delivery = PUBLIC
+        self,
+        key: str,
+        signer: TransactionSigner,
+        draft: Draft,
+        delivery: Delivery = PUBLIC,
+        check: Callable[[], None] = lambda: None,
     ) -> TransactionOutcome:
-        """`send` for a call that never changes. Errors: also `TradeFailed`."""
+        """`send` for a call that never changes; `check` may refuse to sign a version.
+
+        Errors: also `TradeFailed`.
+        """
 
         async def prepare() -> Draft:
+            check()
             return draft
 
         outcome = await self.send(key, signer, prepare, delivery)
@@ -154,7 +169,9 @@ class Outbox:
                         reason = "its block is not confirmed yet"
                         if head.number > deepest:
                             deepest, patience.relative_deadline = head.number, PATIENCE_S
-                    elif signed.has_expired(self._chain.now_s()):
+                    elif signed.has_expired(
+                        head.time_s
+                    ):  # a devnet mines only if something is sent
                         reason = "no confirmed block is past its deadline yet"
                     elif trio.current_time() >= offer_at:
                         offer_at = trio.current_time() + self._settings.retry_s
@@ -196,6 +213,7 @@ class Outbox:
             raise GasBeyondLimit(f"the transaction needs {estimate} gas; raise limits.gas_max")
         gas = min(draft.margin(estimate), self._settings.limits.gas_max)
         await self._check_coin(sender, call.value + gas * fee, head)
+        gas = max(estimate, gas - self._serial(sender))
         fields: dict[str, Any] = {
             "type": 2,
             "chainId": self._chain.chain_id,
@@ -211,6 +229,15 @@ class Outbox:
         raw = await signer.sign_transaction(fields)
         first = SignedTransaction(sender, nonce, head.number, delivery.is_private, draft.expires_s)
         return (earlier or first).with_version(raw, tip, fee, draft.expires_s)
+
+    def _serial(self, sender: bytes) -> int:
+        """A small number that tells equal calls with one nonce apart, or two keys would both count
+        one transaction.
+        """
+        key = f"serials/{sender.hex()}"
+        serial = self._records.get(key, int) or 0
+        self._records.put(key, (serial + 1) % SERIALS)
+        return serial
 
     async def _free_nonce(
         self, sender: bytes, head: EvmBlock

@@ -41,6 +41,7 @@ class Swap(msgspec.Struct, kw_only=True):
     needs_approvals: bool
     begun_s: int
     times_s: list[float]  # of the present slice, and of those to come
+    is_quoted_on_outcry: bool = False  # in part; then it waits for Outcry if the chain lacks money
     state: SwapState = "open"
     reason: str = ""
     code: str = ""

@@ -295,5 +295,5 @@ async def test_a_swap_trades_on_the_chain_and_on_outcry(node_world, exact_output
         await maker.confirm(await maker.buy("XOM-USD", 5_000, 1))
         quote = await routing.quote(Intent("5000.001", "XOM", "USD", exact_output=exact_output))
         swap = await routing.swap(quote)
-    assert [fill.place for fill in swap.fills] == ["chain", "outcry"]
+    assert [fill.place for fill in swap.fills] == ["outcry", "chain"]
     assert (swap.state, swap.left, swap.shortfall_ppm) == ("filled", 0, 0)
