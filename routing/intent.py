@@ -115,8 +115,6 @@ class Intent:
         sell, buy = tokens.find(self.sell), tokens.find(self.buy)
         if tokens.pooled(sell) == tokens.pooled(buy):
             raise InvalidIntent(f"{sell.symbol} and {buy.symbol} are one token; name two")
-        if paid := next((token for token in tokens if token.address == self.receiver), None):
-            raise InvalidIntent(f"the receiver is the contract of {paid.symbol}; name a wallet")
         amount = (buy if self.exact_output else sell).units(self.amount)
         return SwapTerms(
             sell=sell,

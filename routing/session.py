@@ -129,6 +129,7 @@ class Routing:
         """The best route for the whole amount at once. Errors: `InvalidIntent`, `NoLiquidity`."""
         terms = intent.terms(self.tokens)
         snapshot = await self.reader.snapshot(terms)
+        await self.tokens.verify(self.chain, snapshot.block, terms.sell, terms.buy)
         route = snapshot.route(terms.amount, await self.wallets.funds(terms, snapshot.block))
         if needs_approvals := await self.needs_approvals(terms.sell, route.sold):
             if LEVELS[terms.protection].is_stealth:
@@ -242,11 +243,16 @@ class Routing:
         """Refuse a swap that could not go to its end."""
         self.controls.check_quote(quote)
         terms, head = quote.terms, await self.chain.head()
+        vault = self.trader and self.trader.genesis.vault
+        if terms.receiver and terms.receiver in {vault, *(token.address for token in self.tokens)}:
+            raise faults.InvalidIntent("what is sent to a token or the vault is lost; pay a wallet")
         if order := split(terms, quote.order, quote.route).get("chain"):
             self.outbox.endpoints(LEVELS[terms.protection].is_private)
             await self.aggregator.verify(head)
             if not quote.needs_approvals:
                 await self.wallets.check(terms, order.sold_max, head)
+            elif terms.receiver:
+                await self.wallets.addresses.check_unlinked("main", terms.receiver, head)
 
     async def _holder(self, quote: SwapQuote, snapshot: VenueSnapshot, amount: int) -> bytes | None:
         if quote.needs_approvals and self.settings.safe is not None:

@@ -62,13 +62,17 @@ class Controls:
             if self._tokens and token not in self._tokens:
                 raise LimitExceeded(f"{token.symbol} is not in limits.tokens")
 
+    def check_receiver(self, receiver: bytes | None) -> None:
+        """Errors: `LimitExceeded`."""
+        if receiver and self._receivers and receiver not in self._receivers:
+            raise LimitExceeded(f"{checksum_address(receiver)} is not in limits.receivers")
+
     def check_quote(self, quote: SwapQuote) -> None:
         """Errors: `LimitExceeded`, `SwapsPaused`."""
         terms, limits = quote.terms, self._limits
         self.check_pause()
         self.check_tokens(terms.sell, terms.buy)
-        if terms.receiver and self._receivers and terms.receiver not in self._receivers:
-            raise LimitExceeded(f"{checksum_address(terms.receiver)} is not in limits.receivers")
+        self.check_receiver(terms.receiver)
         for name, ppm, most in (
             ("slippage", terms.slippage_ppm, limits.slippage_percent_max),
             ("impact", quote.impact_ppm, limits.impact_percent_max),

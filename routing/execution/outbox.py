@@ -38,7 +38,6 @@ from outcry.routing.wallets.signers import TransactionSigner
 RETRIES_MAX = 3  # further versions with higher fees; then the last one is waited for
 PATIENCE_S = 600.0  # without an outcome or a further confirmation: `OutcomeUnknown`
 POLL_S_MIN, POLL_S_MAX = 0.02, 2.0
-SERIALS = 1_000  # then they repeat
 GWEI = 10**9
 
 
@@ -136,17 +135,15 @@ class Outbox:
         """
 
         async def sign(earlier: SignedTransaction | None) -> SignedTransaction:
-            signed = await self._sign(signer, await prepare(), delivery, earlier)
+            signed = await self._sign(key, signer, await prepare(), delivery, earlier)
             self._records.put(f"transactions/{key}", signed)
             return signed
 
-        async with self._records.lock(_sender_key(signer.address), PATIENCE_S):
+        async with self._records.lock(f"senders/{signer.address.hex()}", PATIENCE_S):
             signed = self.find(key) or await sign(None)
             if signed.outcome is not None:
                 return signed.outcome
             signed, outcome = await self._follow(signed, sign, delivery)
-            if outcome.state == "expired":
-                self._records.put(_sender_key(signer.address), signed)
             ended = msgspec.structs.replace(signed, outcome=outcome)
             self._records.put(f"transactions/{key}", ended)
             return outcome
@@ -198,6 +195,7 @@ class Outbox:
 
     async def _sign(
         self,
+        key: str,
         signer: TransactionSigner,
         draft: Draft,
         delivery: Delivery,
@@ -213,7 +211,7 @@ class Outbox:
             raise GasBeyondLimit(f"the transaction needs {estimate} gas; raise limits.gas_max")
         gas = min(draft.margin(estimate), self._settings.limits.gas_max)
         await self._check_coin(sender, call.value + gas * fee, head)
-        gas = max(estimate, gas - self._serial(sender))
+        gas -= self._claim(sender, nonce, key)  # or two keys could both count one transaction
         fields: dict[str, Any] = {
             "type": 2,
             "chainId": self._chain.chain_id,
@@ -230,26 +228,25 @@ class Outbox:
         first = SignedTransaction(sender, nonce, head.number, delivery.is_private, draft.expires_s)
         return (earlier or first).with_version(raw, tip, fee, draft.expires_s)
 
-    def _serial(self, sender: bytes) -> int:
-        """A small number that tells equal calls with one nonce apart, or two keys would both count
-        one transaction.
-        """
-        key = f"serials/{sender.hex()}"
-        serial = self._records.get(key, int) or 0
-        self._records.put(key, (serial + 1) % SERIALS)
-        return serial
+    def _claim(self, sender: bytes, nonce: int, key: str) -> int:
+        """Note that a key signs with a nonce; how many others have done so before it."""
+        keys = self._records.get(_nonce_key(sender, nonce), list[str]) or []
+        if key not in keys:
+            self._records.put(_nonce_key(sender, nonce), keys := [*keys, key])
+        return keys.index(key)
 
     async def _free_nonce(
         self, sender: bytes, head: EvmBlock
     ) -> tuple[int, SignedTransaction | None]:
         """The next nonce, and our expired transaction that may still wait with it."""
         mined = await self._chain.nonce(head, sender)
-        expired = self._records.get(_sender_key(sender), SignedTransaction)
-        if expired is not None and expired.nonce == mined and expired.is_private:
-            return mined, None
+        for key in reversed(self._records.get(_nonce_key(sender, mined), list[str]) or []):
+            if (own := self.find(key)) and own.nonce == mined and own.has_expired(head.time_s):
+                if own.is_private:
+                    return mined, None
+                if await self._is_waiting(own):
+                    return mined, own
         pending = await self._chain.rpc.call("eth_getTransactionCount", to_hex(sender), "pending")
-        if expired is not None and expired.nonce == mined and await self._is_waiting(expired):
-            return mined, expired
         return max(mined, integer(pending)), None
 
     async def _is_waiting(self, signed: SignedTransaction) -> bool:
@@ -279,5 +276,5 @@ class Outbox:
             )
 
 
-def _sender_key(address: bytes) -> str:
-    return f"senders/{address.hex()}"
+def _nonce_key(sender: bytes, nonce: int) -> str:
+    return f"nonces/{sender.hex()}-{nonce}"

@@ -1,18 +1,22 @@
 """Where the features of swaps meet."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 import trio
 
+from outcry.devnet.outside.pools import TOKEN_LIST
 from outcry.routing import faults
 from outcry.routing.execution import outbox
 from outcry.routing.execution.swap import SwapFill
 from outcry.routing.settings import SafeSettings, WalletSettings
 from outcry.routing.venues.base import OUTCRY
+from outcry.routing.venues.faults import InvalidTokenList
 from outcry.routing.venues.uniswap_v2 import ProductPool
+from outcry.routing.wallets.faults import WouldLink
 from tests.routing.endpoints import Scripted
-from tests.routing.execution.scene import intent
+from tests.routing.execution.scene import fields, intent
 
 pytestmark = pytest.mark.extras("anvil")
 
@@ -45,6 +49,16 @@ class WithoutAccessLists(Scripted):
 
     def answer(self, chain, method, params):
         return None if method == "eth_createAccessList" else chain(method, *params)
+
+
+class NeverMines(Scripted):
+    """Says that all transactions wait in its mempool."""
+
+    def answer(self, chain, method, params):
+        if params[1:] == ["pending"]:
+            return hex(len(self.sent))
+        is_lookup = method == "eth_getTransactionByHash"
+        return {"hash": params[0]} if is_lookup else super().answer(chain, method, params)
 
 
 async def sign_without_sending(scene, routing, wanted, monkeypatch):
@@ -163,10 +177,28 @@ async def test_a_safe_is_not_passed_off_as_a_stealth_address(scene):
             await routing.quote(intent(protection="maximum"))
 
 
-async def test_no_swap_pays_the_contract_of_a_token(world, scene):
+async def test_a_safe_pays_no_stealth_address(scene):
+    async with scene.routing(safe=SafeSettings("0x" + "11" * 20, "1", "USD")) as routing:
+        stealth = routing.wallets.addresses.keys.stealth(0).address
+        with pytest.raises(WouldLink):
+            await scene.swap(routing, intent(receiver=stealth))
+
+
+async def test_no_swap_pays_a_contract_that_would_keep_the_money(world, scene):
+    vault = b"\x33" * 20
     async with scene.routing() as routing:
-        with pytest.raises(faults.InvalidIntent, match="contract of ETH"):
-            await scene.swap(routing, intent(receiver=world.tokens["ETH"]))
+        routing.trader = SimpleNamespace(genesis=SimpleNamespace(vault=vault))
+        for receiver in vault, world.tokens["ETH"]:
+            with pytest.raises(faults.InvalidIntent, match="is lost"):
+                await scene.swap(routing, intent(receiver=receiver))
+
+
+async def test_wrong_decimals_in_a_list_do_not_multiply_the_amount(world, scene):
+    listed = world.folder / TOKEN_LIST
+    listed.write_text(listed.read_text().replace('"decimals": 6', '"decimals": 9'))
+    async with scene.routing() as routing:
+        with pytest.raises(InvalidTokenList):
+            await scene.swap(routing, intent(1))
 
 
 @pytest.mark.parametrize("option", [{"label": 7}, {"label": "\udcff"}, {"exact_output": 1}])
@@ -174,3 +206,15 @@ async def test_no_swap_begins_whose_record_would_be_unreadable(scene, option):
     async with scene.routing() as routing:
         with pytest.raises(faults.InvalidIntent):
             await scene.swap(routing, intent(1, **option))
+
+
+async def test_the_waiting_approval_of_a_killed_swap_blocks_no_later_one(scene):
+    async with scene.routing(endpoint := NeverMines(lambda *_: None), retry_s=60) as routing:
+        with trio.CancelScope() as kill:
+            await scene.swap(routing, watch=lambda _: endpoint.sent and kill.cancel())
+        await routing.stop("one")
+        scene.advance(200)
+        with trio.CancelScope() as kill:
+            quote = await routing.quote(intent())
+            await routing.swap(quote, progress=lambda _: endpoint.sent[1:] and kill.cancel())
+    assert [fields(raw)["nonce"] for raw in endpoint.sent] == [0, 0]
