@@ -129,18 +129,23 @@ class Routing:
         """The best route for the whole amount at once. Errors: `InvalidIntent`, `NoLiquidity`."""
         terms = intent.terms(self.tokens)
         snapshot = await self.reader.snapshot(terms)
+        await self.tokens.verify(self.chain, snapshot.block, terms.sell, terms.buy)
         route = snapshot.route(terms.amount, await self.wallets.funds(terms, snapshot.block))
         if needs_approvals := await self.needs_approvals(terms.sell, route.sold):
+            if LEVELS[terms.protection].is_stealth:
+                raise faults.InvalidIntent(
+                    "so large a swap trades from the Safe, whose address is public; swap less, or "
+                    "choose the protection enhanced"
+                )
             snapshot = snapshot.on_chain()
             route = snapshot.route(terms.amount)
         exact, quoted = terms.sides(route.sold, route.bought)
         amount = min(exact, terms.amount)  # Outcry trades whole lots
-        limits = [] if terms.limit is None else [Fraction(terms.limit * amount, terms.amount)]
         gas_wei = route.gas * snapshot.gas_wei
         singles = [snapshot.only(name).search(terms.amount) for name in self.reader.venues]
         return SwapQuote(
             terms=terms,
-            order=terms.order(amount, terms.with_slippage(quoted), *limits),
+            order=terms.order(amount, *terms.bounds(amount, quoted)),
             route=route,
             block=snapshot.block,
             impact_ppm=impact_ppm(route),
@@ -229,6 +234,7 @@ class Routing:
             quoted_sold=quote.route.sold,
             quoted_bought=quote.route.bought,
             needs_approvals=quote.needs_approvals,
+            is_quoted_on_outcry=bool(quote.route.on_outcry.hops),
             begun_s=begun_s,
             times_s=slice_times(quote.terms, begun_s, self._controller.rng),
         )
@@ -237,11 +243,16 @@ class Routing:
         """Refuse a swap that could not go to its end."""
         self.controls.check_quote(quote)
         terms, head = quote.terms, await self.chain.head()
+        vault = self.trader and self.trader.genesis.vault
+        if terms.receiver and terms.receiver in {vault, *(token.address for token in self.tokens)}:
+            raise faults.InvalidIntent("what is sent to a token or the vault is lost; pay a wallet")
         if order := split(terms, quote.order, quote.route).get("chain"):
             self.outbox.endpoints(LEVELS[terms.protection].is_private)
             await self.aggregator.verify(head)
             if not quote.needs_approvals:
                 await self.wallets.check(terms, order.sold_max, head)
+            elif terms.receiver:
+                await self.wallets.addresses.check_unlinked("main", terms.receiver, head)
 
     async def _holder(self, quote: SwapQuote, snapshot: VenueSnapshot, amount: int) -> bytes | None:
         if quote.needs_approvals and self.settings.safe is not None:

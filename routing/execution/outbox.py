@@ -7,6 +7,7 @@ a confirmed block does, in which the nonce is used or the transaction's deadline
 """
 
 from collections.abc import Awaitable, Callable
+from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
 from typing import Any
 
@@ -98,12 +99,25 @@ class Outbox:
         found = (self.find(f"{group}/{n}") for n in self._records.names(f"transactions/{group}"))
         return sum(one.outcome.gas_wei for one in found if one and one.outcome)
 
+    def allowances(self, owner: bytes) -> AbstractAsyncContextManager[None]:
+        """The lock to hold from an approval until its use. Errors: `AlreadyRunning`."""
+        return self._records.lock(f"allowances/{owner.hex()}", PATIENCE_S)
+
     async def call(
-        self, key: str, signer: TransactionSigner, draft: Draft, delivery: Delivery = PUBLIC
+        self,
+        key: str,
+        signer: TransactionSigner,
+        draft: Draft,
+        delivery: Delivery = PUBLIC,
+        check: Callable[[], None] = lambda: None,
     ) -> TransactionOutcome:
-        """`send` for a call that never changes. Errors: also `TradeFailed`."""
+        """`send` for a call that never changes; `check` may refuse to sign a version.
+
+        Errors: also `TradeFailed`.
+        """
 
         async def prepare() -> Draft:
+            check()
             return draft
 
         outcome = await self.send(key, signer, prepare, delivery)
@@ -121,17 +135,15 @@ class Outbox:
         """
 
         async def sign(earlier: SignedTransaction | None) -> SignedTransaction:
-            signed = await self._sign(signer, await prepare(), delivery, earlier)
+            signed = await self._sign(key, signer, await prepare(), delivery, earlier)
             self._records.put(f"transactions/{key}", signed)
             return signed
 
-        async with self._records.lock(_sender_key(signer.address), PATIENCE_S):
+        async with self._records.lock(f"senders/{signer.address.hex()}", PATIENCE_S):
             signed = self.find(key) or await sign(None)
             if signed.outcome is not None:
                 return signed.outcome
             signed, outcome = await self._follow(signed, sign, delivery)
-            if outcome.state == "expired":
-                self._records.put(_sender_key(signer.address), signed)
             ended = msgspec.structs.replace(signed, outcome=outcome)
             self._records.put(f"transactions/{key}", ended)
             return outcome
@@ -154,7 +166,9 @@ class Outbox:
                         reason = "its block is not confirmed yet"
                         if head.number > deepest:
                             deepest, patience.relative_deadline = head.number, PATIENCE_S
-                    elif signed.has_expired(self._chain.now_s()):
+                    elif signed.has_expired(
+                        head.time_s
+                    ):  # a devnet mines only if something is sent
                         reason = "no confirmed block is past its deadline yet"
                     elif trio.current_time() >= offer_at:
                         offer_at = trio.current_time() + self._settings.retry_s
@@ -181,6 +195,7 @@ class Outbox:
 
     async def _sign(
         self,
+        key: str,
         signer: TransactionSigner,
         draft: Draft,
         delivery: Delivery,
@@ -196,6 +211,7 @@ class Outbox:
             raise GasBeyondLimit(f"the transaction needs {estimate} gas; raise limits.gas_max")
         gas = min(draft.margin(estimate), self._settings.limits.gas_max)
         await self._check_coin(sender, call.value + gas * fee, head)
+        gas -= self._claim(sender, nonce, key)  # or two keys could both count one transaction
         fields: dict[str, Any] = {
             "type": 2,
             "chainId": self._chain.chain_id,
@@ -212,17 +228,25 @@ class Outbox:
         first = SignedTransaction(sender, nonce, head.number, delivery.is_private, draft.expires_s)
         return (earlier or first).with_version(raw, tip, fee, draft.expires_s)
 
+    def _claim(self, sender: bytes, nonce: int, key: str) -> int:
+        """Note that a key signs with a nonce; how many others have done so before it."""
+        keys = self._records.get(_nonce_key(sender, nonce), list[str]) or []
+        if key not in keys:
+            self._records.put(_nonce_key(sender, nonce), keys := [*keys, key])
+        return keys.index(key)
+
     async def _free_nonce(
         self, sender: bytes, head: EvmBlock
     ) -> tuple[int, SignedTransaction | None]:
         """The next nonce, and our expired transaction that may still wait with it."""
         mined = await self._chain.nonce(head, sender)
-        expired = self._records.get(_sender_key(sender), SignedTransaction)
-        if expired is not None and expired.nonce == mined and expired.is_private:
-            return mined, None
+        for key in reversed(self._records.get(_nonce_key(sender, mined), list[str]) or []):
+            if (own := self.find(key)) and own.nonce == mined and own.has_expired(head.time_s):
+                if own.is_private:
+                    return mined, None
+                if await self._is_waiting(own):
+                    return mined, own
         pending = await self._chain.rpc.call("eth_getTransactionCount", to_hex(sender), "pending")
-        if expired is not None and expired.nonce == mined and await self._is_waiting(expired):
-            return mined, expired
         return max(mined, integer(pending)), None
 
     async def _is_waiting(self, signed: SignedTransaction) -> bool:
@@ -252,5 +276,5 @@ class Outbox:
             )
 
 
-def _sender_key(address: bytes) -> str:
-    return f"senders/{address.hex()}"
+def _nonce_key(sender: bytes, nonce: int) -> str:
+    return f"nonces/{sender.hex()}-{nonce}"
