@@ -4,6 +4,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
+import trio
+
 from outcry.client.faults import ClientFault
 from outcry.routing.chain import ChainReader, EvmBlock
 from outcry.routing.faults import InvalidIntent, NoLiquidity
@@ -129,14 +131,20 @@ class VenueReader:
     ) -> tuple[list[VenuePool], dict[str, ClientFault]]:
         """The pools among these tokens and those that routes may pass, and the venues' errors."""
         tokens = list(dict.fromkeys([*tokens, *self._tokens.via]))
-        pools, faults = list[VenuePool](), dict[str, ClientFault]()
-        for name, venue in self.venues.items():
+        found, faults = dict[str, list[VenuePool]](), dict[str, ClientFault]()
+
+        async def read(venue: Venue) -> None:
             try:
-                pools += await venue.pools(tokens, block)
+                found[venue.name] = await venue.pools(tokens, block)
             except ClientFault as fault:
-                faults[name] = fault
+                faults[venue.name] = fault
+
+        async with trio.open_nursery() as nursery:
+            for venue in self.venues.values():
+                nursery.start_soon(read, venue)
+        pools = [pool for name in self.venues for pool in found.get(name, ())]
         if faults and not pools:
-            raise next(iter(faults.values()))
+            raise faults[min(faults)]
         return pools, faults
 
     async def snapshot(self, terms: SwapTerms) -> VenueSnapshot:
@@ -144,6 +152,7 @@ class VenueReader:
         allowed = self._allowed(terms)
         sell, buy = self._tokens.pooled(terms.sell), self._tokens.pooled(terms.buy)
         block = await self._chain.head()
+        await self._tokens.verify(self._chain, block, terms.sell, terms.buy)
         pools, faults = await self.pools([sell, buy], block)
         fees = await self._gas.fees(terms.urgency, block)
         data_wei = await self._gas.data_fee(HOP_BYTES, block) // HOP_GAS

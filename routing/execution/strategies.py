@@ -14,7 +14,7 @@ from outcry.routing.intent import Strategy, SwapTerms
 from outcry.routing.protection import LEVELS
 from outcry.routing.quoting import VenueReader, VenueSnapshot
 
-WEIGHT_MAX = 4.0  # and at least its inverse, so that faked volume or prices move little
+WEIGHT_FACTOR = 4.0  # bounds a weight and its inverse, so that faked trades move little
 DELAY_S_MAX = 12.0  # of a swap in one slice, with random timing
 VOLUME_INTERVALS = 10  # before a slice: their mean is the usual volume
 
@@ -36,7 +36,7 @@ async def slice_size(
     if not later:
         return swap.left
     weight = await _WEIGHTS[swap.terms.strategy](swap, snapshot, reader, now_s)
-    weight = min(max(weight, 1 / WEIGHT_MAX), WEIGHT_MAX)
+    weight = min(max(weight, 1 / WEIGHT_FACTOR), WEIGHT_FACTOR)
     if LEVELS[swap.terms.protection].has_random_sizes:
         weight *= rng.uniform(0.5, 1.5)
     return max(1, swap.left * Fraction(weight) // (Fraction(weight) + later))
@@ -61,14 +61,14 @@ async def _by_volume(
 
 
 async def _by_price(swap: Swap, snapshot: VenueSnapshot, *_: object) -> float:
-    """`WEIGHT_MAX` if the price is better than at the start by the slippage, its inverse if it is
+    """`WEIGHT_FACTOR` if the price is better than at the start by the slippage, its inverse if it is
     so much worse.
     """
     route = snapshot.search(swap.order.amount)
     if route is None:
         return 0.0
     gain = route.bought * swap.quoted_sold / (route.sold * swap.quoted_bought) - 1
-    return float(WEIGHT_MAX ** min(1.0, gain * PPM / max(1, swap.terms.slippage_ppm)))
+    return float(WEIGHT_FACTOR ** min(1.0, gain * PPM / max(1, swap.terms.slippage_ppm)))
 
 
 _Weigh = Callable[[Swap, VenueSnapshot, VenueReader, float], Awaitable[float]]
