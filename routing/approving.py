@@ -59,4 +59,6 @@ async def approve(routing: Routing, reviewed: ReviewedProposal) -> str:
     """This owner's signature, for `with_signatures`. Errors: `LimitExceeded`, `SwapsPaused`."""
     routing.controls.check_pause()
     routing.controls.check_tokens(reviewed.order.sell, reviewed.order.buy)
+    if reviewed.receiver != from_hex(reviewed.proposal.safe):
+        routing.controls.check_receiver(reviewed.receiver)
     return to_hex(await routing.wallets.main.sign_typed(reviewed.proposal.typed_data()))

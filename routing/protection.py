@@ -47,7 +47,7 @@ LEVELS: dict[Protection, ProtectionLevel] = {
         "rotating",
         hides="each trade until its block, and the next one's address, time and size",
         from_whom="bots in the mempool, and those who watch one address",
-        shows="the source of the money, and each trade to the private endpoint",
+        shows="the money's source, a trade's size by its approval, and all to the private endpoint",
         cost="gas to spread the money, an approval for each slice, slower inclusion",
         has_random_times=True,
         has_random_sizes=True,

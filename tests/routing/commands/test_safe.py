@@ -12,13 +12,13 @@ from outcry.client import Wallet
 from outcry.client.evm.chain import APPROVE
 from outcry.primitives.evm.calldata import calldata
 from outcry.routing import Intent, safe
-from outcry.routing.approving import review
+from outcry.routing.approving import approve, review
 from outcry.routing.chain import ChainReader, ContractCall, from_hex, to_hex
 from outcry.routing.contracts.aggregator import SwapCall
 from outcry.routing.execution.outbox import Outbox
-from outcry.routing.faults import OutcomeUnknown, SwapsPaused
+from outcry.routing.faults import LimitExceeded, OutcomeUnknown, SwapsPaused
 from outcry.routing.safe import InvalidProposal, NotSafeOwner, SafeProposal, SafeUnusable
-from outcry.routing.settings import SafeSettings
+from outcry.routing.settings import SafeSettings, SwapLimits
 from tests.conftest import EXTRAS
 from tests.providers import provider
 from tests.routing.endpoints import Scripted
@@ -231,3 +231,10 @@ async def test_a_stop_is_final_if_the_safe_needs_the_proposer(world):
     treasury.sign(BOB)
     async with treasury.routing() as routing:
         assert (await routing.stop("a")).state == "stopped"
+
+
+async def test_an_owner_approves_no_receiver_beyond_the_allowlist(treasury, world):
+    proposal = await treasury.propose(Intent(5_000, "USD", "ETH", receiver=CAROL.account))
+    async with world.routing(BOB, limits=SwapLimits(receivers=(BOB.address,))) as routing:
+        with pytest.raises(LimitExceeded, match="receivers"):
+            await approve(routing, await review(routing, proposal))
