@@ -77,11 +77,11 @@ class ChainReader:
     def __init__(self, rpc: Rpc, chain_id: int, clock: Callable[[], float] = time.time) -> None:
         self.rpc, self.chain_id, self._clock = rpc, chain_id, clock
         self._required = 0
-        self._head_s, self._ahead_s = 0, 0.0
+        self._head_s, self._seen_s = 0, 0.0
 
     def now_s(self) -> float:
-        """The time by this machine's clock, plus what the newest block was ahead of it."""
-        return self._clock() + self._ahead_s
+        """The time by this machine's clock, or counted from the newest block if that is later."""
+        return max(self._clock(), self._head_s + time.monotonic() - self._seen_s)
 
     def require(self, number: int) -> None:
         """From now on, refuse a head before this block."""
@@ -95,7 +95,7 @@ class ChainReader:
         if head.number < self._required:
             raise ChainRefused(f"the endpoints are {self._required - head.number} blocks behind")
         if head.time_s != self._head_s:
-            self._head_s, self._ahead_s = head.time_s, max(0, head.time_s - self._clock())
+            self._head_s, self._seen_s = head.time_s, time.monotonic()
         return head
 
     async def block(self, number: int) -> EvmBlock:

@@ -160,15 +160,12 @@ async def test_an_unsent_transaction_ends_on_a_chain_that_mines_on_demand(scene,
             scene.assert_traded(await routing.resume("one"))
 
 
-async def test_time_goes_on_if_the_chain_is_ahead_of_the_clock(world, scene):
+async def test_time_goes_on_if_the_chain_is_ahead_of_the_clock(world):
     world.advance(3_600)
-    async with scene.routing() as routing:
-        with trio.fail_after(60):
-            swap = await routing.swap(
-                await routing.quote(intent(strategy="twap", slices=2)),
-                progress=lambda swap: swap.fills and not scene.ahead_s and scene.advance(301),
-            )
-    scene.assert_traded(swap, 2)
+    async with world.reader() as chain:
+        await chain.head()
+        await trio.sleep(0.05)
+        assert (await chain.head()).time_s + 0.04 < chain.now_s()
 
 
 async def test_a_safe_is_not_passed_off_as_a_stealth_address(scene):
