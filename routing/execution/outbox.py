@@ -165,7 +165,8 @@ class Outbox:
                     if await self._chain.nonce(head, signed.sender) > signed.nonce:
                         reason = "its block is not confirmed yet"
                         if head.number > deepest:
-                            deepest, patience.relative_deadline = head.number, PATIENCE_S
+                            deepest = head.number
+                            patience.deadline = trio.current_time() + PATIENCE_S
                     elif signed.has_expired(
                         head.time_s
                     ):  # a devnet mines only if something is sent

@@ -61,8 +61,8 @@ async def _by_volume(
 
 
 async def _by_price(swap: Swap, snapshot: VenueSnapshot, *_: object) -> float:
-    """`WEIGHT_FACTOR` if the price is better than at the start by the slippage, its inverse if it is
-    so much worse.
+    """`WEIGHT_FACTOR` if the price is better than at the start by the slippage, its inverse if it
+    is so much worse.
     """
     route = snapshot.search(swap.order.amount)
     if route is None:
