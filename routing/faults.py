@@ -58,7 +58,7 @@ class SimulationFailed(ClientFault, code="E567"):
     advice = "choose other venues, or tokens that take no fee and do not rebase"
 
 
-class OutcomeUnknown(ClientFault, code="E568"):
+class TradePending(ClientFault, code="E568"):
     """A transaction or order was signed, and may still take effect."""
 
     advice = "run outcry swap resume, which sends nothing twice"
@@ -114,4 +114,4 @@ TEMPORARY = (
     TradeFailed,
 )
 # After these it stays open, and can be resumed. After any other it has failed.
-INTERRUPTIONS = (AlreadyRunning, OutcomeUnknown, RecordUnusable, SwapsPaused)
+INTERRUPTIONS = (AlreadyRunning, TradePending, RecordUnusable, SwapsPaused)

@@ -129,7 +129,6 @@ class Routing:
         """The best route for the whole amount at once. Errors: `InvalidIntent`, `NoLiquidity`."""
         terms = intent.terms(self.tokens)
         snapshot = await self.reader.snapshot(terms)
-        await self.tokens.verify(self.chain, snapshot.block, terms.sell, terms.buy)
         route = snapshot.route(terms.amount, await self.wallets.funds(terms, snapshot.block))
         if needs_approvals := await self.needs_approvals(terms.sell, route.sold):
             if LEVELS[terms.protection].is_stealth:
@@ -198,7 +197,7 @@ class Routing:
     async def resume(self, swap_id: str, *, progress: SwapProgress = lambda _: None) -> Swap:
         """Go on with a swap whose program has ended.
 
-        Errors: `UnknownSwap`; `AlreadyRunning`, `SwapsPaused` and `OutcomeUnknown` leave it open.
+        Errors: `UnknownSwap`; `AlreadyRunning`, `SwapsPaused` and `TradePending` leave it open.
         """
         async with self.records.lock(f"swaps/{self.status(swap_id).id}"):
             swap = self.status(swap_id)

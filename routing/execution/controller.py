@@ -152,7 +152,7 @@ class SwapController:
             self.controls.check_signing(swap, self.chain.now_s())
 
         if part.place not in self.executors:
-            raise faults.OutcomeUnknown(
+            raise faults.TradePending(
                 f"swap {swap.id} has an open part ({part.place}) that cannot be reached; resume "
                 "it with the node and the settings that it began with"
             )

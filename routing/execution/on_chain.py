@@ -164,19 +164,15 @@ class ChainExecutor:
             rest = order.sell.address, payer.address, self.aggregator.address
             calls = await approvals(self.chain, snapshot.block, *rest, self._rest(context))
         for number, call in enumerate(calls, start=-len(calls)):
-            key, draft = (
-                f"{context.part.key}/approval{number}",
-                Draft(call, self._expiry_s(context)),
-            )
+            key = f"{context.part.key}/approval{number}"
+            draft = Draft(call, self._expiry_s(context))
             await self.outbox.call(key, payer, draft, delivery, context.check)
 
     @staticmethod
     def _rest(context: PartContext) -> int:
         """The most that this part and later slices sell."""
-        swap = context.swap
-        return (
-            context.part.order.sold_max if swap.is_last_slice else swap.order.sold_max - swap.sold
-        )
+        swap, order = context.swap, context.part.order
+        return order.sold_max if swap.is_last_slice else swap.order.sold_max - swap.sold
 
     def _endpoints(self, terms: SwapTerms) -> ChainReader:
         return self.outbox.endpoints(LEVELS[terms.protection].is_private)

@@ -26,11 +26,11 @@ from outcry.routing.execution.place import PartContext
 from outcry.routing.execution.swap import SwapFill, SwapPart
 from outcry.routing.faults import (
     NoLiquidity,
-    OutcomeUnknown,
     PriceBeyondLimit,
     SwapEnding,
     SwapsPaused,
     TradeFailed,
+    TradePending,
 )
 from outcry.routing.intent import SwapOrder
 from outcry.routing.records import Records
@@ -72,7 +72,7 @@ class OutcryExecutor:
             await self._send(context)
         name = f"envelope {to_hex(signed.id)}"
         if signed.signer != self._signer:
-            raise OutcomeUnknown(
+            raise TradePending(
                 f"{name} is of another network, account or key; resume the swap with those"
             )
         reason, pause_s = "no block has it yet", POLL_S_MIN
@@ -88,7 +88,7 @@ class OutcryExecutor:
                 context.notify(f"{name}: {reason}")
                 await trio.sleep(pause_s)
                 pause_s = min(2 * pause_s, POLL_S_MAX)
-        raise OutcomeUnknown(f"{name} is still open: {reason}")
+        raise TradePending(f"{name} is still open: {reason}")
 
     async def _send(self, context: PartContext) -> None:
         """Sign and send the conversion. Its record stays, unless no node can have taken it."""

@@ -27,8 +27,8 @@ from outcry.routing.faults import (
     BalanceTooLow,
     GasBeyondLimit,
     InvalidRoutingSettings,
-    OutcomeUnknown,
     TradeFailed,
+    TradePending,
 )
 from outcry.routing.gas import GasOracle, Urgency, access_list
 from outcry.routing.records import Records
@@ -36,7 +36,7 @@ from outcry.routing.settings import RoutingSettings
 from outcry.routing.wallets.signers import TransactionSigner
 
 RETRIES_MAX = 3  # further versions with higher fees; then the last one is waited for
-PATIENCE_S = 600.0  # without an outcome or a further confirmation: `OutcomeUnknown`
+PATIENCE_S = 600.0  # without an outcome or a further confirmation: `TradePending`
 POLL_S_MIN, POLL_S_MAX = 0.02, 2.0
 GWEI = 10**9
 
@@ -130,7 +130,7 @@ class Outbox:
     ) -> TransactionOutcome:
         """The outcome of the transaction with this key. `prepare` drafts each version of it.
 
-        Errors: `OutcomeUnknown`, `AlreadyRunning`, `RecordUnusable`. After any other, such as those
+        Errors: `TradePending`, `AlreadyRunning`, `RecordUnusable`. After any other, such as those
         of `prepare`, nothing was ever sent.
         """
 
@@ -167,9 +167,7 @@ class Outbox:
                         if head.number > deepest:
                             deepest = head.number
                             patience.deadline = trio.current_time() + PATIENCE_S
-                    elif signed.has_expired(
-                        head.time_s
-                    ):  # a devnet mines only if something is sent
+                    elif signed.has_expired(head.time_s):
                         reason = "no confirmed block is past its deadline yet"
                     elif trio.current_time() >= offer_at:
                         offer_at = trio.current_time() + self._settings.retry_s
@@ -184,7 +182,7 @@ class Outbox:
                 delivery.notify(f"transaction {to_hex(signed.hashes[-1])}: {reason}")
                 await trio.sleep(pause_s)
                 pause_s = min(2 * pause_s, POLL_S_MAX, self._settings.retry_s)
-        raise OutcomeUnknown(f"transaction {to_hex(signed.hashes[-1])} is still open: {reason}")
+        raise TradePending(f"transaction {to_hex(signed.hashes[-1])} is still open: {reason}")
 
     async def _offer(self, signed: SignedTransaction) -> str:
         """Send the newest version; the refusal, if there is one."""

@@ -72,7 +72,7 @@ class SafeExecutor:
             except faults.TEMPORARY as fault:
                 context.notify(str(fault))
             if self._chain.now_s() > context.swap.deadline_s + PATIENCE_S:
-                raise faults.OutcomeUnknown("no confirmed block shows what the Safe has done")
+                raise faults.TradePending("no confirmed block shows what the Safe has done")
             await trio.sleep(self._poll_s)
 
     async def _propose(self, context: PartContext) -> _Proposed:
@@ -130,7 +130,7 @@ class SafeExecutor:
             if len(others | set(proposal.signed_by(state.owners))) < state.threshold:
                 self._records.remove(f"safe/{context.part.key}")
                 raise
-            raise faults.OutcomeUnknown(
+            raise faults.TradePending(
                 "the swap is stopped, but other owners can still execute its proposal; wait for "
                 f"its deadline or use the Safe's nonce {proposal.nonce}, then repeat this"
             ) from None

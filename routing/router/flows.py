@@ -111,7 +111,8 @@ class FlowProblem:
         got = size * (self._upper - root)
         spent = got * ratio / (root * self._upper)
         count, order, surplus = len(prices), self._amount * prices[0], got - spent
-        excess = np.bincount(self._buy, got, count) - np.bincount(self._sell, spent, count)
+        excess = np.asarray(np.bincount(self._buy, got, count), np.float64)
+        excess -= np.bincount(self._sell, spent, count)
         excess[0] += order
         excess[1] = 0
         curvature = (root == wanted) * size * root
@@ -132,7 +133,7 @@ class FlowProblem:
         hessian.flat[:: count + 1] = damping - hessian.sum(0) * (1 + 1e-12)
         hessian[1], hessian[:, 1], hessian[1, 1] = 0, 0, 1
         try:
-            return np.linalg.solve(hessian, -point.excess)
+            return np.asarray(np.linalg.solve(hessian, -point.excess), np.float64)
         except np.linalg.LinAlgError:
             return np.zeros(count)
 

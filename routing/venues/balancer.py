@@ -156,7 +156,7 @@ class BalancerVenue(FactoryVenue):
         if not all(0 < one < 2**256 // ONE for one in scaled):
             return None
         curve = self.curve(scaled, parameters, is_recent)
-        return curve and BalancerState(call, list(held), balances, scales, fee, curve)
+        return BalancerState(call, list(held), balances, scales, fee, curve) if curve else None
 
 
 class BalancerWeighted(BalancerVenue):

@@ -10,7 +10,7 @@ from outcry.features.notes.client.faults import LogUnproven, Unsettled
 from outcry.routing.chain import ContractCall, EvmBlock
 from outcry.routing.execution.place import PartContext
 from outcry.routing.execution.swap import Swap
-from outcry.routing.faults import BalanceTooLow, OutcomeUnknown
+from outcry.routing.faults import BalanceTooLow, TradePending
 from outcry.routing.intent import SwapTerms
 from outcry.routing.records import Records
 from outcry.routing.tokens import ChainToken
@@ -137,7 +137,7 @@ class StealthPayers:
                 call = ContractCall(parse_address(self.announcer), payer.announcement())
                 await self.sender.send(payer, call, f"announcements/{payer.address.hex()}")
         except _UNFINISHED as fault:
-            raise OutcomeUnknown(f"a stealth address is not ready: {fault.told()[0]}") from None
+            raise TradePending(f"a stealth address is not ready: {fault.told()[0]}") from None
         return payer
 
     async def fund(

@@ -9,7 +9,7 @@ from outcry.primitives.evm.gas import gas_limit
 from outcry.routing.chain import ChainReader, ContractCall, EvmBlock
 from outcry.routing.execution.finality import TransactionOutcome
 from outcry.routing.execution.outbox import Draft, Outbox
-from outcry.routing.faults import OutcomeUnknown, SimulationFailed
+from outcry.routing.faults import SimulationFailed, TradePending
 from outcry.routing.gas import GasOracle, Urgency
 from outcry.routing.tokens import ChainToken
 from outcry.routing.wallets.faults import TransferOpen
@@ -72,5 +72,5 @@ class CallSender:
         key = key or await self.key(signer.address, call)
         try:
             return await self.outbox.call(key, signer, Draft(call))
-        except OutcomeUnknown as fault:
+        except TradePending as fault:
             raise TransferOpen(fault.told()[0]) from None

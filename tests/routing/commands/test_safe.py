@@ -16,7 +16,7 @@ from outcry.routing.approving import approve, review
 from outcry.routing.chain import ChainReader, ContractCall, from_hex, to_hex
 from outcry.routing.contracts.aggregator import SwapCall
 from outcry.routing.execution.outbox import Outbox
-from outcry.routing.faults import LimitExceeded, OutcomeUnknown, SwapsPaused
+from outcry.routing.faults import LimitExceeded, SwapsPaused, TradePending
 from outcry.routing.safe import InvalidProposal, NotSafeOwner, SafeProposal, SafeUnusable
 from outcry.routing.settings import SafeSettings, SwapLimits
 from tests.conftest import EXTRAS
@@ -220,7 +220,7 @@ async def test_a_pause_holds_an_approved_swap_back_until_it_expires(treasury, wo
 async def test_a_stopped_swap_stays_open_while_others_can_execute_it(treasury):
     proposal = await treasury.propose()
     async with treasury.routing() as routing:
-        with pytest.raises(OutcomeUnknown, match="can still execute"):
+        with pytest.raises(TradePending, match="can still execute"):
             await routing.stop("a")
         treasury.execute_without_alice(proposal)
         treasury.check_traded_once(await routing.stop("a"))

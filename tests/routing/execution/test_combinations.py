@@ -65,7 +65,7 @@ async def sign_without_sending(scene, routing, wanted, monkeypatch):
     scene.approve()
     with monkeypatch.context() as patch:
         patch.setattr(outbox, "PATIENCE_S", 0)
-        with pytest.raises(faults.OutcomeUnknown):
+        with pytest.raises(faults.TradePending):
             await scene.swap(routing, wanted)
 
 

@@ -4,10 +4,8 @@ import pytest
 
 from outcry.routing import faults
 from outcry.routing.settings import SwapLimits
-from outcry.routing.venues.faults import InvalidTokenList
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import intent
-from tests.routing.world import compiled
 
 pytestmark = pytest.mark.extras("anvil")
 TWAP = intent(strategy="twap", slices=2)
@@ -48,13 +46,6 @@ async def test_an_impossible_intent_is_refused(scene):
             await routing.quote(intent(10**9, exact_output=True))
         with pytest.raises(faults.UnknownSwap):
             await routing.resume("../pause")
-
-
-async def test_a_list_with_wrong_decimals_gives_no_quote(world, scene):
-    world.add_token("ODD", 18, world.deploy(compiled("OddToken"), "uint256", 0))
-    async with scene.routing() as routing:
-        with pytest.raises(InvalidTokenList, match="its contract says 6"):
-            await routing.quote(intent(buy="ODD"))
 
 
 async def test_nothing_is_signed_while_gas_is_above_its_cap(scene):

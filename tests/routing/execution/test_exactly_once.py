@@ -144,7 +144,7 @@ async def test_a_swap_without_an_outcome_stays_open_and_is_found_later(world, sc
     async with scene.routing(endpoint := Scripted(lambda *_: None)) as routing:
         with monkeypatch.context() as patch:
             patch.setattr(outbox, "PATIENCE_S", 0)
-            with pytest.raises(faults.OutcomeUnknown):
+            with pytest.raises(faults.TradePending):
                 await scene.swap(routing)
         (part,) = routing.status("one").parts
         world.rpc(SEND, to_hex(routing.outbox.find(f"{part.key}/swap").versions[0]))
