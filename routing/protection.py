@@ -45,7 +45,7 @@ LEVELS: dict[Protection, ProtectionLevel] = {
     ),
     "enhanced": ProtectionLevel(
         "rotating",
-        hides="each trade until its block, and the next one's address, time and size",
+        hides="each trade until its block, and any pattern of addresses, times and sizes",
         from_whom="bots in the mempool, and those who watch one address",
         shows="the money's source, a trade's size by its approval, and all to the private endpoint",
         cost="gas to spread the money, an approval for each slice, slower inclusion",

@@ -183,6 +183,7 @@ class VenueReader:
                 known = ", ".join(self.venues)
                 raise InvalidIntent(f"there is no venue {name[:40]!r}; choose among {known}")
         allowed = set(terms.venues or self.venues)
-        if terms.receiver or LEVELS[terms.protection].is_stealth:
+        is_hiding = terms.protection != "none" and OUTCRY not in terms.venues
+        if terms.receiver or is_hiding or LEVELS[terms.protection].is_stealth:
             allowed.discard(OUTCRY)  # a part there pays the trader's own, public account
         return allowed

@@ -9,7 +9,7 @@ from outcry.client.faults import ChainRefused
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing.chain import ChainReader, EvmBlock, EvmLog, field, from_hex, items, to_hex
 
-SEARCHED_BLOCKS_MAX = 256  # for a transaction without a receipt; older ones are in every index
+SEARCHED_BLOCKS_MAX = 4_096  # for a transaction without a receipt; before them the index counts
 
 
 class TransactionOutcome(msgspec.Struct, frozen=True):
@@ -108,9 +108,11 @@ class Finality:
             tuple(map(EvmLog.parse, items(field(receipt, "logs")))),
         )
 
-    async def _is_in_blocks(self, signed: SignedTransaction, last: EvmBlock) -> bool:
-        first = max(0, signed.since_block - self._depth, last.number - SEARCHED_BLOCKS_MAX)
-        for number in range(last.number, first - 1, -1):
+    async def _is_in_blocks(self, signed: SignedTransaction, block: EvmBlock) -> bool:
+        """Whether it was mined in time to have an effect."""
+        last = await self._chain.first_after(signed.expires_s or block.time_s, block) - 1
+        first = max(0, signed.since_block - self._depth, last - SEARCHED_BLOCKS_MAX)
+        for number in range(first, last + 1):
             if not (await self._chain.block(number)).transactions.isdisjoint(signed.hashes):
                 return True
         return False

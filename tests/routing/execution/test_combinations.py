@@ -215,3 +215,11 @@ async def test_the_waiting_approval_of_a_killed_swap_blocks_no_later_one(scene):
             quote = await routing.quote(intent())
             await routing.swap(quote, progress=lambda _: endpoint.sent[1:] and kill.cancel())
     assert [fields(raw)["nonce"] for raw in endpoint.sent] == [0, 0]
+
+
+async def test_a_protected_swap_uses_the_public_account_only_if_asked_to(scene):
+    async with scene.routing() as routing:
+        CheapOutcry(routing)
+        for venues in (), (OUTCRY,):
+            quote = await routing.quote(intent(protection="basic", venues=venues))
+            assert bool(quote.route.on_outcry.hops) == bool(venues)

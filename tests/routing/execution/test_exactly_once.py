@@ -9,7 +9,7 @@ import pytest
 from outcry.client.evm import rpc
 from outcry.routing import faults
 from outcry.routing.chain import to_hex
-from outcry.routing.execution import outbox
+from outcry.routing.execution import finality, outbox
 from outcry.routing.records import Records
 from outcry.routing.settings import WalletSettings
 from tests import providers
@@ -152,6 +152,22 @@ async def test_a_swap_without_an_outcome_stays_open_and_is_found_later(world, sc
         scene.advance(3_600)
         scene.assert_traded(await routing.stop("one"))
     assert endpoint.sent == []
+
+
+async def test_a_trade_of_long_ago_is_not_repeated_for_lack_of_a_receipt(world, scene, monkeypatch):
+    class Pruned(Forgets):
+        def answer(self, chain, method, params):
+            found = super().answer(chain, method, params)
+            if method == SEND:
+                world.mine()
+                scene.advance(300)
+                world.mine(10)
+            return found
+
+    monkeypatch.setattr(finality, "SEARCHED_BLOCKS_MAX", 5)
+    scene.approve()
+    async with scene.routing(Pruned()) as routing:
+        scene.assert_traded(await scene.swap(routing))
 
 
 async def test_a_damaged_record_stops_a_swap_instead_of_repeating_it(scene):
