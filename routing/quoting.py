@@ -40,6 +40,7 @@ class SwapQuote:
     single: SwapRoute | None
     skipped: dict[str, str]
     needs_approvals: bool
+    may_use_outcry: bool
 
 
 @dataclass(frozen=True)

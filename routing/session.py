@@ -153,6 +153,7 @@ class Routing:
             single=snapshot.best(singles),
             skipped=snapshot.skipped,
             needs_approvals=needs_approvals,
+            may_use_outcry=any(pool.call is None for pool in snapshot.pools),
         )
 
     async def needs_approvals(self, token: ChainToken, amount: int) -> bool:

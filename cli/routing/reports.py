@@ -72,6 +72,7 @@ async def quote_fields(routing: Routing, quote: SwapQuote) -> Fields:
         "best_single_venue": _single_fields(quote),
         "outcry_after_deposit": await _after_deposit(routing, quote),
         "parts": list(_parts(quote)),
+        "may_use_outcry": quote.may_use_outcry,
         "skipped": quote.skipped,
         "needs_approvals": quote.needs_approvals,
         **_plan(terms),
@@ -204,7 +205,7 @@ def _single_fields(quote: SwapQuote) -> Fields | None:
 async def _after_deposit(routing: Routing, quote: SwapQuote) -> Fields | None:
     """What Outcry alone would pay, if the account lacks the money for that."""
     terms, venue = quote.terms, routing.reader.venues.get(OUTCRY)
-    if not isinstance(venue, OutcryVenue) or OUTCRY in quote.skipped or terms.venues:
+    if not isinstance(venue, OutcryVenue) or not quote.may_use_outcry or terms.venues:
         return None
     pool = await venue.pool(terms.sell, terms.buy)
     if pool is None or pool.funds >= quote.route.sold:
@@ -237,6 +238,8 @@ def _quote_lines(quote: Fields) -> Lines:
     yield "you get", rounded(get) + (not is_exact) * f", at least {rounded(quote['get_at_least'])}"
     price = f"{quote['price']} {get['token']} for one {give['token']}"
     yield "price", f"{price}, with fees and an impact of {quote['price_impact_percent']}%"
+    inverse = Context(DIGITS).divide(Decimal(give["amount"]), Decimal(get["amount"]))
+    yield "", f"{plain(inverse)} {give['token']} for one {get['token']}"
     yield "gas", f"{rounded(quote['gas_fee'], 3)}, worth {rounded(quote['gas_cost'], 3)}"
     if single := quote["best_single_venue"]:
         gain = f"the route gains {rounded(single['gain'], 3)} after gas"
@@ -252,6 +255,8 @@ def _quote_lines(quote: Fields) -> Lines:
     if quote["slices"] > 1:
         time = duration_text(quote["within_s"] * 1_000)
         yield quote["strategy"], f"{quote['slices']} slices in {time}, each with its own gas"
+        if quote["may_use_outcry"]:
+            yield "", "a slice may take money on the chain, or from your account on Outcry"
     if quote["needs_approvals"]:
         yield "approvals", "the Safe's owners must approve each slice, and its address is public"
     elif quote["protection"] != "none":
@@ -259,6 +264,10 @@ def _quote_lines(quote: Fields) -> Lines:
         yield "hides", f"{level.hides}, from {level.from_whom}"
         yield from (("still shows", level.shows), ("costs", level.cost))
     if not quote["is_within_limit"]:
-        yield "limit", "the price is worse than your limit now, so a swap would wait"
+        unit = f"{get['token']} for one {give['token']}"
+        yield "limit", f"you ask more {unit} than the price is now, so a swap would wait"
+    gas = quote["gas_cost"]
+    if gas and Decimal(gas["amount"]) * quote["slices"] > Decimal(get["amount"]):
+        yield "warning", "gas costs more than you get"
     for venue, reason in quote["skipped"].items():
         yield "left out", f"{venue}: {reason}"
