@@ -247,8 +247,11 @@ def _subject(motion: "MotionView") -> str:
 def _show(found: "ResolutionsView") -> None:
     from outcry.cli._shares import ppm_percent
 
+    def rounded_down(ppm: int) -> str:
+        return f"{ppm_percent(ppm - ppm % 1_000):.1f}%"
+
     rows = [
-        [item.kind, _subject(item), len(item.operators), f"{ppm_percent(item.support_ppm):.1f}%"]
+        [item.kind, _subject(item), len(item.operators), rounded_down(item.support_ppm)]
         for item in found.motions
     ]
     if rows:
