@@ -114,7 +114,6 @@ async def test_a_payment_that_was_killed_after_its_block_is_not_made_again(world
 
 @on_anvil
 async def test_recovery_finds_addresses_with_tokens_only_and_gaps_between_them(world):
-    """Mistake 18."""
     keys = DerivedKeys(world.alice.evm.secret, world.chain_id)
     owners = [keys.rotating(40), keys.rotating(199), keys.stealth(30), keys.stealth(70)]
     for owner in owners:
@@ -129,7 +128,7 @@ async def test_recovery_finds_addresses_with_tokens_only_and_gaps_between_them(w
 
 @pytest.mark.extras("anvil", "venues")
 async def test_a_stealth_address_meets_neither_its_sender_nor_a_registered_address(world):
-    """Mistake 19, with the real registry of ERC-6538."""
+    """With the real registry of ERC-6538."""
     codes = EXTRAS["venues"] / "@scopelift/stealth-address-sdk/dist/config/bytecode.js"
     registry = world.deploy(from_hex(re.findall(r"6538_BYTECODE = '(\w+)", codes.read_text())[0]))
     code = world.rpc("eth_getCode", to_hex(registry), "latest")
