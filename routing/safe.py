@@ -31,6 +31,7 @@ from outcry.routing.chain import (
     items,
     to_hex,
 )
+from outcry.routing.wallets.signers import typed_digest
 
 FORMAT = "outcry/safe-proposal/1"
 PROPOSAL_BYTES_MAX = 1 << 17  # a larger file is no proposal
@@ -126,9 +127,7 @@ class SafeProposal(msgspec.Struct, frozen=True):
 
     def digest(self) -> bytes:
         """The hash by which the Safe and hardware wallets name it."""
-        from eth_account.messages import encode_typed_data  # half a second to import
-
-        return keccak(b"\x19" + b"".join(encode_typed_data(full_message=self.typed_data())))
+        return typed_digest(self.typed_data())
 
     def with_signatures(self, *more: str) -> Self:
         """The proposal with further signatures."""

@@ -61,7 +61,7 @@ class Routing:
         self.gas = GasOracle(chain)
         self.controls = controls = Controls(records, settings.limits, tokens)
         self.outbox = outbox = Outbox(chain, private, self.gas, records, settings)
-        self.wallets = Wallets(wallet, settings, tokens, chain, outbox, records, trader)
+        self.wallets = Wallets(wallet, settings, tokens, chain, self.gas, outbox, records, trader)
         self.aggregator = Aggregator(chain, settings)
         venues = open_venues(settings, chain, records)
         self.reader = reader = VenueReader(chain, venues, tokens, self.gas, settings.limits)

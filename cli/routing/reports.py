@@ -9,6 +9,7 @@ from typing import Any
 import typer
 
 from outcry.cli._output import instant, print_table
+from outcry.cli._shares import ppm_percent
 from outcry.client.amounts import plain
 from outcry.client.evm.chain import COIN
 from outcry.primitives.secp256k1 import checksum_address
@@ -64,7 +65,7 @@ async def quote_fields(routing: Routing, quote: SwapQuote) -> Fields:
         "give_at_most": money(terms.sell, quote.order.sold_max),
         "get_at_least": money(terms.buy, quote.order.bought_min),
         "price": plain(Context(DIGITS).divide(get, give)),
-        "price_impact_percent": f"{quote.impact_ppm / 10_000:g}",
+        "price_impact_percent": f"{ppm_percent(quote.impact_ppm):g}",
         "is_within_limit": quote.order.admits(route.sold, route.bought),
         "gas_fee": money(tokens.at(COIN), quote.gas_wei),
         "gas_cost": money(terms.buy, quote.gas_cost),
@@ -103,7 +104,7 @@ def swap_fields(routing: Routing, swap: Swap) -> Fields:
         **_traded(terms, swap.sold, swap.bought),
         "left": money(exact, swap.left),
         "quoted": _traded(terms, swap.quoted_sold, swap.quoted_bought),
-        "shortfall_percent": f"{swap.shortfall_ppm / 10_000:g}",
+        "shortfall_percent": f"{ppm_percent(swap.shortfall_ppm):g}",
         "gas_fee": money(routing.tokens.at(COIN), swap.gas_wei),
         "begun": instant(swap.begun_s * 1_000),
         "deadline": instant(swap.deadline_s * 1_000),
@@ -184,7 +185,7 @@ def _hop_fields(routing: Routing, quote: SwapQuote, hop: Hop) -> Fields:
     return {
         "venue": hop.pool.venue,
         "pool": checksum_address(hop.pool.address) if hop.pool.call else None,
-        "fee_percent": f"{hop.pool.fee_ppm / 10_000:g}",
+        "fee_percent": f"{ppm_percent(hop.pool.fee_ppm):g}",
         "give": money(routing.tokens.at(hop.sell), hop.sold),
         "get": money(routing.tokens.at(hop.buy), hop.bought),
         "gain": money(quote.terms.buy, hop.gain),

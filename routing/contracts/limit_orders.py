@@ -18,6 +18,7 @@ from outcry.client.evm.chain import COIN
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.liquidity.arithmetic import ceil_div
 from outcry.routing.chain import ContractCall, EvmBlock, from_hex, to_hex
 from outcry.routing.contracts.allowances import approvals
 from outcry.routing.contracts.deployment import SharedContract
@@ -122,7 +123,7 @@ class LimitOrders(SharedContract):
         """
         wanted, given = (self._routing.tokens.at(from_hex(at)) for at in (order.sell, order.buy))
         units, signature = wanted.units(amount), from_hex(order.signature)
-        cost = -(-units * order.bought // order.sold)
+        cost = ceil_div(units * order.bought, order.sold)
         key = _key(fill_id and f"{order.signature}{fill_id}")
 
         def draft() -> Draft:

@@ -60,9 +60,9 @@ class SwapController:
     async def run(self, swap: Swap, progress: SwapProgress) -> None:
         """Go on until the swap has ended; the caller holds its lock. After an error it is open."""
 
-        def notify(reason: str, code: str = "") -> None:
-            if (reason, code) != (swap.reason, swap.code):
-                swap.reason, swap.code = reason, code
+        def notify(reason: str) -> None:
+            if reason != swap.reason or swap.code:
+                swap.reason, swap.code = reason, ""
                 save()
 
         def save() -> None:

@@ -37,6 +37,7 @@ class Wallets:
         settings: RoutingSettings,
         tokens: TokenList,
         chain: ChainReader,
+        gas: GasOracle,
         outbox: Outbox,
         records: Records,
         trader: Trader | None = None,
@@ -47,7 +48,7 @@ class Wallets:
         self._trader = trader
         self.addresses = OwnAddresses(wallet, settings, chain, records)
         self.main, self.coin = self.addresses.main, tokens.at(COIN)
-        self.sender = CallSender(chain, outbox, GasOracle(chain))
+        self.sender = CallSender(chain, outbox, gas)
         self.leases = StealthLeases(self.addresses, records)
         self._rotating = RotatingPayers(self.addresses, chain, records, settings.wallets, self.coin)
 

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 import msgspec
 
+from outcry.primitives.liquidity.arithmetic import ceil_div
 from outcry.routing.chain import ChainReader, EvmBlock
 from outcry.routing.execution.place import PartContext
 from outcry.routing.faults import BalanceTooLow
@@ -52,7 +53,7 @@ class RotatingPayers:
         size = max(1, amount // terms.slices)
         spendable = await self.spendable(terms, gas_wei, block)
         if sum(held // size for held in spendable.values()) < terms.slices:
-            slices = -(-terms.slices // self.settings.addresses)
+            slices = ceil_div(terms.slices, self.settings.addresses)
             is_uneven = LEVELS[terms.protection].has_random_sizes or terms.strategy != "twap"
             each = min(amount, size * (slices + 2 * is_uneven) + terms.slices)
             raise self._lack(terms.sell, each, gas_wei, spendable)

@@ -47,7 +47,7 @@ class LocalSigner:
 
     async def sign_typed(self, typed: dict[str, Any]) -> bytes:
         """See `TransactionSigner`."""
-        return self.key.sign(_typed_digest(typed))
+        return self.key.sign(typed_digest(typed))
 
 
 class _SignerError(msgspec.Struct):
@@ -91,7 +91,7 @@ class OutsideSigner:
         )
         if len(signature) == SIGNATURE_BYTES and signature[-1] < _V_BASE:  # as Ledger writes it
             signature = signature[:-1] + bytes([signature[-1] + _V_BASE])
-        if recover(_typed_digest(typed), signature) != self.address:
+        if recover(typed_digest(typed), signature) != self.address:
             raise SignedOtherwise("the signer's answer is no signature of the requested message")
         return signature
 
@@ -121,7 +121,8 @@ class OutsideSigner:
             raise NotSignedOutside(f"no signer has answered at {shown(self._url)}") from None
 
 
-def _typed_digest(typed: dict[str, Any]) -> bytes:
+def typed_digest(typed: dict[str, Any]) -> bytes:
+    """The hash that is signed for EIP-712 data."""
     from eth_account.messages import encode_typed_data
 
     return keccak(b"\x19" + b"".join(encode_typed_data(full_message=typed)))
