@@ -28,7 +28,10 @@ class ReviewedProposal:
 
 
 async def review(routing: Routing, proposal: SafeProposal) -> ReviewedProposal:
-    """Errors: `InvalidProposal`, `NotASwap`, `NotSafeOwner`, `SafeUnusable`, `TokenNotListed`."""
+    """Decode a proposal, and check that it is one swap that the Safe can execute.
+
+    Errors: `InvalidProposal`, `NotASwap`, `NotSafeOwner`, `SafeUnusable`, `TokenNotListed`.
+    """
     chain, aggregator = routing.chain, routing.aggregator.address
     if proposal.chain_id != chain.chain_id:
         raise InvalidProposal(f"it is for chain {proposal.chain_id}; use that chain's settings")

@@ -58,7 +58,7 @@ class EvmLog(NamedTuple):
 
     @classmethod
     def parse(cls, found: Any) -> "EvmLog":
-        """Errors: `NodeMisbehaved`."""
+        """Read a log from an endpoint's answer. Errors: `NodeMisbehaved`."""
         return cls(
             from_hex(field(found, "address")),
             tuple(map(from_hex, items(field(found, "topics")))),

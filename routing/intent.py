@@ -110,7 +110,10 @@ class Intent:
     label: str = ""
 
     def terms(self, tokens: TokenList) -> SwapTerms:
-        """Errors: `InvalidIntent`, `AmountOffGrid`, `TokenNotListed`."""
+        """Check the intent, and convert its symbols and amounts.
+
+        Errors: `InvalidIntent`, `AmountOffGrid`, `TokenNotListed`.
+        """
         self._check()
         sell, buy = tokens.find(self.sell), tokens.find(self.buy)
         if tokens.pooled(sell) == tokens.pooled(buy):

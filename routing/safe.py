@@ -77,7 +77,7 @@ class SafeProposal(msgspec.Struct, frozen=True):
 
     @classmethod
     def read(cls, path: Path) -> Self:
-        """Errors: `InvalidProposal`."""
+        """Read a proposal's file. Errors: `InvalidProposal`."""
         try:
             with path.open("rb") as file:
                 data = file.read(PROPOSAL_BYTES_MAX)
@@ -90,7 +90,7 @@ class SafeProposal(msgspec.Struct, frozen=True):
             raise InvalidProposal(f"{path} is no proposal for a Safe") from None
 
     def write(self, path: Path) -> None:
-        """Errors: OSError."""
+        """Write the proposal's file atomically. Errors: OSError."""
         replace_file(path.absolute(), msgspec.json.format(msgspec.json.encode(self)) + b"\n")
 
     def calls(self) -> list[ContractCall]:
@@ -174,7 +174,7 @@ class SafeContract:
     address: bytes
 
     async def state(self, block: EvmBlock) -> SafeState:
-        """Errors: `SafeUnusable`."""
+        """Read the Safe's owners, threshold and nonce. Errors: `SafeUnusable`."""
         try:
             [owners] = await self.chain.read(block, self.address, "getOwners()", "address[]")
         except (NodeMisbehaved, Reverted):

@@ -82,7 +82,10 @@ class TokenList:
 
     @classmethod
     def load(cls, settings: RoutingSettings, trader: Trader | None = None) -> Self:
-        """Errors: `InvalidTokenList`; `TokenNotListed` for a token in `via`."""
+        """Collect the tokens of the settings, of the chain and of the trader's network.
+
+        Errors: `InvalidTokenList`; `TokenNotListed` for a token in `via`.
+        """
         tokens = [ChainToken(settings.coin, COIN, COIN_DECIMALS)]
         wrapped = parse_address(settings.wrapped_coin) if settings.wrapped_coin else COIN
         if wrapped != COIN:

@@ -103,7 +103,10 @@ async def open_routing(
 
 
 async def find_settings(options: RoutingOptions) -> "RoutingSettings":
-    """Errors: `InvalidRoutingSettings`; without a file also `ChainUnreachable`."""
+    """Read the settings from a file, or take the defaults of the chain.
+
+    Errors: `InvalidRoutingSettings`; without a file also `ChainUnreachable`.
+    """
     from outcry.routing.faults import InvalidRoutingSettings
     from outcry.routing.settings_file import load_settings, settings_for
 

@@ -56,7 +56,7 @@ class IntentOptions(RoutingOptions):
     ] = ""
 
     def intent(self, amount: str, give: str, get: str) -> "Intent":
-        """Errors: `InvalidKey`; BadParameter."""
+        """The swap that these options describe. Errors: `InvalidKey`; BadParameter."""
         from outcry.client import parse_address
         from outcry.routing import Intent
 

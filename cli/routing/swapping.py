@@ -99,7 +99,7 @@ def show(routing: Routing, swap: Swap, *, as_json: bool) -> None:
 
 
 def check_filled(*swaps: Swap) -> None:
-    """Errors: `SwapIncomplete`."""
+    """Fail unless each swap has traded its whole amount. Errors: `SwapIncomplete`."""
     for swap in swaps:
         if swap.state != "filled":
             raise SwapIncomplete(f"swap {swap.id} has {swap.state} before all of it traded")

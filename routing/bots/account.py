@@ -137,7 +137,10 @@ class BotAccount:
         )
 
     def check_loss(self) -> None:
-        """Errors: `LossLimitReached`, also if the price has recovered since."""
+        """Stop the bot once its loss has reached the limit.
+
+        Errors: `LossLimitReached`, also if the price has recovered since.
+        """
         loss = max(-self.profit, self.record.loss_at_stop)
         self.record.loss_at_stop = loss if loss >= self._loss_max else Decimal(0)
         if self.record.loss_at_stop:

@@ -28,7 +28,10 @@ HEDGE_S = 90  # for a swap; then the hedge is chosen anew
 
 
 class ArbitrageStrategy(BotStrategy):
-    """Errors: `InvalidBotFile` if there are no outside venues."""
+    """Trades a price gap on Outcry, and hedges it in outside pools.
+
+    Errors: `InvalidBotFile` if there are no outside venues.
+    """
 
     def __init__(self, account: BotAccount, settings: ArbitrageSettings, routing: Routing) -> None:
         super().__init__(account)

@@ -12,7 +12,7 @@ _SALT = bytes(32)
 
 
 def create2_address(creation: bytes) -> bytes:
-    """Where `create2_call` puts a contract, whoever sends it."""
+    """A contract's CREATE2 address, which does not depend on the sender."""
     return keccak(b"\xff" + DEPLOYER + _SALT + keccak(creation))[-ADDRESS_BYTES:]
 
 

@@ -1,4 +1,4 @@
-"""Limit orders on the chain: a maker signs one, and whoever has it can fill it.
+"""Limit orders on the chain: a maker signs one, and any taker can fill it.
 
     order = await LimitOrders(routing).sign(1, "WETH", 3_100, "USDC", valid_s=3_600)
     await LimitOrders(takers_routing).fill(SignedOrder.from_json(order.to_json()), "0.25")
@@ -61,7 +61,7 @@ class SignedOrder(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     @classmethod
     def from_json(cls, text: str | bytes) -> Self:
-        """Errors: `InvalidLimitOrder`."""
+        """Read an order that `to_json` has written. Errors: `InvalidLimitOrder`."""
         try:
             return msgspec.json.decode(text, type=cls)
         except UNDECODABLE:

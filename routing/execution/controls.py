@@ -57,18 +57,21 @@ class Controls:
             self.pause(f"the circuit breaker has seen {failures} failures in a row")
 
     def check_tokens(self, *tokens: ChainToken) -> None:
-        """Errors: `LimitExceeded`."""
+        """Refuse tokens that the allowlist lacks. Errors: `LimitExceeded`."""
         for token in tokens:
             if self._tokens and token not in self._tokens:
                 raise LimitExceeded(f"{token.symbol} is not in limits.tokens")
 
     def check_receiver(self, receiver: bytes | None) -> None:
-        """Errors: `LimitExceeded`."""
+        """Refuse a receiver that the allowlist lacks. Errors: `LimitExceeded`."""
         if receiver and self._receivers and receiver not in self._receivers:
             raise LimitExceeded(f"{checksum_address(receiver)} is not in limits.receivers")
 
     def check_quote(self, quote: SwapQuote) -> None:
-        """Errors: `LimitExceeded`, `SwapsPaused`."""
+        """Refuse to begin a swap during a pause, or beyond a limit.
+
+        Errors: `LimitExceeded`, `SwapsPaused`.
+        """
         terms, limits = quote.terms, self._limits
         self.check_pause()
         self.check_tokens(terms.sell, terms.buy)
@@ -83,12 +86,15 @@ class Controls:
                 )
 
     def check_pause(self) -> None:
-        """Errors: `SwapsPaused`."""
+        """Refuse to go on while swaps are paused. Errors: `SwapsPaused`."""
         if (reason := self.paused) is not None:
             raise SwapsPaused(f"swaps are paused: {reason}")
 
     def check_signing(self, swap: Swap, now_s: float) -> None:
-        """Errors: `SwapEnding`, `SwapsPaused`."""
+        """Refuse to sign for a swap that is stopped, expired or paused.
+
+        Errors: `SwapEnding`, `SwapsPaused`.
+        """
         if self.is_stopped(swap):
             raise SwapEnding("the swap was stopped")
         if now_s >= swap.deadline_s:

@@ -41,7 +41,7 @@ def swap_gas_limit(order: SwapOrder, estimate: int) -> int:
 
 
 def check_price(order: SwapOrder, route: SwapRoute) -> None:
-    """Errors: `PriceBeyondLimit`."""
+    """Refuse a route whose price is beyond the order's bound. Errors: `PriceBeyondLimit`."""
     if not order.admits(route.sold, route.bought):
         token = order.sell if order.is_exact_output else order.buy
         raise PriceBeyondLimit(

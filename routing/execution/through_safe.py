@@ -162,7 +162,7 @@ class SafeExecutor:
     async def _outcome(
         self, context: PartContext, proposed: _Proposed, contract: SafeContract, head: EvmBlock
     ) -> SwapFill | None:
-        """The trade, by whoever executed it; None if that is not confirmed yet."""
+        """The proposal's fill, also if another account executed it; None until it is confirmed."""
         proposal, block = proposed.proposal, await self._outbox.finality.confirmed(head)
         nonce = (await contract.state(block)).nonce
         if nonce <= proposal.nonce:

@@ -17,7 +17,7 @@ from outcry.routing.wallets.keys import STEALTH_SCHEME, DerivedKeys
 from outcry.routing.wallets.signers import LocalSigner, OutsideSigner, TransactionSigner
 
 STEALTH_GAP_ITEMS_MAX = 50  # unused stealth addresses in a row; a search ends there
-REGISTRY = bytes.fromhex("6538e6bf4b0ebd30a8ea093027ac2422ce5d6538")  # ERC-6538, on every chain
+STEALTH_KEYS_CONTRACT = bytes.fromhex("6538e6bf4b0ebd30a8ea093027ac2422ce5d6538")  # ERC-6538
 
 AddressBalances = dict[bytes, dict[ChainToken, int]]
 
@@ -118,8 +118,8 @@ class OwnAddresses:
         if kind or (safe and parse_address(safe.address) == to):
             raise WouldLink(f"{text} is known to be yours, so no stealth address pays it")
         lookup = "stealthMetaAddressOf(address,uint256)", "bytes", to, STEALTH_SCHEME
-        has_registry = await self._chain.code(block, REGISTRY)
-        if has_registry and any(await self._chain.read(block, REGISTRY, *lookup)):
+        has_registry = await self._chain.code(block, STEALTH_KEYS_CONTRACT)
+        if has_registry and any(await self._chain.read(block, STEALTH_KEYS_CONTRACT, *lookup)):
             raise WouldLink(f"{text} has registered stealth keys, so no stealth address pays it")
 
     def _possible(self) -> Iterable[tuple[AddressKind, TransactionSigner]]:

@@ -49,7 +49,10 @@ class RotatingPayers:
         return {owner: held[terms.sell] for owner, held in balances.items() if held[self.coin] >= 0}
 
     async def check(self, terms: SwapTerms, amount: int, gas_wei: int, block: EvmBlock) -> None:
-        """Errors: `BalanceTooLow` unless the addresses can pay all slices, at their mean size."""
+        """Check the funds of the rotating addresses before a swap.
+
+        Errors: `BalanceTooLow` unless the addresses can pay all slices, at their mean size.
+        """
         size = max(1, amount // terms.slices)
         spendable = await self.spendable(terms, gas_wei, block)
         if sum(held // size for held in spendable.values()) < terms.slices:

@@ -72,7 +72,10 @@ class ShieldedFunds:
         return self._tokens[self._number(token)].symbol
 
     async def check(self, token: ChainToken) -> None:
-        """Errors: `NoShieldedFunding` unless a token can reach an address that has no gas."""
+        """Check that validators pay out a token.
+
+        Errors: `NoShieldedFunding` unless a token can reach an address that has no gas.
+        """
         if self._tokens[self._number(token)].payout_fee_units is None:
             raise NoShieldedFunding(f"this network's validators pay out no {token.symbol}")
         protocol = (await self._trader.status()).protocol

@@ -101,7 +101,10 @@ class StealthPayers:
     announcer: str
 
     async def check(self, terms: SwapTerms, amount: int, gas_wei: int, block: EvmBlock) -> None:
-        """Errors: `NoShieldedFunding`, `NoPool`, `BalanceTooLow`."""
+        """Check that the private notes can fund all slices, with their gas.
+
+        Errors: `NoShieldedFunding`, `NoPool`, `BalanceTooLow`.
+        """
         await self.pool.check(terms.sell)
         needs = Counter({terms.sell: amount})
         if not self.pool.is_free(self.coin):

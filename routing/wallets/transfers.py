@@ -55,7 +55,10 @@ class CallSender:
         return gas_limit(gas) * fees.fee_max + await self.gas.data_fee(CALL_BYTES, block)
 
     async def check(self, transfer: ChainTransfer, block: EvmBlock) -> None:
-        """Errors: `Reverted`; `SimulationFailed` for a token that returns false instead."""
+        """Simulate a token's transfer.
+
+        Errors: `Reverted`; `SimulationFailed` for a token that returns false instead.
+        """
         is_token = transfer.token.address != COIN
         if is_token and await self.chain.call(block, transfer.call, transfer.sender) == bytes(32):
             raise SimulationFailed(f"{transfer.token.symbol} refuses the transfer; ask its issuer")

@@ -57,7 +57,7 @@ class SandwichBot:
 
 
 def suspects(world, address, known, pool_log):
-    """The `known` main addresses that fit an address best: itself, whoever sent it dollars, or
+    """The `known` main addresses that fit an address best: itself, the senders of its USD, or
     those to whom the clues of `outcry devnet linking` point.
     """
     if address in known:

@@ -11,7 +11,7 @@ from outcry.routing.chain import from_hex, to_hex
 from outcry.routing.faults import BalanceTooLow, LimitExceeded
 from outcry.routing.intent import Intent
 from outcry.routing.settings import SwapLimits, WalletSettings
-from outcry.routing.wallets.addresses import REGISTRY
+from outcry.routing.wallets.addresses import STEALTH_KEYS_CONTRACT
 from outcry.routing.wallets.faults import (
     ForeignAddress,
     InvalidTransfer,
@@ -132,9 +132,13 @@ async def test_a_stealth_address_meets_neither_its_sender_nor_a_registered_addre
     codes = EXTRAS["venues"] / "@scopelift/stealth-address-sdk/dist/config/bytecode.js"
     registry = world.deploy(from_hex(re.findall(r"6538_BYTECODE = '(\w+)", codes.read_text())[0]))
     code = world.rpc("eth_getCode", to_hex(registry), "latest")
-    world.rpc("anvil_setCode", to_hex(REGISTRY), code)
+    world.rpc("anvil_setCode", to_hex(STEALTH_KEYS_CONTRACT), code)
     world.send(
-        REGISTRY, "registerKeys(uint256,bytes)", 1, b"keys", sender=(known := world.wallet())
+        STEALTH_KEYS_CONTRACT,
+        "registerKeys(uint256,bytes)",
+        1,
+        b"keys",
+        sender=(known := world.wallet()),
     )
     async with world.routing() as routing:
         keys, treasury, main = (
