@@ -31,7 +31,8 @@ An owner's name is in the leaf of its main account. Which names rest follows fro
 Where there is an oracle, a block is encoded with its price reports. Marks follow from these, and
 margins and positions from their events. An open pool of private notes is in the counters, and so
 are its lenders. What is paused follows from `Paused`, `Resumed` and the votes. Later tokens and
-their proposals follow from their events and the votes.
+their proposals follow from their events and the votes. The marketplace follows from the ids of
+transactions and its events.
 """
 
 from collections.abc import Iterable, Sequence
@@ -214,6 +215,11 @@ class Exchange(Queries):
             block.height, events, self.root, rollup, waiting, resumed, balances, names, askers
         )
 
+    def hear_beacon(self, beacon: bytes) -> None:
+        """Give the features an epoch's randomness, between two blocks."""
+        for hear in self._hooks.hear_beacon:
+            hear(beacon)
+
     def due_ms(self) -> int | None:
         """The block time up to which it needs no empty block; None if its version needs all."""
         if self.version < ADAPTIVE_VERSION:
@@ -284,12 +290,12 @@ class Exchange(Queries):
                 continue  # counted by the inbox; the report is the validator's own fault
 
     def _hear(self, block: BlockInput) -> None:
-        """Take over validators' prices, and their trials of tokens."""
+        """Take over validators' prices, and their reports to features."""
         for hear in self._hooks.hear_prices:
             for reported in block.prices:
                 hear(reported)
-        for hear in self._hooks.hear_trial:
-            for validator, report in block.trials:
+        for hear in self._hooks.hear_report:
+            for validator, report in block.reports:
                 hear(validator, report)
 
     def _take_entries(self) -> list[Entry]:

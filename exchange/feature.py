@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.events import Event
     from outcry.exchange.types.faults import ActionFault
     from outcry.exchange.types.genesis import ExchangeGenesis, Market
-    from outcry.exchange.types.tokens import TrialReport
+    from outcry.exchange.types.reports import ValidatorReport
     from outcry.primitives.sections import Form
 
 
@@ -38,6 +38,7 @@ class Feature:
     """One part of an exchange, made when this begins, or when a version of the protocol brings it.
 
     actions  what it carries out; the class of each says what a key needs for it
+    reports  what validators can report to it
     form     how its state is kept; None if all that it knows follows from other parts
 
     If it `defines_markets`, by their tokens or terms, it is restored before the books.
@@ -52,6 +53,7 @@ class Feature:
     """
 
     actions: ClassVar[tuple[type[Action], ...]] = ()
+    reports: ClassVar[tuple[type[ValidatorReport], ...]] = ()
     form: ClassVar[Form[Any] | None] = None
     defines_markets: ClassVar[bool] = False
     needs: ClassVar[tuple[str, ...]] = ()
@@ -84,8 +86,8 @@ class Feature:
     def hear_prices(self, reported: Reported) -> None:
         """Take over the prices that a validator reports."""
 
-    def hear_trial(self, validator: int, report: TrialReport) -> None:
-        """Take over what the validator at a place reports on a proposed token."""
+    def hear_report(self, validator: int, report: ValidatorReport) -> None:
+        """Take over what the validator at a place reports, if it is one of its `reports`."""
 
     def begin_block(self) -> None:
         """Do what is due before anybody acts."""
@@ -109,6 +111,10 @@ class Feature:
 
     def look_back(self, events: Sequence[Event]) -> None:
         """Learn from what has happened in the block; nothing more happens in it."""
+
+    def hear_beacon(self, beacon: bytes) -> None:
+        """Use randomness that no action so far could foresee. It comes once in an epoch, between
+        two blocks, so no event or payment can follow before the next one."""
 
     def due_ms(self) -> int:
         """The block time from which on it has work even in an empty block; `NOW`, or `NEVER`.

@@ -14,7 +14,7 @@ SCHEDULED: Final = (
     "begin_epoch",
     "observe",
     "hear_prices",
-    "hear_trial",
+    "hear_report",
     "begin_block",
     "resume",
     "end_block",
@@ -36,7 +36,8 @@ class Hooks:
         self.begin_epoch = _methods("begin_epoch", running if EPOCHS in pauses else current)
         self.observe = _methods("observe", running)
         self.hear_prices = _methods("hear_prices", running)
-        self.hear_trial = _methods("hear_trial", running)
+        self.hear_report = _methods("hear_report", running)
+        self.hear_beacon = _methods("hear_beacon", running)
         self.begin_block = _methods("begin_block", running)
         self.resume = _methods("resume", running)
         self.end_block = _methods("end_block", running)

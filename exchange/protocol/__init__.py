@@ -7,7 +7,9 @@ A network upgrades to a version with an epoch, and every block is executed by th
 time. A file says what its version changes, and nothing else says so.
 """
 
-from typing import Final
+from functools import reduce
+from operator import or_
+from typing import Any, Final
 
 from outcry.exchange.protocol import (
     version_1,
@@ -19,6 +21,10 @@ from outcry.exchange.protocol import (
     version_7,
 )
 from outcry.exchange.protocol.rules import Rules
+from outcry.exchange.types.reports import ValidatorReport
+from outcry.primitives import codec
+
+REPORT_BYTES_MAX: Final = 1_024  # a longer answer in a link is no `ValidatorReport`
 
 VERSIONS: Final[tuple[Rules, ...]] = (
     version_1.RULES,
@@ -40,3 +46,16 @@ FEATURE_OF: Final = {
     for action in feature.actions
 }
 """The feature that carries out each kind of action."""
+
+_ANY_REPORT: Final[Any] = reduce(
+    or_, [kind for rules in VERSIONS for feature in rules.features for kind in feature.reports]
+)
+
+
+def decode_report(answer: bytes) -> ValidatorReport | None:
+    """The report that a link carries as its answer; None for anything else."""
+    try:
+        report: ValidatorReport = codec.decode(_ANY_REPORT, answer, bytes_max=REPORT_BYTES_MAX)
+    except (codec.Malformed, codec.Oversized):
+        return None
+    return report

@@ -12,7 +12,7 @@ from outcry.exchange.types.accusation import Accusation
 from outcry.exchange.types.events import Event
 from outcry.exchange.types.genesis import PPM, VALIDATORS_ITEMS_MAX, SharePpm
 from outcry.exchange.types.pauses import Pause
-from outcry.exchange.types.tokens import TrialReport
+from outcry.exchange.types.reports import ValidatorReport
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, entry_accumulator
 from outcry.primitives.prices import Price
@@ -154,7 +154,7 @@ class BlockInput:
     prices        in the order of the block's links; a version without an oracle ignores them
     proofs        verdicts that were made beforehand, by name; see `features.notes.rules.proofs`
     pauses        that begin with it, because it fails without them; see `exchange.recovery`
-    trials        (validator index, its report on a proposed token) in the order of the links
+    reports       (validator index, its report to a feature) in the order of the links
     """
 
     height: int
@@ -166,7 +166,7 @@ class BlockInput:
     prices: tuple[Reported, ...] = ()
     proofs: Mapping[bytes, bool] = field(default_factory=dict, compare=False)
     pauses: tuple[Pause, ...] = ()
-    trials: tuple[tuple[int, TrialReport], ...] = ()
+    reports: tuple[tuple[int, ValidatorReport], ...] = ()
 
 
 class Withdrawal(Record):

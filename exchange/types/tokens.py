@@ -9,14 +9,13 @@ from typing import Annotated, Final, Literal
 import msgspec
 
 from outcry.exchange.types.genesis import Token
-from outcry.primitives import codec
-from outcry.primitives.codec import Bytes20, Malformed, Oversized, Record, Unsigned
+from outcry.exchange.types.reports import ValidatorReport
+from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.evm.pool_commitment import LaterToken
 
 FIRST_FUND_ID: Final = 192  # ids from here on stay free for funds; a token that needs one: E690
 SCALE_UNITS_MAX: Final = 10**18  # a token with a larger one fails its trial
 REASON_CHARS_MAX: Final = 200  # a report with a longer one says nothing
-REPORT_BYTES_MAX: Final = 512  # so does a larger report
 
 Verdict = Literal["sound", "unsound", "untried"]
 
@@ -35,18 +34,10 @@ class AdmittedToken(Record):
         return LaterToken(self.id, self.contract, self.scale)
 
 
-class TrialReport(Record, tag="outcry/token-trial/1"):
+class TrialReport(ValidatorReport, tag="outcry/token-trial/1"):
     """One validator's trial of a proposed contract: its `scale` if sound, otherwise a `reason`."""
 
     proposal: Unsigned
     verdict: Verdict
     scale: Annotated[int, msgspec.Meta(ge=1, le=SCALE_UNITS_MAX)] = 1
     reason: Annotated[str, msgspec.Meta(max_length=REASON_CHARS_MAX, pattern=r"^[ -~]*\Z")] = ""
-
-
-def decode_trial(answer: bytes) -> TrialReport | None:
-    """The report that a link carries as its answer; None for anything else."""
-    try:
-        return codec.decode(TrialReport, answer, bytes_max=REPORT_BYTES_MAX)
-    except (Malformed, Oversized):
-        return None

@@ -38,7 +38,7 @@ from outcry.exchange import (
     unsealed,
 )
 from outcry.exchange.due import NOW
-from outcry.exchange.types.tokens import decode_trial
+from outcry.exchange.protocol import decode_report
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
@@ -309,17 +309,17 @@ class Execution:
     def _input(self, block: Block, verdicts: Verdicts, proofs: Mapping[bytes, bool]) -> BlockInput:
         """What the exchange gets of the next block."""
         epoch = self.begin(block)
-        observations, prices, trials = [], [], []
+        observations, prices, reports = [], [], []
         for link in block.links:
             observation = self._observation(link.observation)
             if observation is not None:
                 observations.append((link.author, observation))
             if link.answer and (reported := decode_prices(link.answer)):
                 prices.append(Reported(link.author, link.time_ms, reported))
-            elif link.answer and (trial := decode_trial(link.answer)):
-                trials.append((link.author, trial))
+            elif link.answer and (report := decode_report(link.answer)):
+                reports.append((link.author, report))
         fields = tuple(observations), epoch, self.upgrades.version, tuple(prices), proofs
-        return BlockInput(block.height, block.time_ms, verdicts, *fields, trials=tuple(trials))
+        return BlockInput(block.height, block.time_ms, verdicts, *fields, reports=tuple(reports))
 
     def _rehearsed(self, given: BlockInput) -> BlockInput:
         """The same block with the pauses that it needs. Errors: those of `rehearse`."""
@@ -338,7 +338,9 @@ class Execution:
             for link in block.links:
                 if link.answer and not is_price_report(link.answer):
                     self.participation.challenges.take(link.author, link.answer)
-            self.participation.mix_beacon(openings, self.exchange.leases, block.time_ms)
+            beacon = self.participation.mix_beacon(openings, self.exchange.leases, block.time_ms)
+            if beacon is not None:
+                self.exchange.hear_beacon(beacon)
             if given.epoch is not None:
                 self.participation.after(self.exchange.roster())
         self.height, self.time_ms = block.height, block.time_ms

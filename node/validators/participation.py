@@ -281,14 +281,14 @@ class Participation:
 
     def mix_beacon(
         self, openings: Mapping[bytes, Opened], leases: Leases | None, time_ms: int
-    ) -> None:
-        """Take the seeds that were due into the beacon; `openings` are by name.
+    ) -> bytes | None:
+        """The new beacon, if seeds were due; `openings` are by name.
 
         It decides which pieces of files have to be shown, and who keeps what was leased since the
         last time.
         """
         if not self.due:
-            return
+            return None
         found = [openings.get(seed.context) for seed in self.due]
         keys = [b"" if item is None else item.key for item in found]
         self._beacon = mix(self._network, self._beacon, keys)
@@ -296,6 +296,7 @@ class Participation:
             before = self._witness.opening.before
             self.challenges.draw(self._beacon, leases, before, self.in_force, time_ms)
             leases.give_keys(self._beacon)
+        return self._beacon
 
     def after(self, roster: Iterable[Registration]) -> None:
         """Compute the set of the next epoch; once, after an epoch's first block."""

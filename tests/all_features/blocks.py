@@ -74,7 +74,7 @@ class Blocks:
             places = list(range(len(powers)))
         reports = self._observations(places), epoch, version, self._prices(places, time_ms)
         block = BlockInput(
-            height, time_ms, transactions, *reports, Verdicts(), trials=trials(draw, places)
+            height, time_ms, transactions, *reports, Verdicts(), reports=trials(draw, places)
         )
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))

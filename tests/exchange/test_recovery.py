@@ -347,7 +347,7 @@ def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind
     plant(monkeypatch, kind, hook)
     network.begin_epoch(0, 1, 2, 3)
     network.tick()
-    network.carry_out(replace(next_block(network), trials=((0, TrialReport(1, "sound")),)))
+    network.carry_out(replace(next_block(network), reports=((0, TrialReport(1, "sound")),)))
     owner = network.carrier
     assert of(network.act(owner, CancelAll(None), Withdraw(1, 5, owner.address)), Withdrawn)
     assert network.recoveries == 1

@@ -1,7 +1,7 @@
 """New tokens: anybody proposes one, validators try its contract, and operators admit it.
 
     tokens.act(ActionContext(account, ProposeToken("LINK", contract, 6), source, position))
-    tokens.hear_trial(place, TrialReport(1, "sound", scale))
+    tokens.hear_report(place, TrialReport(1, "sound", scale))
     tokens.act(ActionContext(operator, AdmitToken(1, "LINK", contract, 1_000), source, position))
 
 A trial is not enough, because ids never come back, and no trial sees what a contract does later.
@@ -21,6 +21,7 @@ from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.genesis import Token
+from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport
 from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.staking.rules.resolutions import Resolutions
@@ -51,6 +52,7 @@ class Tokens(StakedFeature):
     """The feature for tokens after genesis."""
 
     actions = (ProposeToken, AdmitToken)
+    reports = (TrialReport,)
     needs = ("resolutions", "epochs")
     form = Form("tokens", 1, TokensRecord)
     defines_markets = True
@@ -71,8 +73,10 @@ class Tokens(StakedFeature):
         inbox = self.context.the(Inbox)
         return proposal.outcome(dict(zip(inbox.holders, inbox.powers, strict=True)))
 
-    def hear_trial(self, validator: int, report: TrialReport) -> None:
+    def hear_report(self, validator: int, report: ValidatorReport) -> None:
         """Replace a validator's report on an open proposal. Effects: `TokenTried` if it is new."""
+        if not isinstance(report, TrialReport):
+            return
         holders, proposal = self.context.the(Inbox).holders, self.proposals().get(report.proposal)
         operator = holders[validator] if validator < len(holders) else b""
         if proposal is None or not operator or (operator, report) in proposal.reports:

@@ -8,11 +8,12 @@ from outcry.exchange.admission import version_of
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
+from outcry.exchange.protocol import decode_report
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import CloseAccount, Pay, Transfer, Withdraw
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.scopes import Scope
-from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport, decode_trial
+from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport
 from outcry.features.amm.types.actions import FundReward
 from outcry.features.listings.types import OpenMarket
 from outcry.features.tokens.rules import admission, perpetuals
@@ -58,7 +59,7 @@ class Network(StakingWorld):
     def report(self, *reports):
         """The reports of the first validators."""
         at = self.exchange.height + 1, self.exchange.time_ms
-        return self.carry_out(BlockInput(*at, (), trials=tuple(enumerate(reports))))
+        return self.carry_out(BlockInput(*at, (), reports=tuple(enumerate(reports))))
 
     def vote(self, motion, operators=range(4)):
         return self.run(*(self.operators[at].envelope(motion) for at in operators))
@@ -141,7 +142,7 @@ def test_repeated_and_stray_reports_say_nothing(world):
     world.ask(world.alice, PROPOSE)
     world.report(*[SOUND] * 4)
     assert world.report(replace(SOUND, proposal=9), *[SOUND] * 5).events == ()
-    assert decode_trial(codec.encode(replace(UNSOUND, reason="\x1b[2J"))) is None
+    assert decode_report(codec.encode(replace(UNSOUND, reason="\x1b[2J"))) is None
 
 
 def test_four_fifths_have_to_agree_on_the_size(world):
