@@ -12,8 +12,12 @@ was asked for, so no owner chooses a file's keepers.
 
 An owner's first `free_bytes` cost nothing. Whatever is beyond is paid in advance, to the pool of
 the validators' rewards.
+
+Another feature can `hold` a file for as long as it needs it. That feature limits the number of such
+files and charges for them, and they have as much room again as all others.
 """
 
+from collections import Counter
 from dataclasses import dataclass
 from typing import Final
 
@@ -23,6 +27,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.block import EpochInput
 from outcry.features.leases.types import (
     EndLease,
+    FileToLease,
     Lease,
     Leased,
     LeaseDiffers,
@@ -40,6 +45,7 @@ LEASES_ITEMS_MAX: Final = 20_000  # of all, half of them for nothing: LeasesFull
 LEASES_PER_OWNER_ITEMS_MAX: Final = 500  # more: LeasesFull
 OWNER_PARTS: Final = 40  # an owner may have one part of the places that cost nothing and are left
 LEASE_EPOCHS_MAX: Final = 1_000_000  # to come, of one lease: LeasesFull
+UNENDING: Final = 2**40  # the last epoch of a held file
 GIB: Final = 1 << 30
 _KEY: Final = "outcry/lease/1"
 
@@ -62,6 +68,10 @@ class LeasedFile:
     is_free: bool
     place: int
     key: bytes = b""
+
+    @property
+    def file(self) -> FileToLease:
+        return FileToLease(self.cid, self.size, self.pieces)
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,7 +131,9 @@ class Leases(StakedFeature):
         self._by_owner: dict[bytes, dict[int, LeasedFile]] = {}
         self._ending: dict[int, dict[int, LeasedFile]] = {}  # by their last epoch
         self._without_key: dict[int, LeasedFile] = {}
-        self._bytes = self._free_files = self._free_bytes = 0
+        self._held: dict[FileToLease, LeasedFile] = {}
+        self._holds: Counter[FileToLease] = Counter()
+        self._bytes = self._held_bytes = self._free_files = self._free_bytes = 0
 
     def __len__(self) -> int:
         return len(self._all)
@@ -139,7 +151,34 @@ class Leases(StakedFeature):
         return list(self._by_owner.get(owner, {}).values())
 
     def statistics(self) -> LeaseStatistics:
-        return LeaseStatistics(len(self._all), self._bytes, self._free_files, self._free_bytes)
+        size = self._bytes + self._held_bytes
+        return LeaseStatistics(len(self._all), size, self._free_files, self._free_bytes)
+
+    # ---- what other features hold -------------------------------------------------------------
+
+    def check_hold(self, file: FileToLease) -> None:
+        """Check that there is room to hold a file. Errors: `LeasesFull`."""
+        room = max(0, self.rules.bytes_max - self._held_bytes)
+        if file.size > room and file not in self._held:
+            raise LeasesFull(f"validators have room for {room} bytes more; use smaller files")
+
+    def hold(self, account: Account, file: FileToLease) -> None:
+        """Have a file kept until each hold on it is released; after a restore, hold it again."""
+        self._holds[file] += 1
+        if file not in self._held:
+            self._add(account, file, UNENDING, is_free=False)
+
+    def release(self, file: FileToLease) -> None:
+        """End one hold on a file."""
+        self._holds[file] -= 1
+        if not self._holds[file]:
+            del self._holds[file]
+            self._held_bytes -= file.size
+            self._vacate(self._held.pop(file))
+
+    def holds(self) -> Counter[FileToLease]:
+        """How often each file is held."""
+        return self._holds.copy()
 
     # ---- what people ask for ------------------------------------------------------------------
 
@@ -198,10 +237,11 @@ class Leases(StakedFeature):
         Errors: `LeasesFull`.
         """
         rules, mine = self.rules, self._by_owner.get(account.owner.address, {})
-        if len(self._all) >= LEASES_ITEMS_MAX or len(mine) >= LEASES_PER_OWNER_ITEMS_MAX:
+        leased = len(self._by_name)
+        if leased >= LEASES_ITEMS_MAX or len(mine) >= LEASES_PER_OWNER_ITEMS_MAX:
             raise LeasesFull(
                 f"this owner has leased {len(mine)} files of {LEASES_PER_OWNER_ITEMS_MAX}, and all "
-                f"owners {len(self._all)} of {LEASES_ITEMS_MAX}; end a lease first"
+                f"owners {leased} of {LEASES_ITEMS_MAX}; end a lease first"
             )
         if self._bytes + size > rules.bytes_max:
             raise LeasesFull(
@@ -227,9 +267,11 @@ class Leases(StakedFeature):
         if units:
             self.context.money.pay(account, self._pool, self.token, units)
 
-    def _add(self, account: Account, action: Lease, last: int, is_free: bool) -> LeasedFile:
+    def _add(
+        self, account: Account, file: Lease | FileToLease, last: int, is_free: bool
+    ) -> LeasedFile:
         owner, place = account.owner.address, len(self._all)
-        fields = action.cid, action.size, action.pieces
+        fields = file.cid, file.size, file.pieces
         found = LeasedFile(self._next, account.address, owner, *fields, last, is_free, place)
         self._next += 1
         self._enter(found)
@@ -238,10 +280,14 @@ class Leases(StakedFeature):
     def _enter(self, lease: LeasedFile) -> None:
         """Let a lease be found, but for its end."""
         self._all.append(lease)
-        self._by_name[lease.account, lease.cid] = lease
-        self._by_owner.setdefault(lease.owner, {})[lease.number] = lease
         if not lease.key:
             self._without_key[lease.number] = lease
+        if lease.last == UNENDING:
+            self._held[lease.file] = lease
+            self._held_bytes += lease.size
+            return
+        self._by_name[lease.account, lease.cid] = lease
+        self._by_owner.setdefault(lease.owner, {})[lease.number] = lease
         self._count(lease, 1)
 
     def _count(self, lease: LeasedFile, by: int) -> None:
@@ -296,17 +342,21 @@ class Leases(StakedFeature):
         if not ending:
             del self._ending[lease.last]
 
-    def _end(self, lease: LeasedFile) -> None:
-        """Effects: `LeaseEnded`. The last of all takes its place."""
+    def _vacate(self, lease: LeasedFile) -> None:
+        """Give a lease's place to the last of all."""
         moved = self._all.pop()
         if moved is not lease:
             self._all[lease.place], moved.place = moved, lease.place
+        self._without_key.pop(lease.number, None)
+
+    def _end(self, lease: LeasedFile) -> None:
+        """End an account's lease. Effects: `LeaseEnded`."""
+        self._vacate(lease)
         del self._by_name[lease.account, lease.cid]
         mine = self._by_owner[lease.owner]
         del mine[lease.number]
         if not mine:
             del self._by_owner[lease.owner]
-        self._without_key.pop(lease.number, None)
         self._count(lease, -1)
         self.context.engine.emit(LeaseEnded(lease.number, lease.account, lease.cid))
 

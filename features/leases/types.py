@@ -11,7 +11,7 @@ from outcry.exchange.types.actions import Action
 from outcry.exchange.types.events.base import Event
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.exchange.types.scopes import Scope
-from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
+from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.ipfs.cid import CID_BYTES
 
 
@@ -60,6 +60,17 @@ class LeaseEnded(Event, tag=73, gc=False):
 LEASE_BYTES_MAX = 2**30  # a larger file to be kept by validators: refused with E101
 EPOCHS_MAX = 2**32  # more in one action: refused with E101
 
+BinaryCid = Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
+LeaseSize = Annotated[int, msgspec.Meta(ge=1, le=LEASE_BYTES_MAX)]
+
+
+class FileToLease(Record):
+    """A file of `size` bytes. `pieces` is the root of the tree over its pieces."""
+
+    cid: BinaryCid
+    size: LeaseSize
+    pieces: Bytes32
+
 
 class Lease(Action, tag=42):
     """Have validators keep the file `cid` of `size` bytes for `epochs` more epochs, after the
@@ -67,8 +78,8 @@ class Lease(Action, tag=42):
 
     scope = Scope.TRANSFER | Scope.CHAT
 
-    cid: Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
-    size: Annotated[int, msgspec.Meta(ge=1, le=LEASE_BYTES_MAX)]
+    cid: BinaryCid
+    size: LeaseSize
     pieces: Bytes32
     epochs: Annotated[int, msgspec.Meta(ge=1, le=EPOCHS_MAX)]
 
@@ -78,7 +89,7 @@ class EndLease(Action, tag=43):
 
     scope = Scope.TRANSFER | Scope.CHAT
 
-    cid: Annotated[bytes, msgspec.Meta(min_length=CID_BYTES, max_length=CID_BYTES)]
+    cid: BinaryCid
 
 
 class LeaseView(msgspec.Struct, frozen=True):
