@@ -32,6 +32,8 @@ NAMES: Final = (
     "leases",
     "names",
     "rooms",
+    "credentials",
+    "marketplace",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]

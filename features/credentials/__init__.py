@@ -1,0 +1,1 @@
+"""Credentials: issuers vouch for people, who show only what is asked."""

@@ -1,0 +1,38 @@
+"""What a listing, a room or a market can require of an owner's claims."""
+
+from typing import Annotated, Final, Self
+
+import msgspec
+
+from outcry.answers.texts import Number
+from outcry.primitives.codec import Record, Unsigned
+
+AGE_YEARS_MAX: Final = 99  # a higher age: refused with E101
+COUNTRIES_ITEMS_MAX: Final = 64  # more in one requirement: refused with E101
+REQUIRED_ISSUERS_ITEMS_MAX: Final = 8  # likewise
+
+Country = Annotated[str, msgspec.Meta(pattern=r"^[A-Z]{2}\Z", description="a code of ISO 3166-1")]
+
+
+class ClaimRequirement(Record):
+    """A valid claim of at least this `age`, in one of the `countries`, by one of the `issuers`.
+
+    An empty list allows all.
+    """
+
+    age: Annotated[int, msgspec.Meta(ge=0, le=AGE_YEARS_MAX)]
+    countries: Annotated[list[Country], msgspec.Meta(max_length=COUNTRIES_ITEMS_MAX)]
+    issuers: Annotated[list[Unsigned], msgspec.Meta(max_length=REQUIRED_ISSUERS_ITEMS_MAX)]
+
+
+class ClaimRequirementView(msgspec.Struct, frozen=True):
+    """A claim must show this `age`, one of the `countries` and `issuers`; no entry allows all."""
+
+    age: Number
+    countries: list[str]
+    issuers: list[Number]
+
+    @classmethod
+    def of(cls, required: ClaimRequirement | None) -> Self | None:
+        """The view of a requirement, if there is one."""
+        return required and cls(required.age, required.countries, required.issuers)

@@ -1,0 +1,3 @@
+"""The rules of the marketplace; see docs/internals/marketplace.md."""
+
+from outcry.features.marketplace.rules.feature import Marketplace as Marketplace

@@ -1,0 +1,122 @@
+"""The register of arbiters: their bonds, penalties, and the draw."""
+
+from bisect import bisect_right
+from collections import Counter
+from collections.abc import Iterable
+from itertools import accumulate
+from typing import Final
+
+from outcry.exchange.money.accounts import Account
+from outcry.features.marketplace.rules.custody import ShopCustody
+from outcry.features.marketplace.rules.state import Arbiter, ShopPurchase
+from outcry.features.marketplace.types.actions import SetArbiter
+from outcry.features.marketplace.types.errors import ArbiterRefused
+from outcry.features.marketplace.types.events import ArbiterSet
+
+ARBITERS_ITEMS_MAX: Final = 256  # active ones; a larger bond retires the smallest
+PENALTY_PARTS: Final = 10  # a missed deadline costs at most one such part of the bond
+
+
+class ArbiterDraw:
+    """Draws of an arbiter, each as likely as its bond is large."""
+
+    def __init__(self, arbiters: Iterable[Arbiter]) -> None:
+        self._arbiters = sorted(arbiters, key=lambda one: one.address)
+        self._places = {one.address: place for place, one in enumerate(self._arbiters)}
+        self._starts = list(accumulate((one.bond for one in self._arbiters), initial=0))
+
+    def pick(self, seed: bytes, excluded: set[bytes]) -> Arbiter | None:
+        """The arbiter for 32 random bytes; None if all are excluded."""
+        skipped = sorted(self._places[address] for address in excluded if address in self._places)
+        total = self._starts[-1] - sum(self._arbiters[place].bond for place in skipped)
+        if not total:
+            return None
+        point = int.from_bytes(seed, "big") % total
+        for place in skipped:
+            if point >= self._starts[place]:
+                point += self._arbiters[place].bond
+        return self._arbiters[bisect_right(self._starts, point) - 1]
+
+
+class Arbiters:
+    """All arbiters `by_address`, those that are `active`, and the number of their open `cases`."""
+
+    def __init__(self, custody: ShopCustody) -> None:
+        self._custody = custody
+        self.by_address: dict[bytes, Arbiter] = {}
+        self.active: dict[bytes, Arbiter] = {}
+        self.cases: Counter[bytes] = Counter()
+
+    def restore(self, arbiter: Arbiter) -> None:
+        """Add a stored arbiter."""
+        self.by_address[arbiter.address] = arbiter
+        if arbiter.is_active:
+            self.active[arbiter.address] = arbiter
+        self._custody.count_bond(arbiter.address, arbiter.bond)
+
+    def find(self, address: bytes) -> Arbiter:
+        """An active arbiter. Errors: `ArbiterRefused`."""
+        if address not in self.active:
+            raise ArbiterRefused(f"0x{address.hex()} is no active arbiter; {ArbiterRefused.advice}")
+        return self.active[address]
+
+    def register(self, account: Account, action: SetArbiter, source: bytes) -> None:
+        """Register an arbiter, or change its terms for later purchases.
+
+        Effects: `ArbiterSet`, also for one that has to make room.
+        Errors: `ArbiterRefused`, `InsufficientFunds`.
+        """
+        custody, address = self._custody, account.address
+        arbiter = self.by_address.get(address) or Arbiter(address)
+        least, displaced = max(custody.arbiter_bond_min, arbiter.bond), None
+        if address not in self.active and len(self.active) >= ARBITERS_ITEMS_MAX:
+            displaced = min(self.active.values(), key=lambda one: (one.bond, one.address))
+            least = max(least, displaced.bond + 1)
+        if action.bond < least:
+            raise ArbiterRefused(
+                f"the bond is too small; give {least} units of token {custody.stake_token} or more"
+            )
+        custody.check_bond(account, action.bond - arbiter.bond)
+        if displaced is not None:
+            self.retire(displaced, source)
+        arbiter.fee_ppm, arbiter.languages = action.fee_ppm, action.languages
+        arbiter.is_active = True
+        self.by_address[address] = self.active[address] = arbiter
+        self._set_bond(arbiter, action.bond, source)
+
+    def retire(self, arbiter: Arbiter, source: bytes) -> None:
+        """Give an arbiter no more cases. Effects: `ArbiterSet`; without cases its bond is free."""
+        arbiter.is_active = False
+        self.active.pop(arbiter.address, None)
+        if self.cases[arbiter.address]:
+            self._set_bond(arbiter, arbiter.bond, source)
+        else:
+            self._set_bond(self.by_address.pop(arbiter.address), 0, source)
+
+    def tidy(self, address: bytes, source: bytes) -> None:
+        """Free the bond of a retired arbiter if its last case has ended."""
+        arbiter = self.by_address.get(address)
+        if arbiter is not None and not arbiter.is_active and not self.cases[address]:
+            self.retire(arbiter, source)
+
+    def penalize(self, purchase: ShopPurchase, source: bytes) -> None:
+        """Pay a part of an absent arbiter's bond to both sides, and retire it below half the least.
+
+        The part is worth no more than the highest fee of the case, or two accounts could drain a
+        bond with many tiny disputes.
+        """
+        custody, arbiter = self._custody, self.by_address[purchase.dispute.arbiter]
+        fee = custody.pricing.value(purchase.token, purchase.appeal_deposit)
+        bond = max(1, custody.pricing.value(custody.stake_token, arbiter.bond))
+        half = min(arbiter.bond // PENALTY_PARTS, arbiter.bond * fee // bond) // 2
+        self._set_bond(arbiter, arbiter.bond - 2 * half, source)
+        for side in purchase.buyer, purchase.seller:
+            custody.pay(arbiter.address, side, custody.stake_token, half, source)
+        if 2 * arbiter.bond < custody.arbiter_bond_min:
+            self.retire(arbiter, source)
+
+    def _set_bond(self, arbiter: Arbiter, bond: int, source: bytes) -> None:
+        self._custody.change_bond(arbiter.address, bond - arbiter.bond)
+        arbiter.bond = bond
+        event = ArbiterSet(source, arbiter.address, bond, arbiter.is_active)
+        self._custody.context.engine.emit(event)

@@ -1,0 +1,1 @@
+"""The actions, events, errors, documents and queries of the marketplace."""
