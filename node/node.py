@@ -51,6 +51,7 @@ from outcry.node.telemetry import vitals
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.pulse import Pulse
 from outcry.node.telemetry.status import Settled, status_of
+from outcry.node.validators.reports import ReportSender
 from outcry.node.validators.rotation import Rotation
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
@@ -133,6 +134,7 @@ class Node:
         self.files = Files(index, self.network, self.exchange, config, self.pruning.request)
         self.downloads = Downloads(index.blocks, network)
         self._waker = Waker(network, self.members, self.post)
+        self.reports = ReportSender(self)
         self.services: dict[type[Service], Service] = {}
         for kind in service_types():
             self.services[kind] = kind(self)

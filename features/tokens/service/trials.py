@@ -8,12 +8,10 @@ from typing import Final
 import structlog
 import trio
 
-from outcry.consensus import Answered
 from outcry.exchange.types.tokens import REASON_CHARS_MAX, SCALE_UNITS_MAX, TrialReport, Verdict
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.proposals import Proposal
 from outcry.node.node import Node
-from outcry.primitives import codec
 from outcry.settlement import Chain
 from outcry.settlement.deploying.trial import try_proposed
 from outcry.settlement.faults import ChainFault, TokenUnfit, TokenUnsound
@@ -22,17 +20,15 @@ log = structlog.get_logger(__name__)
 
 RETRY_S_MIN: Final = 60  # a contract is tried again after this pause, which doubles each time
 RETRY_S_MAX: Final = 6 * 3_600  # it stops growing here
-RESEND_S: Final = 10  # a report that no block has brought is sent again: an epoch's end drops it
 
 
 @dataclass(slots=True)
 class _Trial:
-    """The newest report on a proposal, and when to try and to send again."""
+    """The newest report on a proposal, and when to try again."""
 
     report: TrialReport | None = None
     pause_s: float = RETRY_S_MIN
     try_s: float = -math.inf
-    send_s: float = -math.inf
 
 
 class Trials:
@@ -56,9 +52,8 @@ class Trials:
                 trial.try_s = trio.current_time() + trial.pause_s
                 trial.pause_s = min(2 * trial.pause_s, RETRY_S_MAX)
             is_known = (holders[place], trial.report) in proposals[number].reports
-            if not is_known and trio.current_time() >= trial.send_s:
-                trial.send_s = trio.current_time() + RESEND_S
-                node.post(Answered(node.replica.committee.epoch, codec.encode(trial.report)))
+            if trial.report is not None and not is_known:
+                node.reports.send(trial.report)
 
 
 async def try_proposal(chain: Chain, proposal: Proposal) -> TrialReport:
