@@ -11,6 +11,7 @@ AGE_YEARS_MAX: Final = 99  # a higher age: refused with E101
 COUNTRIES_ITEMS_MAX: Final = 64  # more in one requirement: refused with E101
 REQUIRED_ISSUERS_ITEMS_MAX: Final = 8  # likewise
 
+Age = Annotated[int, msgspec.Meta(ge=0, le=AGE_YEARS_MAX)]
 Country = Annotated[str, msgspec.Meta(pattern=r"^[A-Z]{2}\Z", description="a code of ISO 3166-1")]
 
 
@@ -20,9 +21,16 @@ class ClaimRequirement(Record):
     An empty list allows all.
     """
 
-    age: Annotated[int, msgspec.Meta(ge=0, le=AGE_YEARS_MAX)]
+    age: Age
     countries: Annotated[list[Country], msgspec.Meta(max_length=COUNTRIES_ITEMS_MAX)]
     issuers: Annotated[list[Unsigned], msgspec.Meta(max_length=REQUIRED_ISSUERS_ITEMS_MAX)]
+
+    def text(self) -> str:
+        """The requirement for people, such as "a claim of age 18 or more in DE or AT"."""
+        age = f" of age {self.age} or more" if self.age else ""
+        countries = f" in {' or '.join(self.countries)}" if self.countries else ""
+        issuers = f" from issuer {' or '.join(map(str, self.issuers))}" if self.issuers else ""
+        return f"a claim{age}{countries}{issuers}"
 
 
 class ClaimRequirementView(msgspec.Struct, frozen=True):

@@ -1,0 +1,3 @@
+"""The rules of issuers, showings and claims."""
+
+from outcry.features.credentials.rules.feature import Credentials as Credentials
