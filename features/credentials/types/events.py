@@ -4,7 +4,7 @@ from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.primitives.codec import Bytes20, Unsigned
 
 
-class IssuerAdmitted(AccountEvent, tag=200):
+class IssuerAdmitted(AccountEvent, tag=204):
     """The account's vote has completed the resolution that admits an issuer."""
 
     issuer: Unsigned
