@@ -32,6 +32,7 @@ NAMES: Final = (
     "leases",
     "names",
     "rooms",
+    "pricing",
     "credentials",
     "marketplace",
 )

@@ -4,6 +4,7 @@ from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
+from outcry.features.pricing.rules import Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
 
@@ -18,5 +19,6 @@ RULES: Final = Rules(
         Groups,
         Tokens,
         PerpetualListings,
+        Pricing,
     ),
 )

@@ -11,6 +11,7 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry.exchange.types.faults import InvalidGenesis
+from outcry.exchange.types.service_prices import ServicePrices
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.liquidity.curve import SPACINGS
 from outcry.primitives.notes.keys import VerifyingKeys
@@ -262,9 +263,10 @@ class ExchangeGenesis(Record):
     development chain can have another one. Only from `vault_version` 2 on can the vault pay private
     notes; their `pool` is open from the start, or when the validators resolve that.
     `pool_fees_ppm` are the fees of the liquidity pools by market, if not all have the usual one.
+    `prices` are those of paid services.
     """
 
-    later = 4
+    later = 5
 
     chain_id: Unsigned
     tokens: Annotated[list[Token], msgspec.Meta(min_length=2, max_length=TOKENS_ITEMS_MAX)]
@@ -281,6 +283,7 @@ class ExchangeGenesis(Record):
     pool_fees_ppm: Annotated[list[Unsigned], msgspec.Meta(max_length=MARKETS_ITEMS_MAX)] | None = (
         None
     )
+    prices: ServicePrices = ServicePrices()
 
     @property
     def pays_notes(self) -> bool:

@@ -1,0 +1,3 @@
+"""The rules of paid services."""
+
+from outcry.features.pricing.rules.feature import Pricing as Pricing

@@ -1,0 +1,142 @@
+"""The feature that charges for services, and keeps subscriptions."""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.fees import Fees
+from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.events import Event
+from outcry.exchange.types.service_prices import MONTH_MS
+from outcry.features.pricing.rules.dollar_prices import DollarPrices, TradedHours
+from outcry.features.pricing.types.actions import MONTHS_MAX, BuySubscription
+from outcry.features.pricing.types.errors import FeeAboveBound, ServiceRefused
+from outcry.features.pricing.types.events import ServicePaid, SubscriptionExtended
+from outcry.features.pricing.types.terms import PaidService, Plan, units_for
+from outcry.features.staking.rules.staked_feature import StakedFeature
+from outcry.features.staking.rules.stakes import Staking
+from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
+from outcry.primitives.sections import Form
+
+
+class PricingRecord(Record):
+    """The stored state of `Pricing`."""
+
+    traded: list[TradedHours]
+    collected: list[tuple[tuple[PaidService, Unsigned], int]]
+    subscriptions: list[tuple[tuple[Bytes20, Plan], Unsigned]]
+
+
+class Pricing(StakedFeature):
+    """Charges the prices of `table` in `token`. Costs and values are in millionths of a dollar.
+
+    `collected` has the units of all fees so far, by service and token.
+    """
+
+    actions = (BuySubscription,)
+    form = Form("pricing", 1, PricingRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self.table = context.genesis.prices
+        self.token = context.the(Staking).token
+        self.prices = DollarPrices(context)
+        self.collected: Counter[tuple[PaidService, int]] = Counter()
+        self._subscriptions: dict[tuple[bytes, Plan], int] = {}
+
+    # ---- for other features -------------------------------------------------------------------
+
+    def value(self, token: int, units: int) -> int:
+        """What units of a token are worth, rounded down, and at most `AMOUNT_MAX`."""
+        scale: int = 10 ** self.context.tokens[token].decimals
+        return min(units * self.prices.of(token) // scale, AMOUNT_MAX)
+
+    def units(self, cost: int) -> int:
+        """The units of the stake token that pay a cost now, rounded up."""
+        return units_for(cost, self.prices.of(self.token), self.context.tokens[self.token].decimals)
+
+    def check(self, payer: Account, units: int, fee_max: int, also_needed_units: int = 0) -> None:
+        """Check that an account will and can pay. Errors: `FeeAboveBound`, `InsufficientFunds`."""
+        if units > fee_max:
+            raise FeeAboveBound(
+                f"this costs {units} units of token {self.token}, and you allowed {fee_max} units "
+                f"of token {self.token}; {FeeAboveBound.advice}"
+            )
+        self.context.money.check_free(payer, self.token, units + also_needed_units)
+
+    def charge(
+        self,
+        request: ActionContext,
+        costs: Mapping[PaidService, int],
+        fee_max: int,
+        also_needed_units: int = 0,
+    ) -> None:
+        """Have the account that acts pay for services, if `also_needed_units` stay free.
+
+        Effects: `ServicePaid` for each that costs anything. Their sum is rounded up once.
+        Errors: those of `check`; then nothing changed.
+        """
+        self.check(request.account, self.units(sum(costs.values())), fee_max, also_needed_units)
+        total = paid = 0
+        for service, cost in costs.items():
+            total += cost
+            if units := self.units(total) - paid:
+                self.pay(request.account, service, units, request.source)
+                paid += units
+
+    def pay(self, payer: Account, service: PaidService, units: int, source: bytes) -> None:
+        """Pay for a service with free units of the stake token. Effects: `ServicePaid`."""
+        self.collect(payer, service, self.token, units)
+        self.context.engine.emit(ServicePaid(source, payer.address, service, self.token, units))
+
+    def collect(self, payer: Account, service: PaidService, token: int, units: int) -> None:
+        """Take a fee out of free units, to be shared like all fees. The caller emits its event."""
+        self.context.money.take(payer, token, units)
+        self.context.the(Fees).collect(token, units)
+        self.collected[service, token] += units
+
+    # ---- subscriptions ------------------------------------------------------------------------
+
+    def subscribed_until_ms(self, address: bytes, plan: Plan) -> int | None:
+        """When the plan of an account's owner ends; None if the owner does not have it."""
+        account = self.context.accounts.get(address)
+        until_ms = self._subscriptions.get((account.owner.address, plan), 0) if account else 0
+        return until_ms if until_ms > self.context.time_ms else None
+
+    def act(self, request: ActionContext) -> None:
+        """Begin or extend a subscription.
+
+        Effects: `ServicePaid`, `SubscriptionExtended`.
+        Errors: `ServiceRefused`, those of `check`.
+        """
+        account, action, now_ms = request.account, request.action, self.context.time_ms
+        assert isinstance(action, BuySubscription)
+        plan = action.plan
+        from_ms = self.subscribed_until_ms(account.address, plan) or now_ms
+        until_ms = from_ms + action.months * MONTH_MS
+        if until_ms > now_ms + MONTHS_MAX * MONTH_MS:
+            raise ServiceRefused(
+                f"a plan can end at most {MONTHS_MAX} months from now; {ServiceRefused.advice}"
+            )
+        self.charge(request, {plan: action.months * getattr(self.table, plan)}, action.fee_max)
+        self._subscriptions[account.owner.address, plan] = until_ms
+        event = SubscriptionExtended(request.source, account.address, plan, until_ms)
+        self.context.engine.emit(event)
+
+    # ---- blocks, and what is kept -------------------------------------------------------------
+
+    def look_back(self, events: Sequence[Event]) -> None:
+        self.prices.count(events)
+
+    def record(self) -> PricingRecord:
+        return PricingRecord(
+            list(self.prices.traded.values()),
+            list(self.collected.items()),
+            list(self._subscriptions.items()),
+        )
+
+    def restore(self, record: PricingRecord) -> None:
+        self.prices.traded = {one.token: one for one in record.traded}
+        self.collected = Counter(dict(record.collected))
+        self._subscriptions = dict(record.subscriptions)

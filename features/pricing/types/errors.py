@@ -1,0 +1,21 @@
+"""What can be wrong with paying for a service."""
+
+from outcry.exchange.types.faults import ActionFault
+
+
+class FeeAboveBound(ActionFault, code="E340"):
+    """A service costs more of the stake token than the payer has signed for."""
+
+    advice = "see the present prices with outcry fees services, then try again"
+
+
+class NoPaidServices(ActionFault, code="E341"):
+    """The network sells no services: that needs staking, and version 7 of the protocol."""
+
+    advice = "see its version with outcry status"
+
+
+class ServiceRefused(ActionFault, code="E342"):
+    """A service is not sold in this amount, or for this long."""
+
+    advice = "see what you have with outcry fees subscriptions, and buy less"
