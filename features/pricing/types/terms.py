@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from outcry.exchange.types.service_prices import DOLLAR
+
 Plan = Literal["premium_chat", "group_video"]
 PaidService = Literal[
     Plan, "storage", "downloads", "showing", "premium_listing", "featured", "commission"
@@ -11,3 +13,8 @@ PaidService = Literal[
 def units_for(cost: int, price: int, decimals: int) -> int:
     """The units that pay a `cost` if a whole token is worth `price`, rounded up."""
     return -(-cost * int(10**decimals) // price)
+
+
+def dollars(cost: int) -> str:
+    """A cost as a decimal number of dollars."""
+    return f"{cost // DOLLAR}.{cost % DOLLAR:06}".rstrip("0").rstrip(".")
