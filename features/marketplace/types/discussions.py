@@ -1,0 +1,20 @@
+"""The names of the public chat rooms of listings.
+
+No other room can have such a name: markets are in upper case, and communities begin with "#".
+"""
+
+import re
+from typing import Final
+
+_ROOM: Final = re.compile("listing-(0|[1-9][0-9]*)")
+
+
+def discussion_room(number: int) -> str:
+    """The chat room in which anybody can ask about a listing."""
+    return f"listing-{number}"
+
+
+def discussed_listing(room: str) -> int | None:
+    """The number of the listing that a room is named after, or None for any other room."""
+    found = _ROOM.fullmatch(room)
+    return None if found is None else int(found[1])
