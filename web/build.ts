@@ -4,12 +4,13 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile } from "esbuild";
+import { ownEncoders, ownStyles } from "./splitting.ts";
 import words from "./src/texts.json" with { type: "json" };
 
 const MAIN = "src/main.tsx";
 const CHART_NOTICE = words["market.chart.notice"]; // its licence asks for it; its package lacks it
 
-/** The names of the page's files, by when they are needed. One style sheet has all rules. */
+/** The names of the page's files, by when they are needed. */
 interface Files {
   style: string;
   script: string;
@@ -79,6 +80,7 @@ const { metafile, outputFiles } = await build({
   entryNames: "[name]-[hash]",
   chunkNames: "[name]-[hash]",
   assetNames: "[name]-[hash]",
+  plugins: [ownStyles, ownEncoders],
   outdir: "page",
 }).catch(() => process.exit(1)); // esbuild has said why
 empty(folder);

@@ -3,7 +3,6 @@
 import { formatUnits, parseUnits } from "@outcry/protocol";
 import { type Deposit, impactPpm, type Pair, tokensIn } from "@outcry/protocol/liquidity";
 import { Problem } from "../account/attempt.tsx";
-import { t } from "../app/texts.ts";
 import { money } from "../orders/wording.ts";
 import { Choice } from "../ui/Choice.tsx";
 import { Field } from "../ui/Field.tsx";
@@ -14,6 +13,7 @@ import { actionsOf, DEPOSIT_SIZES_MIN, type Draft } from "./draft.ts";
 import { type Position, payoutOf } from "./position.ts";
 import type { Editing } from "./RangeCard.tsx";
 import { send } from "./sending.ts";
+import { t } from "./texts.ts";
 import { pairText, rangeText } from "./wording.ts";
 
 interface Props extends Editing {

@@ -5,7 +5,6 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 import { address } from "../account/session.ts";
 import { market, showMarket } from "../app/route.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { grouped } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
@@ -18,6 +17,7 @@ import { type Pool, poolMarkets, REFRESH, readPool, readPositions } from "./pool
 import type { Position } from "./position.ts";
 import { RangeCard } from "./RangeCard.tsx";
 import { rootText } from "./ranges.ts";
+import { t } from "./texts.ts";
 import { rateText, sumText } from "./wording.ts";
 
 const DAY_MS = 86_400_000n;

@@ -6,7 +6,6 @@ import { useSignal } from "@preact/signals";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { address, trader } from "../account/session.ts";
 import { notify } from "../app/notices.ts";
-import { t } from "../app/texts.ts";
 import { Errand } from "../orders/Errand.tsx";
 import { money } from "../orders/wording.ts";
 import { Choice } from "../ui/Choice.tsx";
@@ -16,6 +15,7 @@ import { Card, Facts, type Figure } from "../ui/Report.tsx";
 import { Forfeits } from "./DepositCard.tsx";
 import { type Position, payoutOf } from "./position.ts";
 import { send } from "./sending.ts";
+import { t } from "./texts.ts";
 import { pairText, rangeText, sumText } from "./wording.ts";
 
 interface Props {

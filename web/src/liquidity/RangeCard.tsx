@@ -1,13 +1,13 @@
 // Choosing a position's range, and the price of a pool that has none.
 
 import { type Range, tickAt } from "@outcry/protocol/liquidity";
-import { t } from "../app/texts.ts";
 import { Field } from "../ui/Field.tsx";
 import { Card } from "../ui/Report.tsx";
 import { boundsOf, type Draft, type Plan } from "./draft.ts";
 import type { Pool } from "./pools.ts";
 import { RangeChart } from "./RangeChart.tsx";
 import { rangeAround } from "./ranges.ts";
+import { t } from "./texts.ts";
 
 export interface Editing {
   pool: Pool;

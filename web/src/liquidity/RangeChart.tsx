@@ -3,10 +3,10 @@
 import { type Range, stretchesOf, type Venue } from "@outcry/protocol/liquidity";
 import { useSignal } from "@preact/signals";
 import { useRef } from "preact/hooks";
-import { t } from "../app/texts.ts";
 import { changeText } from "../market/figures.ts";
 import { grouped, PPM } from "../ui/format.ts";
 import { boundText, isOutermost, nearestBound } from "./ranges.ts";
+import { t } from "./texts.ts";
 
 interface Props {
   venue: Venue;

@@ -14,7 +14,6 @@ import { useMemo } from "preact/hooks";
 import { Problem } from "../account/attempt.tsx";
 import { network } from "../app/connection.ts";
 import { market } from "../app/route.ts";
-import { t } from "../app/texts.ts";
 import { money, moneyNeeded } from "../orders/wording.ts";
 import { Field } from "../ui/Field.tsx";
 import { grouped, percent } from "../ui/format.ts";
@@ -31,6 +30,7 @@ import {
 import { poolMarkets, REFRESH, readOwnVenues } from "./pools.ts";
 import { significant } from "./ranges.ts";
 import { send } from "./sending.ts";
+import { t } from "./texts.ts";
 import { sumText } from "./wording.ts";
 
 type End = "from" | "to";

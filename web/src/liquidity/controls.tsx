@@ -7,7 +7,6 @@ import { Problem, useAttempt } from "../account/attempt.tsx";
 import { address, askToConnect, askToDeposit, trader } from "../account/session.ts";
 import { api } from "../app/connection.ts";
 import { oneOf, remembered } from "../app/remembered.ts";
-import { t } from "../app/texts.ts";
 import { ignoreHeldEnter } from "../orders/form/shortcuts.ts";
 import { spendableUnits } from "../orders/margin/backing.ts";
 import { money, moneyNeeded } from "../orders/wording.ts";
@@ -16,6 +15,7 @@ import { percent } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { poolMarkets } from "./pools.ts";
 import type { Spending } from "./sending.ts";
+import { t } from "./texts.ts";
 import { rateText } from "./wording.ts";
 import "./liquidity.css";
 

@@ -2,11 +2,11 @@
 
 import { type Action, Refused, type Token } from "@outcry/protocol";
 import { address } from "../account/session.ts";
-import { hasText, t } from "../app/texts.ts";
 import { drawing } from "../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../orders/sending.ts";
 import { failureText } from "../orders/wording.ts";
 import { refreshAll } from "./pools.ts";
+import { hasText, t } from "./texts.ts";
 
 export type Spending = readonly (readonly [Token, bigint])[];
 

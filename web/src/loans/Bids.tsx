@@ -14,7 +14,6 @@ import { Problem, useAttempt } from "../account/attempt.tsx";
 import { address, askToConnect, trader } from "../account/session.ts";
 import { api } from "../app/connection.ts";
 import { notify } from "../app/notices.ts";
-import { t } from "../app/texts.ts";
 import { drawing, spendableUnits } from "../orders/margin/backing.ts";
 import { carryOutAll } from "../orders/sending.ts";
 import { failureText, money } from "../orders/wording.ts";
@@ -26,6 +25,7 @@ import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card, Facts } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { exactly, priceUnits, type Terms, whole } from "./terms.ts";
+import { t } from "./texts.ts";
 
 const REFRESH_MS = 2_000;
 const ROWS = 10; // of a longer queue, and the own bid, until all are asked for

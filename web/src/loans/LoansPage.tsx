@@ -3,7 +3,6 @@
 import { isRefused, type LoansView, type PledgeView, type Token } from "@outcry/protocol";
 import { quoteIn } from "@outcry/protocol/cover";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { money } from "../orders/wording.ts";
 import { percent } from "../ui/format.ts";
@@ -15,6 +14,7 @@ import { Planner } from "./Planner.tsx";
 import { Positions } from "./Positions.tsx";
 import { Rounds } from "./Rounds.tsx";
 import { earnedPpm, exactly, priceUnits, reserveUnits, type Terms } from "./terms.ts";
+import { t } from "./texts.ts";
 import "./loans.css";
 
 const REFRESH_MS = 2_000;

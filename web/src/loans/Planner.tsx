@@ -4,7 +4,6 @@
 import { type Holdings, healthPercent, owedUnits } from "@outcry/protocol/cover";
 import { useComputed, useSignal } from "@preact/signals";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { money } from "../orders/wording.ts";
 import { Command } from "../trust/Command.tsx";
 import { commandLine } from "../trust/shell.ts";
@@ -23,6 +22,7 @@ import {
   tokenOf,
 } from "./plan.ts";
 import { exactly, healthText, healthTone, type Terms } from "./terms.ts";
+import { t } from "./texts.ts";
 
 const DEEDS = Object.keys(COMMANDS) as Deed[];
 

@@ -6,7 +6,6 @@ import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { explain } from "../app/notices.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { money } from "../orders/wording.ts";
 import { Command } from "../trust/Command.tsx";
@@ -22,6 +21,7 @@ import {
   type Terms,
   WARNING_HEALTH_PERCENT,
 } from "./terms.ts";
+import { t } from "./texts.ts";
 
 const FALL_STEP_PPM = 1_000; // a fall is cut to this, so that it never looks safer than it is
 

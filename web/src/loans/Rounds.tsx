@@ -3,7 +3,6 @@
 import type { RoundsView, RoundView, SaleView, Token } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { money } from "../orders/wording.ts";
 import { Address } from "../ui/Address.tsx";
@@ -12,6 +11,7 @@ import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { exactly, priceUnits, type Terms } from "./terms.ts";
+import { t } from "./texts.ts";
 
 const ROWS = 10;
 const REFRESH_MS = 3_000;

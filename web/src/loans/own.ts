@@ -4,7 +4,7 @@ import { pause } from "@outcry/protocol";
 import type { OwnPosition, OwnPositions, ProvenLog } from "@outcry/protocol/loans";
 import { signal } from "@preact/signals";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
+import { t } from "./texts.ts";
 
 const FOLLOW_MS = 2_000;
 

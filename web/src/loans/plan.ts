@@ -4,8 +4,8 @@
 
 import { formatUnits, parseUnits, type Token } from "@outcry/protocol";
 import { Basis, type Holdings, owedUnits, roundedShares } from "@outcry/protocol/cover";
-import { type TextKey, t } from "../app/texts.ts";
 import { exactly, type Terms, whole } from "./terms.ts";
+import { type TextKey, t } from "./texts.ts";
 
 export const COMMANDS = {
   lend: ["lend"],

@@ -2,8 +2,8 @@
 
 import type { LoansView, Token, Units } from "@outcry/protocol";
 import { ONE, type Quote } from "@outcry/protocol/cover";
-import { t } from "../app/texts.ts";
 import { amount, grouped, PPM } from "../ui/format.ts";
+import { t } from "./texts.ts";
 
 export const WARNING_HEALTH_PERCENT = 110; // a position with less gets a warning
 const RESERVE_PARTS = 10; // one of so many of the interest is the reserve's

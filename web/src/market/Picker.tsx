@@ -1,6 +1,7 @@
 // The choice of a market. A network can have thousands, so the list is searched, not scrolled.
 
-import { type Market, queries, type StatisticsView } from "@outcry/protocol";
+import type { Market, StatisticsView } from "@outcry/protocol";
+import * as queries from "@outcry/protocol/queries";
 import { useSignal } from "@preact/signals";
 import { api, network } from "../app/connection.ts";
 import { linkTo, market, showMarket } from "../app/route.ts";

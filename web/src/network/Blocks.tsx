@@ -4,13 +4,13 @@ import type { BlocksData, NewBlock } from "@outcry/protocol";
 import { type Signal, useSignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import { stream } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { paced } from "../market/paced.ts";
 import { Address } from "../ui/Address.tsx";
 import { clock, grouped } from "../ui/format.ts";
 import { Card } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
+import { t } from "./texts.ts";
 
 export const ROWS = 8;
 

@@ -3,12 +3,12 @@
 import type { CollectedView, FeesView } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { Choice } from "../ui/Choice.tsx";
 import { amount, PPM, percent } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card, ppmOf } from "../ui/Report.tsx";
 import { tamed } from "../ui/Written.tsx";
+import { t } from "./texts.ts";
 
 const REFRESH_MS = 5_000;
 const RECIPIENTS = ["validators", "company", "fund", "traders"] as const;

@@ -2,12 +2,12 @@
 
 import type { InsuranceView, Units } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { Address } from "../ui/Address.tsx";
 import { amount } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card, Facts } from "../ui/Report.tsx";
 import { tamed } from "../ui/Written.tsx";
+import { t } from "./texts.ts";
 
 const REFRESH_MS = 10_000;
 

@@ -3,7 +3,6 @@
 import { isRefused, type ListingView, type Status } from "@outcry/protocol";
 import type { Signal } from "@preact/signals";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { grouped, span } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
@@ -12,6 +11,7 @@ import { Blocks, type Progress, useProgress } from "./Blocks.tsx";
 import { FeeFlow } from "./FeeFlow.tsx";
 import { Insurance } from "./Insurance.tsx";
 import { Rollups } from "./Rollups.tsx";
+import { t } from "./texts.ts";
 import { Validators } from "./Validators.tsx";
 import "./network.css";
 

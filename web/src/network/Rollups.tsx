@@ -3,7 +3,6 @@
 import type { Rollups as Listed, RollupView } from "@outcry/protocol";
 import { type Signal, useComputed } from "@preact/signals";
 import { api } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { Address } from "../ui/Address.tsx";
 import { grouped } from "../ui/format.ts";
@@ -11,6 +10,7 @@ import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { type Progress, ROWS } from "./Blocks.tsx";
+import { t } from "./texts.ts";
 
 const REFRESH_MS = 3_000;
 

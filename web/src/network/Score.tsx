@@ -2,7 +2,6 @@
 
 import type { DutyView, ScoreView, ValidatorView } from "@outcry/protocol";
 import { api } from "../app/connection.ts";
-import { hasText, t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { Dialog } from "../ui/Dialog.tsx";
 import { grouped, percent } from "../ui/format.ts";
@@ -10,6 +9,7 @@ import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Facts, Share } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { tamed, Written } from "../ui/Written.tsx";
+import { hasText, t } from "./texts.ts";
 
 const PARTS_PER_PPM = 1_000; // scores come in parts of 10^9
 

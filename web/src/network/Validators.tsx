@@ -3,7 +3,6 @@
 import type { ListingView, ScoreView, Status, ValidatorView } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import { api, network } from "../app/connection.ts";
-import { hasText, t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { Address } from "../ui/Address.tsx";
 import { amount } from "../ui/format.ts";
@@ -12,6 +11,7 @@ import { ppmOf, Share } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { tamed, Written } from "../ui/Written.tsx";
 import { doneText, Score, scorePpm } from "./Score.tsx";
+import { hasText, t } from "./texts.ts";
 
 const SCORES_MS = 60_000; // a node replays an epoch for them, and does that only now and then
 const SCORES_MAX = 32; // no set is larger

@@ -3,12 +3,12 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo } from "preact/hooks";
 import { Problem, useAttempt } from "../account/attempt.tsx";
-import { t } from "../app/texts.ts";
 import { Dialog } from "../ui/Dialog.tsx";
 import { download } from "../ui/download.ts";
 import { grouped, moment } from "../ui/format.ts";
 import type { Estate } from "./estate.ts";
 import { type Gathered, gather, type Progress, wayToChain } from "./gathering.ts";
+import { t } from "./texts.ts";
 
 export function Download({ estate }: { estate: Estate }) {
   const isOpen = useSignal(false);

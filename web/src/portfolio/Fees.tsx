@@ -2,12 +2,12 @@
 
 import type { FeesView, StandingView, Units } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { moment, percent } from "../ui/format.ts";
 import { Loaded, type Loading, useLoaded } from "../ui/loading.tsx";
 import { Card, Facts, type Figure, ppmOf, Share } from "../ui/Report.tsx";
 import { type Estate, type Recent, unitsText, valueText } from "./estate.ts";
 import type { Happening } from "./history.ts";
+import { t } from "./texts.ts";
 
 export function Fees({ estate, recent }: { estate: Estate; recent: Loading<Recent> }) {
   const rules = useLoaded(() => api.get<FeesView>("/v1/fees"), []);

@@ -3,12 +3,12 @@
 import type { PositionView } from "@outcry/protocol";
 import { network } from "../app/connection.ts";
 import { linkTo } from "../app/route.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING, priceText, sizeText } from "../market/figures.ts";
 import { amount, signed, toneOf } from "../ui/format.ts";
 import { Card, ppmOf, Share } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { type Estate, sum, valueText } from "./estate.ts";
+import { t } from "./texts.ts";
 
 interface Holding {
   name: string;

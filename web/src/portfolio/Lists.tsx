@@ -4,7 +4,6 @@ import type { Claims, ClaimView, MarginEntryView, Market, Units } from "@outcry/
 import { useSignal } from "@preact/signals";
 import type { ComponentProps } from "preact";
 import { api, network } from "../app/connection.ts";
-import { hasText, t } from "../app/texts.ts";
 import { NOTHING, priceText, sizeText } from "../market/figures.ts";
 import { Address } from "../ui/Address.tsx";
 import { moment, signed, toneOf } from "../ui/format.ts";
@@ -17,6 +16,7 @@ import { Download } from "./Download.tsx";
 import { type Estate, type Recent, unitsText } from "./estate.ts";
 import { feesOf } from "./Fees.tsx";
 import type { Happening } from "./history.ts";
+import { hasText, t } from "./texts.ts";
 
 const PAGE_ROWS = 20;
 const WITHDRAWALS_MS = 15_000;

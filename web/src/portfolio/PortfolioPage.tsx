@@ -1,7 +1,6 @@
 // All accounts of the connected or watched owner: value, holdings, risk, fees and history.
 
 import { address, askToConnect, askToDeposit, isOpened, name, wallet } from "../account/session.ts";
-import { t } from "../app/texts.ts";
 import { Address } from "../ui/Address.tsx";
 import { signed, toneOf } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
@@ -12,6 +11,7 @@ import { Fees } from "./Fees.tsx";
 import { Holdings } from "./Holdings.tsx";
 import { Lists } from "./Lists.tsx";
 import { Risk } from "./Risk.tsx";
+import { t } from "./texts.ts";
 import { Value } from "./Value.tsx";
 import "./portfolio.css";
 

@@ -2,12 +2,12 @@
 
 import type { MarginView, MeasureView } from "@outcry/protocol";
 import { network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { PPM, percent } from "../ui/format.ts";
 import { Card, Facts, type Figure, ppmOf, Share } from "../ui/Report.tsx";
 import { tamed } from "../ui/Written.tsx";
 import { type Estate, sum, valueText } from "./estate.ts";
+import { t } from "./texts.ts";
 
 const HEALTH_TONES = { healthy: "up", warning: "warning", liquidating: "down", waiting: "down" };
 

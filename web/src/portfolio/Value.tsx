@@ -6,7 +6,6 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { api } from "../app/connection.ts";
 import { colour, theme } from "../app/display.ts";
 import { oneOf, remembered } from "../app/remembered.ts";
-import { t } from "../app/texts.ts";
 import { INTERVALS_MS, type Interval } from "../market/chart/candles.ts";
 import { timeLabels } from "../market/chart/timeLabels.ts";
 import { Choice } from "../ui/Choice.tsx";
@@ -14,6 +13,7 @@ import { grouped, moment, signed, toneOf } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card } from "../ui/Report.tsx";
 import { type Estate, valueText } from "./estate.ts";
+import { t } from "./texts.ts";
 
 const REFRESH_MS = 30_000; // in between the present value moves the last point
 const RANGES = {

@@ -4,10 +4,10 @@ import { allClaims, type Blocks, hasLiquidityPools, type Status } from "@outcry/
 import { Chain, moves, readOnly } from "@outcry/protocol/vault";
 import { wallet } from "../account/session.ts";
 import { api, directory, network } from "../app/connection.ts";
-import { t } from "../app/texts.ts";
 import { csvLines, HEAD, Unlisted } from "./csv.ts";
 import type { Estate } from "./estate.ts";
 import { BrokenList, type Happenings, listsOf, newestFirst, poolPaymentsOf } from "./history.ts";
+import { t } from "./texts.ts";
 
 const PIECE_LINES = 500; // become one blob, which the browser may keep on disk
 const LINES_MAX = 5_000_000; // more: the download is given up

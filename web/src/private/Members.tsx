@@ -4,11 +4,11 @@ import type { Messenger, Talk } from "@outcry/protocol/private";
 import { useState } from "preact/hooks";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { accountNamed } from "../account/names.ts";
-import { t } from "../app/texts.ts";
 import { called } from "../chat/people.ts";
 import { Dialog } from "../ui/Dialog.tsx";
 import { Asking } from "./Asking.tsx";
 import { isDirect } from "./conversation.ts";
+import { t } from "./texts.ts";
 
 interface Props {
   messenger: Messenger;

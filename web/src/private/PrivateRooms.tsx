@@ -2,13 +2,13 @@
 
 import { effect, signal } from "@preact/signals";
 import { address, askToConnect } from "../account/session.ts";
-import { t } from "../app/texts.ts";
 import { Failure } from "../ui/Guarded.tsx";
 import { isDirect } from "./conversation.ts";
 import { claimRooms, rooms } from "./rooms.ts";
 import { TalkList } from "./TalkList.tsx";
 import { TalkView } from "./TalkView.tsx";
 import { talkWith } from "./talk.ts";
+import { t } from "./texts.ts";
 import "./private.css";
 
 /** The id of the talk that is shown. */

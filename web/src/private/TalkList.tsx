@@ -4,7 +4,6 @@ import type { Invited, Talk } from "@outcry/protocol/private";
 import { useState } from "preact/hooks";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { accountNamed } from "../account/names.ts";
-import { t } from "../app/texts.ts";
 import { called } from "../chat/people.ts";
 import { Address } from "../ui/Address.tsx";
 import { Dialog } from "../ui/Dialog.tsx";
@@ -13,6 +12,7 @@ import { Asking } from "./Asking.tsx";
 import { isDirect, titleOf } from "./conversation.ts";
 import { type OpenRooms, unreadIn } from "./rooms.ts";
 import { Trouble } from "./Trouble.tsx";
+import { t } from "./texts.ts";
 
 interface Props {
   rooms: OpenRooms;

@@ -3,7 +3,6 @@
 import type { Kept, Talk } from "@outcry/protocol/private";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { notifyError } from "../app/notices.ts";
-import { t } from "../app/texts.ts";
 import { Composer } from "../chat/Composer.tsx";
 import { Icon } from "../chat/Icon.tsx";
 import { MessageList } from "../chat/MessageList.tsx";
@@ -14,6 +13,7 @@ import { Members } from "./Members.tsx";
 import type { OpenRooms } from "./rooms.ts";
 import { Invitation } from "./TalkList.tsx";
 import { Trouble } from "./Trouble.tsx";
+import { t } from "./texts.ts";
 
 const PAGE_LINES = 50;
 const TIMER_MS_MAX = 3_600_000;

@@ -2,9 +2,9 @@
 
 import { isRefused } from "@outcry/protocol";
 import { explain } from "../app/notices.ts";
-import { t } from "../app/texts.ts";
 import { Written } from "../ui/Written.tsx";
 import type { OpenRooms } from "./rooms.ts";
+import { t } from "./texts.ts";
 
 const CLOCK_SKEW = "E809";
 

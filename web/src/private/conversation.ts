@@ -6,10 +6,10 @@ import { type Kept, type Messenger, openFile, sealFile, type Talk } from "@outcr
 import { trader } from "../account/session.ts";
 import { api } from "../app/connection.ts";
 import { explain } from "../app/notices.ts";
-import { t } from "../app/texts.ts";
 import type { Conversation } from "../chat/conversation.ts";
 import { Draft } from "../chat/draft.ts";
 import { called } from "../chat/people.ts";
+import { t } from "./texts.ts";
 
 const ADDRESS_CHARACTERS = 42; // the id of a group is longer
 const NAME_CHARACTERS_MAX = 63; // of a file's name: within 255 bytes with any signs

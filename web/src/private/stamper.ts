@@ -1,6 +1,6 @@
 // Stamps are worked out in a worker, so that the page stays at work meanwhile.
 
-import { t } from "../app/texts.ts";
+import { t } from "./texts.ts";
 
 const STAMP_MS_MAX = 60_000; // longer: the worker is given up, and the next stamp gets a new one
 

@@ -1,6 +1,6 @@
 // The mark of a perpetual market over time. Nodes record it each minute, with the funding.
 
-import { queries } from "@outcry/protocol";
+import * as queries from "@outcry/protocol/queries";
 import { type ReadonlySignal, useSignal, useSignalEffect } from "@preact/signals";
 import { api, isLive } from "../../app/connection.ts";
 import { explain, notify } from "../../app/notices.ts";

@@ -1,0 +1,44 @@
+// Keeps out of the trading view what only areas that are loaded on demand need.
+
+import { readFileSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { type Plugin, transform } from "esbuild";
+
+const ON_DEMAND = /^(protocol\/)?src\/(calls|liquidity|loans|network|private|shop)\//;
+const INDEX = "protocol/src/index.ts";
+const COPIED = [INDEX, "protocol/src/views/encoders.ts", "protocol/src/views/queries.ts"];
+const COPY = "?on-demand";
+
+const isOnDemand = (path: string) => ON_DEMAND.test(relative(".", path));
+
+/** Makes a module of each style sheet of these areas. esbuild would add it to the first one. */
+export const ownStyles: Plugin = {
+  name: "own-styles",
+  setup(build) {
+    build.onLoad({ filter: /\.css$/ }, async ({ path }) => {
+      if (!isOnDemand(path)) return;
+      const { code } = await transform(readFileSync(path), { loader: "css", minify: true });
+      if (code.includes("@import")) throw new Error(`${path}: import style sheets from modules`);
+      const contents = `const sheet = new CSSStyleSheet();
+        sheet.replaceSync(${JSON.stringify(code)});
+        document.adoptedStyleSheets.push(sheet);`;
+      return { contents, loader: "js" };
+    });
+  },
+};
+
+/**
+ * Gives these areas a copy of the generated encoders and queries, which have no state.
+ * esbuild never splits a module, so the trading view would load all that any area uses of them.
+ */
+export const ownEncoders: Plugin = {
+  name: "own-encoders",
+  setup(build) {
+    const filter = /^@outcry\/protocol$|\/(index|encoders|queries)\.ts$/;
+    build.onResolve({ filter }, ({ path, importer, resolveDir }) => {
+      const file = path.startsWith("@") ? resolve(INDEX) : resolve(resolveDir, path);
+      if (!COPIED.includes(relative(".", file))) return;
+      if (isOnDemand(importer) || importer.endsWith(COPY)) return { path: file, suffix: COPY };
+    });
+  },
+};
