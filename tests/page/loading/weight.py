@@ -1,6 +1,6 @@
 """The bytes that a browser loads before it shows the trading view.
 
-Run `python -m tests.page.weight [FOLDER]` for a built page.
+Run `python -m tests.page.loading.weight [FOLDER]` for a built page.
 """
 
 import gzip
@@ -8,7 +8,7 @@ import re
 import sys
 from pathlib import Path
 
-PAGE = Path(__file__).parents[2] / "node" / "page"
+PAGE = Path(__file__).parents[3] / "node" / "page"
 
 
 def first_files(page: Path = PAGE) -> list[bytes]:
