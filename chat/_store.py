@@ -8,6 +8,7 @@ import structlog
 
 from outcry.chat._retention import bounds_of
 from outcry.chat.admission import Admitted, Spoken, spoken_in
+from outcry.chat.discussions import DISCUSSIONS_LANE, DiscussionEntry, DiscussionLane
 from outcry.chat.entry import Entry
 from outcry.chat.faults import ChatFault, HistoryDamaged
 from outcry.chat.room import Change, Room
@@ -61,12 +62,13 @@ class MessageStore:
 
         Errors: `HistoryDamaged`, and the local faults of `storage`.
         """
-        room = Room(name, bounds_of(name))
+        room = DiscussionLane() if name == DISCUSSIONS_LANE else Room(name, bounds_of(name))
+        shape = DiscussionEntry if name == DISCUSSIONS_LANE else Entry
         kept: list[tuple[Entry, bool]] = []
         dropped: list[bytes] = []
         for row in self._index.chat(name):
             try:
-                entry = codec.decode(Entry, row.entry, bytes_max=ENTRY_BYTES_MAX)
+                entry = codec.decode(shape, row.entry, bytes_max=ENTRY_BYTES_MAX)
             except (Malformed, Oversized) as fault:
                 raise HistoryDamaged(row.cid, fault.sentence) from fault
             if entry.cid != row.cid:

@@ -3,6 +3,8 @@
 from dataclasses import dataclass
 from typing import Protocol
 
+from outcry.chat.discussions import DiscussionState
+
 
 @dataclass(frozen=True, slots=True)
 class RoomRules:
@@ -27,6 +29,9 @@ class Authority(Protocol):
 
     def rules(self, room: str) -> RoomRules:
         """The present rules of a room that there is."""
+
+    def discussion_state(self, room: str) -> DiscussionState:
+        """The state of the discussion with this name; "unknown" for any other room."""
 
     def may_speak(self, account: bytes, key: bytes, time_ms: int) -> bool:
         """Whether the account's owner had given the key the scope to chat at that time."""

@@ -26,6 +26,7 @@ from outcry.chat._store import Changes, KeptMessage, MessageStore
 from outcry.chat.admission import Admitted, admit, cid_of_wire, is_sealed, wire_of
 from outcry.chat.authority import Authority
 from outcry.chat.bodies import Passing
+from outcry.chat.discussions import DISCUSSIONS_LANE, DiscussionLane, in_lane
 from outcry.chat.entry import Entry, Kind
 from outcry.chat.message import block_of, decode_message
 from outcry.chat.room import Change, Room, RoomStatistics
@@ -117,8 +118,12 @@ class ChatService:
 
     @property
     def rooms(self) -> tuple[str, ...]:
-        """The names of all rooms."""
+        """The names of all rooms but discussions."""
         return tuple(self._rooms)
+
+    def is_discussion(self, room: str) -> bool:
+        """Whether this is the name of an open discussion."""
+        return self._authority.discussion_state(room) == "open"
 
     def set_rooms(self, names: Collection[str]) -> None:
         """Have exactly these rooms: load what the index keeps of them, delete all other messages.
@@ -158,7 +163,8 @@ class ChatService:
         if is_sealed(wire):
             return True
         message = decode_message(wire)
-        cid, room = cid_of(block_of(message, wire)), self._rooms.get(message.room)
+        cid = cid_of(block_of(message, wire))
+        room = self._lane(message.room) or self._rooms.get(message.room)
         if cid in self._passed or (room is not None and cid in room):
             return False
         owner, per_minute = self._authority.allowance(message.account)
@@ -199,6 +205,7 @@ class ChatService:
 
     def _accept(self, admitted: Admitted, now_ms: int, changes: Changes) -> tuple[bool, Change]:
         """Whether a message is new here, and what it changes."""
+        admitted = self._placed(admitted)
         entry = admitted.entry
         room = self._room(admitted.room)
         if entry.cid in room or entry.cid in self._passed:
@@ -248,7 +255,10 @@ class ChatService:
         Errors: `UnknownRoom`, `PageInvalid`, `UnknownCursor`.
         """
         with self._lock:
-            cids = self._room(room).page(limit, before)
+            if (lane := self._lane(room)) is not None:
+                cids = lane.page_in(room, limit, before)
+            else:
+                cids = self._room(room).page(limit, before)
         return list(self._store.read(cids))
 
     def decisions(self, room: str) -> list[KeptMessage]:
@@ -258,7 +268,7 @@ class ChatService:
         Errors: `UnknownRoom`.
         """
         with self._lock:
-            cids = self._room(room).decisions(0)
+            cids = [] if self.is_discussion(room) else self._room(room).decisions(0)
         return list(self._store.read(cids))
 
     def private_room(self, room: bytes, since_ms: int, limit: int) -> list[KeptMessage]:
@@ -277,7 +287,7 @@ class ChatService:
         Errors: `UnknownRoom`.
         """
         with self._lock:
-            return self._room(room).heads()
+            return [] if self.is_discussion(room) else self._room(room).heads()
 
     def missing(self, room: str) -> list[bytes]:
         """CIDs of messages that others wait for: reason to synchronise, or to fetch the blocks.
@@ -373,7 +383,7 @@ class ChatService:
         if cid in room:  # not worth a signature
             room.offer(cid)
             return
-        admitted = admit(wire, self._network)
+        admitted = self._placed(admit(wire, self._network))
         entry = admitted.entry
         if admitted.room != room.name or entry.kind is Kind.PASSING:
             raise faults.MalformedSync("a message does not belong to the room")
@@ -393,6 +403,8 @@ class ChatService:
             with self._changing() as changes:
                 for room in self._rooms.values():
                     changes.add(room, room.tick(now_ms))
+                    if isinstance(room, DiscussionLane):
+                        changes.add(room, room.sweep(self._authority.discussion_state))
             return self._store.notify(
                 [cid for _, change in changes.by_room() for cid in change.shown], {}
             )
@@ -457,6 +469,17 @@ class ChatService:
             raise faults.NotModerator(room.name)
         if entry.time_ms < self._authority.rules(room.name).opened_ms:
             raise faults.TooOld("the message is older than the room")
+
+    def _placed(self, admitted: Admitted) -> Admitted:
+        """A message with the room that keeps it. Errors: `UnknownRoom`."""
+        if admitted.room == DISCUSSIONS_LANE:
+            raise faults.UnknownRoom(admitted.room)
+        return in_lane(admitted) if self.is_discussion(admitted.room) else admitted
+
+    def _lane(self, room: str) -> DiscussionLane | None:
+        """The lane of an open discussion; None for any other room."""
+        lane = self._rooms.get(DISCUSSIONS_LANE)
+        return lane if isinstance(lane, DiscussionLane) and self.is_discussion(room) else None
 
     def _room(self, name: str) -> Room:
         room = self._rooms.get(name)

@@ -338,4 +338,4 @@ class _Stream:
 
     def _topic(self, request: Subscribe | Unsubscribe) -> Topic:
         node = self._services.node
-        return topic_of(request, node.exchange, node.chat.rooms)
+        return topic_of(request, node.exchange, node.chat)

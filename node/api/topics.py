@@ -17,6 +17,7 @@ from outcry.answers.node import Refusal
 from outcry.answers.orders import EnvelopeStatus, Result
 from outcry.answers.parameters import GivenHex, GivenHex20, GivenSymbol
 from outcry.answers.texts import Number
+from outcry.chat import ChatService
 from outcry.exchange import Exchange
 from outcry.exchange.types.actions import PRICE_TICKS_MAX
 from outcry.node.api.channels.topic_kind import TopicKind
@@ -123,7 +124,7 @@ class Topic(NamedTuple):
         return {name: value for name, value in self._asdict().items() if value is not None}
 
 
-def topic_of(request: _Named, exchange: Exchange, rooms: Collection[str]) -> Topic:
+def topic_of(request: _Named, exchange: Exchange, chat: ChatService) -> Topic:
     """What a request names. Errors: `BadRequest`, and those of `find_market`."""
     wanted, find_market = TOPICS[request.channel]
     given: dict[str, Any] = {
@@ -151,8 +152,8 @@ def topic_of(request: _Named, exchange: Exchange, rooms: Collection[str]) -> Top
             raise BadRequest(
                 "a private room is named by its key of 32 bytes; write 0x and 64 hex digits"
             )
-    elif "room" in given and given["room"] not in rooms:
-        near = suggestion(given["room"], rooms)
+    elif "room" in given and not (given["room"] in chat.rooms or chat.is_discussion(given["room"])):
+        near = suggestion(given["room"], chat.rooms)
         raise BadRequest(f"there is no room {given['room']}{near}; see /v1/rooms")
     if "account" in given:
         given["account"] = given["account"].lower()

@@ -1,10 +1,11 @@
 """Chat permissions from the committed chain: who may post in a room, and who moderates it."""
 
 from collections import OrderedDict
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
 from outcry.chat import LANES, RoomRules
+from outcry.chat.discussions import DISCUSSIONS_LANE, DiscussionState
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.genesis import Market
@@ -38,6 +39,7 @@ class Speakers:
         self._rules = dict.fromkeys((*markets, *LANES), RoomRules())
         self._markets = 0  # whose rooms were opened
         self._newest: OrderedDict[tuple[bytes, bytes], KeyRow] = OrderedDict()
+        self._discussions: Callable[[str], DiscussionState] | None = None
 
     @property
     def rooms(self) -> tuple[str, ...]:
@@ -57,6 +59,15 @@ class Speakers:
             else:
                 self._rules.pop(row.room, None)
         return bool(changes) or len(self._rules) > before
+
+    def host_discussions(self, state_of: Callable[[str], DiscussionState]) -> None:
+        """Have the discussions that `state_of` knows. Call it before the chat is opened."""
+        self._discussions = state_of
+        self._rules[DISCUSSIONS_LANE] = RoomRules()
+
+    def discussion_state(self, room: str) -> DiscussionState:
+        """See `Authority.discussion_state`."""
+        return "unknown" if self._discussions is None else self._discussions(room)
 
     def rules(self, room: str) -> RoomRules:
         """See `Authority.rules`."""

@@ -52,11 +52,15 @@ class Chain:
         self.may_speak: Callable[[bytes, bytes, int], bool] = lambda *_: True
         self.moderators: set[bytes] = set()
         self.rooms: dict[str, RoomRules] = {}
+        self.discussions: dict[str, str] = {}
         self.per_minute = 30
         self.owners: dict[bytes, bytes] = {}
 
     def rules(self, room: str) -> RoomRules:
         return self.rooms.get(room, RoomRules())
+
+    def discussion_state(self, room: str) -> str:
+        return self.discussions.get(room, "unknown")
 
     def look_again(self, _account: bytes, _key: bytes) -> None:
         pass  # nothing is remembered here
@@ -74,12 +78,13 @@ class Node:
     def __init__(self, path: Path) -> None:
         self._path = path
         self.chain = Chain()
+        self.rooms = [ROOM, "BTC-USD"]
         self._open()
 
     def _open(self) -> None:
         self.index = Index.open(self._path, NETWORK)
         self.chat = ChatService(self.index, NETWORK, self.chain)
-        self.chat.set_rooms([ROOM, "BTC-USD"])
+        self.chat.set_rooms(self.rooms)
 
     def restart(self) -> None:
         self.close()
