@@ -1,9 +1,11 @@
-"""Version 7: liquidity pools inside the order books, and tokens after genesis."""
+"""Version 7: liquidity pools, tokens after genesis, and the marketplace."""
 
 from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
+from outcry.features.credentials.rules import Credentials
+from outcry.features.marketplace.rules import Marketplace
 from outcry.features.pricing.rules import Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
@@ -12,7 +14,8 @@ RULES: Final = Rules(
     7,
     "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
     "conversions over several markets; groups can trade, and take flash loans; "
-    "operators admit tokens and list perpetual markets by resolution",
+    "operators admit tokens and list perpetual markets by resolution; "
+    "a marketplace with escrow, arbiters, reviews and moderation; credentials; paid services",
     (
         Amm,
         Conversions,
@@ -20,5 +23,7 @@ RULES: Final = Rules(
         Tokens,
         PerpetualListings,
         Pricing,
+        Credentials,
+        Marketplace,
     ),
 )

@@ -126,10 +126,8 @@ class Escrows:
             case actions.RuleDispute():
                 self._rule(purchase, max(step.refund, purchase.refunded), source)
             case actions.AppealRuling():
-                dispute.appellant, dispute.deposit = (
-                    request.account.address,
-                    purchase.appeal_deposit,
-                )
+                dispute.appellant = request.account.address
+                dispute.deposit = purchase.appeal_deposit
                 self._custody.pay_in(purchase, dispute.appellant, dispute.deposit, source)
                 self._pass_on(purchase)
 
@@ -141,7 +139,7 @@ class Escrows:
     # ---- disputes -----------------------------------------------------------------------------
 
     def _rule(self, purchase: ShopPurchase, ruling: int, source: bytes) -> None:
-        """Record a ruling. One that an appeal changes earns no fee; a failed appeal pays its own."""
+        """Record a ruling. If an appeal changes it, it earns no fee. A failed appeal pays."""
         dispute = purchase.dispute
         fee = purchase.held * dispute.fee_ppm // PPM
         change = ruling - max(dispute.ruling or 0, purchase.refunded)
