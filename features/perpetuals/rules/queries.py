@@ -80,7 +80,7 @@ class PerpetualQueries:
             contract.posted,
         )
 
-    def reports(self, number: int) -> list[ReportView]:
+    def price_reports(self, number: int) -> list[ReportView]:
         """The newest of each validator that has made one. Errors: those of `find`."""
         return self.context.the(Oracle).views(self.find(number).contract.number)
 

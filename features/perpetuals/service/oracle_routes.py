@@ -51,7 +51,7 @@ def _reports(exchange: Exchange, market: int, names: Mapping[int, str]) -> list[
     """One for each validator that has power, also if it has reported nothing."""
     powers = exchange.inbox.powers
     total = sum(powers)
-    reported = {report.place: report for report in perpetuals_of(exchange).reports(market)}
+    reported = {report.place: report for report in perpetuals_of(exchange).price_reports(market)}
     found = []
     for place, power in enumerate(powers):
         if not power:

@@ -106,13 +106,13 @@ def test_a_clock_that_is_ahead_does_not_make_a_report_last(world):
 
 
 def test_reports_of_places_and_markets_that_do_not_exist_are_dropped(world):
-    before = world.perpetuals.reports(BTC)
+    before = world.perpetuals.price_reports(BTC)
     odd = (
         Reported(31, 0, [Price(BTC, 1, 0, 3)]),
         Reported(0, 0, [Price(0, 1, 0, 3), Price(2**62, 1, 0, 3)]),
     )
     world.carry_out(BlockInput(world.exchange.height + 1, world.exchange.time_ms, (), prices=odd))
-    assert world.perpetuals.reports(BTC) == before
+    assert world.perpetuals.price_reports(BTC) == before
 
 
 def test_while_validators_differ_positions_close_and_nothing_else_happens(world):
@@ -229,7 +229,7 @@ def test_a_place_that_changes_hands_loses_its_reports(world):
     oracle.begin_epoch(
         EpochInput(3, [], [], [], [holders[0], holders[4], holders[2]], [1] * 3, bytes(32))
     )
-    assert [report.place for report in world.perpetuals.reports(BTC)] == [0, 2]
+    assert [report.place for report in world.perpetuals.price_reports(BTC)] == [0, 2]
 
 
 def test_a_loss_that_the_index_of_a_halt_shows_is_not_left_to_the_insurance():

@@ -30,6 +30,6 @@ def test_after_an_upgrade_reports_make_the_same_index_everywhere_also_after_a_re
     cluster.restart(cluster.nodes[0])
     for node in cluster.nodes:
         perpetuals = node.exchange.perpetuals
-        assert {view.place: view.ticks for view in perpetuals.reports(BTC)} == said
+        assert {view.place: view.ticks for view in perpetuals.price_reports(BTC)} == said
         assert perpetuals.market(BTC).index in (600_010, 600_020)
     cluster.assert_equal()
