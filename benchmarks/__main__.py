@@ -40,6 +40,7 @@ from benchmarks.support.workload import FLOWS
 MINUTES = {  # that each part takes on two cores
     "engine": 4,
     "perpetuals": 3,
+    "escrows": 1,
     "liquidity": 1,
     "routing": 1,
     "stages": 1,
@@ -120,6 +121,7 @@ def main() -> None:
     measures: dict[str, Callable[[], list[Row]]] = {
         "engine": engine_rows,
         "perpetuals": perpetual_rows,
+        "escrows": lambda: _measure("escrows"),
         "liquidity": lambda: _measure("liquidity"),
         "routing": lambda: _measure("routing", OPENBLAS_NUM_THREADS="1"),
         "stages": stages.measure,

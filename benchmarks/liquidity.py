@@ -6,7 +6,7 @@ account of its own. All measurements take turns, and count processor time.
 
 import gc
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 from statistics import median
@@ -14,6 +14,7 @@ from time import process_time
 
 from benchmarks.rows import Row, show, write
 from benchmarks.support.routes import MARKETS, Markets
+from benchmarks.support.turns import compared, in_turns
 from outcry.exchange import BlockInput, Exchange
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
@@ -94,21 +95,6 @@ class Providers:
         return 1e3 * (process_time() - started)
 
 
-def _in_turns(works: Sequence[Callable[[], float]], repetitions: int) -> list[list[float]]:
-    """The times of each work. A run before each one warms the caches."""
-    times: list[list[float]] = [[] for _ in works]
-    for _ in range(repetitions):
-        for work, found in zip(works, times, strict=True):
-            work()
-            found.append(work())
-    return times
-
-
-def _row(name: str, ours: list[float], peer: str, theirs: list[float], unit: str = "µs") -> Row:
-    value, other = median(ours), median(theirs)
-    return Row(name, value, peer, other, value / other, unit, ours)
-
-
 def measure(
     positions: int = MANY, rounds: int = ROUNDS, repetitions: int = REPETITIONS
 ) -> list[Row]:
@@ -122,20 +108,20 @@ def measure(
         *(partial(few.trade, crossing(bounds), 1 + rounds // 20) for bounds in (10, 90)),
         *(partial(Markets().route, lots) for lots in (100, 5_000)),
     ]
-    plain, beside, swap, crowded, ten, ninety, small, large = _in_turns(works, repetitions)
+    plain, beside, swap, crowded, ten, ninety, small, large = in_turns(works, repetitions)
     rollups = [many.rollup() for _ in range(min(5, repetitions))]
     gc.unfreeze()
     of_ten = [(time - median(swap)) / 10 for time in ten]
     of_ninety = [(time - median(swap)) / 90 for time in ninety]
     return [
-        _row("limit order inside a pool's spread", beside, "without a pool", plain),
-        _row("swap that crosses no bound", swap, "aim", [SWAP_AIM_US]),
-        _row("swap, in limit orders", swap, "a limit order", plain),
-        _row(f"swap, {positions:,} positions", crowded, f"{FEW} positions", swap),
-        _row("each of 90 bounds crossed", of_ninety, "each of 10", of_ten),
-        _row(f"rollup block, {positions:,} positions", rollups, "aim", [ROLLUP_AIM_MS], "ms"),
-        _row(f"route among {MARKETS} markets, 100 USD", small, "aim", [ROUTE_AIM_MS], "ms"),
-        _row(f"route among {MARKETS} markets, 5,000 USD", large, "aim", [ROUTE_AIM_MS], "ms"),
+        compared("limit order inside a pool's spread", beside, "without a pool", plain),
+        compared("swap that crosses no bound", swap, "aim", [SWAP_AIM_US]),
+        compared("swap, in limit orders", swap, "a limit order", plain),
+        compared(f"swap, {positions:,} positions", crowded, f"{FEW} positions", swap),
+        compared("each of 90 bounds crossed", of_ninety, "each of 10", of_ten),
+        compared(f"rollup block, {positions:,} positions", rollups, "aim", [ROLLUP_AIM_MS], "ms"),
+        compared(f"route among {MARKETS} markets, 100 USD", small, "aim", [ROUTE_AIM_MS], "ms"),
+        compared(f"route among {MARKETS} markets, 5,000 USD", large, "aim", [ROUTE_AIM_MS], "ms"),
     ]
 
 

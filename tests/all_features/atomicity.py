@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
-from outcry.exchange.types.actions import Side, Together
+from outcry.exchange.types.actions import Action, Side, Together
 from outcry.exchange.types.events import (
     ActionRejected,
     Armed,
@@ -17,6 +17,7 @@ from outcry.exchange.types.events import (
 )
 from outcry.features.amm.types.actions import Convert, FlashLoan
 from outcry.features.amm.types.events import Converted, FlashLoanRepaid
+from outcry.features.marketplace.types.actions import BuyItem
 from tests.all_features.findings import require
 
 
@@ -24,7 +25,7 @@ def check_atomicity(exchange: Exchange, block: BlockInput, result: BlockResult) 
     """Errors: `Violation`."""
     for item in block.transactions:
         actions = item.actions if isinstance(item, Admitted) else ()
-        if any(isinstance(action, Together | Convert) for action in actions):
+        if any(isinstance(action, Together | Convert | BuyItem) for action in actions):
             _check_envelope(exchange, item, result.events)
 
 
@@ -43,12 +44,19 @@ def _check_envelope(exchange: Exchange, item: Admitted, events: Sequence[Event])
         lent = sum(one.units for one in item.actions if type(one) is FlashLoan)
         repaid = sum(one.units for one in own if type(one) is FlashLoanRepaid)
         require(lent == repaid, f"a group has borrowed {lent} units, and repaid {repaid}")
-    done = [one for at, one in enumerate(item.actions) if at not in refused]
+    done = [_conversion_of(one) for at, one in enumerate(item.actions) if at not in refused]
     ends = [at for at, kind in enumerate(kinds) if kind is Converted]
     for action, end in zip((one for one in done if isinstance(one, Convert)), ends, strict=True):
         orders = [one.order for one in own[:end] if type(one) is Placed][-len(action.markets) :]
         fills = [one for one in events if type(one) is Filled and one.taker in orders]
         _check_conversion(exchange, action, own[end], fills)
+
+
+def _conversion_of(action: Action) -> Action:
+    """The conversion with which a purchase pays, if any; otherwise the action itself."""
+    if isinstance(action, BuyItem) and (route := action.route):
+        return Convert(route.token, route.markets, route.give, 1, is_exact_output=True)
+    return action
 
 
 def _check_conversion(

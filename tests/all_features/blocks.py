@@ -26,6 +26,7 @@ from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
+from tests.all_features.shop_actions import review_keys
 from tests.all_features.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within
@@ -73,9 +74,8 @@ class Blocks:
         if height == 1:
             places = list(range(len(powers)))
         reports = self._observations(places), epoch, version, self._prices(places, time_ms)
-        block = BlockInput(
-            height, time_ms, transactions, *reports, Verdicts(), reports=trials(draw, places)
-        )
+        found = *trials(draw, places), *review_keys(draw)
+        block = BlockInput(height, time_ms, transactions, *reports, Verdicts(), reports=found)
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))
         return block
@@ -88,6 +88,8 @@ class Blocks:
 
     def _pause_ms(self) -> int:
         draw = self._draw
+        if self._scenario.topics[0] == "shop" and draw.chance(0.025):
+            return draw.one(3, 14, 30) * DAY_MS
         if draw.chance(0.005):
             return draw.one(4_000, 15_000, DAY_MS, 31 * DAY_MS, 10_000 * DAY_MS)
         return draw.one(0, 1, 300, 1_000, 1_000, 1_000, 1_000, 2_500)

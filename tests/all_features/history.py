@@ -29,6 +29,7 @@ from tests.exchange.world import NETWORK, restored
 
 SNAPSHOT_BLOCKS = 60  # on average between two snapshots, from each of which a twin is restored
 TWIN_BLOCKS = 8  # that a twin executes, too, before the snapshots of both are compared
+BEACON_BLOCKS = 7
 PAUSED_BLOCKS = 15  # then a pause ends with the next epoch
 SENTENCE_CHARS_MAX = 300
 
@@ -91,6 +92,7 @@ class History:
     def _step(self) -> None:
         exchange, self._check = self._exchange, "generator"
         self._resolve_pauses()
+        self._give_beacon()
         self.block = block = self._blocks.next()
         version, consumed, self._check = exchange.version, exchange.inbox.next_index, "execution"
         result, steps = execute(exchange, block)
@@ -125,6 +127,11 @@ class History:
         """End old pauses as a resolution does: random votes seldom reach four fifths."""
         for exchange in filter(None, (self._exchange, self._twin)):
             exchange.pauses.end_with_epoch(exchange.height - PAUSED_BLOCKS)
+
+    def _give_beacon(self) -> None:
+        for exchange in filter(None, (self._exchange, self._twin)):
+            if exchange.height % BEACON_BLOCKS == 0:
+                exchange.hear_beacon(exchange.root)
 
     def _follow_with_twin(self, block: BlockInput, result: BlockResult) -> None:
         """Let a twin do the same; now and then audit everything, and restore another twin."""

@@ -27,6 +27,7 @@ from outcry.exchange.types.genesis import PPM, margin_token
 from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved, PoolTransfer
 from outcry.features.leases.types import Leased
 from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
+from outcry.features.marketplace.types import events as shop
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.features.perpetuals.rules.margin import SCALE
 from outcry.features.perpetuals.types.events import (
@@ -48,6 +49,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require
 from tests.all_features.mandates import ANY, Mandates
 from tests.all_features.pool_ledger import PoolLedger
+from tests.all_features.shop_ledger import ShopLedger
 
 NO_SOURCE = bytes(32)
 WALLET, STAKE, MARGIN, POSITION = "wallet", "stake", "margin", "position"
@@ -92,6 +94,7 @@ class Ledger:
         self.balances = held_in(exchange)
         self.supply = [0] * len(genesis.tokens)
         self.liquidity = PoolLedger(exchange, self.mandates)
+        self.shop = ShopLedger(exchange, self.mandates)
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
         self.funding: Counter[tuple[bytes, int]] = Counter()
@@ -115,6 +118,7 @@ class Ledger:
                     raise Violation(f"{type(event).__name__}: {violation}") from None
         require(not any(self.unbooked.values()), "positions have changed otherwise than by trades")
         self.unbooked.clear()
+        self.shop.end_block()
         if self.exchange.staking not in self.exchange.pauses.features:  # else they wait
             self.verdicts = []
         booked, self.balances = self.balances, held_in(self.exchange)
@@ -314,12 +318,23 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     if owner_of(event.recipient) == owner_of(event.account):
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
-    if event.source != NO_SOURCE or not returns:
+    if not ledger.shop.allows(event) and (event.source != NO_SOURCE or not returns):
         ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.move(event.account, event.recipient, event.token, event.units)
 
 
 rule(Isolated)(lambda ledger, event: ledger.isolated.add(event.subaccount))
+
+
+@rule(shop.CommissionPaid)
+def _commission_paid(ledger: Ledger, event: shop.CommissionPaid) -> None:
+    ledger.shop.book(event)
+    ledger.add(ledger.shop.address, WALLET, event.token, -event.units)
+
+
+rule(shop.ListingSet, shop.DelistingVoted, shop.ArbiterSet, shop.PurchaseChanged)(
+    lambda ledger, event: ledger.shop.book(event)
+)
 
 
 @rule(PoolTransfer)

@@ -26,6 +26,8 @@ from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subacco
 from outcry.features.amm.types import actions as amm
 from outcry.features.leases.types import Lease
 from outcry.features.loans.types import actions as loans
+from outcry.features.marketplace.types import actions as shop
+from outcry.features.marketplace.types.terms import escrow_address
 from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.staking.types.actions import Join, TopUp
@@ -194,6 +196,8 @@ class Mandates:
                 yield ("stake",), units
             case ProposeToken() if staking := genesis.staking:
                 yield ("pay", staking.token, burn_address(self._network)), staking.stake_min // 10
+            case shop.ShopAction():
+                yield from _allowed_in_shop(action, escrow_address(self._network))
             case Lease():
                 rent = action.size * action.epochs * genesis.storage.units_per_gib
                 yield ("lease", action.cid), -(-rent // 2**30)
@@ -225,6 +229,18 @@ def _allowed_in_pools(action: core.Action) -> Iterator[tuple[Purpose, int]]:
             yield from ((("trade", market, ANY, 0), ALL) for market in action.markets)
             if isinstance(action, amm.ConvertAndPay):
                 yield ("pay", ANY, action.to), action.get if action.is_exact_output else ALL
+
+
+def _allowed_in_shop(action: shop.ShopAction, escrow: bytes) -> Iterator[tuple[Purpose, int]]:
+    """The deposit of an appeal is checked in `shop_ledger`."""
+    if isinstance(action, shop.PurchaseStep):
+        yield (action.verb, action.purchase), 1
+    if isinstance(action, shop.AppealRuling):
+        yield ("pay", ANY, escrow), ALL
+    if isinstance(action, shop.BuyItem):
+        yield ("pay", action.token, escrow), action.total_max
+        for market in action.route.markets if action.route else ():
+            yield ("trade", market, ANY, 0), ALL
 
 
 @cache

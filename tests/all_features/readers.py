@@ -153,13 +153,13 @@ class RollupReader:
         require(self._balances.apply(rollup.changes) == rollup.balance_root, "its root is wrong")
         for (owner, _, token, units), count in self._waiting.items():
             missing[owner, token] += units * count
-        for (address, token), units in ledger.liquidity.claims().items():
+        for (address, token), units in (ledger.liquidity.claims() + ledger.shop.claims()).items():
             missing[ledger.mandates.owner_of(address), token] += units
         nobodys = ledger.fee_collector, ledger.pool, ledger.reserve, ledger.insurance
         for account in ledger.exchange.accounts.by_index:
             address, (payee, units) = account.address, self._balances.leaf(account.index)
             owner = ledger.mandates.owner_of(address)
-            if address not in (*nobodys, ledger.liquidity.address):
+            if address not in (*nobodys, ledger.liquidity.address, ledger.shop.address):
                 require(payee in (address, owner), f"another one can take {address.hex()}")
                 for token, held in zip_longest(range(len(ledger.supply)), units, fillvalue=0):
                     missing[owner, token] += ledger.owned(address, token) - held

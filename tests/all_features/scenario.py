@@ -37,7 +37,7 @@ OWNERS = (*(validator.evm for validator in VALIDATORS), b"\x01" * 20, b"\x02" * 
 
 TOPICS = (
     "orders", "triggers", "parents", "auctions", "offers", "margin", "listings", "liquidity",
-    "money", "staking", "people", "notes", "loans", "resolutions",
+    "shop", "money", "staking", "people", "notes", "loans", "resolutions",
 )  # fmt: skip
 """The groups of actions. Consecutive seeds take turns in having each as their main topic."""
 
@@ -47,7 +47,7 @@ COMPANIONS = dict.fromkeys(("parents", "listings", "margin", "liquidity"), ("tri
 LIMITS = re.compile(
     r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED)_ITEMS_MAX"
     r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|IMPACT_ORDERS_MAX"
-    r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX"
+    r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX|(PURCHASES|ARBITERS)_ITEMS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -116,7 +116,7 @@ def scenario_of(seed: int) -> Scenario:
     genesis = _genesis(rng, main)
     usual = tuple(10 ** (token.decimals + 6) for token in genesis.tokens)
     focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
-    focus["liquidity"] = "spot"
+    focus["liquidity"] = focus["shop"] = "spot"
     has_small_limits = rng.random() < 0.3
     return Scenario(
         seed=seed,

@@ -26,6 +26,7 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.features.amm.types.terms import pools_address
+from outcry.features.marketplace.types.terms import escrow_address
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.scenario import AUCTION_MARKET, OWNERS, TOKENS, Scenario
@@ -42,6 +43,7 @@ ADDRESSES = (
         for of in (fee_collector_address, insurance_address, pool_address, reserve_address)
     ),
     pools_address(NETWORK),
+    escrow_address(NETWORK),
     VAULT,
     b"\x57" * 20,
 )

@@ -14,6 +14,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits, publication
 from tests.exchange.staking.staking_world import FUNDS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, buy, codes, sell
+from tests.features.marketplace.rules.world import STAGES, Shop
 
 SILENCE_S = 1_000
 
@@ -56,6 +57,10 @@ class WithPools(Settled):
 
     def make_exchange(self, **changes):
         return super().make_exchange(tokens=[Token("BASE", 6, 1), Token("QUOTE", 6, 1)], **changes)
+
+
+class WithShop(Settled, Shop):
+    pass
 
 
 def pay_everybody(world):
@@ -126,3 +131,20 @@ def test_providers_and_sponsors_get_what_they_had_in_a_pool_and_the_vault_ends_e
     for provider in (wide, narrow):
         removed = [world.balance(provider, token)[0] for token in (BASE, QUOTE)]
         assert held(bench, provider.address) == removed != [FUNDS, FUNDS]
+
+
+@pytest.mark.long
+def test_an_escrow_in_any_state_leaves_the_vault_with_buyer_or_seller_or_half_each(make_bench):
+    bench = make_bench(silence_s=SILENCE_S)
+    bench.fund()
+    world = WithShop(bench)
+    for place, stage in reversed(list(enumerate(STAGES))):
+        world.do(world.seller, world.offer(1, shipping=[2 * 3**place]))  # no two sums are alike
+        world.reach(stage)
+    world.begin()
+    assert pay_everybody(world) == {"exit"}
+    assert held(bench, bench.deployment.vault_bytes) == [0, 0]
+    shipped, disputes = 10_018, 10_054 + 10_162 + 10_486 + 11_458
+    gains = [held(bench, one.address)[QUOTE] - FUNDS for one in (world.seller, world.buyer)]
+    assert gains == [shipped + disputes // 2, -shipped - disputes // 2]
+    assert held(bench, world.first.address) == [FUNDS, FUNDS]
