@@ -36,6 +36,9 @@ class Authority(Protocol):
     def may_speak(self, account: bytes, key: bytes, time_ms: int) -> bool:
         """Whether the account's owner had given the key the scope to chat at that time."""
 
+    def missing_claim(self, room: str, account: bytes, time_ms: int) -> str:
+        """The claim that the room requires and the account lacked at that time; empty if none."""
+
     def look_again(self, account: bytes, key: bytes) -> None:
         """A block has changed what a key may do: answers that were remembered are out of date."""
 

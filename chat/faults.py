@@ -17,6 +17,7 @@ RemoteFault
     TooOld             E814  the message is older than all that the room stores
     MessageGone        E815  the message was taken back, or its time is over
     NotModerator       E816  only the room's owner and moderators may decide this
+    RoomRestricted     E327  the room requires a claim
     BadStamp           E830  a sealed message lacks the work that it costs
     NotPermitted       E831  the account may not do this in the private group
     UnknownGroup       E832  this device does not belong to the private group
@@ -147,6 +148,12 @@ class MessageGone(ChatFault, code="E815"):
     """The message was taken back by its author, or its time is over."""
 
     advice = "no action is needed"
+
+
+class RoomRestricted(ChatFault, code="E327"):
+    """The room requires a claim that the author's owner does not have."""
+
+    advice = "get one with outcry credential show"
 
 
 class NotModerator(ChatFault, code="E816"):

@@ -457,7 +457,7 @@ class ChatService:
     # ---- helpers -------------------------------------------------------------------------------
 
     def _check_authority(self, room: Room, entry: Entry) -> None:
-        """Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`."""
+        """Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`, `RoomRestricted`."""
         if entry.is_private:
             return
         if not self._authority.may_speak(entry.author, entry.key, entry.time_ms):
@@ -469,6 +469,10 @@ class ChatService:
             raise faults.NotModerator(room.name)
         if entry.time_ms < self._authority.rules(room.name).opened_ms:
             raise faults.TooOld("the message is older than the room")
+        place = room.name, entry.author, entry.time_ms
+        missing = self._authority.missing_claim(*place)
+        if missing and entry.kind is not Kind.RETRACT and not self._authority.may_decide(*place):
+            raise faults.RoomRestricted(f"{room.name} requires {missing}")
 
     def _placed(self, admitted: Admitted) -> Admitted:
         """A message with the room that keeps it. Errors: `UnknownRoom`."""

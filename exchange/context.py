@@ -6,9 +6,10 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, TypeVar
 
 from outcry.exchange.matching.engine import Engine
-from outcry.exchange.money.accounts import Accounts
+from outcry.exchange.money.accounts import Account, Accounts
 from outcry.exchange.money.system_accounts import fee_collector_address
 from outcry.exchange.reasons import Reasons
+from outcry.exchange.types.actions import Action, market_of
 from outcry.exchange.types.faults import UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, Market
 from outcry.exchange.types.network import ValidatorGenesis
@@ -76,6 +77,8 @@ class ExchangeContext:
         self.features: dict[type[Feature], Feature] = {}
         self.registry: ValidatorRegistry | None = None
         self.groups: GroupRules | None = None
+        self.restricted: dict[int, Callable[[Account, Action], None]] = {}
+        """The markets that are not for everybody, each with its check; see `check_access`."""
         self.act: Callable[[ActionContext], None] = _no_dispatcher
         """Executes or queues an action; set by the exchange."""
         self.look: Callable[[], None] = _no_op
@@ -109,6 +112,11 @@ class ExchangeContext:
         """Check that the network has a token with this id. Errors: `UnknownToken`."""
         if token not in self.tokens:
             raise UnknownToken(f"there is no token {token}; outcry token list shows all")
+
+    def check_access(self, account: Account, action: Action) -> None:
+        """Check that the action's market is open to an account. Errors: an `ActionFault`."""
+        if self.restricted and (market := market_of(action)) in self.restricted:
+            self.restricted[market](account, action)
 
     def size_units(self, token: int) -> int:
         """The amount of a token by which deposits in different tokens are compared."""

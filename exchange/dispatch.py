@@ -27,6 +27,7 @@ class Dispatcher:
         self._context, self._engine, self._version = context, context.engine, version
         self._commitments, self._triggers = context.the(Commitments), context.the(Triggers)
         self._owners, self._pauses = context.the(Owners), context.the(Pauses)
+        self._restricted = context.restricted
         self._handlers: dict[type[Action], Handler] = {
             action: feature.act
             for feature in context.features.values()
@@ -85,12 +86,20 @@ class Dispatcher:
         self._engine.touched.add(request.account)
         self._act(request.account, request.action, request.source, request.position, request.waited)
 
+    def _may_be_restricted(self, action: Action) -> bool:
+        """False for the commonest actions in other markets, at the cost of one look-up."""
+        if type(action) is Place or type(action) is Cancel:
+            return action.market in self._restricted
+        return True
+
     def _act(
         self, account: Account, action: Action, source: bytes, position: int, waited: int = 0
     ) -> None:
         if self._pauses.in_force:
             self._pauses.check(account, action)
         closed, kind = self._commitments.closed, type(action)
+        if self._restricted and not waited and self._may_be_restricted(action):
+            self._context.check_access(account, action)
         if closed and self._commitments.delay(ActionContext(account, action, source, position)):
             return
         if kind is Place:

@@ -86,6 +86,7 @@ def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> 
         action = item.actions[position]
         try:
             pauses.check(account, action)
+            context.check_access(account, action)
             if groups and groups.covers(action):
                 groups.rehearse(trial, action)
             else:

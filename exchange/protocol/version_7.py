@@ -4,7 +4,7 @@ from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
-from outcry.features.credentials.rules import Credentials
+from outcry.features.credentials.rules import Credentials, Restrictions
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.pricing.rules import Pricing
 from outcry.features.tokens.rules.admission import Tokens
@@ -24,6 +24,7 @@ RULES: Final = Rules(
         PerpetualListings,
         Pricing,
         Credentials,
+        Restrictions,
         Marketplace,
     ),
 )

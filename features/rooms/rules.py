@@ -83,6 +83,10 @@ class Rooms(Feature):
     def __len__(self) -> int:
         return len(self._open)
 
+    def get(self, name: str) -> Room | None:
+        """The open room of this name."""
+        return self._open.get(name)
+
     def all(self) -> list[Room]:
         """The oldest first."""
         return list(self._open.values())

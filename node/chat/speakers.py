@@ -39,6 +39,8 @@ class Speakers:
         self._rules = dict.fromkeys((*markets, *LANES), RoomRules())
         self._markets = 0  # whose rooms were opened
         self._newest: OrderedDict[tuple[bytes, bytes], KeyRow] = OrderedDict()
+        self.restriction: Callable[[str, bytes, int], str] | None = None
+        """Answers `missing_claim`; set by the feature that restricts rooms."""
         self._discussions: Callable[[str], DiscussionState] | None = None
 
     @property
@@ -88,6 +90,10 @@ class Speakers:
             if len(self._newest) > KEYS_ITEMS_MAX:
                 self._newest.popitem(last=False)
         return row
+
+    def missing_claim(self, room: str, account: bytes, time_ms: int) -> str:
+        """See `Authority.missing_claim`."""
+        return "" if self.restriction is None else self.restriction(room, account, time_ms)
 
     def look_again(self, account: bytes, key: bytes) -> None:
         """See `Authority.look_again`."""

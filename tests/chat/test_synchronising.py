@@ -157,6 +157,14 @@ def test_a_page_with_forged_messages_brings_the_good_ones(make_node, authors):
     assert source.texts() == []
 
 
+def test_a_peer_cannot_bring_a_message_past_the_requirement_of_a_room(make_node, author):
+    node = make_node()
+    node.chain.missing_claim = lambda _room, _account, time_ms: "a claim" * (time_ms >= NOW_MS)
+    wires = [author.wire("in time", NOW_MS - 1), author.wire("late", NOW_MS)]
+    node.chat.absorb(codec.encode(SyncResponse(NETWORK, ROOM, wires, None)), LATER_MS, NOW_MS)
+    assert node.texts() == ["in time"]
+
+
 def test_a_hostile_page_cannot_fill_the_room_for_one_account(make_node, author, monkeypatch):
     monkeypatch.setattr(retention, "MESSAGE_BOUNDS", MESSAGE_BOUNDS._replace(per_minute=4))
     node = make_node()

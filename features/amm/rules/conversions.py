@@ -108,7 +108,7 @@ class Conversions(Feature):
         """Check all but the funds for a conversion; its orders. Changes nothing.
 
         Errors: `UnknownRecipient`, `UnknownMarket`, `InvalidRoute`, `ActionPaused`, `MarketHalted`,
-            `TooManySteps`, `NotFillable`, `SlippageExceeded`.
+            `TooManySteps`, `NotFillable`, `SlippageExceeded`, `ClaimMissing`.
         """
         if isinstance(action, ConvertAndPay):
             payee(self.context, account, action.to)
@@ -139,6 +139,7 @@ class Conversions(Feature):
                 raise InvalidRoute(f"{book.symbol} does not continue the route, or is in it twice")
             hop = _Hop(account, book, token, _ppm_max(action))
             self.context.the(Pauses).check(account, hop.order(1))
+            self.context.check_access(account, hop.order(1))
             if book.is_calling:
                 raise MarketHalted(f"{book.symbol} waits for an auction; convert after it")
             hops.append(hop)

@@ -50,6 +50,7 @@ async def read_liquidity_pool(
 async def list_depths(call: Call[DepthsQuery, Nothing]) -> responses.MarketDepths:
     """The depths of several markets after one block. Errors: `UnknownMarket`, `NoLiquidityPool`."""
     exchange, markets = call.node.exchange, set(map(int, call.parameters.markets.split(",")))
+    markets.difference_update(exchange.context.restricted)  # most could not take such a route
     pools = _amm(exchange).pools
     async with call.services.allowance.computing_depth(call.client):
         depths = [

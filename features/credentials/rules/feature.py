@@ -12,6 +12,7 @@ from functools import partial
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
@@ -50,13 +51,13 @@ from outcry.primitives.sections import Form
 ISSUERS_ITEMS_MAX: Final = 64  # one more: refused with E196
 SHOWINGS_ITEMS_MAX: Final = 256  # that wait; one more: refused with E326
 SHOWING_MS_MAX: Final = 3_600_000  # then it expires
-CLAIMS_PER_OWNER_ITEMS_MAX: Final = 4  # one more ends the oldest
+CLAIMS_PER_OWNER_ITEMS_MAX: Final = 4  # one more replaces the first to end
 
 
 class CredentialsRecord(Record):
-    """The stored `Credentials`. `admitted` and `shown` count all issuers and showings so far."""
+    """The stored `Credentials`. `removed_ms` is by issuer; `shown` counts all showings."""
 
-    admitted: Unsigned
+    removed_ms: list[tuple[Unsigned, Unsigned]]
     issuers: list[tuple[Unsigned, Issuer]]
     votes: list[tuple[Bytes20, AdmitIssuer | RemoveIssuer]]
     shown: Unsigned
@@ -75,20 +76,27 @@ class Credentials(StakedFeature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self._resolutions = context.the(Resolutions)
-        self._admitted = self._shown = 0
+        self._shown = 0
+        self._removed_ms: dict[int, int] = {}
         self.issuers: dict[int, Issuer] = {}
         self.showings: dict[bytes, Showing] = {}
         self._undecided: dict[int, Showing] = {}
         self._claims: dict[bytes, list[Claim]] = {}
 
-    def claims(self, owner: bytes) -> list[Claim]:
-        """An owner's valid claims, oldest first."""
-        now_ms, claims = self.context.time_ms, self._claims.get(owner, ())
-        return [one for one in claims if one.issuer in self.issuers and now_ms < one.until_ms]
+    def claims(self, account: Account, time_ms: int) -> list[Claim]:
+        """The claims of an account's owner that had not ended at a time.
+
+        Ended ones stay in the state, because nodes check old chat messages against them.
+        """
+        claims = self._claims.get(account.owner.address, ())
+        return [claim for claim in claims if time_ms < self._end_ms(claim)]
+
+    def _end_ms(self, claim: Claim) -> int:
+        return min(claim.until_ms, self._removed_ms.get(claim.issuer, NEVER))
 
     def check(self, account: Account, required: ClaimRequirement) -> None:
         """Check that one claim of an account's owner shows all of this. Errors: `ClaimMissing`."""
-        if not any(claim.meets(required) for claim in self.claims(account.owner.address)):
+        if not any(claim.meets(required) for claim in self.claims(account, self.context.time_ms)):
             raise ClaimMissing(f"this requires {required.text()}; {ClaimMissing.advice}")
 
     def check_issuer(self, number: int) -> None:
@@ -130,16 +138,17 @@ class Credentials(StakedFeature):
         emit, vote = self.context.engine.emit, (request.source, request.account.address)
         if isinstance(motion, RemoveIssuer):
             del self.issuers[motion.issuer]
+            self._removed_ms[motion.issuer] = self.context.time_ms
             emit(IssuerRemoved(*vote, motion.issuer))
         else:
-            self._admitted += 1
-            self.issuers[self._admitted] = motion.issuer
-            emit(IssuerAdmitted(*vote, self._admitted))
+            number = len(self.issuers) + len(self._removed_ms) + 1
+            self.issuers[number] = motion.issuer
+            emit(IssuerAdmitted(*vote, number))
 
     def _show(self, request: ActionContext, action: ShowCredential) -> None:
         """Let a showing wait for validators, in place of the owner's last one.
 
-        From: an envelope of any account with the scopes TRANSFER and WITHDRAW.
+        From: an envelope of any account with the scopes TRANSFER and CHAT.
         Checks: issuer, jurisdiction, day, room among those that wait, the fee.
         Effects: those of `Pricing.charge`, `CredentialShown`.
         Errors: `UnknownIssuer`, `ShowingRefused`, `ShowingsFull`, those of `Pricing.charge`.
@@ -176,7 +185,7 @@ class Credentials(StakedFeature):
             self._undecided.pop(showing.number, None)
 
     def hear_report(self, validator: int, report: ValidatorReport) -> None:
-        """Count a validator's newest report on a showing. Effects: `ShowingChecked` if it is new."""
+        """Count a validator's report on a showing. Effects: `ShowingChecked` if it is new."""
         if not isinstance(report, ShowingReport):
             return
         inbox, showing = self.context.the(Inbox), self._undecided.get(report.showing)
@@ -196,18 +205,13 @@ class Credentials(StakedFeature):
     def _grant(self, owner: bytes, claim: Claim) -> None:
         """Add a claim, in place of one that shows the same."""
         shown = claim.issuer, claim.age, claim.country
-        others = [one for one in self.claims(owner) if (one.issuer, one.age, one.country) != shown]
+        claims = sorted(self._claims.get(owner, ()), key=self._end_ms)
+        others = [one for one in claims if (one.issuer, one.age, one.country) != shown]
         self._claims[owner] = [*others, claim][-CLAIMS_PER_OWNER_ITEMS_MAX:]
-
-    def leave(self, account: Account, _source: bytes) -> None:
-        """Forget the claims and the showing of an owner who leaves."""
-        self._claims.pop(account.address, None)
-        if (showing := self.showings.pop(account.address, None)) is not None:
-            self._undecided.pop(showing.number, None)
 
     def record(self) -> CredentialsRecord:
         return CredentialsRecord(
-            self._admitted,
+            list(self._removed_ms.items()),
             list(self.issuers.items()),
             [*self._resolutions.votes_for(AdmitIssuer), *self._resolutions.votes_for(RemoveIssuer)],
             self._shown,
@@ -216,7 +220,7 @@ class Credentials(StakedFeature):
         )
 
     def restore(self, record: CredentialsRecord) -> None:
-        self._admitted, self._shown = record.admitted, record.shown
+        self._removed_ms, self._shown = dict(record.removed_ms), record.shown
         self.issuers, self._claims = dict(record.issuers), dict(record.claims)
         self._resolutions.restore_votes(record.votes)
         for showing in record.showings:

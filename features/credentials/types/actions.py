@@ -8,6 +8,7 @@ import msgspec
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.scopes import Scope
+from outcry.features.amm.types.actions import OpenMarketWithPoolFee
 from outcry.features.credentials.types.requirements import (
     COUNTRIES_ITEMS_MAX,
     Age,
@@ -115,7 +116,7 @@ class Claim(Record):
 class ShowCredential(Action, tag=122):
     """Pay up to `fee_max` units of the stake token to have validators check the file `proof`."""
 
-    scope = Scope.TRANSFER | Scope.WITHDRAW
+    scope = Scope.TRANSFER | Scope.CHAT
 
     claim: Claim
     proof: BinaryCid
@@ -127,7 +128,7 @@ class OpenRestrictedMarket(Action, tag=123):
 
     scope = OpenMarket.scope
 
-    opening: OpenMarket
+    opening: OpenMarket | OpenMarketWithPoolFee
     requirement: ClaimRequirement
 
 

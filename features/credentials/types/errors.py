@@ -1,6 +1,7 @@
 """The errors of credentials."""
 
 from outcry.exchange.types.faults.orders import ActionFault
+from outcry.primitives.faults import LocalFault
 
 
 class ClaimMissing(ActionFault, code="E323"):
@@ -25,3 +26,27 @@ class ShowingsFull(ActionFault, code="E326"):
     """Too many showings wait for validators."""
 
     advice = "repeat this in some minutes"
+
+
+class RoomExists(ActionFault, code="E328"):
+    """Only a new room can require a claim."""
+
+    advice = "open a room with another name"
+
+
+class NoCredentials(ActionFault, code="E329"):
+    """Credentials need a network with staking, and version 7 of the protocol."""
+
+    advice = "ask the operators for an upgrade, or use another network"
+
+
+class AnonCredsMissing(LocalFault, code="E330"):
+    """The package anoncreds is not installed."""
+
+    advice = "install it with: pip install 'outcry[credentials]'"
+
+
+class CredentialUnusable(LocalFault, code="E331"):
+    """A file or a value does not fit this step of issuing or showing a credential."""
+
+    advice = "compare your steps with docs/trading/credentials.md"

@@ -4,8 +4,9 @@ from typing import Annotated, Literal
 
 import msgspec
 
+from outcry.answers.parameters import AccountQuery
 from outcry.answers.queries import Query
-from outcry.answers.texts import Hex20, Number, one_of
+from outcry.answers.texts import Number, one_of
 from outcry.features.credentials.types.requirements import ClaimRequirementView
 
 ShowingState = Literal["waiting", "accepted", "refused", "expired"]
@@ -21,9 +22,10 @@ class IssuerView(msgspec.Struct, frozen=True):
 
 
 class IssuersView(msgspec.Struct, frozen=True):
-    """All admitted issuers, oldest first."""
+    """All admitted issuers, oldest first. Credentials are available with staking and version 7."""
 
     issuers: list[IssuerView]
+    is_available: bool
 
 
 class OwnerClaimView(msgspec.Struct, frozen=True):
@@ -60,14 +62,10 @@ class RestrictionsView(msgspec.Struct, frozen=True):
     rooms: dict[str, ClaimRequirementView]
 
 
-class OfHolder(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Any account of an owner."""
-
-    address: Hex20
-
-
 ISSUERS = Query("/v1/credentials/issuers", "The issuers of credentials", IssuersView)
-CLAIMS = Query("/v1/accounts/{address}/credentials", "An owner's claims", OwnerClaimsView, OfHolder)
+CLAIMS = Query(
+    "/v1/accounts/{address}/credentials", "An owner's claims", OwnerClaimsView, AccountQuery
+)
 RESTRICTIONS = Query(
     "/v1/credentials/restrictions", "Markets and rooms that require a claim", RestrictionsView
 )
