@@ -133,6 +133,11 @@ class WorkerPool:
         return turn
 
 
+def worker_environment() -> dict[str, str]:
+    """The node's environment without its passphrases."""
+    return {name: value for name, value in os.environ.items() if "PASSPHRASE" not in name}
+
+
 @asynccontextmanager
 async def _started(job: Job) -> AsyncIterator[trio.Process]:
     """A worker's process, which gets neither passphrases nor the signals of the node's terminal.
@@ -143,7 +148,7 @@ async def _started(job: Job) -> AsyncIterator[trio.Process]:
         job.command,
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
-        env={name: value for name, value in os.environ.items() if "PASSPHRASE" not in name},
+        env=worker_environment(),
         start_new_session=True,
     )
     try:

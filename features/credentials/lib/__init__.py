@@ -1,0 +1,1 @@
+"""Issuing, showing and checking AnonCreds credentials, all outside the state machine."""
