@@ -10,6 +10,8 @@ from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.amm.types.actions import OpenMarketWithPoolFee
+from outcry.features.credentials.types.actions import OpenRestrictedMarket
+from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.listings.types import CloseMarket, MarketRefused, OpenMarket, check_terms
 from outcry.primitives.liquidity.curve import SPACINGS
 
@@ -26,9 +28,10 @@ class ListingsTrader(TraderNamespace):
         maker_percent: Amount | None = None,
         taker_percent: Amount | None = None,
         pool_fee_percent: Amount | None = None,
+        requirement: ClaimRequirement | None = None,
     ) -> Submission:
-        """Open a market, such as XOM-USD. Errors: `MarketRefused`; `InsufficientFunds` for the
-        bond.
+        """Open a market, such as XOM-USD; with a `requirement`, only for owners with such a claim.
+        Errors: `MarketRefused`; `InsufficientFunds` for the bond.
         """
         await self._client.markets()
         symbol, tokens = market_symbol(market), self._client.known_tokens
@@ -61,15 +64,21 @@ class ListingsTrader(TraderNamespace):
                 f"{self._client.stake_text(free)} are "
                 "free; deposit more"
             )
-        if pool_fee_percent is None:
-            return await self._client.batch([action])
-        if (fee_ppm := amounts.ppm(pool_fee_percent)) not in SPACINGS:
-            raise MarketRefused("no pool has this fee; choose 0.01%, 0.05%, 0.3% or 1%")
-        return await self._client.batch([OpenMarketWithPoolFee(action, fee_ppm)])
+        opening = action if pool_fee_percent is None else _with_pool_fee(action, pool_fee_percent)
+        if requirement is not None:
+            return await self._client.batch([OpenRestrictedMarket(opening, requirement)])
+        return await self._client.batch([opening])
 
     async def close_market(self, market: str) -> Submission:
         """Close a market that anyone has opened: cancel its orders, and release its bond."""
         return await self._client.batch([CloseMarket(self._client.grid(market).market)])
+
+
+def _with_pool_fee(action: OpenMarket, percent: Amount) -> OpenMarketWithPoolFee:
+    """The opening with a pool's fee. Errors: `MarketRefused`."""
+    if (fee_ppm := amounts.ppm(percent)) not in SPACINGS:
+        raise MarketRefused("no pool has this fee; choose 0.01%, 0.05%, 0.3% or 1%")
+    return OpenMarketWithPoolFee(action, fee_ppm)
 
 
 def _ppm(percent: Amount | None, usual: int) -> int:

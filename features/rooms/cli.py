@@ -9,6 +9,7 @@ from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
 from outcry.cli._options import span
 from outcry.cli._output import person, print_json, print_table, who_text
 from outcry.cli.registry import Command, Heading
+from outcry.features.credentials.cli.options import RequireOption, requirement_of
 
 if TYPE_CHECKING:
     from outcry.client import RoomView, Submission, Trader, Viewer
@@ -103,9 +104,11 @@ def open_room(
             help="Name or address of a moderator; repeat it for more, up to 16.",
         ),
     ] = None,
+    require: RequireOption = None,
 ) -> None:
     """Open a room. A tenth of a validator's minimum stake is reserved until you close it."""
     slow_s, keep_hours = span(slow or "0"), _hours(keep or "0")
+    requirement = requirement_of(require)
 
     async def work(trader: "Trader") -> "Submission":
         if await _find(trader, name) is not None:
@@ -115,7 +118,12 @@ def open_room(
         await _check_bond(trader)
         moderators = await _accounts(trader, moderator)
         return await trader.rooms.set_room(
-            name, about or "", slow_s=slow_s, keep_hours=keep_hours, moderators=moderators
+            name,
+            about or "",
+            slow_s=slow_s,
+            keep_hours=keep_hours,
+            moderators=moderators,
+            requirement=requirement,
         )
 
     send(work, f"{_sign(name)} is open", options)

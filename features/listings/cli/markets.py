@@ -6,6 +6,7 @@ import typer
 
 from outcry.cli._connect import send
 from outcry.cli._option_groups import App, OwnerSendOptions
+from outcry.features.credentials.cli.options import RequireOption, requirement_of
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader
@@ -49,12 +50,14 @@ def open_market(
             help="Fee of the liquidity pool: 0.01, 0.05, 0.3 or 1; default: 0.3.",
         ),
     ] = None,
+    require: RequireOption = None,
 ) -> None:
     """Open a market between two tokens of the network.
 
     A bond of a validator's minimum stake is reserved until the market is closed. The default fees
     are those of the network's first market.
     """
+    requirement = requirement_of(require)
 
     async def work(trader: "Trader") -> "Submission":
         return await trader.listings.open_market(
@@ -64,6 +67,7 @@ def open_market(
             maker_percent=maker,
             taker_percent=taker,
             pool_fee_percent=pool_fee,
+            requirement=requirement,
         )
 
     done = f"{market.upper()} is open"

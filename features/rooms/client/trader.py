@@ -4,6 +4,8 @@ from collections.abc import Iterable
 
 from outcry.client.envelopes.submission import Submission
 from outcry.client.namespace import TraderNamespace
+from outcry.features.credentials.types.actions import OpenRestrictedRoom
+from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.rooms.client.viewer import RoomsViewer
 from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, CloseRoom, SetRoom
 
@@ -19,10 +21,11 @@ class RoomsTrader(RoomsViewer, TraderNamespace):
         slow_s: float = 0,
         keep_hours: int = 0,
         moderators: Iterable[bytes] = (),
+        requirement: ClaimRequirement | None = None,
     ) -> Submission:
         """Open a community room, `#name` in the chat, or change all settings of your own. `slow_s`
         is the time between two messages of an account. Nodes delete messages after `keep_hours`,
-        unless that is 0.
+        unless that is 0. A new room can have a `requirement` for writers, which never changes.
         """
         name = self._room(name)
         action = SetRoom(name, about, round(slow_s * 1_000), keep_hours, list(moderators))
@@ -32,6 +35,8 @@ class RoomsTrader(RoomsViewer, TraderNamespace):
             f"{ABOUT_CHARS_MAX} characters, with up to {MODERATORS_ITEMS_MAX} moderators, a pause "
             "of up to an hour, and messages kept for up to ten years",
         )
+        if requirement is not None:
+            return await self._client.batch([OpenRestrictedRoom(action, requirement)])
         return await self._client.batch([action])
 
     async def close_room(self, name: str) -> Submission:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from outcry.features.staking.types.resolution_responses import MotionView, ResolutionsView
 
 app = App(
-    help="Vote as an operator: on tokens, markets, private payments, a new vault, or a pause.",
+    help="Vote as an operator: on tokens, markets, issuers, private payments, a move or a pause.",
     no_args_is_help=True,
     epilog="Example: outcry vote list",
 )
@@ -205,6 +205,40 @@ def list_perpetual(
 
     async def motion(trader: "Trader") -> "Action":
         return trader.tokens.perpetual_listing(asset, price_step=price_step, size_step=size_step)
+
+    _vote(motion, options)
+
+
+@app.command("issuer", epilog="Example: outcry vote issuer issuer.json")
+def admit_issuer(
+    options: OwnerOptions,
+    file: Annotated[Path, typer.Argument(metavar="FILE", help="The issuer's public file.")],
+) -> None:
+    """Vote to admit an issuer of credentials, for the jurisdictions in its file.
+
+    Operators with four fifths of the power have to give the same file. Their validators need the
+    package anoncreds: check yours with outcry doctor.
+    """
+    from outcry.features.credentials.lib.files import IssuerOffer
+    from outcry.features.credentials.types.actions import AdmitIssuer
+
+    async def motion(_trader: "Trader") -> "Action":
+        return AdmitIssuer(offer.issuer)
+
+    offer = IssuerOffer.load(file)
+    _vote(motion, options)
+
+
+@app.command("remove-issuer", epilog="Example: outcry vote remove-issuer 1")
+def remove_issuer(
+    options: OwnerOptions,
+    issuer: Annotated[int, typer.Argument(min=1, help="Its number in outcry issuer list.")],
+) -> None:
+    """Vote to remove an issuer. With four fifths of the power, all its claims end at once."""
+    from outcry.features.credentials.types.actions import RemoveIssuer
+
+    async def motion(_trader: "Trader") -> "Action":
+        return RemoveIssuer(issuer)
 
     _vote(motion, options)
 

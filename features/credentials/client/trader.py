@@ -1,0 +1,60 @@
+"""Showing a credential, and waiting for the validators' verdict."""
+
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Final
+
+import trio
+
+from outcry.client.envelopes.submission import Submission
+from outcry.client.namespace import TraderNamespace
+from outcry.exchange.money.conservation import DAY_MS
+from outcry.features.credentials.client.viewer import CredentialsViewer
+from outcry.features.credentials.lib.holder import HeldCredential
+from outcry.features.credentials.types.actions import Claim, ShowCredential
+from outcry.features.credentials.types.errors import ShowingRefused, UnknownIssuer
+from outcry.features.credentials.types.queries import OwnerClaimsView
+from outcry.features.credentials.types.requirements import AGE_YEARS_MAX
+from outcry.primitives.ipfs.cid import CID_BYTES, RAW, cid_of
+
+POLL_S: Final = 0.5
+PROOF_NAME: Final = "credential-proof"  # each showing replaces the file of the one before
+
+
+class CredentialsTrader(CredentialsViewer, TraderNamespace):
+    """Showing credentials. The trading key needs the scopes `transfer` and `chat`."""
+
+    async def show(
+        self, credential: HeldCredential, *, age: int = 0, country: bool = False
+    ) -> Submission:
+        """Pay the fee, and show in public that you are at least `age` years old, and with `country`
+        where you live. Errors: `UnknownIssuer`, `CredentialUnusable`, `AnonCredsMissing`.
+        """
+        client, issuer = self._client, credential.issuer
+        numbers = {one.fingerprint: one.number for one in await self.issuers()}
+        if (number := numbers.get(issuer.fingerprint)) is None:
+            raise UnknownIssuer(f"this key of {issuer.name} is not admitted")
+        owner = client._submitter.holder
+        day = (await self.claims_of(owner)).time_ms // DAY_MS
+        claim = Claim(number, age, credential.country if country else None, day)
+        impossible = f"no claim can show this; give an age of 0 to {AGE_YEARS_MAX}"
+        self._check(ShowCredential(claim, bytes(CID_BYTES), 0), impossible)
+        proof = await trio.to_thread.run_sync(credential.prove, client.network, owner, claim)
+        with TemporaryDirectory() as folder:
+            await trio.Path(folder, PROOF_NAME).write_bytes(proof)
+            await client.put_file(Path(folder, PROOF_NAME))
+        fee_max = await client.pricing.fee_max(client.pricing.table.showing)
+        return await client.batch([ShowCredential(claim, cid_of(proof, RAW), fee_max)])
+
+    async def wait_checked(self, seconds: float = 30) -> OwnerClaimsView:
+        """Your claims, once validators have accepted the showing that you confirmed last. If that
+        takes longer than `seconds`, its `reason` says why. Errors: `ShowingRefused`.
+        """
+        found = await self.claims_of(self._client.address)
+        with trio.move_on_after(seconds):
+            while found.showing is None or found.showing.state == "waiting":
+                await trio.sleep(POLL_S)
+                found = await self.claims_of(self._client.address)
+        if found.showing is not None and found.showing.state in ("refused", "expired"):
+            raise ShowingRefused(f"{found.showing.reason}; show the credential again")
+        return found

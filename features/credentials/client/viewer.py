@@ -1,0 +1,25 @@
+"""Queries about issuers, claims and requirements."""
+
+from outcry.client.namespace import Namespace
+from outcry.features.credentials.types import queries
+from outcry.features.credentials.types.errors import NoCredentials
+from outcry.features.credentials.types.queries import IssuerView, OwnerClaimsView, RestrictionsView
+
+
+class CredentialsViewer(Namespace):
+    """The SDK's queries about credentials. docs/trading/credentials.md has the rules."""
+
+    async def issuers(self) -> list[IssuerView]:
+        """The admitted issuers, oldest first. Errors: `NoCredentials`."""
+        found = await self._query(queries.ISSUERS)
+        if not found.is_available:
+            raise NoCredentials("credentials need staking, and version 7 of the protocol")
+        return found.issuers
+
+    async def claims_of(self, account: bytes) -> OwnerClaimsView:
+        """The valid claims of an account's owner, and the state of the newest showing."""
+        return await self._query(queries.CLAIMS, address=f"0x{account.hex()}")
+
+    async def restrictions(self) -> RestrictionsView:
+        """The markets and community rooms that require a claim."""
+        return await self._query(queries.RESTRICTIONS)
