@@ -6,7 +6,7 @@ parameters have different ids, so nothing signed for one is valid on the other.
 
 from collections.abc import Iterable
 from itertools import pairwise
-from typing import Annotated, Final
+from typing import Annotated, Final, Literal
 
 import msgspec
 
@@ -29,6 +29,7 @@ AUCTION_RATIO = 2  # or when auctions are not so many times as far apart
 BAND_PPM_MAX = 900_000  # a wider band: the genesis is refused
 HALT_MS_MAX = 3_600_000  # a longer halt: the genesis is refused
 TIERS_ITEMS_MAX = 10  # more tiers: the genesis is refused
+BUDGETS_ITEMS_MAX = 8  # more budgets: the genesis is refused
 HANDED_BACK_MAX_PPM = 500_000  # refused if traders could get back more than half of the fees
 UNBONDING_EPOCHS_MAX = 10_000  # a longer wait for a stake: the genesis is refused
 INFLATION_DEFAULT_PPM = 20_000  # of the stake tokens in the exchange, a year
@@ -167,6 +168,17 @@ class FeeRules(Record):
     fund_ppm: SharePpm = 0
 
 
+class Budget(Record):
+    """An account that gets `ppm` of the fees, out of the company's or the fund's `share`."""
+
+    name: Annotated[
+        str, msgspec.Meta(pattern=r"^[a-z][a-z ]{0,31}\Z", description="up to 32 small letters")
+    ]
+    share: Literal["company", "fund"]
+    account: Bytes20
+    ppm: Annotated[int, msgspec.Meta(ge=1, le=PPM)]
+
+
 def rates(ppm: int, discounts: Iterable[int]) -> tuple[int, ...]:
     """A market's fee by tier, from that of accounts in none on; each is rounded up."""
     return (ppm, *(ppm - ppm * discount // PPM for discount in discounts))
@@ -263,10 +275,10 @@ class ExchangeGenesis(Record):
     development chain can have another one. Only from `vault_version` 2 on can the vault pay private
     notes; their `pool` is open from the start, or when the validators resolve that.
     `pool_fees_ppm` are the fees of the liquidity pools by market, if not all have the usual one.
-    `prices` are those of paid services.
+    `service_prices` replace the usual ones, and `budgets` divide shares of the fees further.
     """
 
-    later = 5
+    later = 6
 
     chain_id: Unsigned
     tokens: Annotated[list[Token], msgspec.Meta(min_length=2, max_length=TOKENS_ITEMS_MAX)]
@@ -283,7 +295,20 @@ class ExchangeGenesis(Record):
     pool_fees_ppm: Annotated[list[Unsigned], msgspec.Meta(max_length=MARKETS_ITEMS_MAX)] | None = (
         None
     )
-    prices: ServicePrices = ServicePrices()
+    service_prices: ServicePrices | None = None
+    budgets: Annotated[list[Budget], msgspec.Meta(max_length=BUDGETS_ITEMS_MAX)] | None = None
+
+    @property
+    def prices(self) -> ServicePrices:
+        """What services cost."""
+        return self.service_prices or ServicePrices()
+
+    def share(self, name: str) -> tuple[bytes, int]:
+        """The account of the "fund" or the "company", and its part of the fees in ppm."""
+        if name == "fund":
+            return self.fees.fund, self.fees.fund_ppm
+        validators_ppm = 0 if self.staking is None else self.staking.fee_share_ppm
+        return self.fee_account, PPM - validators_ppm - self.fees.fund_ppm
 
     @property
     def pays_notes(self) -> bool:
@@ -327,11 +352,24 @@ def check_genesis(genesis: ExchangeGenesis) -> None:
     if genesis.staking is not None:
         _check_staking(genesis, genesis.staking)
     _check_fees(genesis, genesis.fees)
+    _check_services(genesis, genesis.budgets or [])
     fees = genesis.pool_fees_ppm
     if fees is not None and (len(fees) != len(genesis.markets) or set(fees) - set(SPACINGS)):
         raise InvalidGenesis(f"pool_fees_ppm needs one of {list(SPACINGS)} for each market")
     if genesis.pool is not None:
         _check_pool(genesis, genesis.pool)
+
+
+def _check_services(genesis: ExchangeGenesis, budgets: list[Budget]) -> None:
+    """Check the prices of services, and the budgets. Errors: `InvalidGenesis`."""
+    if genesis.prices.featured_min > genesis.prices.featured_max:
+        raise InvalidGenesis("the price featured_min must not be above featured_max")
+    for budget in budgets:
+        _, ppm = genesis.share(budget.share)
+        if sum(one.ppm for one in budgets if one.share == budget.share) > ppm:
+            raise InvalidGenesis(f"the budgets of the {budget.share} exceed its {ppm} ppm")
+        if budget.account in (bytes(20), genesis.fee_account, genesis.fees.fund):
+            raise InvalidGenesis(f"the budget for {budget.name} needs an account of its own")
 
 
 def _check_pool(genesis: ExchangeGenesis, terms: PoolTerms) -> None:

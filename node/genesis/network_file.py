@@ -3,8 +3,9 @@
     plan = load_network_file(Path("network.toml"))
     plan.draft, plan.tokens
 
-docs/operations/own-network.md shows one. Amounts in it are whole tokens; the tables `fees` and
-`storage`, and the `rules` of a market, have the names and units of the genesis.
+docs/operations/own-network.md shows one. Amounts in it are whole tokens; the tables `fees`,
+`storage`, `service_prices` and `budgets`, and the `rules` of a market, have the names and units of
+the genesis.
 """
 
 from collections.abc import Mapping
@@ -18,6 +19,7 @@ import msgspec
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.types import genesis
 from outcry.exchange.types.network import Name, ValidatorGenesis
+from outcry.exchange.types.service_prices import ServicePrices
 from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
@@ -144,6 +146,10 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     fees: dict[str, Any] = {}
     storage: dict[str, Any] = {}
     pool: PoolSection | None = None
+    service_prices: dict[str, Any] = {}
+    budgets: Annotated[
+        list[dict[str, Any]], msgspec.Meta(max_length=genesis.BUDGETS_ITEMS_MAX)
+    ] = []
 
 
 @dataclass(frozen=True)
@@ -240,6 +246,7 @@ def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
     _check_times(spec)
     ids = {token.symbol: number for number, token in enumerate(tokens)}
     stake_token = tokens[_id(ids, spec.staking.token)]
+    prices = _changed(ServicePrices(), spec.service_prices)
     exchange = genesis.ExchangeGenesis(
         chain_id=0,
         tokens=tokens,
@@ -260,6 +267,8 @@ def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
         vault_version=VAULT_VERSION,
         pool=None if spec.pool is None else _pool(spec.pool, ids, tokens, folder),
         pool_fees_ppm=_pool_fees(spec.markets),
+        service_prices=None if prices == ServicePrices() else prices,
+        budgets=[document.parse(genesis.Budget, one) for one in spec.budgets] or None,
     )
     founders = [
         Founder(

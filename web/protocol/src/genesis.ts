@@ -63,6 +63,16 @@ const POOL = {
   fee_units: [UNITS],
   day_units: [UNITS],
 } as const;
+const PRICES = {
+  premium_listing: NUMBER,
+  featured_min: NUMBER,
+  featured_max: NUMBER,
+  premium_chat: NUMBER,
+  group_video: NUMBER,
+  storage: NUMBER,
+  downloads: NUMBER,
+  showing: NUMBER,
+} as const;
 const EXCHANGE = {
   chain_id: NUMBER,
   tokens: [TOKEN],
@@ -77,6 +87,8 @@ const EXCHANGE = {
   vault_version: NUMBER,
   pool: [POOL, null],
   pool_fees_ppm: [[NUMBER], null],
+  service_prices: [PRICES, null],
+  budgets: [[{ name: TEXT, share: TEXT, account: BYTES, ppm: NUMBER }], null],
 } as const;
 const VALIDATOR = {
   name: TEXT,
@@ -105,6 +117,8 @@ const LATER = new Map<string, number | null>([
   ["vault_version", 1],
   ["pool", null],
   ["pool_fees_ppm", null],
+  ["service_prices", null],
+  ["budgets", null],
   ["version", 1],
 ]);
 
