@@ -13,6 +13,9 @@ was asked for, so no owner chooses a file's keepers.
 An owner's first `free_bytes` cost nothing. Whatever is beyond is paid in advance, to the pool of
 the validators' rewards.
 
+A *timed* lease is sold by another feature, and ends with the first epoch after its time. Such
+leases leave the free ones their half of the room.
+
 Another feature can `hold` a file for as long as it needs it. That feature limits the number of such
 files and charges for them, and they have as much room again as all others.
 """
@@ -46,6 +49,7 @@ LEASES_PER_OWNER_ITEMS_MAX: Final = 500  # more: LeasesFull
 OWNER_PARTS: Final = 40  # an owner may have one part of the places that cost nothing and are left
 LEASE_EPOCHS_MAX: Final = 1_000_000  # to come, of one lease: LeasesFull
 UNENDING: Final = 2**40  # the last epoch of a held file
+TIMED: Final = UNENDING - 1  # that of a lease that ends by block time
 GIB: Final = 1 << 30
 _KEY: Final = "outcry/lease/1"
 
@@ -124,6 +128,8 @@ class Leases(StakedFeature):
         self.token = staking.token
         self.keyed = 0
         """All up to this number have their keys."""
+        self.ends_ms: dict[int, int] = {}
+        """When the timed leases end, by their numbers."""
         self._pool = staking.rewards.pool
         self._next = 1
         self._all: list[LeasedFile] = []
@@ -180,6 +186,35 @@ class Leases(StakedFeature):
         """How often each file is held."""
         return self._holds.copy()
 
+    # ---- timed leases -------------------------------------------------------------------------
+
+    def check_timed(self, account: Account, file: FileToLease) -> int:
+        """Check that a timed lease can begin or go on; the block time from which it is unpaid.
+
+        Errors: `LeaseDiffers`, `LeasesFull`.
+        """
+        if known := self._by_name.get((account.address, file.cid)):
+            if known.last != TIMED:
+                raise LeaseDiffers("this file has a free lease; extend it without --pay")
+            if known.file != file:
+                raise LeaseDiffers(f"the lease is for other bytes; {LeaseDiffers.advice}")
+            return max(self.context.time_ms, self.ends_ms[known.number])
+        self._check_room(account, file.size)
+        room = self.rules.bytes_max // 2 - (self._bytes - self._free_bytes)
+        if file.size > room or len(self.ends_ms) >= LEASES_ITEMS_MAX // 2:
+            raise LeasesFull("validators have no room for this paid lease; try again later")
+        return self.context.time_ms
+
+    def lease_until(self, request: ActionContext, file: FileToLease, until_ms: int) -> None:
+        """Begin or extend a timed lease that was checked. Effects: `Leased`."""
+        account = request.account
+        lease = self._by_name.get((account.address, file.cid))
+        lease = lease or self._add(account, file, TIMED, is_free=False)
+        self._ending.setdefault(TIMED, {})[lease.number] = lease
+        self.ends_ms[lease.number] = until_ms
+        fields = lease.number, file.cid, file.size, file.pieces, TIMED, 0
+        self.context.engine.emit(Leased(request.source, account.address, *fields))
+
     # ---- what people ask for ------------------------------------------------------------------
 
     def act(self, request: ActionContext) -> None:
@@ -207,6 +242,8 @@ class Leases(StakedFeature):
             raise LeaseDiffers(
                 f"the lease has {known.size} bytes or other pieces; {LeaseDiffers.advice}"
             )
+        if known is not None and known.last == TIMED:
+            raise LeaseDiffers("this file has a paid lease; extend it with --pay")
         last = (self.epoch if known is None else known.last) + action.epochs
         if last - self.epoch > LEASE_EPOCHS_MAX:
             most = LEASE_EPOCHS_MAX - (last - action.epochs - self.epoch)
@@ -230,12 +267,8 @@ class Leases(StakedFeature):
         """Units for the given bytes and epochs beyond what is free, rounded up once."""
         return -(-size * epochs * self.rules.units_per_gib // GIB)
 
-    def _has_room(self, account: Account, size: int) -> bool:
-        """Whether there is room for `size` bytes more, and whether they cost nothing.
-
-        Free leases may use half of the capacity, so the rest remains for paid ones.
-        Errors: `LeasesFull`.
-        """
+    def _check_room(self, account: Account, size: int) -> None:
+        """Check that there is room for one more lease of `size` bytes. Errors: `LeasesFull`."""
         rules, mine = self.rules, self._by_owner.get(account.owner.address, {})
         leased = len(self._by_name)
         if leased >= LEASES_ITEMS_MAX or len(mine) >= LEASES_PER_OWNER_ITEMS_MAX:
@@ -248,6 +281,15 @@ class Leases(StakedFeature):
                 f"validators have room for {rules.bytes_max - self._bytes} bytes more; lease a "
                 "smaller file, or this one later"
             )
+
+    def _has_room(self, account: Account, size: int) -> bool:
+        """Whether there is room for `size` bytes more, and whether they cost nothing.
+
+        Free leases may use half of the capacity, so the rest remains for paid ones.
+        Errors: `LeasesFull`.
+        """
+        self._check_room(account, size)
+        rules, mine = self.rules, self._by_owner.get(account.owner.address, {})
         used = sum(item.size for item in mine.values() if item.is_free)
         free = min(rules.free_bytes - used, rules.bytes_max // 2 - self._free_bytes)
         held = sum(item.is_free for item in mine.values())
@@ -256,8 +298,8 @@ class Leases(StakedFeature):
             free = 0  # or some could have them all, for files of a byte
         if size > free and not rules.units_per_gib:
             raise LeasesFull(
-                f"you can lease {max(0, free)} bytes more without a fee, and this network sells no "
-                "room; end a lease first"
+                f"you can lease {max(0, free)} bytes more without a fee; end a lease first, or see "
+                "whether the network sells more: outcry file leases"
             )
         return size <= free
 
@@ -324,6 +366,10 @@ class Leases(StakedFeature):
         for last in sorted(last for last in self._ending if last < given.epoch):
             for lease in self._ending.pop(last).values():
                 self._end(lease)
+        for lease in list(self._ending.get(TIMED, {}).values()):
+            if self.ends_ms[lease.number] <= self.context.time_ms:
+                self._forget_end(lease)
+                self._end(lease)
 
     def give_keys(self, beacon: bytes) -> None:
         """Say who keeps what was leased since the last time.
@@ -352,6 +398,7 @@ class Leases(StakedFeature):
     def _end(self, lease: LeasedFile) -> None:
         """End an account's lease. Effects: `LeaseEnded`."""
         self._vacate(lease)
+        self.ends_ms.pop(lease.number, None)
         del self._by_name[lease.account, lease.cid]
         mine = self._by_owner[lease.owner]
         del mine[lease.number]

@@ -113,7 +113,8 @@ class LeasesOfAccount(msgspec.Struct, frozen=True):
     """The leases of an account, oldest first, and what leases cost. An epoch has `epoch_ms`.
 
     An owner leases `free_bytes` without charge, and uses `free_bytes_used` of them. More costs
-    `units_per_gib` units of `token` for each GiB and epoch; if that is 0, no more is sold.
+    `units_per_gib` units of `token` for each GiB and epoch; if that is 0, `/v1/fees/services` has
+    the price, or no more is sold.
     """
 
     account: Hex20

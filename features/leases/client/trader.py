@@ -26,7 +26,7 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
 
         Errors: OSError; `LeasesFull` for an empty file or above 1 GiB.
         """
-        cid, size, pieces = await trio.to_thread.run_sync(_measure, Path(path))
+        cid, size, pieces = await trio.to_thread.run_sync(measure_lease, Path(path))
         epochs = max(1, -(-milliseconds(seconds) // self._client.genesis.epoch_ms))
         epochs = min(epochs, EPOCHS_MAX)  # also too many, and the refusal names the longest time
         return await self._client.batch([Lease(cid, size, pieces, epochs)])
@@ -36,8 +36,8 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
         return await self._client.batch([EndLease(from_text(cid))])
 
 
-def _measure(path: Path) -> tuple[bytes, int, bytes]:
-    """Errors: `LeasesFull` before a file is read that is too large; OSError."""
+def measure_lease(path: Path) -> tuple[bytes, int, bytes]:
+    """A file's CID, size and pieces. Errors: `LeasesFull` before too much is read; OSError."""
     size = path.stat().st_size
     if not 0 < size <= LEASE_BYTES_MAX:
         raise LeasesFull(f"{size} bytes cannot be leased; choose 1 to {LEASE_BYTES_MAX}")

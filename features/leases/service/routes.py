@@ -57,16 +57,19 @@ def _leases(node: NodeInterface) -> Leases:
 
 
 async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[LeaseView]:
-    node, epoch = call.node, _leases(call.node).epoch
+    node, epoch, timed = call.node, _leases(call.node).epoch, _leases(call.node).ends_ms.copy()
     ends_ms, epoch_ms = await node.service(Validators).ends_ms(), node.genesis.epoch_ms
 
     def view(item: LeasedFile) -> LeaseView:
+        last = item.last
+        if item.number in timed:
+            last = epoch + max(0, -((ends_ms - timed[item.number]) // epoch_ms))
         return LeaseView(
             cid=to_text(item.cid),
             account=hexed(item.account),
             size=item.size,
-            last=item.last,
-            until_ms=ends_ms + (item.last - epoch) * epoch_ms,
+            last=last,
+            until_ms=ends_ms + (last - epoch) * epoch_ms,
             is_free=item.is_free,
             keepers=node.service(Validators).keepers(item.key) if item.key else [],
         )
