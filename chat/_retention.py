@@ -33,9 +33,10 @@ DECISIONS: Final = Bounds(30, 500, 1_000)  # of moderators: talk cannot push the
 LANE: Final = Bounds(120, 2_500, 20_000)  # of private rooms that are kept together
 
 
-def bounds_of(room: str) -> Bounds:
-    """How much talk a room keeps."""
-    return LANE if room in LANES else MESSAGE_BOUNDS
+def bounds_of(room: str, history: int = 1) -> Bounds:
+    """How much talk a room keeps, if its history is so many times as long as usual."""
+    per_minute, per_author, in_room = LANE if room in LANES else MESSAGE_BOUNDS
+    return Bounds(per_minute, history * per_author, history * in_room)
 
 
 Key = tuple[int, bytes]  # (time in ms as signed, CID): the order in which messages leave

@@ -57,12 +57,14 @@ class MessageStore:
         """The rooms of which anything is kept."""
         return self._index.chat_rooms()
 
-    def load(self, name: str, opened_ms: int) -> Room:
+    def load(self, name: str, opened_ms: int, history: int) -> Room:
         """A room as it was kept, without what is from before it was opened.
 
         Errors: `HistoryDamaged`, and the local faults of `storage`.
         """
-        room = DiscussionLane() if name == DISCUSSIONS_LANE else Room(name, bounds_of(name))
+        room = (
+            DiscussionLane() if name == DISCUSSIONS_LANE else Room(name, bounds_of(name, history))
+        )
         shape = DiscussionEntry if name == DISCUSSIONS_LANE else Entry
         kept: list[tuple[Entry, bool]] = []
         dropped: list[bytes] = []

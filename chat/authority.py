@@ -13,11 +13,13 @@ class RoomRules:
     opened_ms   messages from before do not belong to it: another room may have had the name
     pause_ms    between two messages of one account
     keep_ms     after this, what was said is deleted; 0 as late as possible
+    history     it keeps so many times the usual number of messages
     """
 
     opened_ms: int = 0
     pause_ms: int = 0
     keep_ms: int = 0
+    history: int = 1
 
 
 class Authority(Protocol):

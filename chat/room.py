@@ -77,6 +77,8 @@ class Room:
         self.name = name
         self.keep_ms = 0
         """After this time messages are deleted; 0: as late as possible. Decisions stay."""
+        self.history_factor = 1
+        """The `RoomRules.history` with which it was loaded."""
         self._entries: dict[bytes, Entry] = {}
         self._children: dict[bytes, set[bytes]] = {}  # also of CIDs that are not here
         self._messages = Retention(bounds)

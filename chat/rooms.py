@@ -400,6 +400,9 @@ class ChatService:
         """Show what has waited too long for what it follows, and delete what was to last until now;
         call it every second or so."""
         with self._lock:
+            for name, room in self._rooms.items():
+                if room.history_factor != self._authority.rules(name).history:
+                    self._rooms[name] = self._load(name)
             with self._changing() as changes:
                 for room in self._rooms.values():
                     changes.add(room, room.tick(now_ms))
@@ -512,6 +515,6 @@ class ChatService:
 
     def _load(self, name: str) -> Room:
         rules = self._authority.rules(name)
-        room = self._store.load(name, rules.opened_ms)
-        room.keep_ms = rules.keep_ms
+        room = self._store.load(name, rules.opened_ms, rules.history)
+        room.keep_ms, room.history_factor = rules.keep_ms, rules.history
         return room

@@ -40,6 +40,8 @@ Progress = Callable[[int, int], None]
 """Hears how many bytes of how many are done."""
 Sign = Callable[[bytes, int], bytes]
 """Signs the request to keep the file with this CID and this size."""
+Locate = Callable[[str], Awaitable[str]]
+"""Gives the URL of a file at an endpoint, if that is not the usual one."""
 T = TypeVar("T")
 
 
@@ -75,7 +77,9 @@ async def put(nodes: Nodes, path: Path, sign: Sign, progress: Progress) -> FileV
         return await _first(nodes, ask)
 
 
-async def get(nodes: Nodes, cid: str, path: Path, progress: Progress) -> int:
+async def get(
+    nodes: Nodes, cid: str, path: Path, progress: Progress, locate: Locate | None = None
+) -> int:
     """Write the file that `cid` names to `path` once all of it is here; its size.
 
     Errors: ValueError for the text of no CID; OSError where it cannot be written; `RefusedByNode`,
@@ -85,10 +89,9 @@ async def get(nodes: Nodes, cid: str, path: Path, progress: Progress) -> int:
     partial = path.with_name(f".{path.name}.part")
 
     async def ask(endpoint: str) -> int:
+        url = await locate(endpoint) if locate else f"{endpoint}/v1/files/{cid}"
         with partial.open("w+b") as file:
-            request = nodes.stream(
-                "GET", f"{endpoint}/v1/files/{cid}", headers={"Accept-Encoding": "identity"}
-            )
+            request = nodes.stream("GET", url, headers={"Accept-Encoding": "identity"})
             async with request as response:
                 total = int(response.headers.get("Content-Length", "0"))
                 progress(0, total)

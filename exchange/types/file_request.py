@@ -1,4 +1,4 @@
-"""An account's signed request to a node to store a file, or to remove it.
+"""An account's signed request to a node to store, remove or send a file.
 
     wire = sign_file_request(KeepFile(account, key.public, cid, name, size, now_ms), key, network)
     request = read_file_request(KeepFile, wire, network)
@@ -57,8 +57,27 @@ class RemoveFile(Record):
     signature: Bytes64 = _UNSIGNED
 
 
-Request = TypeVar("Request", KeepFile, RemoveFile)
-_DOMAINS: Final = {KeepFile: "outcry/keep-file/1", RemoveFile: "outcry/remove-file/1"}
+class FetchFile(Record):
+    """A request to send the file `cid`, which may use the account's credit with `recipient`.
+
+    A random `nonce` tells it from others, since a node bills each request only once.
+    """
+
+    account: Bytes20
+    key: Bytes32
+    cid: Cid
+    recipient: Bytes20
+    nonce: Unsigned
+    time_ms: Unsigned
+    signature: Bytes64 = _UNSIGNED
+
+
+Request = TypeVar("Request", KeepFile, RemoveFile, FetchFile)
+_DOMAINS: Final = {
+    KeepFile: "outcry/keep-file/1",
+    RemoveFile: "outcry/remove-file/1",
+    FetchFile: "outcry/fetch-file/1",
+}
 
 
 def sign_file_request(request: Request, key: ed25519.SigningKey, network: bytes) -> bytes:
@@ -91,7 +110,7 @@ def read_file_request(shape: type[Request], wire: bytes, network: bytes) -> Requ
     return request
 
 
-def _signed(request: KeepFile | RemoveFile, network: bytes) -> bytes:
+def _signed(request: KeepFile | RemoveFile | FetchFile, network: bytes) -> bytes:
     """What is signed: the whole request, with zeros for a signature."""
     body = codec.encode(replace(request, signature=_UNSIGNED))
     return digest(_DOMAINS[type(request)], network, body)

@@ -2,6 +2,7 @@
 
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from typing import Final
 
 from outcry.chat import LANES, RoomRules
@@ -34,6 +35,9 @@ class Speakers:
     """The `Authority` of a node's rooms. Safe to ask from any thread, from one at a time."""
 
     def __init__(self, index: Index, exchange: Exchange, markets: Iterable[str]) -> None:
+        self.history_factor: Callable[[bytes], int] = lambda _owner: 1
+        """The `RoomRules.history` of an owner's community rooms."""
+        self._owners: dict[str, bytes] = {}
         self._index = index
         self._exchange = exchange
         self._rules = dict.fromkeys((*markets, *LANES), RoomRules())
@@ -55,9 +59,10 @@ class Speakers:
         changes = list(changes)
         for row in changes:
             if row.owner:
-                self._rules[row.room] = _rules(row)
+                self._rules[row.room], self._owners[row.room] = _rules(row), row.owner
             else:
                 self._rules.pop(row.room, None)
+                self._owners.pop(row.room, None)
         return bool(changes) or len(self._rules) > before
 
     def host_discussions(self, state_of: Callable[[str], DiscussionState]) -> None:
@@ -71,7 +76,8 @@ class Speakers:
 
     def rules(self, room: str) -> RoomRules:
         """See `Authority.rules`."""
-        return self._rules.get(room, RoomRules())
+        rules, owner = self._rules.get(room, RoomRules()), self._owners.get(room)
+        return replace(rules, history=self.history_factor(owner)) if owner else rules
 
     def may_speak(self, account: bytes, key: bytes, time_ms: int) -> bool:
         """See `Authority.may_speak`."""

@@ -13,6 +13,7 @@ import time
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from itertools import chain
 from pathlib import Path
 from typing import Final, TypeVar
@@ -22,7 +23,7 @@ import trio
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.faults import KeyNotAuthorized
-from outcry.exchange.types.file_request import KeepFile, RemoveFile, read_file_request
+from outcry.exchange.types.file_request import KeepFile, RemoveFile, Request, read_file_request
 from outcry.node import faults
 from outcry.node.config import Config
 from outcry.primitives.ipfs.cid import RAW, codec_of, to_text
@@ -44,7 +45,6 @@ DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
 FILE_PINS: Final = "file/0x"  # then the account's hex, a slash, and the file's name
 KEPT_PINS: Final = "lease/"  # then the number of the lease
 
-Request = TypeVar("Request", KeepFile, RemoveFile)
 T = TypeVar("T")
 
 
@@ -75,7 +75,7 @@ class FilesStatistics:
 class Files:
     """The files that accounts store on this node.
 
-    `bytes_max` is what an account may keep, 0 where nobody may.
+    `bytes_max` is what an account may keep, 0 where nobody may; `space_factor` multiplies it.
     """
 
     def __init__(
@@ -88,6 +88,7 @@ class Files:
     ) -> None:
         """`request_pruning` is called when blocks are no longer needed."""
         self.bytes_max = config.storage.file_bytes_per_account
+        self.space_factor: Callable[[bytes], int] = lambda _account: 1
         self._index = index
         self._network = network
         self._accounts = exchange.accounts
@@ -110,7 +111,7 @@ class Files:
         Errors: `Malformed`, `Oversized`, `BadSignature`, `RequestStale`, `KeyNotAuthorized`,
             `QuotaExceeded`, `FilesFull`, `NotReady`, `TooManyRequests`, `FileDiffers`, `BodyLate`.
         """
-        request = await self._read(self._admit, KeepFile, wire)
+        request = await self.admit(KeepFile, wire)
         async with self._place(request):
             seconds = deadline_s(request.size)
             with trio.move_on_after(seconds) as scope:
@@ -128,7 +129,7 @@ class Files:
         Effects: this account keeps it no more. Others that keep it are not concerned.
         Errors: those of a request, as for `keep`; `BadRequest`, `NotFound`.
         """
-        request = await self._read(self._admit, RemoveFile, wire)
+        request = await self.admit(RemoveFile, wire)
         if request.cid != cid:
             raise faults.BadRequest(
                 "the signed request names another file than the path; use the same CID in both"
@@ -145,6 +146,14 @@ class Files:
         return FilesStatistics(len(self._coming), self._counts["kept"], self._counts["removed"])
 
     # Who may
+
+    async def admit(self, shape: type[Request], wire: bytes) -> Request:
+        """Check a signed request. Errors: those of a request, as for `keep`."""
+        return await self._read(partial(self._admit, shape, wire))
+
+    def space(self, account: bytes) -> int:
+        """The bytes that an account may keep."""
+        return self.bytes_max * self.space_factor(account)
 
     def _admit(self, shape: type[Request], wire: bytes) -> Request:
         """The request, if its key may speak for its account now. Runs in a thread."""
@@ -190,12 +199,12 @@ class Files:
 
         Errors: `QuotaExceeded`, `FilesFull`.
         """
-        pins = self._index.pins
+        pins, space = self._index.pins, self.space(request.account)
         others = [pin for pin in pins.all(_pins_of(request.account)) if pin.name != _pin(request)]
         used = sum(mine) + sum(pin.bytes for pin in others)
-        is_full = len(mine) + len(others) >= FILES_PER_ACCOUNT_MAX or not self.bytes_max
-        if is_full or used + request.size > self.bytes_max:
-            raise faults.QuotaExceeded(used, request.size, self.bytes_max, FILES_PER_ACCOUNT_MAX)
+        is_full = len(mine) + len(others) >= FILES_PER_ACCOUNT_MAX or not space
+        if is_full or used + request.size > space:
+            raise faults.QuotaExceeded(used, request.size, space, FILES_PER_ACCOUNT_MAX)
         found, (names, size) = pins.statistics(), pins.held(FILE_PINS)
         if names >= PINS_ITEMS_MAX // self._parts:
             raise faults.FilesFull

@@ -51,7 +51,7 @@ async def list_files(call: Call[AccountQuery, Nothing]) -> Files:
     account, files = unhexed(call.parameters.account), call.node.files
     found = await call.services.read(files.of_account, account)
     used = sum(kept.bytes for kept in found)
-    return Files(hexed(account), [file_view(kept) for kept in found], used, files.bytes_max)
+    return Files(hexed(account), [file_view(kept) for kept in found], used, files.space(account))
 
 
 async def read_file(call: Call[FileQuery, Nothing]) -> Response:
