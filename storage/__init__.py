@@ -80,6 +80,7 @@ from outcry.storage.rows import RejectionRow as RejectionRow
 from outcry.storage.rows import RollupRow as RollupRow
 from outcry.storage.rows import RoomRole as RoomRole
 from outcry.storage.rows import RoomRow as RoomRow
+from outcry.storage.rows import ServicePaymentRow as ServicePaymentRow
 from outcry.storage.rows import TradeRow as TradeRow
 from outcry.storage.rows import TransactionRow as TransactionRow
 from outcry.storage.rows import TransactionStatus as TransactionStatus

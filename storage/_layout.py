@@ -65,6 +65,14 @@ CREATE TABLE liquidity_entries(
 ) STRICT;
 CREATE INDEX liquidity_entries_of_account ON liquidity_entries(account, position);
 """
+_PAYMENTS_TABLE: Final = """
+CREATE TABLE service_payments(
+    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, account BLOB NOT NULL,
+    service TEXT NOT NULL, token INTEGER NOT NULL, units INTEGER NOT NULL,
+    position INTEGER PRIMARY KEY
+) STRICT;
+CREATE INDEX service_payments_of_account ON service_payments(account, position);
+"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
@@ -180,6 +188,7 @@ CREATE INDEX chat_of_room ON chat(room, position);
     + _CLAIM_TABLES
     + _ACTIVITY_INDEXES
     + _LIQUIDITY_TABLE
+    + _PAYMENTS_TABLE
 )
 
 
@@ -217,6 +226,11 @@ def _note_liquidity(connection: apsw.Connection) -> None:
     connection.execute(_LIQUIDITY_TABLE)
 
 
+def _note_payments(connection: apsw.Connection) -> None:
+    """The history of payments for services is kept."""
+    connection.execute(_PAYMENTS_TABLE)
+
+
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -229,6 +243,7 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", _index_claims),
         Migration("0.3.0", _index_activity),
         Migration("0.3.0", _note_liquidity),
+        Migration("0.3.0", _note_payments),
     ),
     readable=11,
 )

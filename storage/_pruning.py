@@ -97,7 +97,13 @@ def _delete_trades(
 
 def _prune_entries(connection: apsw.Connection, below: int) -> Iterator[Freed]:
     """Positions ascend with heights: the first page that is not all old ends the search."""
-    for table in ("margin_entries", "instalments", "liquidations", "liquidity_entries"):
+    for table in (
+        "margin_entries",
+        "instalments",
+        "liquidations",
+        "liquidity_entries",
+        "service_payments",
+    ):
         page = f"SELECT position FROM {table} ORDER BY position LIMIT ?"
         old = f"{table} WHERE position IN ({page}) AND height < ?"
         while (freed := _delete(connection, old, _PAGE_ROWS, below)).rows:

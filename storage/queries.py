@@ -25,6 +25,7 @@ from outcry.storage.rows import (
     RollupRow,
     RoomRole,
     RoomRow,
+    ServicePaymentRow,
     TradeRow,
     TransactionRow,
     WithdrawalRow,
@@ -158,6 +159,19 @@ class Queries(CandleQueries, MarginQueries):
         return self._many(
             LiquidityEntryRow,
             f"""SELECT {", ".join(LiquidityEntryRow._fields)} FROM liquidity_entries
+            WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?""",
+            account,
+            cursor(before),
+            rows_at_most(limit),
+        )
+
+    def service_payments(
+        self, account: bytes, limit: int, before: int | None = None
+    ) -> list[ServicePaymentRow]:
+        """An account's payments for services, newest first."""
+        return self._many(
+            ServicePaymentRow,
+            """SELECT * FROM service_payments
             WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?""",
             account,
             cursor(before),

@@ -330,6 +330,18 @@ class LiquidityEntryRow(NamedTuple):
     position: int = 0
 
 
+class ServicePaymentRow(NamedTuple):
+    """An account's payment for a service. See `MarginEntryRow` for `position`."""
+
+    height: int
+    time_ms: int
+    account: bytes
+    service: str
+    token: int
+    units: int
+    position: int = 0
+
+
 class InstalmentRow(NamedTuple):
     """A funding instalment of `rate_ppm`, longs to shorts; see `MarginEntryRow` for `position`."""
 
@@ -406,3 +418,4 @@ class ChainRecord:
     instalments: Sequence[InstalmentRow] = ()
     liquidations: Sequence[LiquidationRow] = ()
     liquidity_entries: Sequence[LiquidityEntryRow] = ()
+    service_payments: Sequence[ServicePaymentRow] = ()
