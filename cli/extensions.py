@@ -69,7 +69,7 @@ export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")
 
 
 def subcommands(module: str) -> list[App]:
-    """The `app` of each feature's `module`: "markets" for `outcry market`, or "devnet"."""
+    """The `app` of each feature's `module`: "markets" for `outcry market`, and so on."""
     return [found.app for found in features.submodules("cli", module)]
 
 

@@ -10,12 +10,13 @@ from outcry.cli._options import MarketArgument
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.cli._who import address_of, check_who
+from outcry.cli.extensions import subcommands
 
 if TYPE_CHECKING:
     from outcry.client import FeesView, Submission, Trader, Viewer
 
 app = App(
-    help="Show the fees of markets and how they are shared, and name your referrer.",
+    help="Show fees and how they are shared, buy services, and name your referrer.",
     no_args_is_help=True,
     epilog="Example: outcry fees rates XOM-USD",
 )
@@ -57,7 +58,7 @@ def shares(options: QueryOptions) -> None:
     """Show all fees collected so far, and how they were shared."""
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        return _as_json(viewer, await viewer.fees())
+        return _as_json(viewer, await viewer.fees()) | await _breakdown(viewer)
 
     result = ask(options.node, work)
     if options.as_json:
@@ -66,9 +67,14 @@ def shares(options: QueryOptions) -> None:
     columns = ["token", "collected>", "traders>", "validators>", "fund>", "company>"]
     rows = [list(row.values())[: len(columns)] for row in result["collected"]]
     print_table(f"fees up to block {result['height']}", columns, rows)
+    if sources := result["validator_sources"]:
+        columns = ["token", "block rewards>", "trading>", "chat and storage>", "marketplace>"]
+        print_table("validators' income", columns, [list(row.values()) for row in sources])
     typer.echo(f"the company is {result['company']}")
     if result["fund"]:
         typer.echo(f"the development fund is {result['fund']}")
+    for budget in result["budgets"]:
+        typer.echo("{percent}% go from the {share} to {account}, for {name}".format(**budget))
 
 
 @app.command(
@@ -86,6 +92,31 @@ def refer(
 
     done = f"{address} is your referrer"
     send(work, done, options)
+
+
+app.add_commands(*subcommands("fees"))
+
+
+async def _breakdown(viewer: "Viewer") -> dict[str, Any]:
+    """The validators' income by source, and the budgets of the company and the fund."""
+    from msgspec.structs import asdict
+
+    from outcry.client import text
+
+    sources = []
+    for row in map(asdict, await viewer.pricing.validator_income()):
+        token = viewer.known_tokens[row.pop("token")]
+        sources.append({"token": token.symbol} | {name: text(row[name], token) for name in row})
+    budgets = [
+        {
+            "name": one.name,
+            "share": one.share,
+            "account": f"0x{one.account.hex()}",
+            "percent": ppm_percent(one.ppm),
+        }
+        for one in viewer.genesis.exchange.budgets or ()
+    ]
+    return {"validator_sources": sources, "budgets": budgets}
 
 
 def _as_json(viewer: "Viewer", found: "FeesView") -> dict[str, Any]:

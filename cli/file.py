@@ -1,5 +1,6 @@
 """`outcry file`: files that nodes store for you, and that everyone can download."""
 
+import math
 import os
 from contextlib import ExitStack, closing
 from pathlib import Path
@@ -75,12 +76,17 @@ def put(
             help="Also have validators store it for this time, such as 12h or 30d.",
         ),
     ] = None,
+    pay: Annotated[
+        bool, typer.Option("--pay", help="Pay for the lease, so that it takes no free space.")
+    ] = False,
 ) -> None:
     """Store a file on a node. Anyone who knows its CID can read it, so encrypt secret files first.
 
     With --lease, several validators store it too, even if the node is gone. Repeat the command to
     extend the lease.
     """
+    if pay and lease is None:
+        raise typer.BadParameter("only a lease costs anything; add --lease 30d", param_hint="--pay")
 
     async def work(trader: "Trader") -> "tuple[FileView, LeaseView | None]":
         with transferred("sending") as progress:
@@ -88,7 +94,11 @@ def put(
         if lease is None:
             return kept, None
         with if_unfinished(f"the node keeps the file all the same: {kept.cid}"):
-            await finish(trader, await trader.leases.lease_file(path, lease), wait=True)
+            if pay:
+                sent = await trader.pricing.lease_file(path, math.ceil(lease * 1_000 / _DAY_MS))
+            else:
+                sent = await trader.leases.lease_file(path, lease)
+            await finish(trader, sent, wait=True)
         with after_execution():
             leased = (await trader.leases()).leases
             return kept, next((item for item in leased if item.cid == kept.cid), None)
@@ -108,7 +118,7 @@ def put(
 
 @app.command("get", epilog="Example: outcry file get bafybeib... --to report.pdf")
 def get(
-    options: QueryOptions,
+    options: OwnerOptions,
     cid: CidArgument,
     to: Annotated[
         Path | None,
@@ -117,6 +127,9 @@ def get(
     key: Annotated[
         str, typer.Option("--key", help="Key of a file that was shared in a private room.")
     ] = "",
+    pay: Annotated[
+        bool, typer.Option("--pay", help="Use your credit if all free downloads are in use.")
+    ] = False,
 ) -> None:
     """Download a file from a node, which asks its peers if it does not have the file.
 
@@ -136,7 +149,11 @@ def get(
     if target.exists():
         raise typer.BadParameter(f"{target} exists; give another name with --to")
 
-    size = _download(options.node, cid, target, opener)
+    async def paid(trader: "Trader") -> int:
+        with transferred("downloading") as progress:
+            return await trader.pricing.get_file(cid, target, key=opener, progress=progress)
+
+    size = as_trader(options, paid) if pay else _download(options.node, cid, target, opener)
     if options.as_json:
         print_json({"cid": cid, "file": str(target), "size": size})
     else:
@@ -246,7 +263,7 @@ def list_leases(options: OwnerOptions, address: OwnerArgument = None) -> None:
 
     async def work(viewer: "Viewer") -> "tuple[LeasesView, str]":
         found = await viewer.leases.of((await find(viewer))[0])
-        return found, _price(viewer, found)
+        return found, await _price(viewer, found)
 
     found, price = as_viewer(options.node, work)
     if options.as_json:
@@ -264,11 +281,15 @@ def list_leases(options: OwnerOptions, address: OwnerArgument = None) -> None:
     )
 
 
-def _price(viewer: "Viewer", found: "LeasesView") -> str:
+async def _price(viewer: "Viewer", found: "LeasesView") -> str:
     from outcry.client import text
+    from outcry.exchange.types.service_prices import DOLLAR
 
     if not found.units_per_gib:
-        return "the network sells no more"
+        if not await viewer.pricing.is_available():
+            return "the network sells no more"
+        dollars = viewer.pricing.table.storage / DOLLAR
+        return f"with --pay, a GB costs ${dollars:g} for 30 days"
     units = -(-found.units_per_gib * _DAY_MS // found.epoch_ms)
     token = next(one for one in viewer.genesis.exchange.tokens if one.symbol == found.token)
     return f"each further GiB costs {text(units, token)} {token.symbol} a day"

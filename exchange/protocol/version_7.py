@@ -6,7 +6,8 @@ from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
 from outcry.features.credentials.rules import Credentials
 from outcry.features.marketplace.rules import Marketplace
-from outcry.features.pricing.rules import Pricing
+from outcry.features.marketplace.rules.featured import Placements
+from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
 
@@ -25,5 +26,9 @@ RULES: Final = Rules(
         Pricing,
         Credentials,
         Marketplace,
+        Placements,
+        PaidLeases,
+        DownloadCredits,
+        Budgets,
     ),
 )

@@ -7,14 +7,13 @@ must do so in most of these hours. Hours that are still missing count as a cent 
 Only the genesis' markets against the dollar count: anybody can open others, and trade there alone.
 """
 
-from collections.abc import Sequence
 from statistics import median_low
 from typing import Final
 
 import msgspec
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.types.events import Event, Filled
+from outcry.exchange.types.events import Filled
 from outcry.exchange.types.genesis import margin_token
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.primitives.codec import AMOUNT_MAX, Unsigned
@@ -55,16 +54,15 @@ class DollarPrices:
             return median_low(self._finished(self.traded[token]))
         return self._price(token, CENT, self._context.size_units(token))
 
-    def count(self, events: Sequence[Event]) -> None:
-        """Add the trades among a block's events."""
-        for event in events:
-            if type(event) is Filled and (market := self._markets.get(event.market)):
-                base = event.size * market.lot_units
-                quote = event.size * event.price * market.tick_units
-                if market.quote == self._dollar:
-                    self._add(market.base, base, quote)
-                else:
-                    self._add(market.quote, quote, base)
+    def count(self, trade: Filled) -> None:
+        """Add a trade, if its market counts."""
+        if market := self._markets.get(trade.market):
+            base = trade.size * market.lot_units
+            quote = trade.size * trade.price * market.tick_units
+            if market.quote == self._dollar:
+                self._add(market.base, base, quote)
+            else:
+                self._add(market.quote, quote, base)
 
     def _add(self, token: int, units: int, dollar_units: int) -> None:
         traded, hour = self.traded.get(token), self._context.time_ms // HOUR_MS

@@ -7,8 +7,9 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.events import Event
+from outcry.exchange.types.events import Event, Filled
 from outcry.exchange.types.service_prices import MONTH_MS
+from outcry.features.leases.types import Leased
 from outcry.features.pricing.rules.dollar_prices import DollarPrices, TradedHours
 from outcry.features.pricing.types.actions import MONTHS_MAX, BuySubscription
 from outcry.features.pricing.types.errors import FeeAboveBound, ServiceRefused
@@ -16,6 +17,7 @@ from outcry.features.pricing.types.events import ServicePaid, SubscriptionExtend
 from outcry.features.pricing.types.terms import PaidService, Plan, units_for
 from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
+from outcry.features.staking.types.events import EpochClosed
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 
@@ -26,12 +28,15 @@ class PricingRecord(Record):
     traded: list[TradedHours]
     collected: list[tuple[tuple[PaidService, Unsigned], int]]
     subscriptions: list[tuple[tuple[Bytes20, Plan], Unsigned]]
+    emitted: int
+    rent: int
 
 
 class Pricing(StakedFeature):
     """Charges the prices of `table` in `token`. Costs and values are in millionths of a dollar.
 
-    `collected` has the units of all fees so far, by service and token.
+    `collected` has the units of all fees so far, by service and token. Beside fees, validators
+    have got `emitted` units as block rewards, and `rent` for leases by the epoch.
     """
 
     actions = (BuySubscription,)
@@ -43,6 +48,7 @@ class Pricing(StakedFeature):
         self.token = context.the(Staking).token
         self.prices = DollarPrices(context)
         self.collected: Counter[tuple[PaidService, int]] = Counter()
+        self.emitted = self.rent = 0
         self._subscriptions: dict[tuple[bytes, Plan], int] = {}
 
     # ---- for other features -------------------------------------------------------------------
@@ -127,16 +133,25 @@ class Pricing(StakedFeature):
     # ---- blocks, and what is kept -------------------------------------------------------------
 
     def look_back(self, events: Sequence[Event]) -> None:
-        self.prices.count(events)
+        for event in events:
+            if type(event) is Filled:
+                self.prices.count(event)
+            elif type(event) is EpochClosed:
+                self.emitted += event.emitted
+            elif type(event) is Leased:
+                self.rent += event.units
 
     def record(self) -> PricingRecord:
         return PricingRecord(
             list(self.prices.traded.values()),
             list(self.collected.items()),
             list(self._subscriptions.items()),
+            self.emitted,
+            self.rent,
         )
 
     def restore(self, record: PricingRecord) -> None:
         self.prices.traded = {one.token: one for one in record.traded}
         self.collected = Counter(dict(record.collected))
         self._subscriptions = dict(record.subscriptions)
+        self.emitted, self.rent = record.emitted, record.rent

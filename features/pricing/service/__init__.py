@@ -5,6 +5,8 @@ from typing import TYPE_CHECKING
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
+    from outcry.features.pricing.service.payments import RECORDERS as RECORDERS
     from outcry.features.pricing.service.routes import ROUTES as ROUTES
+    from outcry.features.pricing.service.routes import SERVICES as SERVICES
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

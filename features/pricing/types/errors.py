@@ -14,8 +14,17 @@ class NoPaidServices(ActionFault, code="E341"):
 
     advice = "see its version with outcry status"
 
+    def __init__(self) -> None:
+        super().__init__(f"paid services need a network with staking and version 7; {self.advice}")
+
 
 class ServiceRefused(ActionFault, code="E342"):
-    """A service is not sold in this amount, or for this long."""
+    """A service is not sold here, or not for this long."""
 
     advice = "see what you have with outcry fees subscriptions, and buy less"
+
+
+class NoDownloadCredit(ActionFault, code="E344"):
+    """A download beyond the free rate needs more credit than the owner has at this node."""
+
+    advice = "try again later, or buy credit with outcry fees buy-downloads"

@@ -2,8 +2,9 @@
 
 import msgspec
 
+from outcry.answers.parameters import AccountQuery, GivenHex, GivenHex20, GivenNumber, Limit
 from outcry.answers.queries import Query
-from outcry.answers.texts import GivenHex20, Number
+from outcry.answers.texts import Hex20, Number
 
 
 class ServiceCosts(msgspec.Struct, frozen=True):
@@ -39,8 +40,57 @@ class OwnerSubscriptions(msgspec.Struct, frozen=True):
     group_video_until_ms: Number | None
 
 
-class SubscriberQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+class DownloadCreditView(msgspec.Struct, frozen=True):
+    """An owner's unused credit at this node. `recipient` is paid for more; null: none is sold."""
+
+    recipient: Hex20 | None
+    bytes: Number
+
+
+class ServicePaymentView(msgspec.Struct, frozen=True):
+    """`units` that an account has paid for a service, or has received for `downloads_sold`."""
+
+    number: Number
+    height: Number
+    time_ms: Number
+    service: str
+    token: Number
+    units: Number
+
+
+class ServicePayments(msgspec.Struct, frozen=True):
+    """Payments for services, newest first. For older ones, give the last `number` as `before`."""
+
+    payments: list[ServicePaymentView]
+
+
+class IncomeSources(msgspec.Struct, frozen=True):
+    """The validators' units of one token, by source. `trading` includes private payments, and
+    `marketplace` credentials. All but `trading` count from version 7 on."""
+
+    token: Number
+    block_rewards: Number
+    trading: Number
+    chat_and_storage: Number
+    marketplace: Number
+
+
+class ValidatorIncome(msgspec.Struct, frozen=True):
+    """What validators have earned, for each token; empty if the network sells no services."""
+
+    sources: list[IncomeSources]
+
+
+class ServicePaymentsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     address: GivenHex20
+    limit: Limit = 100
+    before: GivenNumber | None = None
+
+
+class PaidDownloadQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """`request`: a signed `FetchFile`, its canonical bytes in hex."""
+
+    request: GivenHex
 
 
 PRICES = Query("/v1/fees/services", "What services cost", PriceList)
@@ -48,5 +98,19 @@ SUBSCRIPTIONS = Query(
     "/v1/accounts/{address}/subscriptions",
     "The plans that an account's owner has paid for",
     OwnerSubscriptions,
-    SubscriberQuery,
+    AccountQuery,
 )
+INCOME = Query("/v1/fees/sources", "What validators have earned, by source", ValidatorIncome)
+PAYMENTS = Query(
+    "/v1/accounts/{address}/service-payments",
+    "An account's payments for services, newest first",
+    ServicePayments,
+    ServicePaymentsQuery,
+)
+DOWNLOAD_CREDIT = Query(
+    "/v1/accounts/{address}/download-credit",
+    "An owner's credit for downloads from this node",
+    DownloadCreditView,
+    AccountQuery,
+)
+PAID_DOWNLOAD_PATH = "/v1/downloads"

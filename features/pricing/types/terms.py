@@ -1,13 +1,13 @@
 """The names of paid services, and the arithmetic that validators and clients share."""
 
-from typing import Literal
+from typing import Final, Literal
 
-from outcry.exchange.types.service_prices import DOLLAR
+from outcry.exchange.types.service_prices import DOLLAR, MONTH_MS, ServicePrices
+
+LEASE_BYTES_MIN: Final = 10_000_000  # a smaller file costs as much: places are scarce, too
 
 Plan = Literal["premium_chat", "group_video"]
-PaidService = Literal[
-    Plan, "storage", "downloads", "showing", "premium_listing", "featured", "commission"
-]
+PaidService = Literal[Plan, "storage", "showing", "premium_listing", "featured", "commission"]
 
 
 def units_for(cost: int, price: int, decimals: int) -> int:
@@ -18,3 +18,8 @@ def units_for(cost: int, price: int, decimals: int) -> int:
 def dollars(cost: int) -> str:
     """A cost as a decimal number of dollars."""
     return f"{cost // DOLLAR}.{cost % DOLLAR:06}".rstrip("0").rstrip(".")
+
+
+def lease_cost(table: ServicePrices, size: int, days: int) -> int:
+    """The cost of a paid lease."""
+    return table.storage_cost(max(size, LEASE_BYTES_MIN), days * MONTH_MS // 30)

@@ -1,0 +1,32 @@
+"""The rows of `outcry export` for paid services."""
+
+from collections.abc import AsyncIterator, Iterator
+from dataclasses import replace
+
+from outcry.cli.export.ledger import PAGE_ROWS, Entry, History, Owner
+from outcry.cli.extensions import export_histories
+from outcry.client import Viewer, text
+
+
+@export_histories.add
+def service_histories(owner: Owner) -> Iterator[History]:
+    """Each account's payments for services."""
+    for address, account in owner.accounts.items():
+        yield History(_entries(owner.viewer, address, account))
+
+
+async def _entries(viewer: Viewer, address: bytes, account: str) -> AsyncIterator[Entry]:
+    before = None
+    while page := await viewer.pricing.payments(address, limit=PAGE_ROWS, before=before):
+        for item in page:
+            token = viewer.known_tokens[item.token]
+            amount, symbol = text(item.units, token), token.symbol
+            reference = f"{item.service.replace('_', ' ')} in block {item.height}"
+            row = Entry(item.time_ms, "service fee", account, reference=reference)
+            if item.service == "downloads_sold":
+                yield replace(row, kind="service income", received=amount, received_token=symbol)
+            elif item.service == "commission":
+                yield replace(row, kind="commission", fee=amount, fee_token=symbol)
+            else:
+                yield replace(row, sent=amount, sent_token=symbol, fee=amount, fee_token=symbol)
+        before = page[-1].number

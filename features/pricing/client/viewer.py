@@ -1,0 +1,78 @@
+"""Reading about paid services."""
+
+from typing import Final
+
+from outcry.answers.queries import Query, Response
+from outcry.client.faults import RefusedByNode
+from outcry.client.namespace import Namespace
+from outcry.exchange.types.service_prices import ServicePrices
+from outcry.features.pricing.types import queries
+from outcry.features.pricing.types.errors import NoPaidServices
+from outcry.features.pricing.types.queries import (
+    DownloadCreditView,
+    IncomeSources,
+    OwnerSubscriptions,
+    PriceList,
+    ServicePaymentView,
+)
+from outcry.features.pricing.types.terms import units_for
+
+SLIPPAGE_PERCENT: Final = 2  # if a fee rises by more before it is paid: E340
+_NOT_SOLD: Final = ("E404", NoPaidServices.code)  # the first is of a node with an older release
+
+
+class PricingViewer(Namespace):
+    """The SDK's queries about paid services. Costs are in millionths of a dollar."""
+
+    @property
+    def table(self) -> ServicePrices:
+        """The prices of the genesis."""
+        return self._client.genesis.exchange.prices
+
+    async def is_available(self) -> bool:
+        """Whether the network sells services."""
+        return await self._if_sold(queries.PRICES) is not None
+
+    async def prices(self) -> PriceList:
+        """What services cost, and the stake token's price. Errors: `NoPaidServices`."""
+        if found := await self._if_sold(queries.PRICES):
+            return found
+        raise NoPaidServices
+
+    async def fee_max(self, cost: int) -> int:
+        """The bound to sign for a cost: its units of the stake token now, and 2% more."""
+        found = await self.prices()
+        units = units_for(cost, found.token_price, self._client.known_tokens[found.token].decimals)
+        return units + units * SLIPPAGE_PERCENT // 100
+
+    async def subscriptions(self, address: bytes) -> OwnerSubscriptions:
+        """Until when an account's owner has each plan."""
+        found = await self._if_sold(queries.SUBSCRIPTIONS, address=f"0x{address.hex()}")
+        return found or OwnerSubscriptions(None, None)
+
+    async def download_credit(self, address: bytes) -> DownloadCreditView:
+        """A main account's unused credit at the node that answers."""
+        found = await self._if_sold(queries.DOWNLOAD_CREDIT, address=f"0x{address.hex()}")
+        return found or DownloadCreditView(None, 0)
+
+    async def payments(
+        self, address: bytes, *, limit: int = 100, before: int | None = None
+    ) -> list[ServicePaymentView]:
+        """An account's payments for services, newest first."""
+        found = await self._if_sold(
+            queries.PAYMENTS, address=f"0x{address.hex()}", limit=limit, before=before
+        )
+        return found.payments if found else []
+
+    async def validator_income(self) -> list[IncomeSources]:
+        """What validators have earned in each token, by source."""
+        found = await self._if_sold(queries.INCOME)
+        return found.sources if found else []
+
+    async def _if_sold(self, query: Query[Response], **parameters: object) -> Response | None:
+        try:
+            return await self._query(query, **parameters)
+        except RefusedByNode as fault:
+            if fault.code not in _NOT_SOLD:
+                raise
+            return None
