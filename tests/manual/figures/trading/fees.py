@@ -2,18 +2,28 @@
 
 from decimal import Decimal
 
+from outcry.chat._retention import bounds_of
 from outcry.devnet.creation import TOKENS
 from outcry.devnet.markets import FEES, STANDARD
-from outcry.exchange.money.volumes import DAYS
+from outcry.exchange.money.volumes import DAY_MS, DAYS
 from outcry.exchange.types.genesis import (
+    BUDGETS_ITEMS_MAX,
     FEE_SHARE_DEFAULT_PPM,
     HANDED_BACK_MAX_PPM,
     PPM,
     Token,
     least_lot_units,
 )
+from outcry.exchange.types.service_prices import ServicePrices
+from outcry.features.marketplace.rules.featured import BIDS_ITEMS_MAX
+from outcry.features.marketplace.types.featured import BID_MS, PLACES
 from outcry.features.perpetuals.rules import terms
 from outcry.features.perpetuals.rules.clearinghouse import INSURANCE_SHARE_PPM
+from outcry.features.pricing.client.viewer import SLIPPAGE_PERCENT
+from outcry.features.pricing.rules.dollar_prices import HOURS
+from outcry.features.pricing.service.premium import HISTORY_FACTOR, SPACE_FACTOR
+from outcry.features.pricing.types.actions import MONTHS_MAX
+from outcry.features.pricing.types.terms import dollars
 
 
 def _percent(ppm: int) -> str:
@@ -37,6 +47,15 @@ _VOLUME = Decimal(_FIRST.volume).scaleb(-_USD.decimals)
 _LOST = _VOLUME * (STANDARD.maker_ppm + STANDARD.taker_ppm) / PPM * (PPM - _RETURNED) / PPM
 _SAVED = _VOLUME * STANDARD.taker_ppm * _FIRST.taker_discount_ppm / PPM / PPM
 _COMPANY = PPM - FEE_SHARE_DEFAULT_PPM - FEES.fund_ppm
+_PRICES, _LONG = ServicePrices(), bounds_of("#a", HISTORY_FACTOR)
+_PER = {
+    "premium_listing": "a year",
+    "premium_chat": "30 days",
+    "group_video": "30 days",
+    "storage": "a GB and 30 days",
+    "downloads": "a TB",
+    "showing": "one check",
+}
 
 FIGURES = [
     f"was in the book first, pays {_percent(STANDARD.maker_ppm)}",
@@ -65,4 +84,16 @@ FIGURES = [
     f"makers pay {_percent(terms.MAKER_PPM)} of a trade's value",
     f"takers {_percent(terms.TAKER_PPM)}",
     f"A {'tenth' if 10 * INSURANCE_SHARE_PPM == PPM else '?'} of each fee",
+    f"| {dollars(_PRICES.featured_min)} to {dollars(_PRICES.featured_max)} | a week |",
+    *(f"| {dollars(getattr(_PRICES, name))} | {per} | `{name}` |" for name, per in _PER.items()),
+    f"its last {HOURS} finished hours",
+    f"dominate {HOURS // 2 + 1} of those hours",
+    f"sign {SLIPPAGE_PERCENT}% more",
+    f"keep {bounds_of('#a').in_room:,} messages | {_LONG.in_room:,}, and {_LONG.per_author:,} of",
+    f"{SPACE_FACTOR} times the space",
+    f"at most {MONTHS_MAX} months ahead",
+    f"has {PLACES} places",
+    f"waits for up to {BID_MS // DAY_MS} days",
+    f"Up to {BIDS_ITEMS_MAX} bids wait",
+    f"up to {BUDGETS_ITEMS_MAX} accounts",
 ]

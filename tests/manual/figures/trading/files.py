@@ -9,6 +9,11 @@ from outcry.features.leases.rules import (
     OWNER_PARTS,
 )
 from outcry.features.leases.types import LEASE_BYTES_MAX
+from outcry.features.pricing.rules.downloads import CREDITS_PER_OWNER_ITEMS_MAX
+from outcry.features.pricing.service import downloads
+from outcry.features.pricing.types.actions import LEASE_DAYS_MAX
+from outcry.features.pricing.types.terms import LEASE_BYTES_MIN
+from outcry.node.api.sending import LONG_ANSWERS_PER_CLIENT_MAX
 from outcry.node.config import StorageSection
 from outcry.node.files.downloads import FETCHED_BYTES_MAX
 from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
@@ -33,5 +38,11 @@ FIGURES = [
     f"validators that store each file | {_RULES.copies} |",
     f"each counted once | {_RULES.bytes_max // _GIB} GiB |",
     f"free storage for each owner | {_RULES.free_bytes // _GIB} GiB |",
-    f"in units of the stake token | {_RULES.units_per_gib}: not for sale |",
+    f"in units of the stake token | {_RULES.units_per_gib}: see",
+    f"up to {LEASE_DAYS_MAX} ahead, and a file as at least {LEASE_BYTES_MIN // 10**6} MB",
+    f"{LONG_ANSWERS_PER_CLIENT_MAX} at a time for one address",
+    f"up to {downloads.PAID_DOWNLOADS_PER_OWNER_MAX} more at a time",
+    f"out of {downloads.PAID_DOWNLOADS_MAX} places",
+    f"begins, as at least {downloads.BILLED_BYTES_MIN // 10**6} MB",
+    f"have it at {CREDITS_PER_OWNER_ITEMS_MAX} nodes",
 ]
