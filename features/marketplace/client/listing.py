@@ -1,0 +1,127 @@
+"""Publishes and edits a seller's listings and profile."""
+
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import trio
+from msgspec.structs import replace
+
+from outcry.client.envelopes.submission import Submission
+from outcry.client.wallet import parse_address
+from outcry.features.marketplace.client.drafts import DraftOrigin, ListingDraft, draft_of, pack
+from outcry.features.marketplace.client.sending import ShopSender, check_fields
+from outcry.features.marketplace.lib import bundles
+from outcry.features.marketplace.lib.pictures import AVATAR_PIXELS, clean_picture
+from outcry.features.marketplace.types import queries, terms
+from outcry.features.marketplace.types.actions import CloseListing, SetListing, SetProfile
+from outcry.features.marketplace.types.documents import ListingDocument
+from outcry.features.marketplace.types.errors import UnknownListing
+from outcry.features.marketplace.types.terms import DAY_MS
+from outcry.primitives.ipfs.cid import to_text
+from outcry.primitives.liquidity.arithmetic import ceil_div
+
+
+@dataclass(frozen=True)
+class ListingPlan:
+    """A checked draft: the `action` with its bound on the fee, and the `bundle` to upload."""
+
+    action: SetListing
+    bundle: bytes = field(repr=False)
+
+
+class ListingMethods(ShopSender):
+    """The methods of `trader.marketplace` for listings and the profile."""
+
+    async def draft(self, number: int) -> ListingDraft:
+        """One of your listings as a draft. Change it with `dataclasses.replace`, and `publish` it."""
+        view = await self._query(queries.LISTING, number=number)
+        if parse_address(view.seller.address) != self._client.address:
+            raise UnknownListing(f"listing {number} is not yours")
+        data = await self._read(view.bundle, terms.PREMIUM_BUNDLE_BYTES_MAX)
+        origin = DraftOrigin(view, bundles.read_bundle(data, ListingDocument))
+        return draft_of(origin, await self._token(view.token))
+
+    async def plan(self, draft: ListingDraft) -> ListingPlan:
+        """Check a draft and prepare its pictures, without sending anything. `action.fee_max` is the
+        most that it costs. Errors: `DraftInvalid`, `PictureInvalid`, OSError.
+        """
+        await self._token(draft.token)
+        tokens = self._client.known_tokens
+        listed, bundle = await trio.to_thread.run_sync(pack, draft, self._public, tokens)
+        old = draft.origin.listing if draft.origin else None
+        now_ms = (await self._client.status()).time_ms
+        days = terms.PREMIUM_DAYS_MAX if draft.is_premium else terms.LISTING_DAYS_MAX
+        if draft.days is not None:
+            days = draft.days
+        elif old:
+            days = min(days, max(1, ceil_div(old.expires_ms - now_ms, DAY_MS)))
+        number, changes = (old.number, old.changes) if old else (0, 0)
+        action = SetListing(number, changes, listed, days, draft.is_premium, fee_max=0)
+        check_fields(listed)
+        check_fields(action)
+        paid_days = max(0, old.premium_until_ms - now_ms) // DAY_MS if old else 0
+        return ListingPlan(replace(action, fee_max=await self._fee_max(action, paid_days)), bundle)
+
+    async def _fee_max(self, action: SetListing, paid_days: int) -> int:
+        """The bound for a listing's storage, and for premium beyond the days that are paid."""
+        table = await self._client.pricing.table()
+        stored_ms = max(action.days, terms.STORAGE_DAYS_MIN) * DAY_MS
+        cost = table.storage_cost(action.terms.bundle.size, stored_ms)
+        if action.is_premium:
+            days = max(0, action.days + 1 - paid_days) if paid_days else terms.PREMIUM_DAYS_MAX
+            cost += ceil_div(table.premium_listing * days, terms.PREMIUM_DAYS_MAX)
+        return await self._client.pricing.fee_max(cost)
+
+    async def upload(self, plan: ListingPlan) -> SetListing:
+        """Upload the files of a plan, and return its action, to send many in one `batch`."""
+        await self._upload([plan.bundle])
+        return plan.action
+
+    async def publish(self, draft: ListingDraft | ListingPlan) -> int:
+        """Publish a listing or a revision, wait for its execution, and return its number.
+
+        Errors: those of `plan` and `confirm`; E363 if a piece was sold since `draft` was read.
+        """
+        earlier = await self._newest()
+        action = await self.upload(
+            await self.plan(draft) if isinstance(draft, ListingDraft) else draft
+        )
+        await self._client.confirm(await self._send(action))
+        bundle = to_text(action.terms.bundle.cid)
+
+        async def find() -> int | None:
+            new = await self._newest() - earlier
+            return max((number for number, cid in new if cid == bundle), default=None)
+
+        return action.listing or await self._shown(find, "the listing is published")
+
+    async def _newest(self) -> set[tuple[int, str]]:
+        page = await self.search(seller=self._client.address, order="newest")
+        return {(card.number, card.bundle) for card in page.listings}
+
+    async def close(self, number: int) -> Submission:
+        """Stop selling. The bond is free when the listing's last purchase has ended."""
+        return await self._send(CloseListing(number))
+
+    async def set_profile(
+        self,
+        *,
+        about: str | None = None,
+        location: str | None = None,
+        picture: str | Path | bytes | None = None,
+    ) -> Submission:
+        """Publish your profile, or change the given parts of it."""
+        old = await self._profile(self._client.address)
+        texts = {"about": about, "location": location}
+        document = replace(old.document, **{k: v for k, v in texts.items() if v is not None})
+        content = b"".join(old.contents.values())
+        if picture is not None:
+            source = picture if isinstance(picture, bytes) else Path(picture)
+            content = await trio.to_thread.run_sync(clean_picture, source, AVATAR_PIXELS)
+            document = replace(document, picture=bundles.describe("picture.jpg", [content]))
+        parts = bundles.document_line(document, old.line), content, old.rest
+        return await self._send(SetProfile(await self._upload(parts, terms.PROFILE_BYTES_MAX)))
+
+    async def remove_profile(self) -> Submission:
+        """Remove your profile, and free its bond."""
+        return await self._send(SetProfile(None))

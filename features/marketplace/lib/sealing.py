@@ -1,0 +1,85 @@
+"""The keys of the marketplace, and bundles that only one of them opens.
+
+    secret = shop_secret(network, wallet.evm)
+    sealed = b"".join(seal_bundle([line], public_key(secret)))
+    note = open_document(sealed, secret, OrderNote)
+
+A sealed bundle is a sealed box with a fresh key, then the bundle encrypted with that key.
+"""
+
+from collections.abc import Iterable, Iterator
+from itertools import chain
+from typing import Final
+
+from nacl.exceptions import CryptoError
+from nacl.public import PrivateKey, PublicKey, SealedBox
+
+from outcry.features.marketplace.lib.bundles import Document, read_document
+from outcry.features.marketplace.lib.faults import BundleUnreadable
+from outcry.primitives.encrypted_files import open_file, seal_file
+from outcry.primitives.evm.anchors import keccak
+from outcry.primitives.hashing import digest
+from outcry.primitives.secp256k1 import EvmKey
+
+BOX_BYTES: Final = 80
+_UNLOCK: Final = "Unlock my Outcry shop key, which reads addresses and deliveries.\nNetwork: 0x"
+
+
+def shop_secret(network: bytes, owner: EvmKey) -> bytes:
+    """An owner's X25519 secret. It comes from a signature, so a browser's wallet gets the same."""
+    message = (_UNLOCK + network.hex()).encode()
+    signature = owner.sign(keccak(b"\x19Ethereum Signed Message:\n%d%b" % (len(message), message)))
+    return digest("outcry/shop-key/1", network, signature[:64])
+
+
+def review_key(network: bytes, secret: bytes, purchase: int) -> bytes:
+    """The key of an owner's review of a purchase, and the X25519 secret for its text."""
+    return digest("outcry/review-key/1", network, secret, purchase.to_bytes(8, "big"))
+
+
+def public_key(secret: bytes) -> bytes:
+    """The X25519 key that others seal to."""
+    return bytes(PrivateKey(secret).public_key)
+
+
+def seal_key(key: bytes, public: bytes) -> bytes:
+    """A sealed box with a key of 32 bytes. Errors: `BundleUnreadable` if `public` is no key."""
+    try:
+        return bytes(SealedBox(PublicKey(public)).encrypt(key))
+    except CryptoError:
+        raise BundleUnreadable("the other side has named no key that can be sealed to") from None
+
+
+def open_key(box: bytes, secret: bytes) -> bytes | None:
+    """The key in a box; None if it is sealed to another secret."""
+    try:
+        return SealedBox(PrivateKey(secret)).decrypt(box) if len(box) == BOX_BYTES else None
+    except CryptoError:
+        return None
+
+
+def seal_bundle(parts: Iterable[bytes], public: bytes) -> Iterator[bytes]:
+    """The parts of a sealed bundle. Errors: those of `seal_key`."""
+    key, sealed = seal_file(parts)
+    return chain([seal_key(key, public)], sealed)
+
+
+def open_bundle(sealed: Iterable[bytes], secret: bytes) -> Iterator[bytes]:
+    """The parts of a bundle. The first part of `sealed` must have the whole box.
+
+    Errors: `BundleUnreadable`, perhaps after some parts.
+    """
+    parts = iter(sealed)
+    first = next(parts, b"")
+    key = open_key(first[:BOX_BYTES], secret)
+    if key is None:
+        raise BundleUnreadable("the file is not sealed to this wallet")
+    try:
+        yield from open_file(key, chain([first[BOX_BYTES:]], parts))
+    except ValueError as error:
+        raise BundleUnreadable(str(error)) from None
+
+
+def open_document(sealed: bytes, secret: bytes, kind: type[Document]) -> Document:
+    """The document of a sealed bundle, which is in its first chunk. Errors: `BundleUnreadable`."""
+    return read_document(next(open_bundle([sealed], secret)), kind)
