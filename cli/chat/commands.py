@@ -1,6 +1,7 @@
 """`outcry chat`: reading and writing messages in rooms."""
 
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
@@ -111,24 +112,33 @@ def history(
 ) -> None:
     """Show the newest messages of a room, oldest first, with their edits."""
     from outcry.cli._run import run
-    from outcry.cli.chat.terminal.conversation import Conversation, plain
     from outcry.cli.chat.terminal.rooms import open_room
+
+    opened = _opened(room, options.wallet)
+
+    async def work() -> "tuple[str, list[ChatView], dict[str, str], list[ChatView]]":
+        async with open_room(room, options.node, opened, options.wallet) as place:
+            messages, decisions = await place.history(limit), await place.decisions()
+            names = await place.viewer.names(item.account for item in messages)
+            return place.name, messages, names, decisions
+
+    name, found, names, decisions = run(work)
+    if options.as_json:
+        print_json({"room": name, "messages": [message_row(item) for item in found]})
+    else:
+        print_messages(found, names, decisions)
+
+
+def print_messages(
+    found: "list[ChatView]", names: dict[str, str], decisions: "Sequence[ChatView]" = ()
+) -> None:
+    """Print messages with their edits, but not those that moderators' `decisions` hide."""
+    from outcry.cli.chat.terminal.conversation import Conversation, plain
     from outcry.primitives.ipfs.cid import from_text
 
-    opened, conversation = _opened(room, options.wallet), Conversation(is_numbered=False)
-
-    async def work() -> "tuple[str, list[ChatView], dict[str, str]]":
-        async with open_room(room, options.node, opened, options.wallet) as place:
-            messages = await place.history(limit)
-            for decision in await place.decisions():
-                conversation.hear(decision)
-            names = await place.viewer.names(item.account for item in messages)
-            return place.name, messages, names
-
-    name, found, names = run(work)
-    if options.as_json:
-        print_json({"room": name, "messages": [_row(item) for item in found]})
-        return
+    conversation = Conversation(is_numbered=False)
+    for decision in decisions:
+        conversation.hear(decision)
     conversation.call({item.account for item in found}, names)
     for item in found:
         conversation.hear(item)
@@ -201,7 +211,7 @@ def listen(options: OwnerOptions, room: RoomArgument) -> None:
                 conversation.hear(decision)
             async for item in messages:
                 if options.as_json:
-                    print_json_line(_row(item))
+                    print_json_line(message_row(item))
                     continue
                 if strangers := conversation.strangers([item]):
                     conversation.call(strangers, await place.viewer.names(strangers))
@@ -236,7 +246,7 @@ def search(
     found = run(work)
     for item in found:
         if options.as_json:
-            print_json_line(_row(item))
+            print_json_line(message_row(item))
         else:
             typer.echo(plain(conversation.quoted(item)))
     if not found:
@@ -281,7 +291,7 @@ def export(
         typer.echo(f"wrote {len(found)} messages to {path}; root {result['root']}")
 
 
-def _row(item: "ChatView") -> dict[str, Any]:
+def message_row(item: "ChatView") -> dict[str, Any]:
     """A message for programs."""
     from outcry.chat.bodies import described
 

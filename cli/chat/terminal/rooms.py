@@ -217,11 +217,17 @@ async def open_private(
 
     Errors: those of `Trader.connect` and `Trader.private`.
     """
-    async with open_trader(node, wallet) as trader:
-        network, key = trader.network.hex(), wallet.trading.public.hex()
-        path = file.with_name(f"{file.stem}-{network[:_DIGITS]}-{key[:_DIGITS]}.private")
-        async with trader.private(path) as private:
-            yield trader, private
+    async with (
+        open_trader(node, wallet) as trader,
+        trader.private(device_file(trader, file)) as private,
+    ):
+        yield trader, private
+
+
+def device_file(trader: "Trader", wallet: Path) -> Path:
+    """The file with the keys of a trader's private rooms, beside that of its wallet."""
+    network, key = trader.network.hex(), trader.wallet.trading.public.hex()
+    return wallet.with_name(f"{wallet.stem}-{network[:_DIGITS]}-{key[:_DIGITS]}.private")
 
 
 @asynccontextmanager
