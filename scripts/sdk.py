@@ -263,7 +263,7 @@ def reference() -> str:
     for real in (Viewer, Trader, *NAMESPACES, Private, ShieldedWallet, Routing, Chain, Stream):
         family = "Viewer" if issubclass(real, Viewer) else real.__name__
         for method in methods(real, Viewer if real is Trader else object):
-            if method.name == "__anext__" or (real in NAMESPACES and method.owner is not real):
+            if method.name == "__anext__" or (real in NAMESPACES and _is_inherited(method, real)):
                 continue
             entry = entries.setdefault((family, method.about), [])
             if not entry:
@@ -275,6 +275,13 @@ def reference() -> str:
         for name, heading in HEADINGS.items()
     ]
     return "\n\n".join(found)
+
+
+def _is_inherited(method: Method, namespace: type) -> bool:
+    """Whether a namespace has a method from another one, whose part of the reference shows it."""
+    return any(
+        base in NAMESPACES and issubclass(base, method.owner) for base in namespace.__mro__[1:]
+    )
 
 
 def _entry(alike: list[Method]) -> str:
