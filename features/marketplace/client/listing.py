@@ -64,7 +64,7 @@ class ListingMethods(ShopSender):
 
     async def _fee_max(self, action: SetListing, paid_days: int) -> int:
         """The bound for a listing's storage, and for premium beyond the days that are paid."""
-        table = await self._client.pricing.table()
+        table = self._client.pricing.table
         stored_ms = max(action.days, terms.STORAGE_DAYS_MIN) * DAY_MS
         cost = table.storage_cost(action.terms.bundle.size, stored_ms)
         if action.is_premium:

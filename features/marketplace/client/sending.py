@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import Final, TypeVar
+from typing import Final, TypeVar, get_args
 
 import msgspec
 import trio
@@ -18,9 +18,13 @@ from outcry.features.leases.types import LEASE_BYTES_MAX, FileToLease
 from outcry.features.marketplace.client.faults import NotShownYet, NotTheOwner
 from outcry.features.marketplace.client.viewer import MarketplaceViewer
 from outcry.features.marketplace.lib import sealing
-from outcry.features.marketplace.lib.bundles import invalid_field
+from outcry.features.marketplace.lib.bundles import document_line, invalid_field
 from outcry.features.marketplace.lib.faults import DraftInvalid
 from outcry.features.marketplace.types.actions import ShopAction
+from outcry.features.marketplace.types.documents import ShopDocument
+from outcry.features.marketplace.types.errors import StepRefused
+from outcry.features.marketplace.types.responses import PurchaseView
+from outcry.features.marketplace.types.terms import NOTE_BYTES_MAX, Role
 from outcry.primitives.ipfs.cid import to_text
 
 SHOWN_DEADLINE_S: Final = 20.0  # for a node to show what it has executed; then E377
@@ -39,6 +43,29 @@ def check_fields(record: msgspec.Struct) -> None:
 
 class ShopSender(MarketplaceViewer, TraderNamespace):
     """The base of the marketplace's methods that sign."""
+
+    def role_in(self, purchase: PurchaseView) -> Role | None:
+        """Your role in a purchase, which is also the name of the field with your `steps`."""
+        me = "0x" + self._client.address.hex()
+        parties = ((role, getattr(purchase, role)) for role in get_args(Role))
+        return next((role for role, one in parties if one and one.address.lower() == me), None)
+
+    async def _own(self, number: int) -> tuple[PurchaseView, Role]:
+        """A purchase and this trader's role in it. Errors: `StepRefused`."""
+        purchase = await self.purchase(number)
+        if (role := self.role_in(purchase)) is None:
+            raise StepRefused(f"purchase {number} is not yours; see outcry shop purchases")
+        return purchase, role
+
+    async def _allowed(self, number: int, *steps: str) -> PurchaseView:
+        """A purchase in which this trader can take one of these steps. Errors: `StepRefused`."""
+        purchase, role = await self._own(number)
+        if set(steps).isdisjoint(getattr(purchase, role).steps):
+            raise StepRefused(
+                f"purchase {number} is {purchase.state}, and the {role} cannot {steps[0]} now; "
+                f"{StepRefused.advice} {number}"
+            )
+        return purchase
 
     @property
     def _secret(self) -> bytes:
@@ -69,6 +96,11 @@ class ShopSender(MarketplaceViewer, TraderNamespace):
             name = UPLOAD_PREFIX + to_text(file.cid)
             await self._client.put_file(path, name=name, progress=progress)
         return file
+
+    async def _upload_note(self, note: ShopDocument, public: bytes) -> FileToLease:
+        """Upload a short document that is sealed to a key."""
+        sealed = sealing.seal_bundle([document_line(note)], public)
+        return await self._upload(sealed, NOTE_BYTES_MAX)
 
     @staticmethod
     async def _shown(find: Callable[[], Awaitable[T | None]], what: str) -> T:

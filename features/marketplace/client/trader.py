@@ -1,7 +1,113 @@
-"""Sells, buys, arbitrates and reviews for a wallet's main account."""
+"""A main account in the marketplace: its notices, rooms and reviews, and its work as an arbiter."""
 
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Sequence
+from contextlib import aclosing, asynccontextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from outcry.client import amounts
+from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
+from outcry.client.wallet import parse_address
+from outcry.exchange.types.network import decode_node_record
+from outcry.features.marketplace.client.buying import BuyingMethods
 from outcry.features.marketplace.client.listing import ListingMethods
+from outcry.features.marketplace.client.steps import StepMethods
+from outcry.features.marketplace.lib import bundles, sealing
+from outcry.features.marketplace.lib.faults import DraftInvalid
+from outcry.features.marketplace.types import actions, terms
+from outcry.features.marketplace.types.documents import ReviewDocument
+from outcry.features.marketplace.types.events import PurchaseChanged, ReviewChanged
+from outcry.features.marketplace.types.responses import PurchaseView
+
+if TYPE_CHECKING:
+    from collections.abc import AsyncGenerator
+
+    from outcry.client.stream import Stream
+    from outcry.features.marketplace.client.rooms import PurchaseRoom
 
 
-class MarketplaceTrader(ListingMethods):
+class MarketplaceTrader(ListingMethods, BuyingMethods, StepMethods):
     """`trader.marketplace`: selling, buying, disputes and reviews."""
+
+    @asynccontextmanager
+    async def watch(self) -> AsyncIterator[AsyncIterator[PurchaseView]]:
+        """The purchases in which it is your turn, then each of yours that changes. After a lost
+        connection it begins again.
+        """
+        stream = self._client.stream("account", account="0x" + self._client.address.hex())
+        async with stream as updates, aclosing(self._changes(updates)) as changes:
+            yield changes
+
+    async def _changes(self, updates: Stream) -> AsyncGenerator[PurchaseView, None]:
+        async for update in updates:
+            if update.is_snapshot:
+                for purchase in await self.all_purchases_of(self._client.address, only="turn"):
+                    yield purchase
+            numbers = {one.purchase for one in update.events_of(PurchaseChanged)}
+            numbers |= {one.purchase for one in update.events_of(ReviewChanged)}
+            for number in sorted(numbers):
+                yield await self.purchase(number)
+
+    @asynccontextmanager
+    async def room(self, purchase: int, path: str | Path) -> AsyncIterator[PurchaseRoom]:
+        """The private room of a purchase, with `say(text)` and `history()`. Entering invites the
+        other parties. `path` and the errors are those of `Trader.private`.
+        """
+        from outcry.features.marketplace.client.rooms import PurchaseRoom  # it loads Olm
+
+        view, _ = await self._own(purchase)
+        async with self._client.private(path) as private:
+            room = PurchaseRoom(private, view, self._client.address)
+            await room.enter()
+            yield room
+
+    async def review(self, purchase: int, stars: int, text: str = "") -> Submission:
+        """Review the other side of an ended purchase. The review is sealed until both sides have
+        written theirs, or the time for reviews is over.
+        """
+        if stars not in range(1, terms.STARS_MAX + 1):
+            raise DraftInvalid(f"a review cannot have {stars} stars; give 1 to {terms.STARS_MAX}")
+        view = await self._allowed(purchase, "review")
+        network, me = self._client.network, self._client.address
+        key, file = sealing.review_key(network, self._secret, purchase), None
+        if text:
+            file = await self._upload_note(ReviewDocument(text), sealing.public_key(key))
+        other = view.seller if self.role_in(view) == "buyer" else view.buyer
+        boxes = await self._boxes(key, parse_address(other.address))
+        commitment = terms.review_commitment(network, purchase, me, stars, key)
+        return await self._send(actions.SealReview(purchase, commitment, file, boxes))
+
+    async def _boxes(self, key: bytes, reviewed: bytes) -> list[bytes]:
+        """A review's key for the strongest validators that the reviewed side does not operate."""
+        members = (await self._client.validators_proven()).members
+        others = sorted((it for it in members if it.operator != reviewed), key=lambda it: -it.power)
+        chosen = others[: actions.REVIEW_BOXES_ITEMS_MAX]
+        return [sealing.seal_key(key, decode_node_record(one.node).sealing) for one in chosen]
+
+    async def open_review(self, purchase: int) -> Submission:
+        """Publish your review if it is due, and validators have not done so."""
+        await self._allowed(purchase, "open_review")  # or the action would show the key too early
+        key = sealing.review_key(self._client.network, self._secret, purchase)
+        return await self._send(actions.OpenReview(purchase, key))
+
+    async def answer(self, purchase: int, text: str) -> Submission:
+        """Answer a buyer's published review, once."""
+        await self._allowed(purchase, "answer")
+        line = bundles.document_line(ReviewDocument(text))
+        file = await self._upload([line], terms.NOTE_BYTES_MAX)
+        return await self._send(actions.AnswerReview(purchase, file))
+
+    async def register_arbiter(
+        self, bond: Amount, fee_percent: Amount, languages: Sequence[str]
+    ) -> Submission:
+        """Take disputes, or change your terms. `bond` is your whole bond, in the stake token."""
+        units = amounts.units(bond, self._client.stake_token)
+        fee_ppm = amounts.ppm_or_zero(fee_percent, terms.ARBITER_FEE_PPM_MAX)
+        return await self._send(actions.SetArbiter(units, fee_ppm, list(languages)))
+
+    async def retire_arbiter(self) -> Submission:
+        """Take no more disputes. The bond is free when the last one has ended."""
+        return await self._send(actions.RetireArbiter())

@@ -6,18 +6,21 @@ from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+import trio
+
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.client.files import Progress, no_progress
 from outcry.client.namespace import Namespace
 from outcry.exchange.types.genesis import Token
-from outcry.features.marketplace.client import drafts
+from outcry.features.marketplace.client import drafts, saving
+from outcry.features.marketplace.client.paging import purchase_pages
 from outcry.features.marketplace.lib import bundles
 from outcry.features.marketplace.lib.faults import BundleUnreadable
 from outcry.features.marketplace.types import queries, responses
 from outcry.features.marketplace.types.documents import ListingDocument, ProfileDocument
-from outcry.features.marketplace.types.terms import PROFILE_BYTES_MAX
+from outcry.features.marketplace.types.terms import PREMIUM_BUNDLE_BYTES_MAX, PROFILE_BYTES_MAX
 from outcry.primitives.ipfs.cid import from_text, to_text
 
 
@@ -89,6 +92,13 @@ class MarketplaceViewer(Namespace):
             view, document, drafts.variants_of(*parts), drafts.shipping_of(*parts)
         )
 
+    async def save_listing(
+        self, bundle: str, folder: str | Path, *, progress: Progress = no_progress
+    ) -> list[Path]:
+        """Save the text, pictures and documents of the `bundle` of a listing or a purchase."""
+        async with self._fetched(bundle, PREMIUM_BUNDLE_BYTES_MAX, progress) as path:
+            return await trio.to_thread.run_sync(saving.save_listing, path, Path(folder))
+
     async def member(self, address: bytes) -> responses.ShopMemberView:
         """An owner's reputation as a seller and as a buyer."""
         return await self._query(queries.MEMBER, address="0x" + address.hex())
@@ -103,7 +113,9 @@ class MarketplaceViewer(Namespace):
 
     async def purchase(self, number: int) -> responses.PurchaseView:
         """A purchase, with the steps that each party can take."""
-        return await self._query(queries.PURCHASE, number=number)
+        found = await self._query(queries.PURCHASE, number=number)
+        await self._token(found.token)  # it may be newer than this connection
+        return found
 
     async def purchases_of(
         self, address: bytes, **filters: str | int | None
@@ -112,6 +124,12 @@ class MarketplaceViewer(Namespace):
         `only` ("open" or "turn"), `before` and `limit`.
         """
         return await self._query(queries.PURCHASES, address="0x" + address.hex(), **filters)
+
+    async def all_purchases_of(
+        self, address: bytes, **filters: str | None
+    ) -> list[responses.PurchaseView]:
+        """The purchases of all pages, by `role` and `only`."""
+        return (await purchase_pages(self._client, address, **filters)).purchases
 
     async def reviews(self, address: bytes, **filters: int | None) -> responses.ReviewList:
         """A page of the reviews of an owner. The `filters` are `listing`, `before` and `limit`."""

@@ -1,0 +1,198 @@
+"""Quotes and pays for purchases.
+
+A payment is noted beside the wallet's file until its outcome is known. So a call that is repeated
+finds the purchase or the note, and pays again only if it is told to.
+"""
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import Final
+
+from msgspec import msgpack
+
+from outcry.client import amounts, faults
+from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import LIFETIME_BLOCKS
+from outcry.client.wallet import parse_address
+from outcry.exchange.types.faults import InsufficientFunds, MalformedEnvelope
+from outcry.features.amm.client.routing import Quote
+from outcry.features.amm.client.viewer import SLIPPAGE_PERCENT
+from outcry.features.leases.types import FileToLease
+from outcry.features.marketplace.client.faults import PurchaseRepeated
+from outcry.features.marketplace.client.sending import ShopSender
+from outcry.features.marketplace.client.viewer import ListingDetails
+from outcry.features.marketplace.lib.faults import DraftInvalid
+from outcry.features.marketplace.types.actions import BuyItem, PaymentRoute
+from outcry.features.marketplace.types.documents import OrderNote
+from outcry.features.marketplace.types.errors import OutOfStock, PurchaseRefused, UnknownListing
+from outcry.features.marketplace.types.queries import PAGE_ITEMS_MAX
+from outcry.features.marketplace.types.responses import ArbiterView, PurchaseView
+from outcry.features.marketplace.types.terms import OPEN
+from outcry.primitives.ipfs.cid import to_text
+from outcry.primitives.text.human_text import same_words
+from outcry.primitives.text.wording import listed, quoted
+
+PENDING_BLOCKS: Final = 2 * LIFETIME_BLOCKS  # a payment is void then, even if it was signed again
+_NOT_PAID: Final = (MalformedEnvelope, faults.NodeUnreachable, faults.NotSent, faults.RefusedByNode)
+
+
+@dataclass(frozen=True)
+class PurchaseQuote:
+    """A choice from a listing, and its `total` in units. `variant` and `shipping` count from 0.
+
+    Without an `arbiter`, a dispute gets a drawn one. The `conversion` pays in another token.
+    """
+
+    listing: ListingDetails
+    variant: int
+    shipping: int
+    quantity: int
+    total: int
+    arbiter: ArbiterView | None
+    conversion: Quote | None
+
+
+class BuyingMethods(ShopSender):
+    """The methods of `trader.marketplace` that begin a purchase."""
+
+    async def quote(
+        self,
+        listing: int,
+        *,
+        variant: str | None = None,
+        shipping: str | None = None,
+        quantity: int = 1,
+        arbiter: bytes | None = None,
+        pay_with: str | None = None,
+        slippage_percent: Amount = SLIPPAGE_PERCENT,
+    ) -> PurchaseQuote:
+        """The `total` of a purchase in units, and its `conversion` if you `pay_with` another token.
+
+        `variant` and `shipping` are names, or places such as "1". `arbiter` is one that the
+        listing names; without one, a dispute gets a drawn one.
+
+        Errors: `UnknownListing`, `PurchaseRefused`, `OutOfStock`, `NoRoute`.
+        """
+        found = await self.listing(listing)
+        view = found.view
+        if view.state != "open":
+            raise UnknownListing(f"listing {listing} is not for sale")
+        item = _place("variant", variant, [one.name for one in found.variants])
+        option = _place("shipping option", shipping, [one.name for one in found.shipping])
+        if quantity < 1:
+            raise DraftInvalid(f"the quantity is {quantity}; buy 1 or more")
+        if quantity > view.variants[item].stock:
+            raise OutOfStock(f"the stock of this variant is {view.variants[item].stock}")
+        named = next((one for one in view.arbiters if parse_address(one.address) == arbiter), None)
+        if arbiter and named is None:
+            raise PurchaseRefused("the listing does not name this arbiter")
+        total = view.variants[item].price * quantity + (view.shipping or [0])[option]
+        token, conversion = await self._token(view.token), None
+        if pay_with is not None and await self._token(pay_with) != token:
+            exchange = amounts.text(total, token), pay_with, view.token
+            conversion = await self._client.liquidity.quote(
+                *exchange, exact_output=True, slippage_percent=slippage_percent
+            )
+        return PurchaseQuote(found, item, option, quantity, total, named, conversion)
+
+    async def buy(
+        self, quote: PurchaseQuote, *, address: str = "", message: str = "", another: bool = False
+    ) -> PurchaseView:
+        """Pay for a quote into escrow, and wait for the purchase. Only the seller can read
+        `address` and `message`.
+
+        Errors: `PurchaseRepeated` if you have an open or interrupted purchase from this listing,
+        unless you ask for `another`; E363 if the listing has changed; those of `confirm`.
+        """
+        view = quote.listing.view
+        if view.kind == "goods" and view.shipping and not address.strip():
+            raise DraftInvalid("these goods are shipped; give an address")
+        wanted = f"buy {self._client.network.hex()} {self._client.address.hex()} {view.number}"
+        order = OrderNote(self._public, address, message)
+        note = await self._upload_note(order, bytes.fromhex(quote.listing.document.seller_key[2:]))
+        action, status = self._action(quote, note), await self._client.status()
+        if not another:
+            await self._check_first(view.number, wanted, status.height)
+        pending = note.cid, status.time_ms, status.height + PENDING_BLOCKS
+        with self._noted(wanted, msgpack.encode(pending)):
+            await self._client.confirm(await self._send(action))
+
+        async def find() -> PurchaseView | None:
+            bought = await self._bought(view.number)
+            ended = [one for one in bought if one.note is None and one.paid_ms >= status.time_ms]
+            return next(
+                iter([one for one in bought if one.note == to_text(note.cid)] or ended), None
+            )
+
+        return await self._shown(find, "the purchase is paid")
+
+    def _action(self, quote: PurchaseQuote, note: FileToLease) -> BuyItem:
+        view, convert = quote.listing.view, quote.conversion.action if quote.conversion else None
+        return BuyItem(
+            listing=view.number,
+            revision=view.revision,
+            seller=parse_address(view.seller.address),
+            document=self._binary(view.document),
+            variant=quote.variant,
+            quantity=quote.quantity,
+            shipping=quote.shipping,
+            token=self._client.known_tokens.find(view.token)[0],
+            total_max=quote.total,
+            arbiter=parse_address(quote.arbiter.address) if quote.arbiter else None,
+            note=note,
+            route=PaymentRoute(convert.token, convert.route, convert.give) if convert else None,
+        )
+
+    async def _bought(self, listing: int) -> list[PurchaseView]:
+        page = await self.purchases_of(self._client.address, role="buyer", limit=PAGE_ITEMS_MAX)
+        return [one for one in page.purchases if one.listing == listing]
+
+    async def _check_first(self, listing: int, wanted: str, height: int) -> None:
+        """Check that no earlier call has paid, or still can. Errors: `PurchaseRepeated`."""
+        bought, notes = await self._bought(listing), self._client.wallet.withdrawals
+        earlier = [one for one in bought if one.state in OPEN]
+        if left := notes.left(wanted):
+            _, since_ms, last_valid = msgpack.decode(left.signed[0], type=tuple[bytes, int, int])
+            paid = [one for one in bought if one.paid_ms >= since_ms]
+            (notes.end if paid or height > last_valid else notes.release)(left)
+            earlier = paid or earlier
+        if earlier:
+            raise PurchaseRepeated(f"you have bought this already, as purchase {earlier[0].number}")
+        if notes.has(wanted) or any(note.wanted == wanted for note in notes.held):
+            raise PurchaseRepeated("an earlier payment for this listing may still be executed")
+
+    @contextmanager
+    def _noted(self, wanted: str, pending: bytes) -> Iterator[None]:
+        """Leave a note behind if the body ends without knowing whether it has paid."""
+        notes = self._client.wallet.withdrawals
+        note = notes.begin(wanted, pending)
+        try:
+            yield
+        except _NOT_PAID:
+            notes.end(note)
+            raise
+        else:
+            notes.end(note)
+        finally:
+            notes.release(note)
+
+    async def _explain(self, action: object, code: str, /) -> tuple[str, str] | None:
+        if not isinstance(action, BuyItem) or code != InsufficientFunds.code:
+            return None
+        if action.route:
+            return await self._client._shortfall(action.route.token, action.route.give)
+        return await self._client._shortfall(action.token, action.total_max)
+
+
+def _place(what: str, wanted: str | None, names: Sequence[str]) -> int:
+    """The place of a choice; it needs no name if it is the only one. Errors: `PurchaseRefused`."""
+    if wanted is None and len(names) <= 1:
+        return 0
+    for keys in map(same_words, names), map(str, range(1, len(names) + 1)):
+        for place, key in enumerate(keys):
+            if wanted is not None and key == same_words(str(wanted)):
+                return place
+    if not names:
+        raise PurchaseRefused(f"the listing has no {what}; leave it out")
+    raise PurchaseRefused(f"the listing offers {listed(list(map(quoted, names)))}; name one {what}")
