@@ -1,5 +1,21 @@
 """`outcry shop`: the group of the marketplace's commands."""
 
 from outcry.cli._option_groups import App
+from outcry.features.marketplace.cli import (
+    browsing,
+    buying,
+    listing,
+    members,
+    purchases,
+    steps,
+    talking,
+)
 
-app = App(help="Buy and sell goods and services, with the money in escrow.", no_args_is_help=True)
+app = App(
+    help="Buy and sell goods and services, with the money in escrow.",
+    epilog="Example: outcry shop search lamp",
+    no_args_is_help=True,
+)
+app.add_commands(browsing.app, buying.app, listing.app, purchases.app, steps.app, talking.app)
+app.add_commands(members.app)
+app.add_typer(members.arbiter_app, name="arbiter")
