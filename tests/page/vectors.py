@@ -24,6 +24,8 @@ from outcry.exchange.types.genesis import PoolTerms, Token
 from outcry.exchange.types.network import TokenContract, group_of
 from outcry.exchange.types.receipt import sign_receipt
 from outcry.features.amm.types import actions as amm
+from outcry.features.credentials.types import actions as credentials
+from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.leases.types import EndLease, Lease
 from outcry.features.listings import types
 from outcry.features.loans.types import actions
@@ -103,6 +105,15 @@ ACTIONS = {
     "endLease": EndLease(CID),
     "openMarket": LISTING,
     "openMarket pool": amm.OpenMarketWithPoolFee(LISTING, 500),
+    "openRestrictedMarket": credentials.OpenRestrictedMarket(
+        LISTING, ClaimRequirement(18, [], [1])
+    ),
+    "openRestrictedRoom": credentials.OpenRestrictedRoom(
+        SetRoom("lounge", "", 0, 0, []), ClaimRequirement(0, ["DE"], [])
+    ),
+    "showCredential": credentials.ShowCredential(
+        credentials.Claim(1, 18, None, 20_000), CID, LARGE
+    ),
     "closeMarket": types.CloseMarket(300),
     "bidForPledges": actions.Bid(2, 35_000, LARGE),
     "bidForPledges end": actions.Bid(2, 0, 0),

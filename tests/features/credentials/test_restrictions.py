@@ -77,8 +77,8 @@ def test_other_markets_take_no_claim(world):
 def test_an_owner_can_leave_after_the_end_of_the_claim(world):
     market = world.market
     orders = [buy(100, 1, market=market, client_id=name) for name in "abc"]
-    position = amm.AddLiquidity(market, -60, 60, 10**7, 10**7, 1_000, 1_000)
-    assert codes(world.ask(world.alice, position, amm.SetCover(market, 10**8), *orders)) == []
+    position = amm.AddLiquidity(market, -60, 60, 10**5, 10**5, 1_000, 1_000)
+    assert codes(world.ask(world.alice, position, amm.SetCover(market, 10**5), *orders)) == []
     world.vote(RemoveIssuer(1))
     assert codes(world.ask(world.alice, buy(100, 1, market=market))) == [ClaimMissing.code]
     ways_out = [
@@ -87,7 +87,7 @@ def test_an_owner_can_leave_after_the_end_of_the_claim(world):
         core.CancelAll(market),
         amm.RemoveLiquidity(1),
         amm.SetCover(market, 0),
-        core.Withdraw(QUOTE, 10**6, world.alice.address),
+        core.Withdraw(QUOTE, 1_000, world.alice.address),
     ]
     assert codes(world.ask(world.alice, *ways_out)) == []
 

@@ -29,6 +29,8 @@ from outcry.features.amm.service.routes import SHOWN_REWARDS_MAX
 from outcry.features.amm.service.views import SHOWN_BOUNDS_MAX
 from outcry.features.amm.types.queries import DEPTH_MARKETS_MAX
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
+from outcry.features.credentials.rules.feature import CLAIMS_PER_OWNER_ITEMS_MAX, ISSUERS_ITEMS_MAX
+from outcry.features.credentials.types.requirements import COUNTRIES_ITEMS_MAX
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
@@ -90,6 +92,11 @@ BOUNDS = [
         """Tokens.later_tokens Markets.later_tokens FeesView.later_collected
         AccountView.later_balances RiskView.later_holdings""",
     ),
+    (ISSUERS_ITEMS_MAX, "IssuersView.issuers ClaimRequirementView.issuers"),
+    (COUNTRIES_ITEMS_MAX, "IssuerView.jurisdictions ClaimRequirementView.countries"),
+    (CLAIMS_PER_OWNER_ITEMS_MAX, "OwnerClaimsView.claims"),
+    (MARKETS_EVER_ITEMS_MAX, "RestrictionsView.markets"),
+    (ROOMS_ITEMS_MAX, "RestrictionsView.rooms"),
     (MARKETS_EVER_ITEMS_MAX, "Markets.later_markets AllStatistics.later_statistics"),
     (PROPOSALS_ITEMS_MAX, "TokenProposals.proposals"),
     (VALIDATORS_ITEMS_MAX, "TokenProposalView.reports"),

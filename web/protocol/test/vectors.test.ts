@@ -12,6 +12,7 @@ import { Network } from "../src/network.ts";
 import { checkedReceipt } from "../src/receipts.ts";
 import { allocate } from "../src/validators/allocation.ts";
 import { firstSet, groupOf, skipTo } from "../src/validators/set.ts";
+import * as encoders from "../src/views/encoders.ts";
 import vectors from "./vectors.json" with { type: "json" };
 
 const network = new Network(
@@ -97,6 +98,12 @@ const ACTIONS: Record<string, a.Action> = {
     ...STEPS,
     poolFeePpm: 500,
   }),
+  openRestrictedMarket: encoders.openRestrictedMarket(
+    a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS }),
+    [18, [], [1]],
+  ),
+  openRestrictedRoom: encoders.openRestrictedRoom(a.setRoom("lounge"), [0, ["DE"], []]),
+  showCredential: encoders.showCredential([1, 18, null, 20_000], CID, LARGE),
   closeMarket: a.closeMarket(300),
   bidForPledges: a.bidForPledges(2, 35_000, LARGE),
   "bidForPledges end": a.bidForPledges(2, 0, 0),
