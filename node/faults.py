@@ -134,6 +134,15 @@ class FileDiffers(RequestFault, code="E418"):
     advice = "send the file again, and do not change it meanwhile"
 
 
+class Denied(RequestFault, code="E841"):
+    """The operator of this node has put the file, listing or account on its deny list."""
+
+    status = 451
+
+    def __init__(self, what: str) -> None:
+        super().__init__(f"the operator of this node has denied {what}; use another node")
+
+
 class FilesFull(RequestFault, code="E419"):
     """This node has no room for more files."""
 
@@ -308,6 +317,12 @@ class TrialLost(LocalFault, code="E425"):
     """A trial of a failed block has ended without a result, probably for lack of memory."""
 
     advice = "free some memory, and start the node again"
+
+
+class DenyListInvalid(LocalFault, code="E842"):
+    """The deny list cannot be read or written."""
+
+    advice = "correct the file, or deny_list under [storage] in node.toml"
 
 
 class StorageMismatch(LocalFault, code="E434"):

@@ -30,6 +30,7 @@ from outcry.node.execution.feed import Feed
 from outcry.node.execution.ledger import Ledger
 from outcry.node.execution.state import State
 from outcry.node.faults import KeysMismatch, NotReady, VaultStopped
+from outcry.node.files.deny_list import DenyList
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.mirror import mirror_of
 from outcry.node.files.pruning import Pruning
@@ -86,6 +87,7 @@ class Node:
         transport: Transport,
         state: State,
         folder: SnapshotFolder,
+        deny_list: DenyList,
         clock: Clock | None = None,
     ) -> None:
         """`state` is that of the newest usable snapshot in `folder`, or of the genesis."""
@@ -130,8 +132,11 @@ class Node:
         self.ledger.before = self.snapshots.before
         self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
         self._mirror = mirror_of(config.storage.ipfs, index, folder, self.network)
-        self.files = Files(index, self.network, self.exchange, config, self.pruning.request)
-        self.downloads = Downloads(index.blocks, network)
+        self.deny_list = deny_list
+        self.files = Files(
+            index, self.network, self.exchange, config, deny_list, self.pruning.request
+        )
+        self.downloads = Downloads(index.blocks, network, deny_list)
         self._waker = Waker(network, self.members, self.post)
         self.services: dict[type[Service], Service] = {}
         for kind in service_types():
@@ -217,6 +222,7 @@ class Node:
         nursery.start_soon(self.chat_node.run)
         nursery.start_soon(self.snapshots.run)
         nursery.start_soon(self.pruning.run)
+        nursery.start_soon(self.deny_list.run)
         nursery.start_soon(self._waker.run)
         self.want_blocks()  # new links let it compare its clock
         for part in (self._mirror, self.observer, self.anchor, self.gas_account):

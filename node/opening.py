@@ -22,6 +22,7 @@ from outcry.node.config import Config
 from outcry.node.execution.state import State
 from outcry.node.execution.upgrading import unknown_from
 from outcry.node.files.blocks import reader_of
+from outcry.node.files.deny_list import DenyList
 from outcry.node.genesis.document import agreement, load_genesis
 from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys
@@ -59,7 +60,8 @@ async def open_node(
 
     The agreement runs in `process`, or without one in this process. The node tells `rotation` of
     every epoch that begins.
-    Errors: `GenesisInvalid`, `KernelMissing`, `KeysMismatch`, and those of storage and p2p.
+    Errors: `GenesisInvalid`, `KernelMissing`, `KeysMismatch`, `DenyListInvalid`, and those of
+        storage and p2p.
     """
     genesis = load_genesis(config.path(config.node.genesis))
     for kind in service_types():
@@ -67,6 +69,7 @@ async def open_node(
     data = config.path(config.node.data)
     data.mkdir(parents=True, exist_ok=True)
     clock = clock or Clock()
+    deny_list = await trio.to_thread.run_sync(DenyList, config.path(config.storage.deny_list))
     with migrations.shown() as progress:
         opening = partial(
             Index.open,
@@ -84,9 +87,9 @@ async def open_node(
         ) as transport:
             keep_genesis(index, agreement(genesis).cid, genesis.block())
             folder = SnapshotFolder(data / "snapshots")
-            transport.network.serve_blocks(reader_of(index.blocks, folder))
+            transport.network.serve_blocks(reader_of(index.blocks, folder, deny_list))
             state = await _first_state(transport, genesis, folder, index)
-            node = Node(config, genesis, keys, index, transport, state, folder, clock)
+            node = Node(config, genesis, keys, index, transport, state, folder, deny_list, clock)
             node.rotation = rotation
             unknown = unknown_from(index, state.upgrades, node.ledger.known)
             if unknown is not None:

@@ -12,6 +12,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
 from outcry.node.config import Config
 from outcry.node.execution.feed import Feed
+from outcry.node.files.deny_list import DenyList
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import Files
 from outcry.node.service import S
@@ -52,6 +53,9 @@ class NodeInterface(Protocol):
 
     @property
     def downloads(self) -> Downloads: ...
+
+    @property
+    def deny_list(self) -> DenyList: ...
 
     def service(self, kind: type[S]) -> S:
         """This node's instance of a feature's service."""

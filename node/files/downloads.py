@@ -16,6 +16,7 @@ import trio
 
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.faults import NotFound
+from outcry.node.files.deny_list import DenyList
 from outcry.node.files.uploads import deadline_s
 from outcry.storage import Blockstore, BlocksUnavailable, FileReader, retrieve
 
@@ -46,8 +47,11 @@ class DownloadsStatistics:
 class Downloads:
     """Opens files for download, and fetches from peers the blocks that this node lacks."""
 
-    def __init__(self, blocks: Blockstore, network: PeerNetwork) -> None:
+    def __init__(
+        self, blocks: Blockstore, network: PeerNetwork, deny_list: DenyList | None = None
+    ) -> None:
         self.blocks = blocks
+        self.deny_list = deny_list or DenyList()
         self.reading = trio.CapacityLimiter(READING_THREADS_MAX)
         self._fetching = trio.CapacityLimiter(FETCHES_MAX)
         self._network = network
@@ -56,7 +60,7 @@ class Downloads:
     async def open(self, cid: bytes) -> "Download":
         """The file that `cid` names, as far as its first bytes.
 
-        Errors: `NotFound` when neither this node nor a peer has it, `FileInvalid`.
+        Errors: `NotFound` when neither this node nor a peer has it, `FileInvalid`, `Denied`.
         """
         download = Download(self, cid)
         await download.begin()
@@ -114,7 +118,7 @@ class Download:
         self.size = self._reader.size or 0
 
     async def pieces(self) -> AsyncIterator[bytes]:
-        """The bytes of the file, in order. Errors: `NotFound`, `FileInvalid`."""
+        """The bytes of the file, in order. Errors: `NotFound`, `FileInvalid`, `Denied`."""
         piece, self._first = self._first, b""
         while piece:
             yield piece
@@ -134,6 +138,7 @@ class Download:
         """What follows, as far as it is at hand. Runs in a thread."""
         piece = bytearray()
         while len(piece) < PIECE_BYTES and (following := self._reader.following(1)):
+            self._source.deny_list.check(following[0])
             data = self._fetched.get(following[0])
             if data is None:
                 data = self._source.blocks.get(following[0])

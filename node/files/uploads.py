@@ -25,6 +25,7 @@ from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, read_file_request
 from outcry.node import faults
 from outcry.node.config import Config
+from outcry.node.files.deny_list import DenyList
 from outcry.primitives.ipfs.cid import RAW, codec_of, to_text
 from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Draft, FileReader, Index, Pin
@@ -84,6 +85,7 @@ class Files:
         network: bytes,
         exchange: Exchange,
         config: Config,
+        deny_list: DenyList,
         request_pruning: Callable[[], None],
     ) -> None:
         """`request_pruning` is called when blocks are no longer needed."""
@@ -91,6 +93,7 @@ class Files:
         self._index = index
         self._network = network
         self._accounts = exchange.accounts
+        self._deny_list = deny_list
         self._parts = 2 if config.node.role == "validator" else 1
         self._folder = config.index_path.parent
         self._request_pruning = request_pruning
@@ -108,9 +111,13 @@ class Files:
             node; and that the bytes are those that it names.
         Effects: the file is kept. One that the account gave the same name is let go of.
         Errors: `Malformed`, `Oversized`, `BadSignature`, `RequestStale`, `KeyNotAuthorized`,
-            `QuotaExceeded`, `FilesFull`, `NotReady`, `TooManyRequests`, `FileDiffers`, `BodyLate`.
+            `QuotaExceeded`, `FilesFull`, `NotReady`, `TooManyRequests`, `FileDiffers`, `BodyLate`,
+            `Denied`.
         """
         request = await self._read(self._admit, KeepFile, wire)
+        self._deny_list.check(request.cid)
+        if self._deny_list.denies_seller(request.account):
+            raise faults.Denied("this account")
         async with self._place(request):
             seconds = deadline_s(request.size)
             with trio.move_on_after(seconds) as scope:

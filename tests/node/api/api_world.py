@@ -43,6 +43,7 @@ from outcry.node.config import ApiSection, Config, EvmSection, NodeSection
 from outcry.node.execution.feed import BlockUpdate, ChatUpdate, Feed
 from outcry.node.execution.ledger import Ledger
 from outcry.node.execution.state import State
+from outcry.node.files.deny_list import DenyList
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
@@ -174,8 +175,11 @@ class LocalNode:
         self.chat = ChatService(index, self.network, self.speakers)
         self.chat.set_rooms(rooms)
         self.pruning = Pruning(index, "all", lambda: 0)
-        self.files = Files(index, self.network, self.exchange, self.config, self.pruning.request)
-        self.downloads = Downloads(index.blocks, cast(Any, NoPeers()))
+        self.deny_list = DenyList()
+        self.files = Files(
+            index, self.network, self.exchange, self.config, self.deny_list, self.pruning.request
+        )
+        self.downloads = Downloads(index.blocks, cast(Any, NoPeers()), self.deny_list)
         self.services: dict[type[Service], Any] = {}
         for kind in service_types():
             self.services[kind] = kind(self)
