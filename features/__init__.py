@@ -34,6 +34,7 @@ NAMES: Final = (
     "rooms",
     "credentials",
     "marketplace",
+    "moderation",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]
