@@ -52,6 +52,7 @@ from outcry.node.telemetry import vitals
 from outcry.node.telemetry.metrics import Metric
 from outcry.node.telemetry.pulse import Pulse
 from outcry.node.telemetry.status import Settled, status_of
+from outcry.node.validators.reports import ReportSender
 from outcry.node.validators.rotation import Rotation
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
@@ -138,6 +139,7 @@ class Node:
         )
         self.downloads = Downloads(index.blocks, network, deny_list)
         self._waker = Waker(network, self.members, self.post)
+        self.reports = ReportSender(self)
         self.services: dict[type[Service], Service] = {}
         for kind in service_types():
             self.services[kind] = kind(self)
