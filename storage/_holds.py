@@ -34,6 +34,29 @@ CREATE INDEX holds_of_block ON holds(cid);
 CREATE INDEX holds_found ON holds(pin, cid) WHERE state = 1;
 """
 
+NAMELESS: Final = "-"  # the folder of pins without a name; others are named up to their first slash
+
+
+def _add_to_totals(rows: str) -> str:
+    """The SQL that adds rows of (name, pins, bytes) to the totals of their folders."""
+    return f"""INSERT INTO pin_totals
+    SELECT coalesce(substr(name, 1, instr(name, '/')), '{NAMELESS}'), pins, bytes FROM ({rows})
+    WHERE true
+    ON CONFLICT DO UPDATE SET pins = pins + excluded.pins, bytes = bytes + excluded.bytes;"""
+
+
+_CAME: Final = _add_to_totals("SELECT new.name AS name, 1 AS pins, new.bytes AS bytes")
+_WENT: Final = _add_to_totals("SELECT old.name AS name, -1 AS pins, -old.bytes AS bytes")
+PIN_TOTALS: Final = f"""
+CREATE TABLE pin_totals(
+    folder TEXT PRIMARY KEY, pins INTEGER NOT NULL, bytes INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+{_add_to_totals("SELECT name, 1 AS pins, bytes FROM pins")}
+CREATE TRIGGER pin_came AFTER INSERT ON pins BEGIN {_CAME} END;
+CREATE TRIGGER pin_changed AFTER UPDATE ON pins BEGIN {_WENT} {_CAME} END;
+CREATE TRIGGER pin_went AFTER DELETE ON pins BEGIN {_WENT} END;
+"""
+
 _IS_KEPT: Final = """
 SELECT EXISTS(SELECT 1 FROM holds WHERE cid = ?1) OR EXISTS(SELECT 1 FROM heights WHERE block = ?1)
     OR EXISTS(SELECT 1 FROM heights WHERE batch = ?1) OR EXISTS(SELECT 1 FROM chat WHERE cid = ?1)
@@ -65,7 +88,7 @@ def charge(connection: apsw.Connection, pin: int, blocks: int, size: int) -> Non
 
 def check_room(connection: apsw.Connection, bytes_max: int) -> None:
     """Errors: `PinsFull` when all pins together hold more than `bytes_max`."""
-    if connection.execute("SELECT sum(bytes) FROM pins").get > bytes_max:
+    if connection.execute("SELECT sum(bytes) FROM pin_totals").get > bytes_max:
         raise PinsFull(bytes_max)
 
 

@@ -4,7 +4,7 @@ from typing import Final
 
 import apsw
 
-from outcry.storage._holds import PIN_TABLES
+from outcry.storage._holds import PIN_TABLES, PIN_TOTALS
 from outcry.storage._versions import RELEASE_TABLE, Layout, Migration, name_release
 from outcry.storage.blockstore import BLOCK_TABLES
 
@@ -68,6 +68,7 @@ CREATE INDEX liquidity_entries_of_account ON liquidity_entries(account, position
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
+    + PIN_TOTALS
     + RELEASE_TABLE
     + _GIVEN_TABLE
     + _DETAILS_TABLES
@@ -217,6 +218,11 @@ def _note_liquidity(connection: apsw.Connection) -> None:
     connection.execute(_LIQUIDITY_TABLE)
 
 
+def _total_pins(connection: apsw.Connection) -> None:
+    """A file is stored as quickly among any number of others."""
+    connection.execute(PIN_TOTALS)
+
+
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -229,6 +235,7 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", _index_claims),
         Migration("0.3.0", _index_activity),
         Migration("0.3.0", _note_liquidity),
+        Migration("0.3.0", _total_pins),
     ),
     readable=11,
 )

@@ -27,15 +27,17 @@ from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.text.human_text import is_harmless
 from outcry.storage import _holds
 from outcry.storage._database import Writer
-from outcry.storage._holds import FOUND, LOOSE, REACHED, WRITTEN
+from outcry.storage._holds import FOUND, LOOSE, NAMELESS, REACHED, WRITTEN
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage.blockstore import Reading, SqliteBlockstore, release_block
 from outcry.storage.faults import BlockDamaged, BlockMissing, PinUnknown, QueryInvalid
 from outcry.storage.ipfs.dag import links
 
 PIN_NAME_CHARACTERS_MAX: Final = 200  # a longer name, or none: QueryInvalid
-PINS_ITEMS_MAX: Final = 100_000  # more names: QueryInvalid
+PINS_ITEMS_MAX: Final = 1_000_000  # more names: QueryInvalid
 _PAGE_ROWS: Final = 256  # scanned between two reads
+_TOTALS: Final = "SELECT coalesce(sum(pins), 0), coalesce(sum(bytes), 0) FROM pin_totals"
+_NAMED: Final = f"{_TOTALS} WHERE folder != '{NAMELESS}'"
 _LAST_CHARACTER: Final = chr(0x10FFFF)  # not printable: no name holds it
 
 
@@ -90,17 +92,6 @@ class KnownPins:
             ).fetchall()
         return [Pin(*row) for row in rows]
 
-    def held(self, beginning: str) -> tuple[int, int]:
-        """How many pins have names that begin so, and the bytes that they hold."""
-        with self._readers.reading() as connection:
-            row: Any = connection.execute(
-                """SELECT count(*), coalesce(sum(bytes), 0) FROM pins
-                WHERE name >= ? AND name < ?""",
-                (beginning, beginning + _LAST_CHARACTER),
-            ).fetchone()
-        names, size = row
-        return names, size
-
     def statistics(self) -> PinStatistics:
         """What pins hold at this instant."""
         with self._readers.reading() as connection:
@@ -121,6 +112,18 @@ class Pins(KnownPins):
         self._writer = writer
         self._drafts: set[int] = set()
         """Pins without a name that are being written. After a restart there are none."""
+
+    def held(self, folder: str) -> tuple[int, int]:
+        """How many pins a folder such as "file/" has, and the bytes that they hold."""
+        with self._readers.reading() as connection:
+            names, size = connection.execute(f"{_TOTALS} WHERE folder = ?", (folder,)).get
+        return names, size
+
+    def statistics(self) -> PinStatistics:
+        """What pins hold, by their totals: only an index that was opened for writing has those."""
+        with self._readers.reading() as connection:
+            names, size = connection.execute(_NAMED).get
+        return PinStatistics(names, size, self.held(NAMELESS)[1], self._bytes_max)
 
     def draft(self) -> "Draft":
         """A store whose blocks nobody removes before it is closed. Use it in a `with`."""
@@ -212,7 +215,7 @@ class Draft(Closing, SqliteBlockstore):
             connection.execute(
                 "UPDATE pins SET name = ?, root = ? WHERE id = ?", (name, root, self._pin)
             )
-            if connection.execute("SELECT count(name) FROM pins").get > PINS_ITEMS_MAX:
+            if connection.execute(_NAMED).get[0] > PINS_ITEMS_MAX:
                 raise QueryInvalid(f"a node has at most {PINS_ITEMS_MAX} pins; remove one first")
             kept: Any = connection.execute(
                 "SELECT name, root, blocks, bytes FROM pins WHERE id = ?", (self._pin,)

@@ -42,7 +42,8 @@ WRITTEN_BYTES: Final = 1_048_576  # put in one transaction; a vote waits for no 
 READING_THREADS_MAX: Final = 2  # requests checked at once; further ones wait for their turn
 WRITING_THREADS_MAX: Final = 1  # however many files come, votes and blocks wait for one of them
 DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
-FILE_PINS: Final = "file/0x"  # then the account's hex, a slash, and the file's name
+FILE_FOLDER: Final = "file/"
+FILE_PINS: Final = f"{FILE_FOLDER}0x"  # then the account's hex, a slash, and the file's name
 KEPT_PINS: Final = "lease/"  # then the number of the lease
 
 Request = TypeVar("Request", KeepFile, RemoveFile)
@@ -203,7 +204,7 @@ class Files:
         is_full = len(mine) + len(others) >= FILES_PER_ACCOUNT_MAX or not self.bytes_max
         if is_full or used + request.size > self.bytes_max:
             raise faults.QuotaExceeded(used, request.size, self.bytes_max, FILES_PER_ACCOUNT_MAX)
-        found, (names, size) = pins.statistics(), pins.held(FILE_PINS)
+        found, (names, size) = pins.statistics(), pins.held(FILE_FOLDER)
         if names >= PINS_ITEMS_MAX // self._parts:
             raise faults.FilesFull
         room = min(
