@@ -20,6 +20,7 @@ RemoteFault
     ReceiptMissing    E496  the node took an envelope, but its signer gave no receipt
     NetworkBusy       E497  a new envelope would wait too long to be executed
     ShareWaits        E498  most envelopes that wait are of the same owner
+    Denied            E841  the operator has denied this file, listing or account
   SnapshotInvalid     E437  a snapshot of the network's state cannot be used
 LocalFault
   SecretUnreadable    E421  the file with the passphrase cannot be used (`node.passphrase`)
@@ -27,6 +28,7 @@ LocalFault
   BlockFailed         E424  a block has failed; the node goes back to the state before it
   TrialLost           E425  a trial of a failed block has ended for a reason of this machine
   ConfigInvalid       E430  the configuration file cannot be used
+  DenyListInvalid     E842  the deny list cannot be read or written
   DirectoryInvalid    E439  the list of public addresses cannot be used (`node.directory`)
   GenesisInvalid      E431  the genesis, or the plan of a new network, cannot be used
   KeysMismatch        E432  the keystore does not hold the keys that are needed

@@ -7,7 +7,7 @@ and its name, and the best ones win. When a member goes, only what it had finds 
 nobody has to remember who has what.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from hashlib import sha256
 
 from outcry.consensus.participation import fixed
@@ -17,13 +17,16 @@ from outcry.primitives.validator_set import Member
 _DRAW = b"outcry/keeper/1"
 
 
-def keepers(key: bytes, members: Sequence[Member], copies: int) -> list[Member]:
+def keepers(
+    key: bytes, members: Sequence[Member], copies: int, without: Collection[bytes] = ()
+) -> list[Member]:
     """The `copies` members that keep what has this `key` of 32 bytes, the first one before all.
 
     Each waits for -ln(u) / power, u drawn from (0, 1]: exponential times, of which the shortest is
-    a member's with a probability of its part of the power.
+    a member's with a probability of its part of the power. Operators in `without` are passed over.
     """
-    drawn = ((_draw(key, member), member.operator, member) for member in members)
+    willing = (member for member in members if member.operator not in without)
+    drawn = ((chance_of(key, member.operator), member.operator, member) for member in willing)
     soonest: list[tuple[int, bytes, Member]] = []
     power_max = max(member.power for member in members)
     for chance, operator, member in sorted(drawn, reverse=True):
@@ -36,7 +39,7 @@ def keepers(key: bytes, members: Sequence[Member], copies: int) -> list[Member]:
     return [member for _, _, member in soonest]
 
 
-def _draw(key: bytes, member: Member) -> int:
-    """1 to `SCORE_ONE`, all alike."""
-    drawn = sha256(_DRAW + key + member.operator).digest()
+def chance_of(key: bytes, operator: bytes) -> int:
+    """The number that an operator draws for a key: 1 to `SCORE_ONE`, all alike."""
+    drawn = sha256(_DRAW + key + operator).digest()
     return int.from_bytes(drawn[:8], "big") % SCORE_ONE + 1

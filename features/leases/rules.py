@@ -18,8 +18,11 @@ files and charges for them, and they have as much room again as all others.
 """
 
 from collections import Counter
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
+
+from sortedcontainers import SortedList
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
@@ -124,6 +127,12 @@ class Leases(StakedFeature):
         self.token = staking.token
         self.keyed = 0
         """All up to this number have their keys."""
+        self.serves_marketplace = False
+        """Set by protocol version 7, which challenges keepers in another way."""
+        self.by_number: dict[int, LeasedFile] = {}
+        self._by_cid: SortedList[tuple[bytes, bytes, int]] = SortedList()  # account, number
+        self._decliners: dict[int, dict[bytes, int]] = {}
+        self._watchers: list[set[int]] = []
         self._pool = staking.rewards.pool
         self._next = 1
         self._all: list[LeasedFile] = []
@@ -149,6 +158,21 @@ class Leases(StakedFeature):
     def of_owner(self, owner: bytes) -> list[LeasedFile]:
         """Those of all accounts of an owner, the oldest first."""
         return list(self._by_owner.get(owner, {}).values())
+
+    def of_file(self, cid: bytes, after: bytes = b"") -> Iterator[LeasedFile]:
+        """Those of a CID by account and age, from the first account behind `after` on."""
+        found = self._by_cid.irange((cid, after + b"\0"), (cid + b"\0",))
+        return (self.by_number[number] for _, _, number in found)
+
+    def watch(self) -> set[int]:
+        """A set of all numbers, to take from. A lease enters it again when its keepers change:
+        with its key, a decline, and its end."""
+        self._watchers.append(set(self.by_number))
+        return self._watchers[-1]
+
+    def _note_change(self, number: int) -> None:
+        for changed in self._watchers:
+            changed.add(number)
 
     def statistics(self) -> LeaseStatistics:
         size = self._bytes + self._held_bytes
@@ -179,6 +203,24 @@ class Leases(StakedFeature):
     def holds(self) -> Counter[FileToLease]:
         """How often each file is held."""
         return self._holds.copy()
+
+    # ---- what validators decline; `features.moderation` limits and stores it -------------------
+
+    def decliners(self, number: int) -> Mapping[bytes, int]:
+        """The operators who have declined a lease, each with the epoch in which it did."""
+        return self._decliners.get(number, {})
+
+    def decline(self, number: int, operator: bytes, epoch: int) -> None:
+        """Leave an operator out when the keepers of a lease are drawn."""
+        self._decliners.setdefault(number, {})[operator] = epoch
+        self._note_change(number)
+
+    def withdraw_decline(self, number: int, operator: bytes) -> None:
+        """Undo `decline`."""
+        del self._decliners[number][operator]
+        if not self._decliners[number]:
+            del self._decliners[number]
+        self._note_change(number)
 
     # ---- what people ask for ------------------------------------------------------------------
 
@@ -280,6 +322,8 @@ class Leases(StakedFeature):
     def _enter(self, lease: LeasedFile) -> None:
         """Let a lease be found, but for its end."""
         self._all.append(lease)
+        self.by_number[lease.number] = lease
+        self._by_cid.add((lease.cid, lease.account, lease.number))
         if not lease.key:
             self._without_key[lease.number] = lease
         if lease.last == UNENDING:
@@ -333,6 +377,7 @@ class Leases(StakedFeature):
         """
         for lease in self._without_key.values():
             lease.key = digest(_KEY, self.context.network, beacon, lease.number.to_bytes(8, "big"))
+            self._note_change(lease.number)
         self._without_key.clear()
         self.keyed = self._next - 1
 
@@ -348,6 +393,9 @@ class Leases(StakedFeature):
         if moved is not lease:
             self._all[lease.place], moved.place = moved, lease.place
         self._without_key.pop(lease.number, None)
+        del self.by_number[lease.number]
+        self._by_cid.remove((lease.cid, lease.account, lease.number))
+        self._note_change(lease.number)
 
     def _end(self, lease: LeasedFile) -> None:
         """End an account's lease. Effects: `LeaseEnded`."""
@@ -378,6 +426,5 @@ class Leases(StakedFeature):
         self._by_owner = {
             owner: dict(sorted(leases.items())) for owner, leases in self._by_owner.items()
         }
-        known = {lease.number: lease for lease in self._all}
         for last, numbers in record.ending:
-            self._ending[last] = {number: known[number] for number in numbers}
+            self._ending[last] = {number: self.by_number[number] for number in numbers}

@@ -97,7 +97,8 @@ class LeaseView(msgspec.Struct, frozen=True):
     `until_ms`.
 
     `keepers` are the names of these validators. They are drawn within an epoch; until then it is
-    empty.
+    empty. If the marketplace holds the file (`is_held`), the lease has no fixed end, and `last` is
+    the present epoch.
     """
 
     cid: Cid
@@ -107,6 +108,7 @@ class LeaseView(msgspec.Struct, frozen=True):
     until_ms: Number
     is_free: bool
     keepers: list[str]
+    is_held: bool = False
 
 
 class LeasesOfAccount(msgspec.Struct, frozen=True):
@@ -127,7 +129,7 @@ class LeasesOfAccount(msgspec.Struct, frozen=True):
 
 class LeasesOfFile(msgspec.Struct, frozen=True):
     """The leases of a file, by the addresses of their accounts. If `next` is not null, there are
-    more: ask again with `after` = `next`."""
+    more: ask again with `after` = `next`. Of several held ones, the oldest that fit are shown."""
 
     leases: list[LeaseView]
     next: Hex20 | None = None

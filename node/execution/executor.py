@@ -293,7 +293,7 @@ class Execution:
         epoch = committee = None
         if self.participation is not None:
             excused = self.upgrades.unaware if block.epoch > self.upgrades.epoch else ()
-            epoch = self.participation.before(block, excused)
+            epoch = self.participation.before(block, excused, self.exchange.leases)
             committee = self.participation.committee
             self.groups.install(self.participation.in_force)
         self._begun = block.height, epoch

@@ -8,7 +8,9 @@ Nothing of it is kept, so nobody fills this node's disk by asking. Memory holds 
 file that is on its way.
 """
 
-from collections.abc import AsyncIterator, Mapping
+import random
+from collections.abc import AsyncIterator, Collection, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -18,6 +20,7 @@ from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.faults import NotFound
 from outcry.node.files.deny_list import DenyList
 from outcry.node.files.uploads import deadline_s
+from outcry.primitives.faults import RemoteFault
 from outcry.storage import Blockstore, BlocksUnavailable, FileReader, retrieve
 
 READING_THREADS_MAX: Final = 4  # blocks read at once for downloads; other reads do not wait
@@ -28,6 +31,8 @@ FETCHED_BYTES: Final = 1_048_576  # if they have no more than this together
 FETCHES_MAX: Final = 8  # at once; further ones wait for their turn
 ANSWER_MS_MAX: Final = 4_000  # what a peer has not sent by then is asked for again
 PATIENCE_MS: Final = 5_000  # without a block from anybody the file is not to be had
+LOCATING_PEERS_MAX: Final = 8  # asked at once which blocks they have
+LOCATED_BYTES_MAX: Final = 262_144  # a larger block that they send is not held, but fetched again
 
 
 @dataclass(frozen=True)
@@ -94,6 +99,34 @@ class Downloads:
                 raise
         self._counts["fetched"] += len(found)
         return found, holder
+
+    async def locate(self, cids: Collection[bytes]) -> tuple[dict[bytes, str], dict[bytes, bytes]]:
+        """Ask each peer once for these blocks; who has which, and the bytes of the small ones.
+
+        Unlike `fetch`, it does not wait for blocks that all peers say they lack.
+        """
+        holders: dict[bytes, str] = {}
+        blocks: dict[bytes, bytes] = {}
+        peers = [peer.peer_id for peer in self._network.peers() if peer.connected]
+        random.shuffle(peers)  # so that silent ones are not always in the way
+
+        async def ask() -> None:
+            while peers and (wanted := [cid for cid in cids if cid not in holders]):
+                with suppress(RemoteFault):
+                    peer = peers.pop()
+                    sent = await self._network.request_blocks(
+                        peer, wanted, deadline_ms=ANSWER_MS_MAX
+                    )
+                    holders.update(dict.fromkeys(sent, peer))
+                    blocks.update(one for one in sent.items() if len(one[1]) <= LOCATED_BYTES_MAX)
+            if len(holders) == len(cids):
+                nursery.cancel_scope.cancel()
+
+        with trio.move_on_after(PATIENCE_MS / 1_000):
+            async with trio.open_nursery() as nursery:
+                for _ in range(LOCATING_PEERS_MAX):
+                    nursery.start_soon(ask)
+        return holders, blocks
 
     def statistics(self) -> DownloadsStatistics:
         return DownloadsStatistics(**self._counts)

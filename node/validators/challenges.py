@@ -11,11 +11,17 @@ it, so that nobody can repeat what others answer.
 
 A file's lessee has stated the root over its pieces, and could have stated another file's: then
 nobody who keeps it can answer. So what was not shown counts only where more than half of those who
-were asked for the same file have shown theirs.
+were asked for the same file have shown theirs. The same spares the keepers of a file that was never
+uploaded.
+
+With the marketplace there are very many small and short leases. So half of the files are picked
+by size, or nobody would have to store the large ones; and a lease that has ended does not count.
 """
 
+from bisect import bisect_right
 from collections import Counter
 from dataclasses import dataclass
+from itertools import accumulate
 from typing import Annotated, Final
 
 import msgspec
@@ -124,7 +130,7 @@ class Challenges:
         """The block time at which the answers are counted."""
         return self._closes_ms if self.questions else NEVER
 
-    def see(self, block: Block) -> Shown | None:
+    def see(self, block: Block, leases: Leases | None = None) -> Shown | None:
         """The next final block, before it is executed; what came of the questions if their time is
         over with it.
 
@@ -134,6 +140,10 @@ class Challenges:
             self._epoch, self.questions, self.shown = block.epoch, (), None
         if not self.questions or block.time_ms < self._closes_ms:
             return None
+        if leases is not None and leases.serves_marketplace:
+            self._answered = {  # without answers a file has no majority
+                one for one in self._answered if self.questions[one].lease in leases.by_number
+            }
         self.shown = Shown(block.height, *self._count())
         self.questions = ()
         return self.shown
@@ -149,22 +159,31 @@ class Challenges:
         """Ask for pieces, about one of each validator.
 
         Only validators that had to store a file in the epoch before, too, are asked for it: they
-        had time to get it.
+        had time to get it. One that replaces a decliner has a whole epoch for that, too. A decline
+        excuses from later questions only, or a validator would decline just what it is asked for.
         """
         self._answered.clear()
         self._closes_ms = time_ms + self._patience_ms
         if not len(leases) or before is None:
             return
         copies, found = leases.rules.copies, []
+        is_by_size = leases.serves_marketplace
+        ends = list(accumulate(one.size for one in leases.all())) if is_by_size else []
         for turn in range(-(-len(in_force.members) // copies)):
             picked = digest(_PICK, self._network, beacon, turn.to_bytes(2, "big"))
-            lease = leases.at(int.from_bytes(picked, "big") % len(leases))
+            drawn = int.from_bytes(picked, "big")
+            if is_by_size and picked[0] & 1:
+                lease = leases.at(bisect_right(ends, drawn % ends[-1]))
+            else:
+                lease = leases.at(drawn % len(leases))
             if not lease.key:
                 continue
-            known = {member.operator for member in keepers(lease.key, before.members, copies)}
+            decliners = leases.decliners(lease.number)
+            earlier = [one for one, epoch in decliners.items() if epoch < leases.epoch - 1]
+            known = {one.operator for one in keepers(lease.key, before.members, copies, earlier)}
             found += [
                 self._question(lease, member.place, picked)
-                for member in keepers(lease.key, in_force.members, copies)
+                for member in keepers(lease.key, in_force.members, copies, decliners)
                 if member.operator in known
             ]
         self.questions = tuple(dict.fromkeys(found))

@@ -240,7 +240,9 @@ class Participation:
         """What is remembered of every operator."""
         return self._standings
 
-    def before(self, block: Block, excused: Collection[bytes] = ()) -> EpochInput | None:
+    def before(
+        self, block: Block, excused: Collection[bytes] = (), leases: Leases | None = None
+    ) -> EpochInput | None:
         """The exchange's epoch input for this block; None within an epoch.
 
         `excused` are the operators whose programs may not have known the rules of the epoch before.
@@ -250,7 +252,7 @@ class Participation:
             self._agreed_for.append(block.epoch + 1)
         opening, members = self._witness.opening, self._witness.in_force
         shown = self.challenges.shown
-        now = self.challenges.see(block) or _NO_CHALLENGES
+        now = self.challenges.see(block, leases) or _NO_CHALLENGES
         measured = self._witness.see(block, now.asked, now.answered)
         for evidence in block.evidence:
             member = self._witness.accused(evidence)

@@ -9,7 +9,7 @@ those before it still have it, and one that leaves is replaced.
 
 A file comes from any peer that has it, each block checked. It is a pin, so it counts for this
 node's quota like everything else that is kept here. One that turns out to be damaged is fetched
-again.
+again. One that the operator denies is not stored, and `features.moderation` declines its lease.
 """
 
 import math
@@ -18,16 +18,17 @@ from collections import deque
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from heapq import heapify, heappop, heappush
+from heapq import heappop, heappush
 from pathlib import Path
 from typing import Final
 
 import structlog
 import trio
 
-from outcry.consensus import Answered, Member, ValidatorSet
-from outcry.consensus.participation import keepers
+from outcry.consensus import Answered, ValidatorSet
 from outcry.features.leases.rules import LeasedFile, Leases
+from outcry.features.leases.service.file_copy import Blocks, FileCopy
+from outcry.features.leases.service.share import LeaseShare
 from outcry.node.faults import FilesFull
 from outcry.node.files.downloads import Downloads
 from outcry.node.files.uploads import KEPT_PINS, disk_room
@@ -36,9 +37,8 @@ from outcry.node.validators.challenges import Answer, Question
 from outcry.node.validators.participation import Participation
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import is_cid, to_text
-from outcry.primitives.ipfs.pieces import PIECE_BYTES, PieceTree
 from outcry.primitives.runtime.ticks import next_tick
-from outcry.storage import BlocksUnavailable, FileInvalid, FileReader, Index, faults
+from outcry.storage import BlocksUnavailable, FileInvalid, Index, faults
 
 LOOK_MS: Final = 500  # between two looks at what is asked, and at what is to be kept
 REST_MS: Final = 5_000  # before a file that did not come is tried again; doubled each time
@@ -46,12 +46,12 @@ REST_MS_MAX: Final = 3_600_000  # the rest does not grow beyond
 FETCHED_BLOCKS: Final = 4  # at a time, a mebibyte: the chain's blocks wait while it is written
 RATE_BYTES_MIN: Final = 1_048_576  # a second; what comes slower makes way for the others
 WAIT_S_MAX: Final = 20.0  # before that counts
-SPARE_BYTES: Final = 65_536  # more than twice a file's size and this in its blocks: FileInvalid
-TURN_S: Final = 0.000_5  # of looking at leases, then as long a pause: agreement runs beside it
+TURN_S: Final = 0.002  # of looking at leases, then as long a pause: execution runs beside it
+LOCATED_FILES_MAX: Final = 64  # peers are asked for so many at a time
+MISS_S: Final = 0.005  # of rest for each file that no peer has, to spare the peers
 
 log = structlog.get_logger(__name__)
 
-Blocks = dict[bytes, bytes]
 Post = Callable[[Answered], None]
 
 
@@ -62,6 +62,8 @@ class LeaseStorageStatistics:
     due         leased files that this validator has to store
     kept        those of them that it has stored
     unusable    those of them that no validator can store, as they are not what was leased
+    denied      leased files that fall to this validator, and that its deny list denies
+    undeclined  those of them for which it can still be asked
     fetched     leased files that came from peers, since start
     failed      times since start that a leased file could not be fetched
     answered    times since start that the validator showed a piece of a file when asked
@@ -70,18 +72,11 @@ class LeaseStorageStatistics:
     due: int
     kept: int
     unusable: int
+    denied: int
+    undeclined: int
     fetched: int
     failed: int
     answered: int
-
-
-@dataclass(slots=True)
-class _Part:
-    """What a set of `members` has this validator keep of all leases up to number `newest`."""
-
-    members: list[Member]
-    newest: int
-    numbers: set[int]
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,10 +87,14 @@ class _Rest:
     ms: int
 
 
+_UNTRIED: Final = _Rest(0.0, 0)
+
+
 class LeaseStorage:
     """The service that stores this validator's leased files, and shows pieces when asked.
 
-    `consensus` is this validator's key.
+    `consensus` is this validator's key. `to_decline` are the numbers of denied leases that still
+    fall to it, and `to_withdraw` those of declined ones that it can take again.
     """
 
     def __init__(
@@ -117,12 +116,19 @@ class LeaseStorage:
         self._consensus = consensus
         self._folder = folder
         self._request_pruning = request_pruning
-        self._parts: list[_Part] = []
+        self._deny_list = downloads.deny_list
+        self._share = LeaseShare(consensus, leases.rules.copies)
+        self._changed = leases.watch()  # those to review
+        self.to_decline: set[int] = set()
+        self.to_withdraw: set[int] = set()
+        self._denied: set[int] = set()
+        self._unusable: set[int] = set()
+        self._coming: set[int] = set()
         self._due: dict[int, LeasedFile] = {}
         self._kept: set[int] = set()
         self._rests: dict[int, _Rest] = {}
         self._missing: list[tuple[float, int]] = []  # a heap: when to try which lease
-        self._slow: deque[int] = deque()  # those that kept others waiting
+        self._slow: deque[LeasedFile] = deque()  # those that kept others waiting
         self._slowed = trio.Event()
         self._counts = {"fetched": 0, "failed": 0, "answered": 0}
 
@@ -130,45 +136,35 @@ class LeaseStorage:
         """Work until cancelled; answers go to `post`."""
         pins = await read(self._index.pins.all, KEPT_PINS)
         self._kept = {int(pin.name.removeprefix(KEPT_PINS)) for pin in pins}
+        self._changed.update(self._kept)
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(self._show, post)
+            nursery.start_soon(self._show, post, nursery)
             nursery.start_soon(self._wait_for_slow)
-            await self._keep()
+            nursery.start_soon(self._fetch)
+            await self._follow()
 
     def statistics(self) -> LeaseStorageStatistics:
-        unusable = sum(rest.until_s == math.inf for rest in self._rests.values())
         kept = len(self._kept & self._due.keys())
-        return LeaseStorageStatistics(len(self._due), kept, unusable, **self._counts)
+        left_out = len(self._unusable), len(self._denied), len(self.to_decline)
+        return LeaseStorageStatistics(len(self._due), kept, *left_out, **self._counts)
 
     # ---- what is to be kept -------------------------------------------------------------------
 
-    async def _keep(self) -> None:
-        known: object = None
+    async def _follow(self) -> None:
+        """Review each lease whenever it, the sets or the deny list may have changed its fate."""
+        epochs, revision, bundles = None, self._deny_list.revision, self._deny_list.bundles
         while True:
-            now = self._leases.keyed, [item.epoch for item in self._sets()]
-            if now != known:
-                self._due = await trio.to_thread.run_sync(self._find_due)
-                known = now
-                await self._begin_anew()
-            if self._missing and self._missing[0][0] <= trio.current_time():
-                lease = self._due.get(heappop(self._missing)[1])
-                # It may have ended meanwhile, or be here: two may notice that it is missing.
-                if lease is not None and lease.number not in self._kept:
-                    await self._try(lease, WAIT_S_MAX + lease.size / RATE_BYTES_MIN)
-            else:
-                await next_tick(LOOK_MS / 1_000)
-
-    async def _wait_for_slow(self) -> None:
-        """Get what comes slowly, one file after the other: a peer that sends one a block at a time,
-        to hold up the others, holds up nothing but slow ones."""
-        while True:
-            if self._slow:
-                if (lease := self._due.get(self._slow[0])) is not None:
-                    await self._try(lease, math.inf)
-                self._slow.popleft()
-            else:
-                self._slowed = trio.Event()
-                await self._slowed.wait()
+            if epochs != (epochs := [item.epoch for item in self._sets()]):
+                self._changed.update(self._share.follow(self._sets()))
+            if revision != (revision := self._deny_list.revision):
+                self._changed.update(self._due, self._denied)
+            if bundles is not self._deny_list.bundles:
+                for cid in bundles ^ (bundles := self._deny_list.bundles):
+                    self._changed.update(one.number for one in self._leases.of_file(cid))
+            until_s = time.perf_counter() + TURN_S
+            while self._changed and time.perf_counter() < until_s:
+                await self._review(self._changed.pop())
+            await next_tick(TURN_S if self._changed else LOOK_MS / 1_000)
 
     def _sets(self) -> list[ValidatorSet]:
         """Of the epoch before, if there was one, of this one, and of the next once it is known."""
@@ -176,53 +172,32 @@ class LeaseStorage:
         sets = self._participation.sets
         return sets if election is None else [*sets, election.set]
 
-    def _find_due(self) -> dict[int, LeasedFile]:
-        """What is to be kept here, by number. Runs in a thread.
-
-        Of each set only those leases are checked that came since the last time.
-        """
-        newest = self._leases.keyed
-        leases = {item.number: item for item in self._leases.all() if item.number <= newest}
-        sets = [found.members for found in self._sets()]
-        own = {one.operator for members in sets for one in members if self._is_own(one)}
-        parts = []
-        for members in sets:
-            known = next((part for part in self._parts if part.members == members), None)
-            part = known or _Part(members, 0, set())
-            if any(member.operator in own for member in members):
-                self._look(part, own, [leases[item] for item in leases if item > part.newest])
-            part.numbers &= leases.keys()
-            part.newest = newest
-            parts.append(part)
-        self._parts = parts
-        return {number: leases[number] for part in parts for number in part.numbers}
-
-    def _is_own(self, member: Member) -> bool:
-        return member.consensus == self._consensus
-
-    def _look(self, part: _Part, own: set[bytes], leases: list[LeasedFile]) -> None:
-        copies, begun = self._leases.rules.copies, time.thread_time()
-        for lease in leases:
-            if any(one.operator in own for one in keepers(lease.key, part.members, copies)):
-                part.numbers.add(lease.number)
-            if time.thread_time() - begun > TURN_S:
-                trio.from_thread.check_cancelled()
-                time.sleep(TURN_S)
-                begun = time.thread_time()
-
-    async def _begin_anew(self) -> None:
-        """Let go of what others keep now, or nobody has to any more, and look for what is missing:
-        first what was not tried yet."""
-        for number in self._kept - self._due.keys():
+    async def _review(self, number: int) -> None:
+        """Decide whether to store a lease, to decline it, or to let go of it."""
+        lease, decliners = self._leases.by_number.get(number), self._leases.decliners(number)
+        is_mine = bool(lease and lease.key and self._share.includes(lease, decliners))
+        is_denied = bool(lease and self._deny_list.denies_cid(lease.cid))
+        is_declined = lease is not None and self._share.operator in decliners
+        is_missing = is_mine and number not in self._kept and number not in self._rests
+        _mark(self._denied, number, is_denied and (is_mine or is_declined))
+        _mark(self.to_decline, number, is_denied and is_mine and not is_declined)
+        _mark(self.to_withdraw, number, is_declined and not is_denied and not is_missing)
+        if lease is None:
+            self._share.forget(number)
+        elif is_mine and not is_denied:
+            if number not in self._due and number not in self._kept:
+                heappush(self._missing, (0.0, number))
+            self._due[number] = lease
+            return
+        self._due.pop(number, None)
+        self._rests.pop(number, None)
+        self._unusable.discard(number)
+        if number in self._kept and (is_denied or not self._is_asked_for(number)):
             await trio.to_thread.run_sync(self._forget, number)
             self._request_pruning()
-        self._rests = {item: rest for item, rest in self._rests.items() if item in self._due}
-        untried = _Rest(0.0, 0)
-        self._missing = [
-            (self._rests.get(number, untried).until_s, number)
-            for number in self._due.keys() - self._kept - set(self._slow)
-        ]
-        heapify(self._missing)
+
+    def _is_asked_for(self, number: int) -> bool:
+        return any(one.lease == number for one in self._participation.challenges.questions)
 
     def _forget(self, number: int) -> None:
         """Runs in a thread. It counts as kept until its pin is gone: nobody gets it anew before."""
@@ -232,13 +207,67 @@ class LeaseStorage:
 
     # ---- getting it ---------------------------------------------------------------------------
 
-    async def _try(self, lease: LeasedFile, patience_s: float) -> None:
-        """Get a file. One that is not what was leased is never tried again."""
+    async def _fetch(self) -> None:
+        """Get the missing files, first those that were not tried yet."""
+        while True:
+            batch, now_s = dict[int, LeasedFile](), trio.current_time()
+            while self._missing and self._missing[0][0] <= now_s and len(batch) < LOCATED_FILES_MAX:
+                number = heappop(self._missing)[1]
+                if self._is_wanted(number) and self._rests.get(number, _UNTRIED).until_s <= now_s:
+                    batch[number] = self._due[number]
+            if batch:
+                await self._fetch_batch(list(batch.values()))
+            else:
+                await next_tick(LOOK_MS / 1_000)
+
+    def _is_wanted(self, number: int) -> bool:
+        """Whether a file is still to be fetched, and no task is at it."""
+        done = self._kept, self._unusable, self._coming
+        return number in self._due and not any(number in numbers for numbers in done)
+
+    async def _fetch_batch(self, batch: list[LeasedFile]) -> None:
+        """Get those files whose first block somebody has: many were never uploaded."""
+        roots, has = {one.cid for one in batch if is_cid(one.cid)}, self._index.blocks.has
+        lacking = await read(lambda: {cid for cid in roots if not has(cid)})
+        holders, blocks = await self._downloads.locate(lacking)
+        lacking -= holders.keys()
+        for lease in batch:
+            if lease.cid in lacking:
+                self._rest(lease.number)
+            else:
+                await self._try(lease, _patience_s(lease), holders.get(lease.cid, ""), blocks)
+        if lacking:
+            log.debug("leased_files_not_found", files=len(lacking), cid=to_text(min(lacking)))
+            await trio.sleep(MISS_S * len(lacking))
+
+    async def _wait_for_slow(self) -> None:
+        """Get what comes slowly, one file after the other: a peer that sends one a block at a time,
+        to hold up the others, holds up nothing but slow ones."""
+        while True:
+            if not self._slow:
+                self._slowed = trio.Event()
+                await self._slowed.wait()
+            await self._try(self._slow.popleft(), math.inf, "", {})
+
+    def _rest(self, number: int) -> None:
+        """Try a file again later, each time after twice as long."""
+        ms = min(max(REST_MS, 2 * self._rests.get(number, _UNTRIED).ms), REST_MS_MAX)
+        self._rests[number] = rest = _Rest(trio.current_time() + ms / 1_000, ms)
+        heappush(self._missing, (rest.until_s, number))
+        self._counts["failed"] += 1
+        self._changed.add(number)
+
+    async def _try(self, lease: LeasedFile, patience_s: float, holder: str, known: Blocks) -> None:
+        """Get a file that is wanted. One that is not what was leased is never tried again."""
         number, cid = lease.number, to_text(lease.cid)
+        if not self._is_wanted(number):
+            return
+        self._coming.add(number)
         try:
             with trio.move_on_after(patience_s) as turn:
-                await self._get(lease)
+                await self._get(lease, holder, known)
         except (FileInvalid, faults.DagInvalid) as fault:
+            self._unusable.add(number)
             self._rests[number] = _Rest(math.inf, 0)
             log.warning("lease_unusable", cid=cid, code=fault.code, reason=fault.sentence)
         except (
@@ -249,28 +278,25 @@ class LeaseStorage:
             faults.QueriesBusy,
             faults.QueryTooSlow,
         ) as fault:
-            rest = self._rests.get(number)
-            ms = REST_MS if rest is None else min(2 * rest.ms, REST_MS_MAX)
-            self._rests[number] = rest = _Rest(trio.current_time() + ms / 1_000, ms)
-            heappush(self._missing, (rest.until_s, number))
-            self._counts["failed"] += 1
-            self._request_pruning()  # a partial download counts for the quota until it is removed
-            log.warning(
-                "leased_file_missing", cid=cid, code=fault.code, reason=fault.sentence, again_ms=ms
-            )
+            self._rest(number)
+            log.warning("leased_file_missing", cid=cid, code=fault.code, reason=fault.sentence)
         else:
             if turn.cancelled_caught:
-                self._slow.append(number)
+                self._slow.append(lease)
                 self._slowed.set()
                 log.info("leased_file_slow", cid=cid, bytes=lease.size)
-                return
-            self._rests.pop(number, None)
-            self._kept.add(number)
-            self._counts["fetched"] += 1
-            log.info("leased_file_kept", cid=cid, bytes=lease.size)
+            else:
+                self._rests.pop(number, None)
+                self._kept.add(number)
+                self._counts["fetched"] += 1
+                log.info("leased_file_kept", cid=cid, bytes=lease.size)
+        self._coming.remove(number)
+        self._changed.add(number)  # it may have ended meanwhile
+        if number in self._rests:
+            self._request_pruning()  # a partial download counts for the quota until it is removed
 
-    async def _get(self, lease: LeasedFile) -> None:
-        """Pin a file of which peers may have to bring blocks.
+    async def _get(self, lease: LeasedFile, holder: str, known: Blocks) -> None:
+        """Pin a file. Peers bring the blocks that are neither here nor `known`, `holder` first.
 
         Errors: `FileInvalid`, `DagInvalid` when it is not what was leased; `BlocksUnavailable`,
             `FilesFull`, `PinsFull`, `QueryInvalid`, `QueriesBusy`, `QueryTooSlow`.
@@ -280,9 +306,10 @@ class LeaseStorage:
         if lease.size > await trio.to_thread.run_sync(disk_room, self._index, self._folder):
             raise FilesFull
         with await trio.to_thread.run_sync(self._index.pins.draft) as draft:
-            copy, holder = _Copy(lease.cid), ""
+            copy = FileCopy(lease.cid)
             while wanted := list(dict.fromkeys(copy.reader.following(FETCHED_BLOCKS))):
                 blocks = await trio.to_thread.run_sync(self._here, wanted)
+                blocks |= {cid: known[cid] for cid in wanted if cid in known}
                 missing = [cid for cid in wanted if cid not in blocks]
                 if missing:
                     brought, holder = await self._downloads.fetch(missing, holder)
@@ -306,21 +333,29 @@ class LeaseStorage:
 
     # ---- showing it ---------------------------------------------------------------------------
 
-    async def _show(self, post: Post) -> None:
-        """Answer what this validator is asked for, once, as soon as it has the file."""
+    async def _show(self, post: Post, nursery: trio.Nursery) -> None:
+        """Answer what this validator is asked for, once, as soon as it has the file.
+
+        A missing file is tried at once, because the other keepers may have got it during its rest.
+        """
         known: tuple[Question, ...] = ()
         waiting: dict[int, Question] = {}
         while True:
             epoch, questions = self._participation.epoch, self._participation.challenges.questions
             if questions != known:
+                self._changed.update(one.lease for one in known)  # some stayed only for this
                 known = questions
                 members = self._participation.in_force.members
-                places = {member.place for member in members if self._is_own(member)}
+                places = {one.place for one in members if one.consensus == self._consensus}
                 waiting = {
                     number: question
                     for number, question in enumerate(questions)
                     if question.place in places
                 }
+                for lease in {one.lease for one in waiting.values() if self._is_wanted(one.lease)}:
+                    self._rests.pop(lease, None)
+                    file = self._due[lease]
+                    nursery.start_soon(self._try, file, _patience_s(file), "", Blocks())
             for number in [item for item in waiting if waiting[item].lease in self._kept]:
                 question = waiting[number]
                 if answer := await read(self._answer, number, question):
@@ -329,7 +364,7 @@ class LeaseStorage:
                     self._counts["answered"] += 1
                 else:
                     await trio.to_thread.run_sync(self._forget, question.lease)
-                    heappush(self._missing, (0.0, question.lease))
+                    heappush(self._missing, (-1.0, question.lease))
             await next_tick(LOOK_MS / 1_000)
 
     def _answer(self, number: int, question: Question) -> bytes:
@@ -337,7 +372,7 @@ class LeaseStorage:
 
         Runs in a thread, and reads the whole file.
         """
-        copy = _Copy(question.cid, question.index)
+        copy = FileCopy(question.cid, question.index)
         while wanted := copy.reader.following(1):
             blocks = self._here(wanted)
             if not blocks:
@@ -348,41 +383,17 @@ class LeaseStorage:
         return codec.encode(Answer(number, bytes(copy.piece), copy.tree.proof(question.index)))
 
 
-class _Copy:
-    """A file that is read from its first block to its last.
+def _patience_s(lease: LeasedFile) -> float:
+    """How long a file may take before it counts as slow."""
+    return WAIT_S_MAX + lease.size / RATE_BYTES_MIN
 
-    tree    over its pieces, as far as it was read
-    piece   bytes of piece `index`, likewise
-    """
 
-    def __init__(self, cid: bytes, index: int = 0) -> None:
-        self.reader = FileReader(cid)
-        self.tree = PieceTree()
-        self.piece = bytearray()
-        self._cid = cid
-        self._start = index * PIECE_BYTES
-        self._offset = self._bytes = 0
-
-    def take(self, blocks: Blocks) -> None:
-        """Read on as far as blocks are at hand. Errors: `FileInvalid`."""
-        while (following := self.reader.following(1)) and following[0] in blocks:
-            data = blocks[following[0]]
-            content = self.reader.take(data)
-            self.tree.add(content)
-            first, last = (max(0, self._start + end - self._offset) for end in (0, PIECE_BYTES))
-            self.piece += content[first:last]
-            self._offset += len(content)
-            self._bytes += len(data)
-
-    def check(self, size: int) -> None:
-        """Whether it may be a file of `size` bytes: others could hide any number in its blocks.
-
-        Errors: `FileInvalid`.
-        """
-        if self.reader.size != size:
-            raise FileInvalid(self._cid, f"it has {self.reader.size} bytes, not {size}")
-        if self._bytes > 2 * size + SPARE_BYTES:
-            raise FileInvalid(self._cid, "its blocks have more than twice its size")
+def _mark(numbers: set[int], number: int, is_in: bool) -> None:
+    """Add a number to a set, or take it out."""
+    if is_in:
+        numbers.add(number)
+    else:
+        numbers.discard(number)
 
 
 def _name(lease: int) -> str:

@@ -1,11 +1,12 @@
 """Routes about leases: which files validators keep for whom, until when, and what that costs."""
 
+from itertools import islice
 from typing import Any, Final
 
 from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import NoStaking
 from outcry.features.leases import types
-from outcry.features.leases.rules import LeasedFile, Leases
+from outcry.features.leases.rules import UNENDING, LeasedFile, Leases
 from outcry.features.leases.types import (
     AccountQuery,
     FileQuery,
@@ -43,8 +44,8 @@ async def read_leases(call: Call[FileQuery, Nothing]) -> LeasesOfFile:
     """Return the leases of a file, of all accounts. Errors: `BadRequest`, `NoStaking`."""
     cid, leases = cid_bytes(call.parameters.cid), _leases(call.node)
     after = b"" if call.parameters.after is None else unhexed(call.parameters.after)
-    found = [item for item in leases.all() if item.cid == cid and item.account > after]
-    page = sorted(found, key=lambda item: item.account)[:LEASES_OF_FILE_ITEMS_MAX]
+    found = list(islice(leases.of_file(cid, after), LEASES_OF_FILE_ITEMS_MAX + 1))
+    page = found[:LEASES_OF_FILE_ITEMS_MAX]
     following = hexed(page[-1].account) if len(found) > len(page) else None
     return LeasesOfFile(await _views(call, page), following)
 
@@ -57,18 +58,21 @@ def _leases(node: NodeInterface) -> Leases:
 
 
 async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[LeaseView]:
-    node, epoch = call.node, _leases(call.node).epoch
+    node, leases = call.node, _leases(call.node)
+    epoch, decliners = leases.epoch, {item: set(leases.decliners(item.number)) for item in found}
     ends_ms, epoch_ms = await node.service(Validators).ends_ms(), node.genesis.epoch_ms
 
     def view(item: LeasedFile) -> LeaseView:
+        last = epoch if item.last == UNENDING else item.last
         return LeaseView(
             cid=to_text(item.cid),
             account=hexed(item.account),
             size=item.size,
-            last=item.last,
-            until_ms=ends_ms + (item.last - epoch) * epoch_ms,
+            last=last,
+            until_ms=ends_ms + (last - epoch) * epoch_ms,
             is_free=item.is_free,
-            keepers=node.service(Validators).keepers(item.key) if item.key else [],
+            keepers=node.service(Validators).keepers(item.key, decliners[item]) if item.key else [],
+            is_held=item.last == UNENDING,
         )
 
     # In a thread: to draw the keepers of many files takes a while.

@@ -15,26 +15,26 @@ STORAGE_SHOWN: Final = Shown(frozenset({"fetched", "failed", "answered"}))
 class LeasesService(Service):
     """The service that runs `LeaseStorage` on a validator whose network has leases."""
 
-    _storage: LeaseStorage | None = None
+    storage: LeaseStorage | None = None
 
     async def run(self) -> None:
         node = self._node
         leases = node.exchange.context.get(Leases)
         if node.role == "validator" and node.participation is not None and leases is not None:
-            self._storage = LeaseStorage(
+            self.storage = LeaseStorage(
                 node.participation,
                 leases,
                 node.index,
-                Downloads(node.index.blocks, node.p2p),
+                Downloads(node.index.blocks, node.p2p, node.deny_list),
                 node.keys.signing().public,
                 node.config.index_path.parent,
                 node.pruning.request,
             )
-            await self._storage.run(node.post)
+            await self.storage.run(node.post)
 
     def metrics(self) -> Iterator[Metric]:
-        if self._storage is not None:
-            yield from from_statistics("outcry_keeping", self._storage.statistics(), STORAGE_SHOWN)
+        if self.storage is not None:
+            yield from from_statistics("outcry_keeping", self.storage.statistics(), STORAGE_SHOWN)
 
 
 SERVICES = [LeasesService]

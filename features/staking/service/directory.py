@@ -118,10 +118,10 @@ class Validators(Service):
         """The block time at which the running epoch ends. Errors: `NoStaking`."""
         return await self._began_ms(self._participation()) + self._genesis.epoch_ms
 
-    def keepers(self, key: bytes) -> list[str]:
+    def keepers(self, key: bytes, decliners: set[bytes]) -> list[str]:
         """The names of those who keep the file whose lease has this key. Errors: `NoStaking`."""
         members = self._participation().in_force.members
-        found = keepers(key, members, self._genesis.exchange.storage.copies)
+        found = keepers(key, members, self._genesis.exchange.storage.copies, decliners)
         return [decode_node_record(item.node).name for item in found]
 
     def validator(self, who: str) -> responses.ValidatorView:

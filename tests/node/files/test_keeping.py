@@ -122,7 +122,7 @@ async def test_a_file_that_comes_slowly_keeps_no_other_one_waiting(world, monkey
     bring = Validator.request_blocks
 
     async def bring_slowly(self, peer, cids, *, deadline_ms):
-        if not blocks.keys().isdisjoint(cids):
+        if not (blocks.keys() - {cid}).isdisjoint(cids):
             waiting.add(id(self))
             await in_time.wait()
         return await bring(self, peer, cids, deadline_ms=deadline_ms)
