@@ -10,12 +10,14 @@ from outcry.answers.texts import Cid, Hex20, Number
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.faults.orders import ActionFault
+from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.scopes import Scope
-from outcry.features.staking.types.resolutions import Motion
+from outcry.features.staking.types.resolutions import Motion, MotionRefused
 from outcry.primitives.codec import Unsigned
 
 REPORT_REMARK_CHARS_MAX: Final = 280  # more: refused with E101
 TERMS_BYTES_MAX: Final = 12_000  # of UTF-8; more: refused with E101 or E196
+REPORTED_LEASES_MAX: Final = 50  # in each list of a `DeclineReport`; the rest waits for the next
 
 ReportReason = Literal["forbidden", "fraud", "counterfeit", "abuse", "spam", "other"]
 
@@ -43,7 +45,7 @@ class ReportListing(Action, tag=130):
 
 
 class DismissReports(Action, tag=131):
-    """Take a listing out of this operator's queue, until somebody else reports it."""
+    """Take a listing out of this operator's queue, until it is reported again."""
 
     scope = Scope.STAKE
 
@@ -61,6 +63,19 @@ class SetShopTerms(Motion, tag=132):
     def text(self) -> str:
         return "read them with outcry shop terms --proposed"
 
+    def check(self) -> None:
+        """Check the size of the terms. Errors: `MotionRefused`."""
+        size = len(self.terms.encode())
+        if not 0 < size <= TERMS_BYTES_MAX:
+            raise MotionRefused(f"the terms have {size} bytes; write 1 to {TERMS_BYTES_MAX}")
+
+
+class DeclineReport(ValidatorReport, tag="outcry/declined-leases/1"):
+    """The numbers of leases that a validator will not store, and of those that it stores again."""
+
+    declined: Annotated[list[Unsigned], Meta(max_length=REPORTED_LEASES_MAX)]
+    withdrawn: Annotated[list[Unsigned], Meta(max_length=REPORTED_LEASES_MAX)]
+
 
 class ListingReported(AccountEvent, tag=220):
     """The account has reported a listing."""
@@ -73,6 +88,13 @@ class ReportsDismissed(AccountEvent, tag=221):
     """An operator has dismissed the reports of a listing."""
 
     listing: Unsigned
+
+
+class LeasesDeclined(AccountEvent, tag=222):
+    """The operator's validator has declined these leases, and withdrawn its decline of those."""
+
+    declined: list[Unsigned]
+    withdrawn: list[Unsigned]
 
 
 class ListingReportView(Struct, frozen=True):

@@ -98,7 +98,7 @@ class Resolutions(StakedFeature):
         if isinstance(motion, AnyMotion):
             self.vote(request, motion, self._check, self._carry_out)
             return
-        self._check_operator(operator)
+        self.check_operator(operator)
         self._votes = {key: vote for key, vote in self._votes.items() if key[0] != operator}
         self.context.engine.emit(Abstained(request.source, operator))
 
@@ -111,7 +111,7 @@ class Resolutions(StakedFeature):
     ) -> None:
         """Count a vote for any feature's motion. Errors: `NoVote`, those of `check`."""
         operator = request.account.address
-        self._check_operator(operator)
+        self.check_operator(operator)
         check(motion)
         self._votes[operator, motion.kind] = motion
         ppm = self._support(motion).ppm
@@ -130,8 +130,8 @@ class Resolutions(StakedFeature):
         """Add votes that were stored."""
         self._votes |= {(operator, vote.kind): vote for operator, vote in votes}
 
-    def _check_operator(self, operator: bytes) -> None:
-        """Errors: `NoVote`."""
+    def check_operator(self, operator: bytes) -> None:
+        """Check that an account operates a validator of this epoch. Errors: `NoVote`."""
         if operator not in self.context.the(Inbox).holders:
             raise NoVote(f"0x{operator.hex()} operates no validator of this epoch; {NoVote.advice}")
 
