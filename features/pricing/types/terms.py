@@ -1,0 +1,20 @@
+"""The names of paid services, and the arithmetic that validators and clients share."""
+
+from typing import Literal
+
+from outcry.exchange.types.service_prices import DOLLAR
+
+Plan = Literal["premium_chat", "group_video"]
+PaidService = Literal[
+    Plan, "storage", "downloads", "showing", "premium_listing", "featured", "commission"
+]
+
+
+def units_for(cost: int, price: int, decimals: int) -> int:
+    """The units that pay a `cost` if a whole token is worth `price`, rounded up."""
+    return -(-cost * int(10**decimals) // price)
+
+
+def dollars(cost: int) -> str:
+    """A cost as a decimal number of dollars."""
+    return f"{cost // DOLLAR}.{cost % DOLLAR:06}".rstrip("0").rstrip(".")
