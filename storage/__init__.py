@@ -11,6 +11,8 @@ beside it. What can go wrong is in `storage.faults`: a LocalFault means that thi
 stop before it signs anything.
 """
 
+from outcry.storage._database import ReaderPool as ReaderPool
+from outcry.storage._database import Writer as Writer
 from outcry.storage._steps import Freed as Freed
 from outcry.storage._transfer import JournalSummary as JournalSummary
 from outcry.storage._transfer import KindSummary as KindSummary

@@ -154,6 +154,21 @@ class Pins(KnownPins):
             if not connection.changes():
                 raise PinUnknown(name)
 
+    def rename(self, pin: Pin, name: str | None) -> None:
+        """Give a pin the name that another one may have, or with None forget it.
+
+        Errors: `PinUnknown` if its name no longer has its root.
+        """
+        with self._writer.transaction(is_flushed=False) as connection:
+            if name is not None:
+                _forget(connection, name)
+            connection.execute(
+                "UPDATE pins SET name = ?, root = ? WHERE name = ? AND root = ?",
+                (name, name and pin.root, pin.name, pin.root),
+            )
+            if not connection.changes():
+                raise PinUnknown(pin.name)
+
     def collect(self) -> Iterator[Freed]:
         """Remove blocks that nobody keeps, step by step; what each step freed.
 

@@ -22,6 +22,7 @@ from outcry.node.files.deny_list import DenyList
 from outcry.node.files.uploads import deadline_s
 from outcry.primitives.faults import RemoteFault
 from outcry.storage import Blockstore, BlocksUnavailable, FileReader, retrieve
+from outcry.storage.ipfs.unixfs import WHOLE_FILE
 
 READING_THREADS_MAX: Final = 4  # blocks read at once for downloads; other reads do not wait
 PIECE_BYTES: Final = 65_536  # given at a time, or up to a block more
@@ -62,12 +63,12 @@ class Downloads:
         self._network = network
         self._counts = {"opened": 0, "fetched": 0, "missed": 0}
 
-    async def open(self, cid: bytes) -> "Download":
-        """The file that `cid` names, as far as its first bytes.
+    async def open(self, cid: bytes, span: range = WHOLE_FILE) -> "Download":
+        """The file that `cid` names, as far as its first bytes; see `FileReader` for `span`.
 
         Errors: `NotFound` when neither this node nor a peer has it, `FileInvalid`, `Denied`.
         """
-        download = Download(self, cid)
+        download = Download(self, cid, span)
         await download.begin()
         self._counts["opened"] += 1
         return download
@@ -137,9 +138,9 @@ class Download:
 
     size = 0
 
-    def __init__(self, source: Downloads, cid: bytes) -> None:
+    def __init__(self, source: Downloads, cid: bytes, span: range) -> None:
         self._source = source
-        self._reader = FileReader(cid)
+        self._reader = FileReader(cid, span)
         self._fetched: dict[bytes, bytes] = {}
         self._holder = ""
         self._first = b""
@@ -152,10 +153,13 @@ class Download:
 
     async def pieces(self) -> AsyncIterator[bytes]:
         """The bytes of the file, in order. Errors: `NotFound`, `FileInvalid`, `Denied`."""
-        piece, self._first = self._first, b""
-        while piece:
+        while piece := await self.read():
             yield piece
-            piece = await self._next()
+
+    async def read(self) -> bytes:
+        """The next of the `pieces`; empty at the end."""
+        piece, self._first = self._first, b""
+        return piece or await self._next()
 
     async def _next(self) -> bytes:
         """The bytes that follow; none at the end."""

@@ -77,7 +77,7 @@ class FilesStatistics:
 class Files:
     """The files that accounts store on this node.
 
-    `bytes_max` is what an account may keep, 0 where nobody may.
+    `bytes_max` is what an account may keep, 0 where nobody may. `on_kept` hears of each new file.
     """
 
     def __init__(
@@ -91,6 +91,7 @@ class Files:
     ) -> None:
         """`request_pruning` is called when blocks are no longer needed."""
         self.bytes_max = config.storage.file_bytes_per_account
+        self.on_kept: Callable[[Pin], None] = lambda _pin: None
         self._index = index
         self._network = network
         self._accounts = exchange.accounts
@@ -126,6 +127,7 @@ class Files:
             if scope.cancelled_caught:
                 raise faults.BodyLate(seconds)
         self._counts["kept"] += 1
+        self.on_kept(pin)
         return await self._read(self._shown, pin)
 
     async def remove(self, wire: bytes, cid: bytes) -> None:
@@ -264,9 +266,9 @@ class Files:
                 pins.unpin(name)
 
     def _shown(self, pin: Pin) -> KeptFile:
-        return KeptFile(pin.root, pin.name.split("/")[-1], self._size(pin), pin.bytes)
+        return KeptFile(pin.root, pin.name.split("/")[-1], self.size_of(pin), pin.bytes)
 
-    def _size(self, pin: Pin) -> int:
+    def size_of(self, pin: Pin) -> int:
         """Bytes of the file itself: they may repeat blocks, and have none of the nodes above."""
         data = None if codec_of(pin.root) == RAW else self._index.blocks.get(pin.root)
         if data is None:  # a single chunk, or it was removed a moment ago

@@ -29,6 +29,8 @@ MANY_PARTS: Final = 64  # what counts as many parts
 
 OTHER_FIELDS_MAX: Final = 16  # of a node, beside the sizes of its parts: further ones are not read
 
+WHOLE_FILE: Final = range(FILE_BYTES_MAX)
+
 _RAW_TYPE: Final = 0  # of a leaf that some importers write
 
 
@@ -67,10 +69,13 @@ class FileReader:
         come it is compared with theirs.
     """
 
-    def __init__(self, root: bytes) -> None:
+    def __init__(self, root: bytes, span: range = WHOLE_FILE) -> None:
+        """It reads from the start of `span` to the end of the block in which that ends."""
         self.size: int | None = None
         self._root = root
-        self._waiting: list[tuple[bytes, int | None, int]] = [(root, None, 0)]  # the next one last
+        self._span = span
+        # CID, size, depth and offset; the next one last.
+        self._waiting: list[tuple[bytes, int | None, int, int]] = [(root, None, 0, 0)]
         self._blocks = 0
 
     def following(self, count: int, bytes_max: int = FILE_BYTES_MAX) -> list[bytes]:
@@ -81,7 +86,7 @@ class FileReader:
         """
         found: list[bytes] = []
         left = bytes_max
-        for cid, size, _ in self._waiting[: -count - 1 : -1]:
+        for cid, size, _, _ in self._waiting[: -count - 1 : -1]:
             left -= size or 0
             if found and left < 0:
                 break
@@ -96,7 +101,7 @@ class FileReader:
         self._blocks += 1
         if self._blocks > FILE_BLOCKS_MAX:
             raise FileInvalid(self._root, f"more than {FILE_BLOCKS_MAX} blocks")
-        cid, stated, depth = self._waiting.pop()
+        cid, stated, depth, offset = self._waiting.pop()
         part = _read_part(cid, data)
         if stated not in (None, part.size):
             raise FileInvalid(cid, f"it holds {part.size} bytes, not {stated} as stated above it")
@@ -104,8 +109,12 @@ class FileReader:
             raise FileInvalid(cid, f"more than {FILE_BYTES_MAX} bytes, or {FILE_DEPTH_MAX} levels")
         if self.size is None:
             self.size = part.size
-        self._waiting += [(below, size, depth + 1) for below, size in reversed(part.below)]
-        return part.content
+        end = offset + part.size
+        for below, size in reversed(part.below):
+            if end - size < self._span.stop and end > self._span.start:
+                self._waiting.append((below, size, depth + 1, end - size))
+            end -= size
+        return part.content[max(0, self._span.start - offset) :]
 
 
 def _blocks(file: BinaryIO, profile: unixfs.Profile) -> Iterator[tuple[bytes, bytes]]:
