@@ -49,7 +49,7 @@ class Asked:
     async def read(self, path):
         answer = await self.client.get(path)
         assert answer.status_code == 200, answer.text
-        told = DOCUMENT["paths"][_route_of(path)]["get"]["responses"]["200"]["content"][JSON]
+        told = DOCUMENT["paths"][route_of(path)]["get"]["responses"]["200"]["content"][JSON]
         assert not [*breaches(told["schema"], answer.json(), DOCUMENT["components"]["schemas"])]
         return answer.json()
 
@@ -87,7 +87,7 @@ class Asked:
         await self.do(buyer, buy(price, lots, market=PERP))
 
 
-def _route_of(path):
+def route_of(path):
     parts = path.partition("?")[0].split("/")
     return next(
         route.path
