@@ -2,8 +2,9 @@
 
 import msgspec
 
+from outcry.answers.parameters import GivenHex20
 from outcry.answers.queries import Query
-from outcry.answers.texts import GivenHex20, Number
+from outcry.answers.texts import Number
 
 
 class ServiceCosts(msgspec.Struct, frozen=True):
