@@ -4,6 +4,7 @@ from outcry.cli._option_groups import App
 from outcry.features.marketplace.cli import (
     browsing,
     buying,
+    featured,
     listing,
     members,
     purchases,
@@ -17,5 +18,5 @@ app = App(
     no_args_is_help=True,
 )
 app.add_commands(browsing.app, buying.app, listing.app, purchases.app, steps.app, talking.app)
-app.add_commands(members.app)
+app.add_commands(members.app, featured.app)
 app.add_typer(members.arbiter_app, name="arbiter")

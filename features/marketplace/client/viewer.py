@@ -20,6 +20,7 @@ from outcry.features.marketplace.lib import bundles
 from outcry.features.marketplace.lib.faults import BundleUnreadable
 from outcry.features.marketplace.types import queries, responses
 from outcry.features.marketplace.types.documents import ListingDocument, ProfileDocument
+from outcry.features.marketplace.types.featured import PLACEMENTS, PlacementAuctions
 from outcry.features.marketplace.types.terms import PREMIUM_BUNDLE_BYTES_MAX, PROFILE_BYTES_MAX
 from outcry.primitives.ipfs.cid import from_text, to_text
 
@@ -106,6 +107,10 @@ class MarketplaceViewer(Namespace):
     async def profile(self, address: bytes) -> ProfileDocument:
         """An owner's profile, which is empty if it has none. Errors: `BundleUnreadable`."""
         return (await self._profile(address)).document
+
+    async def placements(self, category: str | None = None) -> PlacementAuctions:
+        """The featured places of one category or of all, and the bids that wait for one."""
+        return await self._query(PLACEMENTS, category=category)
 
     async def arbiters(self) -> list[responses.ArbiterView]:
         """All arbiters, the largest bond first."""

@@ -8,6 +8,7 @@ from outcry.answers.parameters import AccountQuery
 from outcry.answers.queries import Nothing
 from outcry.features.marketplace.rules.purchases import Purchases
 from outcry.features.marketplace.rules.state import Review, ShopPurchase
+from outcry.features.marketplace.service.featured import PLACEMENTS_ROUTE
 from outcry.features.marketplace.service.files import FILE_ROUTES
 from outcry.features.marketplace.service.references import of_listing, of_profile, of_purchase
 from outcry.features.marketplace.service.search import search_listings
@@ -140,5 +141,6 @@ ROUTES = [
     Route.of(queries.PURCHASE, read_purchase),
     Route.of(queries.PURCHASES, list_purchases),
     Route.of(queries.REVIEWS, list_reviews),
+    PLACEMENTS_ROUTE,
     *FILE_ROUTES,
 ]

@@ -1,0 +1,32 @@
+"""Bidding for featured places."""
+
+from outcry.client import amounts
+from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
+from outcry.exchange.types.genesis import Token
+from outcry.exchange.types.service_prices import ServicePrices
+from outcry.features.marketplace.client.sending import ShopSender
+from outcry.features.marketplace.types.featured import BidForPlacement, CancelPlacementBid
+
+
+def bid_cost(bid: Amount | None, table: ServicePrices) -> int:
+    """A bid in millionths of a dollar; None is the lowest. Errors: `AmountOffGrid`."""
+    return table.featured_min if bid is None else amounts.units(bid, Token("USD", 6))
+
+
+class FeaturingMethods(ShopSender):
+    """The methods of a seller who wants a listing to come first."""
+
+    async def feature(
+        self, listing: int, bid: Amount | None = None, *, fee_max: int | None = None
+    ) -> Submission:
+        """Bid dollars for a featured week, by default the lowest price. If a place is free, you
+        get it at once. `fee_max` is as in `trader.pricing`.
+        """
+        cost = bid_cost(bid, self._client.pricing.table)
+        bound = await self._client.pricing.fee_max(cost) if fee_max is None else fee_max
+        return await self._send(BidForPlacement(listing, cost, bound))
+
+    async def cancel_bid(self, listing: int) -> Submission:
+        """Take back a bid that still waits for a featured place."""
+        return await self._send(CancelPlacementBid(listing))
