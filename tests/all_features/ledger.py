@@ -28,6 +28,7 @@ from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved, P
 from outcry.features.leases.types import Leased
 from outcry.features.loans.types.events import BidSet, FinderRewarded, PledgesBought
 from outcry.features.marketplace.types import events as shop
+from outcry.features.marketplace.types.featured import PlacementChanged
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.features.perpetuals.rules.margin import SCALE
 from outcry.features.perpetuals.types.events import (
@@ -43,6 +44,7 @@ from outcry.features.perpetuals.types.events import (
     MarginMoved,
     PositionChanged,
 )
+from outcry.features.pricing.types.events import ServicePaid
 from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.features.tokens.types.events import TokenAdmitted
 from outcry.primitives.codec import AMOUNT_MAX
@@ -98,6 +100,8 @@ class Ledger:
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
         self.funding: Counter[tuple[bytes, int]] = Counter()
+        self.placement_bids: dict[int, bytes] = {}  # their sources, by listing
+        self.winning_bids: list[bytes] = []  # that are not paid yet
         self.isolated: set[bytes] = set()
         self.unbooked: Counter[tuple[object, ...]] = Counter()
         self.losses = 0
@@ -351,6 +355,25 @@ rule(LiquidityRemoved)(lambda ledger, event: ledger.liquidity.end(event))
 def _leased(ledger: Ledger, event: Leased) -> None:
     ledger.mandates.use(event.source, event.account, event.units, ("lease", event.cid))
     ledger.move(event.account, ledger.pool, ledger.stake_token, event.units)
+
+
+@rule(PlacementChanged)
+def _placement_changed(ledger: Ledger, event: PlacementChanged) -> None:
+    if event.change == "waiting":
+        ledger.placement_bids[event.listing] = event.source
+    elif event.change == "returned":
+        del ledger.placement_bids[event.listing]
+    elif event.change == "won":
+        ledger.winning_bids.append(ledger.placement_bids.pop(event.listing))
+
+
+@rule(ServicePaid)
+def _service_paid(ledger: Ledger, event: ServicePaid) -> None:
+    if event.service == "featured":
+        ledger.mandates.use(ledger.winning_bids.pop(), event.account, event.units, ("featured",))
+    else:
+        ledger.mandates.use(event.source, event.account, event.units, ("service",))
+    ledger.add(event.account, WALLET, ledger.stake_token, -event.units)
 
 
 @rule(Shielded)

@@ -27,9 +27,11 @@ from outcry.features.amm.types import actions as amm
 from outcry.features.leases.types import Lease
 from outcry.features.loans.types import actions as loans
 from outcry.features.marketplace.types import actions as shop
+from outcry.features.marketplace.types.featured import BidForPlacement
 from outcry.features.marketplace.types.terms import escrow_address
 from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.types import actions as perpetuals
+from outcry.features.pricing.types.actions import BuyDownloads
 from outcry.features.staking.types.actions import Join, TopUp
 from outcry.features.tokens.types.actions import ProposeToken
 from outcry.primitives.faults import RemoteFault
@@ -136,6 +138,7 @@ class Mandates:
         reaches = any(isinstance(one, core.CloseAccount | perpetuals.Isolate) for one in actions)
         accounts = self._know(sender) if reaches and self.owner_of(sender) == sender else [sender]
         allowed = [item for action in actions for item in self._allowed_by(action, sender)]
+        allowed += [_allowed_fee(action) for action in actions if hasattr(action, "fee_max")]
         self._grant(source, accounts, allowed)
         self.stakes[sender] += self._all[source].left["stake",]
 
@@ -211,6 +214,13 @@ class Mandates:
                 yield ("bid", action.token, action.discount_ppm), action.units
             case _:
                 yield from _allowed_in_pools(action)
+
+
+def _allowed_fee(action: core.Action) -> tuple[Purpose, int]:
+    """What an action with a `fee_max` may pay for a service."""
+    if isinstance(action, BuyDownloads):
+        return ("pay", ANY, action.recipient), action.fee_max
+    return ("featured" if isinstance(action, BidForPlacement) else "service",), action.fee_max
 
 
 def _allowed_in_pools(action: core.Action) -> Iterator[tuple[Purpose, int]]:
