@@ -219,7 +219,7 @@ class Leases(StakedFeature):
         """
         if known := self._by_name.get((account.address, file.cid)):
             if known.last != TIMED:
-                raise LeaseDiffers("this file has a free lease; extend it without --pay")
+                raise LeaseDiffers("this file is leased by the epoch; extend it without --pay")
             if known.file != file:
                 raise LeaseDiffers(f"the lease is for other bytes; {LeaseDiffers.advice}")
             return max(self.context.time_ms, self.ends_ms[known.number])

@@ -189,3 +189,11 @@ def test_only_an_unusual_pool_fee_is_in_the_genesis(load):
     assert load((usual, "pool_fee_ppm = 500")).draft.exchange.pool_fees_ppm == [500]
     with pytest.raises(GenesisInvalid, match="pool_fee_ppm is one of 100, 500"):
         load((usual, "pool_fee_ppm = 7"))
+
+
+def test_a_file_can_name_prices_and_budgets(load):
+    budget = f'{{ name = "reserve", share = "company", account = "0x{"fd" * 20}", ppm = 50000 }}'
+    named = f"service_prices = {{ storage = 7 }}\nbudgets = [{budget}]\nfee_account ="
+    exchange, usual = load(("fee_account =", named)).draft.exchange, load().draft.exchange
+    assert (exchange.prices.storage, exchange.budgets[0].ppm) == (7, 50_000)
+    assert (usual.service_prices, usual.budgets) == (None, None)

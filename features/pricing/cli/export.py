@@ -25,8 +25,6 @@ async def _entries(viewer: Viewer, address: bytes, account: str) -> AsyncIterato
             row = Entry(item.time_ms, "service fee", account, reference=reference)
             if item.service == "downloads_sold":
                 yield replace(row, kind="service income", received=amount, received_token=symbol)
-            elif item.service == "commission":
-                yield replace(row, kind="commission", fee=amount, fee_token=symbol)
-            else:
+            elif item.service != "commission":  # that is the fee in the row of its sale
                 yield replace(row, sent=amount, sent_token=symbol, fee=amount, fee_token=symbol)
         before = page[-1].number

@@ -20,7 +20,7 @@ class PaidLeasesRecord(Record):
 
 
 class PaidLeases(StakedFeature):
-    """Sells storage beyond the free leases, unless the genesis has its own price for that."""
+    """Sells storage beyond the free leases."""
 
     actions = (BuyLease,)
     needs = ("leases",)
@@ -38,8 +38,6 @@ class PaidLeases(StakedFeature):
         """
         action, now_ms = request.action, self.context.time_ms
         assert isinstance(action, BuyLease)
-        if self._leases.rules.units_per_gib:
-            raise ServiceRefused("this network has its own price for leases; lease without --pay")
         until_ms = self._leases.check_timed(request.account, action.file) + action.days * DAY_MS
         if until_ms > now_ms + LEASE_DAYS_MAX * DAY_MS:
             raise ServiceRefused(

@@ -107,13 +107,9 @@ def test_a_paid_lease_is_not_extended_for_less(world):
     assert not world.exchange.leases.ends_ms
 
 
-@pytest.mark.parametrize(
-    ("rules", "fault"),
-    [(StorageRules(bytes_max=GB), LeasesFull), (StorageRules(units_per_gib=9), ServiceRefused)],
-)
-def test_paid_leases_leave_the_free_room_and_an_earlier_price_alone(rules, fault):
-    world = Services(storage=rules)
-    assert world.refused(world.buyer, BuyLease(file("film", GB // 2 + 1), 1, 9)) == fault.code
+def test_paid_leases_leave_half_of_the_room_to_free_ones():
+    world = Services(storage=StorageRules(bytes_max=GB))
+    assert world.refused(world.buyer, BuyLease(file("film", GB // 2 + 1), 1, 9)) == LeasesFull.code
 
 
 def test_downloads_are_paid_to_the_node_alone(world):

@@ -67,6 +67,9 @@ def examples(api):
         "/v1/markets": "/v1/markets",
         "/v1/markets/statistics": "/v1/markets/statistics",
         "/v1/fees": "/v1/fees",
+        "/v1/fees/sources": "/v1/fees/sources",
+        "/v1/accounts/{address}/subscriptions": f"/v1/accounts/{alice}/subscriptions",
+        "/v1/accounts/{address}/service-payments": f"/v1/accounts/{alice}/service-payments",
         "/v1/markets/{symbol}/statistics": f"/v1/markets/{MARKET}/statistics",
         "/v1/markets/{symbol}/book": f"/v1/markets/{MARKET}/book?depth=2&group=10",
         "/v1/markets/{symbol}/trades": f"/v1/markets/{MARKET}/trades?limit=5&before=9",
@@ -120,6 +123,8 @@ def examples(api):
 ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDITY_PATHS}
 """They need a later version: `test_api_perpetuals`, `pool/test_routes`, `test_market_data` and
 `tests.cli.notes.test_loans` ask them."""
+ELSEWHERE |= {"/v1/fees/services", "/v1/shop/placements"}  # see tests/features/pricing
+ELSEWHERE |= {"/v1/downloads", "/v1/accounts/{address}/download-credit"}
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
 

@@ -38,7 +38,7 @@ FIGURES = [
     f"validators that store each file | {_RULES.copies} |",
     f"each counted once | {_RULES.bytes_max // _GIB} GiB |",
     f"free storage for each owner | {_RULES.free_bytes // _GIB} GiB |",
-    f"in units of the stake token | {_RULES.units_per_gib}: see",
+    f"in units of the stake token | {_RULES.units_per_gib}: only",
     f"up to {LEASE_DAYS_MAX} ahead, and a file as at least {LEASE_BYTES_MIN // 10**6} MB",
     f"{LONG_ANSWERS_PER_CLIENT_MAX} at a time for one address",
     f"up to {downloads.PAID_DOWNLOADS_PER_OWNER_MAX} more at a time",
