@@ -4,7 +4,7 @@ from typing import Final
 
 import apsw
 
-from outcry.storage._holds import PIN_TABLES
+from outcry.storage._holds import PIN_TABLES, PIN_TOTALS
 from outcry.storage._versions import RELEASE_TABLE, Layout, Migration, name_release
 from outcry.storage.blockstore import BLOCK_TABLES
 
@@ -76,6 +76,7 @@ CREATE INDEX service_payments_of_account ON service_payments(account, position);
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
+    + PIN_TOTALS
     + RELEASE_TABLE
     + _GIVEN_TABLE
     + _DETAILS_TABLES
@@ -226,6 +227,11 @@ def _note_liquidity(connection: apsw.Connection) -> None:
     connection.execute(_LIQUIDITY_TABLE)
 
 
+def _total_pins(connection: apsw.Connection) -> None:
+    """A file is stored as quickly among any number of others."""
+    connection.execute(PIN_TOTALS)
+
+
 def _note_payments(connection: apsw.Connection) -> None:
     """The history of payments for services is kept."""
     connection.execute(_PAYMENTS_TABLE)
@@ -243,6 +249,7 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", _index_claims),
         Migration("0.3.0", _index_activity),
         Migration("0.3.0", _note_liquidity),
+        Migration("0.3.0", _total_pins),
         Migration("0.3.0", _note_payments),
     ),
     readable=11,

@@ -26,6 +26,7 @@ from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, Request, read_file_request
 from outcry.node import faults
 from outcry.node.config import Config
+from outcry.node.files.deny_list import DenyList
 from outcry.primitives.ipfs.cid import RAW, codec_of, to_text
 from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Draft, FileReader, Index, Pin
@@ -42,7 +43,8 @@ WRITTEN_BYTES: Final = 1_048_576  # put in one transaction; a vote waits for no 
 READING_THREADS_MAX: Final = 2  # requests checked at once; further ones wait for their turn
 WRITING_THREADS_MAX: Final = 1  # however many files come, votes and blocks wait for one of them
 DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
-FILE_PINS: Final = "file/0x"  # then the account's hex, a slash, and the file's name
+FILE_FOLDER: Final = "file/"
+FILE_PINS: Final = f"{FILE_FOLDER}0x"  # then the account's hex, a slash, and the file's name
 KEPT_PINS: Final = "lease/"  # then the number of the lease
 
 T = TypeVar("T")
@@ -76,6 +78,7 @@ class Files:
     """The files that accounts store on this node.
 
     `bytes_max` is what an account may keep, 0 where nobody may; `space_factor` multiplies it.
+    `on_kept` hears of each new file.
     """
 
     def __init__(
@@ -84,14 +87,17 @@ class Files:
         network: bytes,
         exchange: Exchange,
         config: Config,
+        deny_list: DenyList,
         request_pruning: Callable[[], None],
     ) -> None:
         """`request_pruning` is called when blocks are no longer needed."""
         self.bytes_max = config.storage.file_bytes_per_account
         self.space_factor: Callable[[bytes], int] = lambda _account: 1
+        self.on_kept: Callable[[Pin], None] = lambda _pin: None
         self._index = index
         self._network = network
         self._accounts = exchange.accounts
+        self._deny_list = deny_list
         self._parts = 2 if config.node.role == "validator" else 1
         self._folder = config.index_path.parent
         self._request_pruning = request_pruning
@@ -109,9 +115,13 @@ class Files:
             node; and that the bytes are those that it names.
         Effects: the file is kept. One that the account gave the same name is let go of.
         Errors: `Malformed`, `Oversized`, `BadSignature`, `RequestStale`, `KeyNotAuthorized`,
-            `QuotaExceeded`, `FilesFull`, `NotReady`, `TooManyRequests`, `FileDiffers`, `BodyLate`.
+            `QuotaExceeded`, `FilesFull`, `NotReady`, `TooManyRequests`, `FileDiffers`, `BodyLate`,
+            `Denied`.
         """
         request = await self.admit(KeepFile, wire)
+        self._deny_list.check(request.cid)
+        if self._deny_list.denies_seller(request.account):
+            raise faults.Denied("this account")
         async with self._place(request):
             seconds = deadline_s(request.size)
             with trio.move_on_after(seconds) as scope:
@@ -119,6 +129,7 @@ class Files:
             if scope.cancelled_caught:
                 raise faults.BodyLate(seconds)
         self._counts["kept"] += 1
+        self.on_kept(pin)
         return await self._read(self._shown, pin)
 
     async def remove(self, wire: bytes, cid: bytes) -> None:
@@ -205,7 +216,7 @@ class Files:
         is_full = len(mine) + len(others) >= FILES_PER_ACCOUNT_MAX or not space
         if is_full or used + request.size > space:
             raise faults.QuotaExceeded(used, request.size, space, FILES_PER_ACCOUNT_MAX)
-        found, (names, size) = pins.statistics(), pins.held(FILE_PINS)
+        found, (names, size) = pins.statistics(), pins.held(FILE_FOLDER)
         if names >= PINS_ITEMS_MAX // self._parts:
             raise faults.FilesFull
         room = min(
@@ -265,9 +276,9 @@ class Files:
                 pins.unpin(name)
 
     def _shown(self, pin: Pin) -> KeptFile:
-        return KeptFile(pin.root, pin.name.split("/")[-1], self._size(pin), pin.bytes)
+        return KeptFile(pin.root, pin.name.split("/")[-1], self.size_of(pin), pin.bytes)
 
-    def _size(self, pin: Pin) -> int:
+    def size_of(self, pin: Pin) -> int:
         """Bytes of the file itself: they may repeat blocks, and have none of the nodes above."""
         data = None if codec_of(pin.root) == RAW else self._index.blocks.get(pin.root)
         if data is None:  # a single chunk, or it was removed a moment ago
