@@ -34,7 +34,7 @@ def _check_envelope(exchange: Exchange, item: Admitted, events: Sequence[Event])
     kinds = list(map(type, own))
     if Rejected in kinds:
         effects = set(kinds) - {Rejected, ActionRejected, Fenced, Forfeited}
-        require(not effects, "a refused envelope has effects")
+        require(not effects, f"a refused envelope has the effects {effects}")
         return
     refused = {event.position for event in own if type(event) is ActionRejected}
     if Together in map(type, item.actions):
