@@ -38,7 +38,7 @@ def _remove(draw: Draw) -> Action:
 
 @generates(actions.ShowCredential, "people")
 def _show(draw: Draw) -> Action:
-    day = min(draw.exchange.time_ms // DAY_MS, actions.DAY_MAX)
+    day = min(draw.exchange.time_ms // DAY_MS, actions.CALENDAR_DAYS_MAX)
     claim = actions.Claim(_issuer(draw), draw.one(0, 18, 21), draw.one(None, "DE", "DE", "FR"), day)
     return actions.ShowCredential(claim, bytes(CID_BYTES), draw.one(0, 10**12, 10**12))
 

@@ -3,6 +3,6 @@
 from outcry.cli.registry import Command, Heading
 
 COMMANDS = [
-    Command("credential", Heading.TRADING, f"{__name__}.holder"),
-    Command("issuer", Heading.NETWORKS, f"{__name__}.issuer"),
+    Command("credential", Heading.TRADING, "outcry.features.credentials.cli.holder"),
+    Command("issuer", Heading.NETWORKS, "outcry.features.credentials.cli.issuer"),
 ]

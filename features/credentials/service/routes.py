@@ -51,7 +51,8 @@ async def read_owner_claims(call: Call[AccountQuery, Nothing]) -> queries.OwnerC
         queries.OwnerClaimView(it.issuer, issuers[it.issuer].name, it.age, it.country, it.until_ms)
         for it in credentials.claims(account, now_ms)
     ]
-    return queries.OwnerClaimsView(claims, showing and _showing_view(credentials, showing), now_ms)
+    newest = None if showing is None else _showing_view(credentials, showing)
+    return queries.OwnerClaimsView(claims, newest, now_ms)
 
 
 async def list_restrictions(call: Call[Nothing, Nothing]) -> queries.RestrictionsView:

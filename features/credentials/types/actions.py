@@ -27,7 +27,7 @@ ISSUER_CHARS_MAX: Final = 40  # a longer name: refused with E101
 KEY_NUMBERS: Final = 9  # an RSA modulus, and the bases of a CL signature on four attributes
 KEY_NUMBER_BYTES: Final = 257
 KEY_BYTES: Final = KEY_NUMBERS * KEY_NUMBER_BYTES
-DAY_MAX: Final = 2_900_000  # a later one has no date: refused with E101
+CALENDAR_DAYS_MAX: Final = 2_900_000  # a later day has no date: refused with E101
 
 _FIRST_DAY: Final = date(1970, 1, 1)
 
@@ -86,7 +86,7 @@ class Claim(Record):
     issuer: Unsigned
     age: Age
     country: Country | None
-    day: Annotated[int, msgspec.Meta(ge=0, le=DAY_MAX)]
+    day: Annotated[int, msgspec.Meta(ge=0, le=CALENDAR_DAYS_MAX)]
 
     @property
     def first_date(self) -> date:

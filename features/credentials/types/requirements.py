@@ -43,4 +43,6 @@ class ClaimRequirementView(msgspec.Struct, frozen=True):
     @classmethod
     def of(cls, required: ClaimRequirement | None) -> Self | None:
         """The view of a requirement, if there is one."""
-        return required and cls(required.age, required.countries, required.issuers)
+        if required is None:
+            return None
+        return cls(required.age, required.countries, required.issuers)

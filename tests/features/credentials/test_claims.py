@@ -6,7 +6,12 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.features.credentials.rules import Credentials, feature
-from outcry.features.credentials.types.actions import DAY_MAX, AdmitIssuer, Claim, RemoveIssuer
+from outcry.features.credentials.types.actions import (
+    CALENDAR_DAYS_MAX,
+    AdmitIssuer,
+    Claim,
+    RemoveIssuer,
+)
 from outcry.features.credentials.types.errors import ShowingRefused, ShowingsFull, UnknownIssuer
 from outcry.features.credentials.types.reports import ShowingReport
 from outcry.features.credentials.types.requirements import ClaimRequirement
@@ -60,7 +65,7 @@ def test_only_a_showing_that_is_taken_costs_the_fee(world):
     before = world.balance(world.alice, BASE)
     assert codes(world.show(world.alice, issuer=2)) == [UnknownIssuer.code]
     assert codes(world.show(world.alice, country="FR")) == [ShowingRefused.code]
-    assert codes(world.show(world.alice, day=DAY_MAX)) == [ShowingRefused.code]
+    assert codes(world.show(world.alice, day=CALENDAR_DAYS_MAX)) == [ShowingRefused.code]
     assert codes(world.show(world.alice, fee_max=0)) == ["E340"]
     assert world.balance(world.alice, BASE) == before
     world.show(world.alice)

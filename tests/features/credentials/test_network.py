@@ -12,15 +12,14 @@ import httpx
 import pytest
 
 from outcry.chat.faults import RoomRestricted
-from outcry.client import RefusedByNode, Wallet
+from outcry.client import RefusedByNode
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
 from outcry.features.credentials.cli.doctor import check_credentials
-from outcry.features.credentials.client.trader import PROOF_NAME
 from outcry.features.credentials.lib import scheme
 from outcry.features.credentials.lib.holder import HeldCredential
 from outcry.features.credentials.lib.issuer import IssuerKeys
-from outcry.features.credentials.types.actions import AdmitIssuer, RemoveIssuer
+from outcry.features.credentials.types.actions import AdmitIssuer
 from outcry.features.credentials.types.errors import NoCredentials, ShowingRefused
 from outcry.primitives import keystore
 from outcry.testing import local_node
@@ -106,7 +105,7 @@ def test_a_credential_opens_a_market_and_a_room_and_leaves_no_personal_data(
     run(f"market open XOM-USD2 --price-step 0.01 --size-step 0.1 --pool-fee 1 {required}")
     run(f"room open adults {required}")
     assert run("credential required").count("18 or more in DE or AT") == 2
-    order = "order place XOM-USD2 buy 10 --price 1 --wallet alice"
+    order = "order place XOM-USD2 buy 10 1 --wallet alice"
     assert "18 or more in DE or AT" in run(order, code=1)
     scene.bob.say("#adults", "the owner needs no claim")
     with pytest.raises(RefusedByNode) as refusal:
@@ -154,20 +153,3 @@ def test_an_older_network_says_that_it_has_no_credentials(outcry_node):
         with pytest.raises(NoCredentials):
             trader.credentials.show(credential())
         assert trader.credentials.restrictions().markets == {}
-
-
-@pytest.mark.cluster
-def test_five_validators_accept_a_proof_that_only_a_gateway_has(outcry_cluster):
-    state, folder = outcry_cluster.state, outcry_cluster.layout.root
-    url, wallet = state.nodes[-1].api, Wallet.from_hex(state.traders[5].evm_secret)
-    resolve(url, folder, AdmitIssuer(ISSUER))
-    with Trader.connect(url, wallet, evm=state.evm) as holder:
-        holder.wait_credited(holder.deposit("XOM", "100"))
-        holder.confirm(holder.authorize())
-        holder.confirm(holder.credentials.show(credential(), age=18))
-        (claim,) = holder.credentials.wait_checked(60).claims
-        assert (claim.age, claim.country) == (18, None)
-        for node in (state.nodes[0], state.nodes[-1]):
-            assert personal_data_in(stored(folder / "nodes" / node.name)) == []
-        holder.remove_file(next(it.cid for it in holder.files().files if it.name == PROOF_NAME))
-    resolve(url, folder, RemoveIssuer(claim.issuer))

@@ -76,9 +76,10 @@ def test_other_markets_take_no_claim(world):
 
 def test_an_owner_can_leave_after_the_end_of_the_claim(world):
     market = world.market
+    world.run(report=[world.chain.add(world.alice.address, it, 10**8) for it in (BASE, QUOTE)])
     orders = [buy(100, 1, market=market, client_id=name) for name in "abc"]
-    position = amm.AddLiquidity(market, -60, 60, 10**5, 10**5, 1_000, 1_000)
-    assert codes(world.ask(world.alice, position, amm.SetCover(market, 10**5), *orders)) == []
+    position = amm.AddLiquidity(market, -60, 60, 10**7, 10**7, 1_000, 1_000)
+    assert codes(world.ask(world.alice, position, amm.SetCover(market, 10**7), *orders)) == []
     world.vote(RemoveIssuer(1))
     assert codes(world.ask(world.alice, buy(100, 1, market=market))) == [ClaimMissing.code]
     ways_out = [

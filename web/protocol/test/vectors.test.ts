@@ -102,7 +102,7 @@ const ACTIONS: Record<string, a.Action> = {
     a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS }),
     [18, [], [1]],
   ),
-  openRestrictedRoom: encoders.openRestrictedRoom(a.setRoom("lounge"), [0, ["DE"], []]),
+  openRestrictedRoom: encoders.openRestrictedRoom(a.setRoom({ name: "lounge" }), [0, ["DE"], []]),
   showCredential: encoders.showCredential([1, 18, null, 20_000], CID, LARGE),
   closeMarket: a.closeMarket(300),
   bidForPledges: a.bidForPledges(2, 35_000, LARGE),
