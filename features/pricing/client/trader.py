@@ -53,7 +53,7 @@ class PricingTrader(PricingViewer, TraderNamespace):
             await self.prices()
             raise ServiceRefused("this node sells no downloads; use another one")
         action = BuyDownloads(bytes.fromhex(recipient[2:]), gigabytes, 0)
-        self._check(action, f"no such credit is sold; buy 1 to {actions.DOWNLOAD_GB_MAX} GB")
+        self._check(action, f"no such credit is sold; buy 1 to {actions.GIGABYTES_MAX} GB")
         return await self._buy(action, self.table.download_cost(gigabytes * GB), fee_max)
 
     async def get_file(

@@ -12,7 +12,7 @@ from outcry.primitives.codec import Bytes20, Unsigned
 
 MONTHS_MAX: Final = 24  # more in one action: E101; further ahead in all: E342
 LEASE_DAYS_MAX: Final = 720  # likewise
-DOWNLOAD_GB_MAX: Final = 100_000  # more in one action: E101
+GIGABYTES_MAX: Final = 100_000  # more in one action: E101
 
 
 class BuySubscription(Action, tag=125):
@@ -41,5 +41,5 @@ class BuyDownloads(Action, tag=129):
     scope = Scope.TRANSFER | Scope.WITHDRAW
 
     recipient: Bytes20
-    gigabytes: Annotated[int, Meta(ge=1, le=DOWNLOAD_GB_MAX)]
+    gigabytes: Annotated[int, Meta(ge=1, le=GIGABYTES_MAX)]
     fee_max: Unsigned

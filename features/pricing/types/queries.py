@@ -100,7 +100,7 @@ SUBSCRIPTIONS = Query(
     OwnerSubscriptions,
     AccountQuery,
 )
-INCOME = Query("/v1/fees/sources", "What validators have earned, by source", ValidatorIncome)
+INCOME = Query("/v1/fees/sources", "The validators' income by source", ValidatorIncome)
 PAYMENTS = Query(
     "/v1/accounts/{address}/service-payments",
     "An account's payments for services, newest first",

@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from outcry.chat import _retention
-from outcry.client import RefusedByNode, files
+from outcry.client import RefusedByNode, Wallet, files
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.service_prices import GB, MONTH_MS
 from outcry.features.marketplace.types.actions import SetListing, Variant
@@ -23,17 +23,20 @@ pytestmark = pytest.mark.long
 
 
 @pytest.fixture
-def trader(outcry_node):
-    with Trader.connect(outcry_node.url, outcry_node.wallet(XOM=1_000)) as made:
+def trader(outcry, outcry_node, monkeypatch):  # noqa: F811
+    monkeypatch.setenv("OUTCRY_NODE", outcry_node.url)
+    monkeypatch.setenv("OUTCRY_WALLET", "wallet.json")
+    outcry("wallet", "new", "--light")
+    wallet = Wallet.load("wallet.json", "secret")
+    outcry_node.deposit(wallet.address, XOM=1_000)
+    with Trader.connect(outcry_node.url, wallet) as made:
         made.confirm(made.authorize())
         yield made
 
 
 @pytest.fixture
-def command(outcry, outcry_node, trader, monkeypatch):  # noqa: F811
+def command(outcry, trader):  # noqa: F811, ARG001
     """Run a command with the trader's wallet; what it prints."""
-    monkeypatch.setenv("OUTCRY_NODE", outcry_node.url)
-    monkeypatch.setattr("outcry.cli._connect.open_wallet", lambda _: trader.wallet)
     Path("plan").write_text("hold")
 
     def run(line, code=0):

@@ -1,7 +1,7 @@
 """Every list in an answer has a cursor, or a bound up to which it is whole."""
 
 from types import SimpleNamespace
-from typing import Any
+from typing import Any, get_args
 
 import httpx
 import pytest
@@ -32,6 +32,8 @@ from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
+from outcry.features.marketplace.rules import featured
+from outcry.features.marketplace.types.terms import Category
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
@@ -61,12 +63,15 @@ CURSORS = {
         Claims.later_withdrawals Claims.later_given OfferList.later_offers
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
-        LiquidityHistory.entries""",
+        LiquidityHistory.entries ServicePayments.payments""",
     "after": "BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
     "from": "Candles.candles Blocks.blocks",
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
+    (FIRST_FUND_ID, "ValidatorIncome.sources"),
+    (len(get_args(Category)) * featured.PLACES, "PlacementAuctions.places"),
+    (len(get_args(Category)) * featured.BIDS_ITEMS_MAX, "PlacementAuctions.bids"),
     (
         TOKENS_ITEMS_MAX,
         """Tokens.tokens FeesView.collected AccountView.balances RiskView.holdings PoolView.tokens
