@@ -4,7 +4,7 @@ from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
-from outcry.features.credentials.rules import Credentials
+from outcry.features.credentials.rules import Credentials, Restrictions
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
 from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
@@ -25,6 +25,7 @@ RULES: Final = Rules(
         PerpetualListings,
         Pricing,
         Credentials,
+        Restrictions,
         Marketplace,
         Placements,
         PaidLeases,
