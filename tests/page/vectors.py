@@ -20,18 +20,21 @@ from outcry.exchange.envelope import (
     sign_withdrawal,
 )
 from outcry.exchange.types import actions as a
-from outcry.exchange.types.genesis import PoolTerms, Token
+from outcry.exchange.types.genesis import Budget, PoolTerms, Token
 from outcry.exchange.types.network import TokenContract, group_of
 from outcry.exchange.types.receipt import sign_receipt
+from outcry.exchange.types.service_prices import ServicePrices
 from outcry.features.amm.types import actions as amm
 from outcry.features.credentials.types import actions as credentials
 from outcry.features.credentials.types.requirements import ClaimRequirement
-from outcry.features.leases.types import EndLease, Lease
+from outcry.features.leases.types import EndLease, FileToLease, Lease
 from outcry.features.listings import types
 from outcry.features.loans.types import actions
+from outcry.features.marketplace.types.featured import BidForPlacement, CancelPlacementBid
 from outcry.features.names.types import TakeName
 from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types import actions as perpetuals
+from outcry.features.pricing.types.actions import BuyDownloads, BuyLease, BuySubscription
 from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.features.tokens.types.actions import ProposeToken
 from outcry.node.keys import NodeKeys
@@ -127,6 +130,11 @@ ACTIONS = {
     "convert paying": amm.ConvertAndPay(2, [1, 0], LARGE, 5, True, SOMEBODY),
     "flashLoan": amm.FlashLoan(2, LARGE),
     "proposeToken": ProposeToken("NEW", SOMEBODY, 6),
+    "buySubscription": BuySubscription("group_video", 3, LARGE),
+    "buyLease": BuyLease(FileToLease(CID, 7, bytes(32)), 30, LARGE),
+    "buyDownloads": BuyDownloads(SOMEBODY, 100, LARGE),
+    "bidForPlacement": BidForPlacement(17, 80_000_000, LARGE),
+    "cancelPlacementBid": CancelPlacementBid(17),
 }
 
 
@@ -283,8 +291,13 @@ def vectors():
     network, agreed = genesis.network_id(), certificates(genesis)
     first, last = genesis.first_set(), agreed[-1][1]
     receipt = sign_receipt(NODES[0].signing(), network, HASH, 812, 1_800_000_000_000)
+    budgets = [Budget("reserve", "company", SOMEBODY, 50_000)]
+    priced = replace(
+        genesis.exchange, service_prices=ServicePrices(storage=10**12), budgets=budgets
+    )
     return {
         "networks": [founding(item) for item in geneses()],
+        "priced_network": founding(replace(genesis, exchange=priced)),
         "owner_secret": shown(OWNER_SECRET),
         "account": shown(OWNER.address),
         "secret": shown(SECRET),

@@ -65,7 +65,7 @@ function check(action: Action, network: Network): void {
   } else if (kind === KIND.proposeToken) {
     need(SYMBOL.test(String(first)), "a symbol of up to 10 capitals and digits");
     need(isSteps(third, 0) && Number(third) <= DECIMALS_MAX, `0 to ${DECIMALS_MAX} decimals`);
-  } else if (Array.isArray(first) && kind !== KIND.showCredential) {
+  } else if (Array.isArray(first) && kind !== KIND.showCredential && kind !== KIND.buyLease) {
     if (kind === KIND.conditional) need(isSteps(third, 1), "a trigger above 0");
     const hasExits = kind === KIND.bracket || kind === KIND.isolateBracket;
     const exits = hasExits ? (action.at(-1) as Action[]) : [];

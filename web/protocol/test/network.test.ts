@@ -19,7 +19,7 @@ const spot = (fields: object) =>
   ({ ...LIE, base: "ETH", quote: "USD", ...fields }) as unknown as MarketView;
 
 test("id, markets and steps are those of Python, whatever the node lists", () => {
-  for (const { genesis, network: id, markets } of vectors.networks) {
+  for (const { genesis, network: id, markets } of [...vectors.networks, vectors.priced_network]) {
     const lies = markets.map(({ symbol }) => ({ ...LIE, symbol }));
     const perpetuals = { markets: lies as unknown as PerpetualView[] };
     const network = new Network(readGenesis(genesis), { markets: lies.map(spot) }, perpetuals);

@@ -123,6 +123,11 @@ const ACTIONS: Record<string, a.Action> = {
   "convert paying": a.convert({ ...ROUTE, isExactOutput: true }, SOMEBODY),
   flashLoan: a.flashLoan(2, LARGE),
   proposeToken: a.proposeToken("NEW", SOMEBODY, 6),
+  buySubscription: encoders.buySubscription("group_video", 3, LARGE),
+  buyLease: encoders.buyLease([CID, 7, new Uint8Array(32)], 30, LARGE),
+  buyDownloads: encoders.buyDownloads(a.addressBytes(SOMEBODY), 100, LARGE),
+  bidForPlacement: encoders.bidForPlacement(17, 80_000_000, LARGE),
+  cancelPlacementBid: encoders.cancelPlacementBid(17),
 };
 
 test("values are encoded and decoded as in Python", () => {
