@@ -7,6 +7,7 @@ encoders.ts   the tag of each action, and a function that encodes it
 `scripts/generate` runs this.
 """
 
+import json
 import re
 import types
 from collections.abc import Iterator
@@ -195,6 +196,10 @@ def encoded(kind: inspect.Type) -> str:
         return " | ".join(dict.fromkeys(map(encoded, kind.types)))
     if isinstance(kind, inspect.ListType):
         return f"readonly ({encoded(kind.item_type)})[]"
+    if isinstance(kind, inspect.LiteralType):
+        return " | ".join(map(json.dumps, kind.values))
+    if isinstance(kind, inspect.StructType) and kind.tag is None:
+        return f"readonly [{', '.join(f'{one.name}: {encoded(one.type)}' for one in kind.fields)}]"
     return {
         inspect.IntType: "number | bigint",
         inspect.EnumType: "number",
