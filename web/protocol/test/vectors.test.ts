@@ -102,7 +102,7 @@ const ACTIONS: Record<string, a.Action> = {
     a.openMarket({ symbol: "ETH-BTC", base: 2, quote: 1, ...STEPS }),
     [18, [], [1]],
   ),
-  openRestrictedRoom: encoders.openRestrictedRoom(a.setRoom("lounge"), [0, ["DE"], []]),
+  openRestrictedRoom: encoders.openRestrictedRoom(a.setRoom({ name: "lounge" }), [0, ["DE"], []]),
   showCredential: encoders.showCredential([1, 18, null, 20_000], CID, LARGE),
   closeMarket: a.closeMarket(300),
   bidForPledges: a.bidForPledges(2, 35_000, LARGE),
@@ -157,7 +157,7 @@ test("every action has the bytes of Python, and passes the checks", () => {
   assert.deepEqual(written, wanted);
   const untested = Object.keys(a).filter((name) => !(name in ACTIONS));
   assert.deepEqual(untested, ["addressBytes"]);
-  checkActions(Object.values(ACTIONS), network);
+  for (const action of Object.values(ACTIONS)) checkActions([action], network);
 });
 
 test("what would be void, or lose money, is refused before it is signed", () => {
