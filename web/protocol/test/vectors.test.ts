@@ -123,6 +123,11 @@ const ACTIONS: Record<string, a.Action> = {
   "convert paying": a.convert({ ...ROUTE, isExactOutput: true }, SOMEBODY),
   flashLoan: a.flashLoan(2, LARGE),
   proposeToken: a.proposeToken("NEW", SOMEBODY, 6),
+  buySubscription: encoders.buySubscription("group_video", 3, LARGE),
+  buyLease: encoders.buyLease([CID, 7, new Uint8Array(32)], 30, LARGE),
+  buyDownloads: encoders.buyDownloads(a.addressBytes(SOMEBODY), 100, LARGE),
+  bidForPlacement: encoders.bidForPlacement(17, 80_000_000, LARGE),
+  cancelPlacementBid: encoders.cancelPlacementBid(17),
 };
 
 test("values are encoded and decoded as in Python", () => {
@@ -152,7 +157,7 @@ test("every action has the bytes of Python, and passes the checks", () => {
   assert.deepEqual(written, wanted);
   const untested = Object.keys(a).filter((name) => !(name in ACTIONS));
   assert.deepEqual(untested, ["addressBytes"]);
-  checkActions(Object.values(ACTIONS), network);
+  for (const action of Object.values(ACTIONS)) checkActions([action], network);
 });
 
 test("what would be void, or lose money, is refused before it is signed", () => {
