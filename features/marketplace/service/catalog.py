@@ -20,6 +20,7 @@ from outcry.features.marketplace.service.reviews import ReviewOpener
 from outcry.features.marketplace.service.store import Head, HeadStore, Summary
 from outcry.features.marketplace.service.table import ListingTable, Selection
 from outcry.features.marketplace.service.uploads import ShopUploads
+from outcry.features.marketplace.types.documents import ProfileDocument
 from outcry.node.execution.feed import BlockUpdate
 from outcry.node.files.uploads import disk_room
 from outcry.node.node import Node
@@ -68,7 +69,7 @@ class Catalog:
     def __init__(self, node: Node, market: Marketplace, store: HeadStore) -> None:
         self._node, self._market, self._store = node, market, store
         self.table, self.references = ListingTable(), References(market)
-        self._fetcher = HeadFetcher(node.index.blocks, node.p2p, self._add)
+        self._fetcher = HeadFetcher(node.downloads, self._add)
         self._uploads = ShopUploads(node, self.references)
         self._opener = ReviewOpener(node, market)
         self._stored: dict[bytes, Summary] = {}
@@ -119,7 +120,7 @@ class Catalog:
             cids = await self._update(changed)
             for part in slices(cids):
                 if new := await self._reconcile(part):
-                    await self._add(await read(local_heads, self._node.index.blocks, new))
+                    await self._add(await read(local_heads, self._node.downloads.blocks, new))
             await self._uploads.settle([*cids, *self._uploads.overdue()])
             self._height = height
             await self._woken.wait()
@@ -205,6 +206,17 @@ class Catalog:
                 while self._fetcher.is_coming(cid):
                     await trio.sleep(LOOK_S)
         return not waiting.cancelled_caught
+
+    def public(self, cid: bytes) -> list[Reference]:
+        """The references of listings or profiles to a bundle that say the truth about it.
+
+        So nobody can hide or change another's files by naming them wrongly.
+        """
+        _, size, listing = self._stored.get(cid, (0, 0, None))
+        uses = [one for one in self.references.to(cid) if one.file.size == size]
+        if listing:
+            return [one for one in uses if one.document == listing]
+        return [one for one in uses if one.kind is ProfileDocument]
 
     async def documents(self, references: list[Reference]) -> defaultdict[Reference, Resolved]:
         """The documents behind references. Errors: `CatalogBehind`."""

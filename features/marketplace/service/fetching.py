@@ -9,7 +9,6 @@ from collections import OrderedDict
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import partial
 from heapq import heappop, heappush
 from typing import Final
 
@@ -18,22 +17,13 @@ import trio
 from outcry.features.marketplace.lib.bundles import first_line
 from outcry.features.marketplace.service.store import Head
 from outcry.features.marketplace.types.terms import NOTE_BYTES_MAX
-from outcry.node.agreement.interface import PeerNetwork
+from outcry.node.files.downloads import Downloads
 from outcry.node.reading import read
 from outcry.primitives.ipfs.cid import is_cid
-from outcry.storage import (
-    BlockDamaged,
-    Blockstore,
-    BlocksUnavailable,
-    FileInvalid,
-    FileReader,
-    retrieve,
-)
+from outcry.storage import BlockDamaged, Blockstore, FileInvalid, FileReader
 
 BATCH_ITEMS_MAX: Final = 32  # bundles that are asked for together
 LEVELS_MAX: Final = 3  # from a root to the first bytes; a deeper bundle has no document
-LEVEL_S_MAX: Final = 6  # for one block of each bundle in a batch
-PATIENCE_MS: Final = 2_000  # without any block, the rest of a batch counts as missing
 RETRY_S: Final = 1  # before the second attempt; doubled each time
 RETRY_S_MAX: Final = 3_600
 
@@ -109,12 +99,9 @@ class HeadFetcher:
     """Gives the heads that are `missing` to `deliver`, until it is told to `forget` them."""
 
     def __init__(
-        self,
-        blocks: Blockstore,
-        network: PeerNetwork,
-        deliver: Callable[[list[Head]], Awaitable[None]],
+        self, downloads: Downloads, deliver: Callable[[list[Head]], Awaitable[None]]
     ) -> None:
-        self._blocks, self._network, self._deliver = blocks, network, deliver
+        self._downloads, self._deliver = downloads, deliver
         self.missing: dict[bytes, _Missing] = {}
         self.fetched = self.failed = 0
         self._new, self._again = _FairQueue(), _FairQueue()
@@ -157,7 +144,7 @@ class HeadFetcher:
                     await queue.woken.wait()
 
     async def _attempt(self, batch: list[bytes]) -> None:
-        await self._deliver(await read(local_heads, self._blocks, batch))
+        await self._deliver(await read(local_heads, self._downloads.blocks, batch))
         descents = [_Descent(cid) for cid in batch if cid in self.missing]
         while descents := await self._descend([one for one in descents if not one.head]):
             await self._deliver([one.head for one in descents if one.head])
@@ -172,18 +159,11 @@ class HeadFetcher:
 
     async def _descend(self, descents: list[_Descent]) -> list[_Descent]:
         """Ask peers for the next block of each bundle; those that have got it."""
-        wanted, advanced = {one: one.following for one in descents}, []
-        ask = partial(self._network.request_blocks, deadline_ms=PATIENCE_MS * 3 // 4)
-        if not wanted or not self._peers():
+        if not descents:
             return []
-        with trio.move_on_after(LEVEL_S_MAX), suppress(BlocksUnavailable):
-            async with retrieve(wanted.values(), ask, self._peers, patience_ms=PATIENCE_MS) as got:
-                async for cid, block in got:
-                    self.fetched += 1
-                    for descent in (one for one in descents if wanted[one] == cid):
-                        await trio.to_thread.run_sync(descent.take, block)
-                        advanced.append(descent)
+        _, blocks = await self._downloads.locate({one.following for one in descents})
+        self.fetched += len(blocks)
+        advanced = [one for one in descents if one.following in blocks]
+        for descent in advanced:
+            await trio.to_thread.run_sync(descent.take, blocks[descent.following])
         return advanced
-
-    def _peers(self) -> list[str]:
-        return [peer.peer_id for peer in self._network.peers() if peer.connected]

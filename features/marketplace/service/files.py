@@ -28,7 +28,6 @@ from outcry.primitives.ipfs.cid import to_text
 from outcry.primitives.ipfs.unixfs import Cutter
 
 CACHE_S: Final = 86_400  # no longer, so that a proxy follows the deny list
-REFERENCES_ITEMS_MAX: Final = 16  # to one bundle that a request tries, the oldest first
 PIECE_BYTES: Final = 262_144  # are read before any is sent; a picture's header must be in the first
 SMALL_BYTES_MAX: Final = 65_536  # of a file that stays in memory, such as a thumbnail
 SMALL_FILES_MAX: Final = 256
@@ -99,13 +98,15 @@ async def _resolve(node: NodeInterface, text: str) -> tuple[list[Reference], Res
     cid, _ = cid_bytes(text), marketplace_of(node)
     catalog = await node.service(CatalogService).catalog()
     await catalog.await_bundles([cid])
-    uses = catalog.references.to(cid)[:REFERENCES_ITEMS_MAX]
-    documents = await catalog.documents(uses)
-    if shown := [one for one in uses if documents[one].document and not one.key]:
-        return shown, documents[shown[0]]
-    if any(found.is_denied for found in documents.values()):
+    uses, found = catalog.public(cid), Resolved()
+    if uses:
+        use = next((one for one in uses if not node.deny_list.denies_seller(one.author)), uses[0])
+        found = (await catalog.documents([use]))[use]
+    if found.is_denied:
         raise Denied("this file")
-    raise NotFound("this node has no public bundle with this CID; read its listing again")
+    if found.document is None:
+        raise NotFound("this node has no public bundle with this CID; read its listing again")
+    return uses, found
 
 
 def _is_premium(node: NodeInterface, uses: list[Reference]) -> bool:

@@ -100,7 +100,7 @@ class References:
         self._archiving: list[tuple[int, int]] = []  # a heap of ended purchases by deadline
 
     def to(self, cid: bytes) -> list[Reference]:
-        """The different references to a bundle, the oldest first."""
+        """The different references to a bundle."""
         return list(self._by_cid.get(cid, ()))
 
     def holders(self) -> list[Holder]:

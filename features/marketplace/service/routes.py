@@ -22,6 +22,7 @@ from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import unhexed
 from outcry.node.faults import Denied
 
+SHOWN_ARBITERS_MAX: Final = 1_000  # the active ones, then retired ones that still have cases
 SCANNED_ITEMS_MAX: Final = 5_000  # purchases for one page; then it is short, and has a `next`
 
 
@@ -53,8 +54,8 @@ async def read_listing(call: Call[ShopNumberQuery, Nothing]) -> responses.ShopLi
 async def list_arbiters(call: Call[Nothing, Nothing]) -> responses.ArbiterList:
     views = await ShopViews.load(call.node, [])
     arbiters = marketplace_of(call.node).arbiters.by_address.values()
-    ranked = sorted(arbiters, key=lambda one: (-one.bond, one.address))
-    return responses.ArbiterList(list(map(views.arbiter, ranked)))
+    ranked = sorted(arbiters, key=lambda one: (not one.is_active, -one.bond, one.address))
+    return responses.ArbiterList(list(map(views.arbiter, ranked[:SHOWN_ARBITERS_MAX])))
 
 
 async def read_member(call: Call[AccountQuery, Nothing]) -> responses.ShopMemberView:

@@ -1,4 +1,4 @@
-"""The service that runs a node's catalog, and begins it again if its file fails."""
+"""The service that runs a node's catalog, and begins it again if it fails."""
 
 from collections import OrderedDict, defaultdict
 from collections.abc import Iterator
@@ -21,7 +21,6 @@ from outcry.node.exits import faults_in
 from outcry.node.node import Node
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
-from outcry.storage import StorageFault
 
 log = structlog.get_logger(__name__)
 
@@ -52,6 +51,7 @@ class CatalogService(Service):
         self.small_files: OrderedDict[str, bytes] = OrderedDict()
         self._catalog: Catalog | None = None
         self._opened = trio.Event()
+        self._failures = 0
 
     async def run(self) -> None:
         node, pause_s = self._node, RESTART_S
@@ -63,8 +63,9 @@ class CatalogService(Service):
                     self._catalog = Catalog(node, market, store)
                     self._opened.set()
                     await self._catalog.run()
-            except* StorageFault as faults:
-                log.error("catalog_failed", reason=str(faults_in(faults)[0]), again_s=pause_s)
+            except* Exception as faults:  # guard: no seller's document may end all nodes
+                self._failures += 1
+                log.exception("catalog_failed", reason=str(faults_in(faults)[0]), again_s=pause_s)
                 for suffix in ("-wal", "-shm", "") if faults.subgroup(CatalogDamaged) else ():
                     with suppress(OSError):
                         path.with_name(CATALOG_NAME + suffix).unlink()
@@ -99,6 +100,8 @@ class CatalogService(Service):
         return defaultdict(Resolved)
 
     def metrics(self) -> Iterator[Metric]:
+        meaning = "times since start that the catalog has failed, and has begun again"
+        yield Metric("outcry_catalog_restarts_total", meaning, self._failures, grows=True)
         if self._catalog is not None:
             yield from from_statistics("outcry_catalog", self._catalog.statistics(), CATALOG_SHOWN)
 
