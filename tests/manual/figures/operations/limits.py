@@ -4,6 +4,7 @@ from libp2p.stream_muxer.yamux.yamux import DEFAULT_WINDOW_SIZE
 
 from outcry.features.loans.rules.deals import RELIEFS_SECOND_ITEMS_MAX, SPARE_ENTRIES
 from outcry.features.loans.rules.rounds import VALIDATOR_SECOND_ITEMS_MAX
+from outcry.features.marketplace.service import service as shop
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.notes.rules.publishing import BACKLOG_ITEMS_MAX
 from outcry.features.notes.service import account, proofs, relayer
@@ -55,6 +56,8 @@ def _room_mib(what: str, most: int) -> str:
 
 
 FIGURES = [
+    f"the marketplace | {shop.FILES_MAX} | {shop.FILES_PER_CLIENT_MAX} |",
+    f"of listings | {shop.SEARCHES_MAX} | {shop.SEARCHES_PER_CLIENT_MAX} |",
     f"if more than {_mib(outbox.OUTGOING_BYTES_MAX)} of messages wait",
     f"An update above {hub.COPIED_BYTES_MAX // _KIB} KiB",
     f"holds {_mib(outbox.LARGE_BYTES_MAX)} of such updates",

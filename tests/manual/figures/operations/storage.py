@@ -4,6 +4,8 @@ from outcry.chat._retention import LANE
 from outcry.chat.sealed import LANES
 from outcry.consensus import SEQUENCED_HEIGHTS_MAX
 from outcry.exchange.types.genesis import StorageRules
+from outcry.features.marketplace.service.fetching import RETRY_S, RETRY_S_MAX
+from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
 from outcry.node.files.pruning import LOOSE_SHARE, PAUSE_S
 from outcry.node.files.uploads import DISK_SPARE_BYTES
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH
@@ -19,6 +21,8 @@ _LEASES = StorageRules()
 _KUBO = (ROOT / "scripts/setup-extras").read_text().partition("KUBO_VERSION=")[2].split()[0]
 
 FIGURES = [
+    f"{UNNAMED_MS_MAX // 60_000} minutes if no action",
+    f"after {RETRY_S} second, and doubles that pause up to {RETRY_S_MAX // 60} minutes",
     f"{ACCOUNT_DAYS_KEPT} days longer than blocks",
     f"the newest {LANE.in_room:,} messages in each of the {len(LANES)} groups",
     f"or they take {_SHARES[LOOSE_SHARE]} of the space that pins leave",

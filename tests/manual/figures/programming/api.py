@@ -7,6 +7,11 @@ from outcry.client.transport.http import BUSY_S
 from outcry.exchange.reasons import REASONS_ITEMS_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SIZE_LOTS_MAX
 from outcry.exchange.views import MERGED_LEVELS_MAX
+from outcry.features.marketplace.service.files import CACHE_S
+from outcry.features.marketplace.service.picture_headers import SIDE_PIXELS_MAX
+from outcry.features.marketplace.service.words import PREFIX_CHARS_MIN, TERMS_ITEMS_MAX
+from outcry.features.marketplace.types import queries as shop
+from outcry.features.marketplace.types.terms import PICTURES_ITEMS_MAX
 from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
 from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQUIDATIONS
@@ -49,6 +54,12 @@ _POWERS = {2**40: "2⁴⁰"}
 
 EXPLAINED = {"(by default 1m)": "`topics.topic_of` sets it for a subscription without one"}
 FIGURES = [
+    f"a page has at most {shop.PAGE_ITEMS_MAX} rows",
+    f"the first {TERMS_ITEMS_MAX} terms",
+    f"A term of {PREFIX_CHARS_MIN} or more letters",
+    f"these answers for {CACHE_S // 3_600} hours",
+    f"at most {SIDE_PIXELS_MAX:,} pixels",
+    f"a listing shows {PICTURES_ITEMS_MAX} of them",
     f"Beyond its best {FINE_LEVELS_MAX} levels",
     f"Set `limit` above {LANE.per_minute}, as so many",
     f"the newest {REASONS_ITEMS_MAX:,} rejections",
