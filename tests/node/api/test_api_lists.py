@@ -32,6 +32,9 @@ from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
+from outcry.features.marketplace.service.routes import SHOWN_ARBITERS_MAX
+from outcry.features.marketplace.types import actions as shop
+from outcry.features.marketplace.types.terms import PREMIUM_VARIANTS_ITEMS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
@@ -61,9 +64,10 @@ CURSORS = {
         Claims.later_withdrawals Claims.later_given OfferList.later_offers
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
-        LiquidityHistory.entries""",
+        LiquidityHistory.entries PurchaseList.purchases ReviewList.reviews""",
     "after": "BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
     "from": "Candles.candles Blocks.blocks",
+    "offset": "ListingCards.listings",
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
@@ -101,6 +105,11 @@ BOUNDS = [
         "AccountOrders.orders AccountOrders.waiting_orders",
     ),
     (PROOFS_KEPT_ITEMS_MAX, "Contradictions.proofs ScoreView.convictions"),
+    (FIRST_FUND_ID, "ShopView.prices_min"),
+    (PREMIUM_VARIANTS_ITEMS_MAX, "ShopListingView.variants"),
+    (shop.SHIPPING_ITEMS_MAX, "ShopListingView.shipping"),
+    (shop.NAMED_ARBITERS_ITEMS_MAX, "ShopListingView.arbiters"),
+    (shop.LANGUAGES_ITEMS_MAX, "ArbiterView.languages"),
     (TIERS_ITEMS_MAX, "FeesView.tiers"),
     (PEERS_MAX, "Status.peers"),
     (KEYS_PER_ACCOUNT_MAX, "AccountView.keys"),
@@ -126,11 +135,13 @@ BOUNDS = [
     (FOK_MAKERS_MAX, "MarketDepthView.bids MarketDepthView.asks"),
     (2 * SHOWN_BOUNDS_MAX, "LiquidityPoolDetail.bounds CurveView.bounds"),
     (SHOWN_REWARDS_MAX, "AccountLiquidity.rewards"),
+    (SHOWN_ARBITERS_MAX, "ArbiterList.arbiters"),
     (POINTS_MAX, "ValueHistory.points"),
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]
 FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
-    RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties"""
+    RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties
+    ShopView.listings PurchaseView.reviews PurchasePartyView.steps"""
 """Their length follows from the program, or from the node's settings."""
 
 

@@ -14,6 +14,7 @@ from outcry.exchange.envelope import envelope_id
 from outcry.exchange.types.actions import CancelAll, Transfer
 from outcry.exchange.types.faults import UnknownAccount
 from outcry.exchange.types.receipt import Receipt, check_receipt
+from outcry.features.marketplace import service as shop
 from outcry.node.api.application import DOCUMENT, ROUTES
 from outcry.node.api.openapi import answers
 from outcry.node.api.route import JSON, Media
@@ -120,6 +121,7 @@ def examples(api):
 ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDITY_PATHS}
 """They need a later version: `test_api_perpetuals`, `pool/test_routes`, `test_market_data` and
 `tests.cli.notes.test_loans` ask them."""
+ELSEWHERE |= {route.path for route in shop.ROUTES}  # `test_shop_routes` asks them
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
 

@@ -43,6 +43,7 @@ def test_only_its_seller_finds_a_listing_whose_bundle_is_not_what_it_says(stall)
         stall.publish(bundle("Honest", later="?").replace(b"?", b"\xff")),
     ]
     assert stall.find("honest") == [honest]
+    assert stall.http.get(f"/v1/shop/bundles/{cid(data)}/document").content == data
     assert {*wrong} < {*stall.find(seller=stall.address)}
     assert {stall.get(f"/listings/{number}")["text"] for number in wrong} == {None}
 
