@@ -23,6 +23,7 @@ CATALOG_NAME: Final = "catalog.db"
 CATALOG_BYTES_MAX: Final = 2**40  # beyond what the state can name
 READERS_MAX: Final = 4
 QUERY_MS_MAX: Final = 2_000  # a slower search: E643
+TITLES_ITEMS_MAX: Final = 10_000  # if more titles match, only the last stored count as better
 LAYOUT: Final = 1  # a file with other tables or tokens is rebuilt
 
 _TABLES: Final = """
@@ -33,10 +34,9 @@ CREATE TABLE heads(
 CREATE INDEX summaries ON heads(cid, size, listing);
 CREATE VIRTUAL TABLE texts USING fts5(words, content='', contentless_delete=1, tokenize=ascii);
 CREATE VIRTUAL TABLE titles USING fts5(words, content='', contentless_delete=1, tokenize=ascii);
-CREATE VIRTUAL TABLE places USING fts5(words, content='', contentless_delete=1, tokenize=ascii);
 """
-_INDEXES: Final = ("texts", "titles", "places")
-_ANYWHERE: Final = "anywhere"
+_INDEXES: Final = ("texts", "titles")
+_PLACE: Final = "§"  # before a country, or alone for all; no word or term has this sign
 
 Ids = NDArray[np.int64]
 
@@ -94,7 +94,7 @@ class HeadStore(Closing):
                 connection.execute("INSERT INTO heads VALUES(NULL, ?, ?, ?, ?)", row)
                 added[cid] = Summary(connection.last_insert_rowid(), size, listing)
                 for index, text in texts.items():
-                    entry = added[cid].id, tokenized(text)
+                    entry = added[cid].id, text
                     connection.execute(f"INSERT INTO {index}(rowid, words) VALUES(?, ?)", entry)
         return added
 
@@ -111,35 +111,32 @@ class HeadStore(Closing):
             query = "SELECT data FROM heads WHERE cid = ? AND size = ?"
             return connection.execute(query, (cid, size)).get or b""
 
-    def with_words(self, words: str) -> Ids:
-        """The listings' heads that have all these terms in title, tags and description."""
-        return self._matching("texts", match_all(words))
+    def matching(self, words: str, country: str | None) -> Ids:
+        """The listings' heads that have all these terms, and ship to a country."""
+        parts = [match_all(words)] if words else []
+        parts += [f'("{_PLACE}{country}" OR "{_PLACE}")'] if country else []
+        return self._ids("texts(?)", " AND ".join(parts))
 
     def with_title(self, words: str) -> Ids:
         """The listings' heads that have all these terms in the title."""
-        return self._matching("titles", match_all(words))
+        newest = f"(SELECT rowid FROM titles(?) ORDER BY rowid DESC LIMIT {TITLES_ITEMS_MAX})"
+        return self._ids(newest, match_all(words))
 
-    def shipping_to(self, country: str) -> Ids:
-        """The listings' heads with a shipping option for a country, or without any option."""
-        return self._matching("places", f"{match_all(country)} OR {_ANYWHERE}")
-
-    def _matching(self, index: str, query: str) -> Ids:
-        """The ids come as one text, because a row for each would cost ten times as much."""
+    def _ids(self, rows: str, query: str) -> Ids:
+        """They come as one text, because a row for each would keep the interpreter busy."""
         with self._readers.reading() as connection:
-            found = connection.execute(f"SELECT group_concat(rowid) FROM {index}(?)", (query,)).get
+            found = connection.execute(f"SELECT group_concat(rowid) FROM {rows}", (query,)).get
         return np.fromstring(found or "", np.int64, sep=",")
 
 
 def _indexed(data: bytes) -> dict[str, str]:
-    """The text for each index; none if a head is not that of a listing."""
+    """The tokens for each index; none if a head is not that of a listing."""
     try:
         document = read_document(data, ListingDocument)
         first_line(data).decode()
     except (BundleUnreadable, UnicodeError):
         return {}
-    places = {one for option in document.shipping for one in option.countries or [_ANYWHERE]}
-    return {
-        "texts": " ".join([document.title, *document.tags, document.description]),
-        "titles": document.title,
-        "places": " ".join(places) or _ANYWHERE,
-    }
+    countries = {one for option in document.shipping for one in option.countries or [""]} or {""}
+    words = tokenized(" ".join([document.title, *document.tags, document.description]))
+    places = " ".join(_PLACE + country for country in countries)
+    return {"texts": f"{words} {places}", "titles": tokenized(document.title)}

@@ -1,4 +1,4 @@
-"""The open listings as columns in memory, so that any filter or order takes a millisecond."""
+"""The open listings as columns in memory, so that no filter or order needs an index."""
 
 from dataclasses import dataclass
 from typing import Final, get_args
@@ -80,9 +80,8 @@ class ListingTable:
         search, column = chosen.search, dict(zip(_COLUMNS, self._cells, strict=True))
         rows = np.flatnonzero(_filter(column, chosen) & ~np.isin(column["number"], list(hidden)))
         words = search.words.strip()
-        for text, find in (words, store.with_words), (search.destination, store.shipping_to):
-            if text and len(rows):
-                rows = rows[np.isin(column["head"][rows], find(text))]
+        if (words or search.destination) and len(rows):
+            rows = rows[np.isin(column["head"][rows], store.matching(words, search.destination))]
         numbers = column["number"][rows]
         ranks = -numbers
         if search.order in ("cheapest", "dearest"):

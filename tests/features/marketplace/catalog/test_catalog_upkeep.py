@@ -48,12 +48,12 @@ def test_damage_that_a_search_meets_is_repaired(outcry_node, monkeypatch):
         raise CatalogDamaged(outcry_node.log, "planted")
 
     monkeypatch.setattr(service, "RESTART_S", 0)
-    monkeypatch.setattr(HeadStore, "shipping_to", fail)
+    monkeypatch.setattr(HeadStore, "matching", fail)
     with open_stall(outcry_node) as stall:
         stall.publish(bundle("Lamp"))
-        assert stall.code("/listings", destination="DE") == "E394"
+        assert stall.code("/listings", words="lamp") == "E394"
         wait_until(lambda: "restarts_total 1" in stall.http.get("/metrics").text)
-        wait_until(lambda: stall.find("lamp"))
+        wait_until(stall.find)
 
 
 def test_time_removes_unneeded_uploads_and_opens_a_single_review(outcry_node):

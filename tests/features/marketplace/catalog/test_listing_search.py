@@ -53,6 +53,7 @@ def find(tmp_path_factory):
         ('-"cafe (^', [1]),
         ("words:cafe", []),
         ("*", []),
+        ("§de", []),
     ],
 )
 def test_terms_are_text_without_case_and_accents(find, words, found):
