@@ -4,9 +4,10 @@ from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
-from outcry.features.credentials.rules import Credentials
+from outcry.features.credentials.rules import Credentials, Restrictions
 from outcry.features.marketplace.rules import Marketplace
-from outcry.features.pricing.rules import Pricing
+from outcry.features.marketplace.rules.featured import Placements
+from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
 
@@ -24,6 +25,11 @@ RULES: Final = Rules(
         PerpetualListings,
         Pricing,
         Credentials,
+        Restrictions,
         Marketplace,
+        Placements,
+        PaidLeases,
+        DownloadCredits,
+        Budgets,
     ),
 )
