@@ -61,8 +61,8 @@ def of_review(purchase: ShopPurchase, review: Review) -> tuple[Reference | None,
     """The bundles of a review's text and of its answer."""
     text, kind = review.sealed.text, ReviewDocument if review.key else None
     return (
-        text and Reference(text, author_of(purchase, review), kind, key=review.key),
-        review.answer and Reference(review.answer, purchase.seller, ReviewDocument),
+        Reference(text, author_of(purchase, review), kind, key=review.key) if text else None,
+        Reference(review.answer, purchase.seller, ReviewDocument) if review.answer else None,
     )
 
 

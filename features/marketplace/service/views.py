@@ -29,8 +29,7 @@ _MILLIONTHS_PER_CENT: Final = 10_000
 
 def featured(node: NodeInterface, category: Category | None) -> list[int]:
     """The listings with a paid place in a category, or in any."""
-    placements = node.exchange.context.get(Placements)
-    return placements.featured(category) if placements else []
+    return node.exchange.context.the(Placements).featured(category)
 
 
 class ShopViews:

@@ -12,6 +12,7 @@ from outcry.features.marketplace.service.faults import CatalogDamaged
 from outcry.features.marketplace.service.store import HeadStore
 from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
 from outcry.features.marketplace.types import actions
+from outcry.features.marketplace.types.featured import BidForPlacement
 from outcry.features.marketplace.types.terms import REVIEW_MS
 from outcry.testing import LocalNode, local_node
 from tests.features.marketplace.catalog.stall import bundle, open_stall, picture
@@ -79,6 +80,19 @@ def test_time_removes_unneeded_uploads_and_opens_a_single_review(outcry_node):
             return stall.get(f"/members/{stall.address}/reviews")["reviews"]
 
         assert [(one["title"], one["text"]) for one in wait_until(reviews)] == [("Song", "Catchy")]
+
+
+def test_a_featured_listing_comes_first_and_says_so(outcry_node):
+    with open_stall(outcry_node) as stall:
+        older, newer = stall.publish(bundle("Red lamp")), stall.publish(bundle("Blue lamp"))
+        stall.do(stall.seller, BidForPlacement(older, 50 * 10**6, 2**60))
+
+        def is_featured():
+            outcry_node.advance(86_400, step=86_400)
+            return stall.get("/listings")["listings"][0]["is_featured"]
+
+        wait_until(is_featured)
+        assert stall.find("lamp") == stall.find(seller=stall.address)[::-1] == [older, newer]
 
 
 @pytest.mark.outcry(version=6)

@@ -1,5 +1,6 @@
 """A node serves the marketplace, whatever sellers have put into their bundles."""
 
+from contextlib import ExitStack
 from random import Random
 
 import httpx
@@ -134,6 +135,14 @@ def test_a_file_that_differs_from_its_cid_never_arrives_whole(stall):
     assert {stall.code(f"/bundles/{cid(data)}/files/{index}") for index in (0, 2)} == {"E395"}
     with pytest.raises(httpx.TransportError):
         stall.file(data, 1)
+
+
+def test_a_page_of_thumbnails_fits_while_another_one_is_on_its_way(stall):
+    stall.publish(data := bundle("Postcard", [picture()]))
+    with ExitStack() as held:
+        for _ in range(2 * 24 - 1):
+            held.enter_context(stall.service.files.take("127.0.0.1"))
+        assert stall.file(data, 0).is_success
 
 
 def test_only_a_premium_listing_shows_more_than_twelve_pictures(stall):
