@@ -152,16 +152,17 @@ def test_only_a_premium_listing_shows_more_than_twelve_pictures(stall):
     assert stall.file(data, 12).is_success
 
 
-def test_the_deny_list_counts_as_soon_as_it_changes(stall):
-    other, image = stall.publish(bundle("Comb")), picture(size=(7, 7))
-    number = stall.publish(data := bundle("Comb", [image], tags=["ivory"]))
-    for rule in "/outcry/word/ivory", f"/ipfs/{cid(data)}", f"/ipfs/{cid(image)}":
-        wait_until(lambda: stall.find("comb", limit=1) == [number])
-        assert stall.file(data, 0).is_success
-        with stall.denying(rule):
-            assert stall.find("comb", limit=1) == [other]
-            assert stall.code(f"/listings/{number}") == "E841"
-            assert stall.code(f"/bundles/{cid(data)}/files/0") == "E841"
+@pytest.mark.parametrize("by", ["word", "bundle", "picture"])
+def test_the_deny_list_counts_as_soon_as_it_changes(stall, by):
+    other, image = stall.publish(bundle(f"Comb {by}")), picture(size=(len(by), 7))
+    number = stall.publish(data := bundle(f"Comb {by}", [image], tags=[f"ivory{by}"]))
+    rules = {"bundle": f"/ipfs/{cid(data)}", "picture": f"/ipfs/{cid(image)}"}
+    assert stall.file(data, 0).is_success
+    with stall.denying(rules.get(by, "/outcry/word/ivoryword")):
+        assert stall.find("comb", limit=1) == [other]
+        assert stall.code(f"/listings/{number}") == "E841"
+        assert stall.code(f"/bundles/{cid(data)}/files/0") == "E841"
+    wait_until(lambda: stall.find("comb", limit=1) == [number])
 
 
 def test_a_denied_seller_has_no_listings_and_no_profile_but_its_escrows(stall):
