@@ -123,7 +123,7 @@ def main() -> None:
         "engine": engine_rows,
         "perpetuals": perpetual_rows,
         "escrows": lambda: _measure("escrows"),
-        "catalog": lambda: _measure("catalog"),
+        "catalog": lambda: _measure("shop.catalog"),
         "liquidity": lambda: _measure("liquidity"),
         "routing": lambda: _measure("routing", OPENBLAS_NUM_THREADS="1"),
         "stages": stages.measure,

@@ -3,7 +3,7 @@
 import pytest
 import trio
 
-from benchmarks.catalog import SEARCHES, measure
+from benchmarks.shop.catalog import SEARCHES, measure
 
 pytestmark = pytest.mark.long
 

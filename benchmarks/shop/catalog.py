@@ -1,4 +1,4 @@
-"""What a search of the marketplace costs: `python -m benchmarks.catalog`.
+"""What a search of the marketplace costs: `python -m benchmarks.shop.catalog`.
 
 The route's handler answers from a real state and catalog, without HTTP. It takes turns with the
 usual query of SQLite's FTS5, joined with a table and ranked by BM25. Both count processor time.
