@@ -19,6 +19,7 @@ from outcry.consensus.participation import keepers
 from outcry.features.leases.rules import LeasedFile
 from outcry.features.leases.service.keeping import KEPT_PINS, LeaseStorage
 from outcry.features.leases.types import Lease
+from outcry.node.files.deny_list import DenyList, append_rules
 from outcry.node.files.downloads import Downloads
 from outcry.node.validators.challenges import Challenges
 from outcry.primitives.ipfs.pieces import PieceTree
@@ -60,7 +61,13 @@ class Validator:
         self.world, self.number = world, number
         self.index = Index.open(world.folder / f"{number}.db", NETWORK)
         self.answers: list[Answered] = []
+        self.deny_list = DenyList(world.folder / f"{number}.deny")
         self.start()
+
+    def deny(self, *rules: str) -> None:
+        assert self.deny_list.path
+        append_rules(self.deny_list.path, list(rules))
+        self.deny_list.reload()
 
     def start(self) -> None:
         self.scope = trio.CancelScope()
@@ -68,7 +75,7 @@ class Validator:
             cast(Any, self.world.participation),
             self.world.leases,
             self.index,
-            Downloads(self.index.blocks, cast(Any, self)),
+            Downloads(self.index.blocks, cast(Any, self), self.deny_list),
             self.number.to_bytes(32, "big"),
             self.world.folder,
             lambda: None,
@@ -145,11 +152,11 @@ class World:
 
     def due(self, lease: LeasedFile) -> set[int]:
         """Who has to keep a file by the sets that count."""
-        told = self.participation
+        told, decliners = self.participation, self.leases.decliners(lease.number)
         return {
             member.place
             for found in (*told.sets, told.election.set)
-            for member in keepers(lease.key, found.members, self.leases.rules.copies)
+            for member in keepers(lease.key, found.members, self.leases.rules.copies, decliners)
         }
 
     def having(self, lease: LeasedFile) -> set[int]:

@@ -9,13 +9,15 @@ import pytest
 import trio
 
 from outcry.features.leases.service import keeping
+from outcry.features.leases.types import FileToLease
 from outcry.node.files import downloads
 from outcry.node.files import uploads as files
 from outcry.node.validators.challenges import Shown
 from outcry.primitives.ipfs import dagpb, protobuf
-from outcry.primitives.ipfs.cid import DAG_CBOR, DAG_PB, RAW, cid_of
+from outcry.primitives.ipfs.cid import DAG_CBOR, DAG_PB, RAW, cid_of, to_text
 from outcry.primitives.ipfs.dagpb import Node, NodeLink
 from outcry.storage.faults import QueriesBusy
+from tests.consensus.participation.registry import operator
 from tests.node.files.keeping_world import WAIT_S, Validator, cut, root_of
 from tests.node.files.keeping_world import keeping as kept_by_validators
 from tests.waiting import until
@@ -258,3 +260,73 @@ async def test_a_busy_index_and_a_lease_that_has_ended_stop_nobody(world, monkey
         monkeypatch.setattr(blocks, "get", get)
         heappush(one.keeping._missing, (0.0, 10**6))
     await world.wait_kept(world.put(CONTENT))
+
+
+# ---- among the leases of the marketplace ------------------------------------------------------
+
+
+def hold(world, content, pieces=b""):
+    """Have a file held that nobody has uploaded yet."""
+    file = FileToLease(cut(content)[0], len(content), pieces or root_of(content))
+    world.leases.hold(world.exchange.exchange.accounts.fees, file)
+    world.leases.give_keys(b"b" * 32)
+    return world.leases.at(len(world.leases) - 1)
+
+
+async def test_nobody_waits_for_files_that_were_never_uploaded(world, monkeypatch):
+    monkeypatch.setattr(downloads, "PATIENCE_MS", 1_000 * WAIT_S)
+    monkeypatch.setattr(keeping, "MISS_S", 0)
+    for number in range(200):
+        hold(world, b"never %d" % number)
+    await world.wait_kept(world.put(b"uploaded"))
+
+
+async def test_a_lease_with_wrong_pieces_does_not_spoil_another_of_the_same_cid(world):
+    world.elsewhere |= cut(b"note")[1]
+    wrong, right = hold(world, b"note", bytes(32)), hold(world, b"note")
+    await world.wait_kept(right)
+    await until(lambda: counted(world, "unusable") == 3)
+    world.leases.release(wrong.file)
+    await until(lambda: not counted(world, "unusable"))
+    assert list(world.leases.of_file(right.cid)) == [right]
+    assert len(world.having(right)) == 3
+
+
+async def test_a_question_ends_the_rest_of_a_missing_file(world, monkeypatch):
+    monkeypatch.setattr(keeping, "REST_MS", keeping.REST_MS_MAX)
+    hold(world, b"late")
+    await until(lambda: counted(world, "failed") == 3)
+    world.elsewhere |= cut(b"late")[1]
+    asked = ask(world)
+    await until(lambda: counted(world, "answered") == len(asked))
+
+
+async def test_a_file_stays_after_its_lease_only_while_it_is_asked_for(world):
+    world.elsewhere |= cut(b"note")[1]
+    lease = hold(world, b"note")
+    await world.wait_kept(lease)
+    asked = ask(world)
+    world.leases.release(lease.file)
+    await until(lambda: counted(world, "answered") == len(asked) and not counted(world, "due"))
+    assert len(world.having(lease)) == 3
+    world.participation.challenges.questions = ()
+    await until(lambda: not world.having(lease))
+
+
+async def test_a_denied_file_moves_to_another_validator_and_back(world):
+    lease = world.put(b"ivory")
+    await world.wait_kept(lease)
+    world.elsewhere.clear()
+    before = world.having(lease)
+    one, rule = world.validators[min(before)], f"/ipfs/{to_text(lease.cid)}"
+    one.deny(rule)
+    await until(lambda: one.keeping.to_decline == {lease.number} and not one.kept)
+    world.leases.decline(lease.number, operator(one.number), 1)
+    await world.wait_kept(lease)
+    assert len(world.having(lease) - {one.number}) == 3
+    await until(lambda: not one.keeping.to_decline)
+    one.deny(f"!{rule}")
+    await until(lambda: one.keeping.to_withdraw)
+    assert one.kept == {lease.number}
+    world.leases.withdraw_decline(lease.number, operator(one.number))
+    await until(lambda: world.having(lease) == before)
