@@ -82,6 +82,16 @@ class KnownPins:
             ).fetchone()
         return None if row is None else Pin(*row)
 
+    def of_root(self, root: bytes) -> list[Pin]:
+        """The pins that have this root."""
+        with self._readers.reading() as connection:
+            rows: list[Any] = connection.execute(
+                """SELECT name, root, blocks, bytes FROM pins
+                WHERE id IN (SELECT pin FROM holds WHERE cid = ?1) AND root = ?1""",
+                (root,),
+            ).fetchall()
+        return [Pin(*row) for row in rows]
+
     def all(self, beginning: str = "") -> list[Pin]:
         """Every pin whose name begins so, by name."""
         with self._readers.reading() as connection:

@@ -6,6 +6,7 @@ from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
 from outcry.features.credentials.rules import Credentials
 from outcry.features.marketplace.rules import Marketplace
+from outcry.features.moderation.rules import LeaseDeclines, Moderation
 from outcry.features.pricing.rules import Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
@@ -25,5 +26,7 @@ RULES: Final = Rules(
         Pricing,
         Credentials,
         Marketplace,
+        Moderation,
+        LeaseDeclines,
     ),
 )

@@ -99,3 +99,17 @@ def read_rules(path: Path) -> DenyRules:
         raise DenyListInvalid(f"cannot read {path}: {error.strerror}") from None
     except (TextUnreadable, ValueError) as error:
         raise DenyListInvalid(f"{path}: {error}") from None
+
+
+def append_rules(path: Path, rules: list[str]) -> None:
+    """Add lines to a list, which need not exist yet. Errors: `DenyListInvalid`."""
+    try:
+        with path.open("a+b") as file:
+            file.seek(max(0, file.tell() - 2))
+            end = file.read()
+            if b"\0" in end:
+                raise DenyListInvalid(f"{path} has another encoding; save it as UTF-8")
+            start = "" if not end or end.endswith(b"\n") else "\n"
+            file.write((start + "\n".join(rules) + "\n").encode())
+    except OSError as error:
+        raise DenyListInvalid(f"cannot write {path}: {error.strerror}") from None

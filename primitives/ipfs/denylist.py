@@ -105,9 +105,10 @@ class DenyRules:
                 raise ValueError("this names no file, seller or word")
 
 
-def cid_rule(cid: bytes) -> str:
-    """The rule that denies a file, as a double hash."""
-    return "//" + base58.b58encode(_double_hash(cid[2:])).decode()
+def cid_rule(cid: str) -> str:
+    """The rule that denies a file, as a double hash. Errors: ValueError."""
+    multihash = _multihash(cid.strip().removeprefix("/ipfs/")[:RULE_CHARS_MAX])
+    return "//" + base58.b58encode(_double_hash(multihash)).decode()
 
 
 def seller_rule(address: bytes) -> str:
@@ -116,8 +117,11 @@ def seller_rule(address: bytes) -> str:
 
 
 def word_rule(phrase: str) -> str:
-    """The rule that denies a word, or several in a row."""
-    return "/outcry/word/" + quote(" ".join(_words(phrase)))
+    """The rule that denies a word, or several in a row. Errors: ValueError."""
+    rule = "/outcry/word/" + quote(" ".join(_words(phrase)))
+    if rule.endswith("/") or len(rule) > RULE_CHARS_MAX:
+        raise ValueError("this is no word; give a few words of letters or digits")
+    return rule
 
 
 def _items(text: str) -> Iterator[tuple[int, str]]:
@@ -146,7 +150,7 @@ def _multihash(text: str) -> bytes:
     try:
         cid = read_cid(_multibase(text))
     except (ValueError, OverflowError):
-        raise ValueError("this is no CID") from None
+        raise ValueError("this is no CID; give one that begins with baf or Qm") from None
     return cid[varint.decode(cid, 1)[1] :]
 
 

@@ -26,6 +26,7 @@ from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
+from tests.all_features.moderation_actions import declines
 from tests.all_features.shop_actions import review_keys
 from tests.all_features.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
@@ -74,7 +75,7 @@ class Blocks:
         if height == 1:
             places = list(range(len(powers)))
         reports = self._observations(places), epoch, version, self._prices(places, time_ms)
-        found = *trials(draw, places), *review_keys(draw)
+        found = *trials(draw, places), *review_keys(draw), *declines(draw, places)
         block = BlockInput(height, time_ms, transactions, *reports, Verdicts(), reports=found)
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))

@@ -24,6 +24,7 @@ app = App(
 )
 
 DAYS_DEFAULT = 90
+TERMS_FILE_BYTES_MAX = 65_536  # a larger file is not read
 
 
 @app.command("list", epilog="Example: outcry vote list --json")
@@ -119,6 +120,29 @@ def move(
         async with open_viewer(url, new_genesis.network_id()):  # it runs, and is that network's
             return Move(new_genesis.network_id(), new_genesis.vault, url, days)
 
+    _vote(motion, options)
+
+
+@app.command("terms", epilog="Example: outcry vote terms terms.txt")
+def set_terms(
+    options: OwnerOptions,
+    file: Annotated[Path, typer.Argument(help="The whole terms, as plain text.")],
+) -> None:
+    """Vote to replace the terms of the marketplace.
+
+    Operators with four fifths of the power have to give the same text.
+    """
+    from outcry.primitives.text.text_files import TextUnreadable, read_text
+
+    async def motion(trader: "Trader") -> "Action":
+        return trader.moderation.terms_motion(text)
+
+    try:
+        text = read_text(file, bytes_max=TERMS_FILE_BYTES_MAX)
+    except OSError as error:
+        raise typer.BadParameter(f"cannot read the terms: {error.strerror}") from None
+    except TextUnreadable as error:
+        raise typer.BadParameter(f"cannot read the terms: {error}") from None
     _vote(motion, options)
 
 

@@ -6,7 +6,7 @@ import msgspec
 
 from outcry.answers.texts import Hex20, Hex32, Number, one_of
 
-MotionKind = Literal["pool", "move", "resume", "token", "perpetual"]
+MotionKind = Literal["pool", "move", "resume", "token", "perpetual", "terms"]
 
 
 class MotionView(msgspec.Struct, frozen=True):

@@ -32,6 +32,7 @@ from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
+from outcry.features.moderation.rules.reports import LISTING_REPORTS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
@@ -62,7 +63,8 @@ CURSORS = {
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
         LiquidityHistory.entries""",
-    "after": "BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
+    "after": """BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases
+        ReportQueuePage.listings""",
     "from": "Candles.candles Blocks.blocks",
     "since_ms": "SealedMessages.messages",
 }
@@ -112,6 +114,9 @@ BOUNDS = [
     (NAMES_ITEMS_MAX, "Names.names"),
     (MARKETS_EVER_ITEMS_MAX + 2 * len(SINCE), "Status.paused"),  # markets, actions and features
     (ROOMS_ITEMS_MAX, "Rooms.rooms"),
+    (LISTING_REPORTS_MAX, "ReportedListingView.reports"),
+    (REGISTRATIONS_ITEMS_MAX, "ReportedListingView.dismissed_by"),
+    (VALIDATORS_ITEMS_MAX, "ProposedTermsList.proposals ProposedTerms.operators"),
     (MODERATORS_ITEMS_MAX, "RoomView.moderators"),
     (HEADS_ITEMS_MAX, "Messages.heads"),
     (DECISIONS.in_room, "Decisions.messages"),
