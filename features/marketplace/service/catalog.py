@@ -21,6 +21,7 @@ from outcry.features.marketplace.service.store import Head, HeadStore, Summary
 from outcry.features.marketplace.service.table import ListingTable, Selection
 from outcry.features.marketplace.service.uploads import ShopUploads
 from outcry.node.execution.feed import BlockUpdate
+from outcry.node.files.deny_list import DenyList
 from outcry.node.files.uploads import disk_room
 from outcry.node.node import Node
 from outcry.node.reading import read
@@ -80,6 +81,7 @@ class Catalog:
         self._fault: StorageFault | None = None
         self._denied: set[int] = set()
         self._denied_by: object = None
+        self._watched: set[bytes] | None = None
 
     def statistics(self) -> CatalogStatistics:
         fetcher, uploads = self._fetcher, self._uploads
@@ -108,6 +110,16 @@ class Catalog:
                         self._seen = max(self._seen, update.height)
                         self._woken.set()
                 nursery.cancel_scope.cancel()
+
+    def watch(self) -> set[bytes]:
+        """A new set of all stored bundles, to take from. A bundle enters it again when its head
+        comes or its uses change."""
+        self._watched = set(self._stored)
+        return self._watched
+
+    def _touch(self, cids: Iterable[bytes]) -> None:
+        if self._watched is not None:
+            self._watched.update(cids)
 
     async def _work(self, nursery: trio.Nursery) -> None:
         await self._load()
@@ -144,6 +156,7 @@ class Catalog:
                 elif kind == "purchase" and self._node.role == "validator":
                     self._opener.note(key)
             await trio.lowlevel.checkpoint()
+        self._touch(cids)
         return cids
 
     def _list(self, number: int) -> None:
@@ -181,6 +194,7 @@ class Catalog:
             heads = [head for head in heads if head.cid in self._fetcher.missing]
             if heads and await read(disk_room, node.index, node.config.index_path.parent) > 0:
                 self._stored |= await read(self._store.add, heads)
+                self._touch(head.cid for head in heads)
                 for part in slices(one for head in heads for one in self.references.to(head.cid)):
                     for reference in part:
                         self._list(reference.listing)
@@ -206,14 +220,19 @@ class Catalog:
                     await trio.sleep(LOOK_S)
         return not waiting.cancelled_caught
 
-    async def documents(self, references: list[Reference]) -> defaultdict[Reference, Resolved]:
-        """The documents behind references. Errors: `CatalogBehind`."""
+    async def documents(
+        self, references: list[Reference], deny_list: DenyList | None = None
+    ) -> defaultdict[Reference, Resolved]:
+        """The documents behind references, by default under the node's deny list.
+
+        Errors: `CatalogBehind`.
+        """
 
         def work() -> defaultdict[Reference, Resolved]:
             found = defaultdict[Reference, Resolved](Resolved)
             for reference in set(references):
                 head = self._store.get(reference.file.cid, reference.file.size)
-                found[reference] = resolve(reference, head, self._node.deny_list)
+                found[reference] = resolve(reference, head, deny_list or self._node.deny_list)
             return found
 
         return await self._in_thread(work, self._reading)
