@@ -10,6 +10,7 @@ from outcry.features.marketplace.cli import (
     steps,
     talking,
 )
+from outcry.features.moderation import cli as moderation
 
 app = App(
     help="Buy and sell goods and services, with the money in escrow.",
@@ -17,5 +18,5 @@ app = App(
     no_args_is_help=True,
 )
 app.add_commands(browsing.app, buying.app, listing.app, purchases.app, steps.app, talking.app)
-app.add_commands(members.app)
+app.add_commands(members.app, moderation.app)
 app.add_typer(members.arbiter_app, name="arbiter")

@@ -5,7 +5,6 @@ listing, so that holds only if the bundle really has such a document, and nobody
 """
 
 from contextlib import suppress
-from copy import copy
 from typing import Final
 
 import structlog
@@ -21,6 +20,7 @@ from outcry.node.node import Node
 from outcry.node.reading import read
 from outcry.node.service import Service
 from outcry.primitives.ipfs.cid import CID_BYTES
+from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.runtime.ticks import next_tick
 from outcry.storage import Pin
 from outcry.storage.faults import PinUnknown
@@ -59,7 +59,7 @@ class ListingScreen(Service):
             await next_tick(LOOK_S)
 
     async def _screen(self, catalog: Catalog) -> None:
-        """Judge some bundles that have changed; with new rules all have. Errors: `CatalogBehind`."""
+        """Judge some changed bundles; new rules change all. Errors: `CatalogBehind`."""
         if self._screened != (now := (catalog, self._deny_list.revision)):
             self._screened, self._pending = now, catalog.watch()
             self._pending.update(self._deny_list.bundles)
@@ -78,8 +78,8 @@ class ListingScreen(Service):
         """The denied ones among some bundles. Errors: `CatalogBehind`."""
         if not self._deny_list.rules.count:
             return set()
-        rules_alone = copy(self._deny_list)
-        rules_alone.bundles = frozenset()
+        rules_alone = DenyList()
+        rules_alone.rules = self._deny_list.rules
         uses = [one for cid in cids for one in catalog.references.to(cid)[:USES_MAX]]
         judged = await catalog.documents(uses, rules_alone)
         shown = {one.file.cid for one in uses if judged[one].document}
@@ -90,7 +90,7 @@ class ListingScreen(Service):
 
     def _save(self) -> None:
         try:
-            self._path.write_bytes(b"".join(self._deny_list.bundles))
+            replace_file(self._path, b"".join(self._deny_list.bundles))
         except OSError as error:
             log.warning("denied_bundles_unsaved", path=str(self._path), reason=error.strerror)
 
