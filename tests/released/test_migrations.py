@@ -145,7 +145,10 @@ def test_all_is_there_that_was(
     opener(old)
     after = rows(old)
     own = after.pop("own_withdrawals", [])
+    totals, pins = after.pop("pin_totals", []), before.get("pins", [])
     assert after == before
+    assert sum(row[1] for row in totals) == len(pins)
+    assert sum(row[2] for row in totals) == sum(row[4] for row in pins)
     assert sum(map(len, before.values())) > 1_000
     given = {row[1:] for row in before.get("given", [])}
     withdrawals = [row for row in before.get("withdrawals", []) if row[1:3] not in given]
@@ -233,7 +236,7 @@ def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all
     def check() -> None:
         versions.add(version(old))
         found = rows(old)
-        for added in ("ballast", "own_withdrawals"):
+        for added in ("ballast", "own_withdrawals", "pin_totals"):
             assert found.pop(added, []) == [] or version(old) == longer.version
         assert found == before
 
