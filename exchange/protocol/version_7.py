@@ -7,6 +7,7 @@ from outcry.features.amm.rules import Amm, Conversions, Groups
 from outcry.features.credentials.rules import Credentials, Restrictions
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
+from outcry.features.moderation.rules import LeaseDeclines, Moderation
 from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
@@ -27,6 +28,8 @@ RULES: Final = Rules(
         Credentials,
         Restrictions,
         Marketplace,
+        Moderation,
+        LeaseDeclines,
         Placements,
         PaidLeases,
         DownloadCredits,
