@@ -36,6 +36,10 @@ from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
 from outcry.features.marketplace.rules import featured
 from outcry.features.marketplace.types.terms import Category
+from outcry.features.marketplace.service.routes import SHOWN_ARBITERS_MAX
+from outcry.features.marketplace.types import actions as shop
+from outcry.features.marketplace.types.terms import PREMIUM_VARIANTS_ITEMS_MAX
+from outcry.features.moderation.rules.reports import LISTING_REPORTS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
@@ -65,9 +69,12 @@ CURSORS = {
         Claims.later_withdrawals Claims.later_given OfferList.later_offers
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
-        LiquidityHistory.entries ServicePayments.payments""",
-    "after": "BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases",
+        LiquidityHistory.entries ServicePayments.payments
+        PurchaseList.purchases ReviewList.reviews""",
+    "after": """BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases
+        ReportQueuePage.listings""",
     "from": "Candles.candles Blocks.blocks",
+    "offset": "ListingCards.listings",
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
@@ -113,6 +120,11 @@ BOUNDS = [
         "AccountOrders.orders AccountOrders.waiting_orders",
     ),
     (PROOFS_KEPT_ITEMS_MAX, "Contradictions.proofs ScoreView.convictions"),
+    (FIRST_FUND_ID, "ShopView.prices_min"),
+    (PREMIUM_VARIANTS_ITEMS_MAX, "ShopListingView.variants"),
+    (shop.SHIPPING_ITEMS_MAX, "ShopListingView.shipping"),
+    (shop.NAMED_ARBITERS_ITEMS_MAX, "ShopListingView.arbiters"),
+    (shop.LANGUAGES_ITEMS_MAX, "ArbiterView.languages"),
     (TIERS_ITEMS_MAX, "FeesView.tiers"),
     (PEERS_MAX, "Status.peers"),
     (KEYS_PER_ACCOUNT_MAX, "AccountView.keys"),
@@ -124,6 +136,9 @@ BOUNDS = [
     (NAMES_ITEMS_MAX, "Names.names"),
     (MARKETS_EVER_ITEMS_MAX + 2 * len(SINCE), "Status.paused"),  # markets, actions and features
     (ROOMS_ITEMS_MAX, "Rooms.rooms"),
+    (LISTING_REPORTS_MAX, "ReportedListingView.reports"),
+    (REGISTRATIONS_ITEMS_MAX, "ReportedListingView.dismissed_by"),
+    (VALIDATORS_ITEMS_MAX, "ProposedTermsList.proposals ProposedTerms.operators"),
     (MODERATORS_ITEMS_MAX, "RoomView.moderators"),
     (HEADS_ITEMS_MAX, "Messages.heads"),
     (DECISIONS.in_room, "Decisions.messages"),
@@ -138,11 +153,13 @@ BOUNDS = [
     (FOK_MAKERS_MAX, "MarketDepthView.bids MarketDepthView.asks"),
     (2 * SHOWN_BOUNDS_MAX, "LiquidityPoolDetail.bounds CurveView.bounds"),
     (SHOWN_REWARDS_MAX, "AccountLiquidity.rewards"),
+    (SHOWN_ARBITERS_MAX, "ArbiterList.arbiters"),
     (POINTS_MAX, "ValueHistory.points"),
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]
 FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
-    RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties"""
+    RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties
+    ShopView.listings PurchaseView.reviews PurchasePartyView.steps"""
 """Their length follows from the program, or from the node's settings."""
 
 

@@ -1,5 +1,6 @@
 """A node serves the marketplace, whatever sellers have put into their bundles."""
 
+from contextlib import ExitStack
 from random import Random
 
 import httpx
@@ -43,6 +44,7 @@ def test_only_its_seller_finds_a_listing_whose_bundle_is_not_what_it_says(stall)
         stall.publish(bundle("Honest", later="?").replace(b"?", b"\xff")),
     ]
     assert stall.find("honest") == [honest]
+    assert stall.http.get(f"/v1/shop/bundles/{cid(data)}/document").content == data
     assert {*wrong} < {*stall.find(seller=stall.address)}
     assert {stall.get(f"/listings/{number}")["text"] for number in wrong} == {None}
 
@@ -135,6 +137,14 @@ def test_a_file_that_differs_from_its_cid_never_arrives_whole(stall):
         stall.file(data, 1)
 
 
+def test_a_page_of_thumbnails_fits_while_another_one_is_on_its_way(stall):
+    stall.publish(data := bundle("Postcard", [picture()]))
+    with ExitStack() as held:
+        for _ in range(2 * 24 - 1):
+            held.enter_context(stall.service.files.take("127.0.0.1"))
+        assert stall.file(data, 0).is_success
+
+
 def test_only_a_premium_listing_shows_more_than_twelve_pictures(stall):
     number = stall.publish(data := bundle("Album", [picture()] * 13, [b"manual"]))
     assert [stall.file(data, index).status_code for index in (11, 12, 13)] == [200, 404, 200]
@@ -142,16 +152,17 @@ def test_only_a_premium_listing_shows_more_than_twelve_pictures(stall):
     assert stall.file(data, 12).is_success
 
 
-def test_the_deny_list_counts_as_soon_as_it_changes(stall):
-    other, image = stall.publish(bundle("Comb")), picture(size=(7, 7))
-    number = stall.publish(data := bundle("Comb", [image], tags=["ivory"]))
-    for rule in "/outcry/word/ivory", f"/ipfs/{cid(data)}", f"/ipfs/{cid(image)}":
-        wait_until(lambda: stall.find("comb", limit=1) == [number])
-        assert stall.file(data, 0).is_success
-        with stall.denying(rule):
-            assert stall.find("comb", limit=1) == [other]
-            assert stall.code(f"/listings/{number}") == "E841"
-            assert stall.code(f"/bundles/{cid(data)}/files/0") == "E841"
+@pytest.mark.parametrize("by", ["word", "bundle", "picture"])
+def test_the_deny_list_counts_as_soon_as_it_changes(stall, by):
+    other, image = stall.publish(bundle(f"Comb {by}")), picture(size=(len(by), 7))
+    number = stall.publish(data := bundle(f"Comb {by}", [image], tags=[f"ivory{by}"]))
+    rules = {"bundle": f"/ipfs/{cid(data)}", "picture": f"/ipfs/{cid(image)}"}
+    assert stall.file(data, 0).is_success
+    with stall.denying(rules.get(by, "/outcry/word/ivoryword")):
+        assert stall.find("comb", limit=1) == [other]
+        assert stall.code(f"/listings/{number}") == "E841"
+        assert stall.code(f"/bundles/{cid(data)}/files/0") == "E841"
+    wait_until(lambda: stall.find("comb", limit=1) == [number])
 
 
 def test_a_denied_seller_has_no_listings_and_no_profile_but_its_escrows(stall):
