@@ -29,7 +29,7 @@ keep = "100 GB"             # of history; or "30 days", "500000 heights", "all"
 pinned_gb = 64              # what pins may hold, and blocks that nobody keeps
 ipfs = "embedded"           # or the RPC of an IPFS daemon that keeps a copy: "http://127.0.0.1:5001"
 file_gb_per_account = 1     # of that, what each account may keep in files; 0: no files are taken
-deny_list = "node.deny"     # files, sellers and words that the node neither stores nor serves
+deny_list = "operator.deny" # files, sellers and words that the node neither stores nor serves
 
 [signer]                    # only if the consensus key is on another machine
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
@@ -205,7 +205,7 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         ),
     ] = EMBEDDED
     file_gb_per_account: Annotated[int, msgspec.Meta(ge=0, le=100)] = 1
-    deny_list: str = "node.deny"
+    deny_list: str = "operator.deny"
 
     @property
     def pinned_bytes(self) -> int:

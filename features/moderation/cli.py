@@ -49,7 +49,7 @@ def report(
     reason: Annotated[
         str, typer.Argument(help="One of forbidden, fraud, counterfeit, abuse, spam, other.")
     ],
-    remark: Annotated[str, typer.Option("--remark", help="What operators should know.")] = "",
+    remark: Annotated[str, typer.Option("--remark", help="Details for the operators.")] = "",
 ) -> None:
     """Report a listing to the operators. The report and your address are public."""
     given = cast("ReportReason", reason.strip().lower())  # the SDK checks it

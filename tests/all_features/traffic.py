@@ -35,6 +35,7 @@ from tests.all_features.pool_actions import rest_of_group
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM
 from tests.all_features.values import SUBACCOUNTS, Draw
 from tests.exchange.world import DOMAIN, NETWORK, InboxChain
+from tests.features.moderation import generators  # noqa: F401
 
 FLOOD_BYTES_MAX = 8_000  # of one envelope's actions
 FLOOD_SUBACCOUNTS = (2, 3)

@@ -32,7 +32,7 @@ def test_a_denied_bundle_moves_and_stays_denied_after_a_restart(outcry_clusters)
         bundle = seller.marketplace.listings_of(wallet.account)[0].bundle
     wait_until(lambda: len(keepers()) == 3)
     denier = max(keepers())
-    cluster.log(denier).with_name("node.deny").write_text("/outcry/word/ivory\n")
+    cluster.log(denier).with_name("operator.deny").write_text("/outcry/word/ivory\n")
     wait_until(lambda: len(keepers() - {denier}) == 3)
     cluster.kill(denier)
     cluster.start_node(denier)

@@ -42,6 +42,7 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "PerpetualListings": "NoStaking",
         "Tokens": "NoStaking",
         "Loans": "NoLoans",
+        "Moderation": "NoStaking",
         "Notes": "PoolClosed",
         "Perpetuals": "NotPerpetual",
         "Resolutions": "NoStaking",
