@@ -91,17 +91,14 @@ def reports(
         print_table(title, ["revision>", "reason", "reporter", "remark"], lines)
 
 
-@app.command("dismiss", epilog="Example: outcry shop dismiss 12 15")
-def dismiss(
-    options: OwnerSendOptions,
-    listings: Annotated[list[int], typer.Argument(min=1, help="The numbers of the listings.")],
-) -> None:
-    """As an operator, take listings out of your queue until they are reported again."""
+@app.command("dismiss", epilog="Example: outcry shop dismiss 12")
+def dismiss(options: OwnerSendOptions, listing: ListingArgument) -> None:
+    """As an operator, take a listing out of your queue until it is reported again."""
     from outcry.features.staking.cli.shared import allow_staking
 
     async def work(trader: "Trader") -> "Submission":
         await allow_staking(trader)
-        return await trader.moderation.dismiss(*listings)
+        return await trader.moderation.dismiss(listing)
 
     send(work, "the reports are dismissed", options)
 

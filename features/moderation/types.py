@@ -90,11 +90,11 @@ class ReportsDismissed(AccountEvent, tag=221):
     listing: Unsigned
 
 
-class LeasesDeclined(AccountEvent, tag=222):
-    """The operator's validator has declined these leases, and withdrawn its decline of those."""
+class DeclineChanged(AccountEvent, tag=222):
+    """The operator's validator has declined a lease, or withdrawn that."""
 
-    declined: list[Unsigned]
-    withdrawn: list[Unsigned]
+    lease: Unsigned
+    is_declined: bool
 
 
 class ListingReportView(Struct, frozen=True):

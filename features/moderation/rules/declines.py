@@ -12,7 +12,7 @@ from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.leases.rules import Leases
 from outcry.features.listings.rules import NO_SOURCE
-from outcry.features.moderation.types import DeclineReport, LeasesDeclined
+from outcry.features.moderation.types import DeclineChanged, DeclineReport
 from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
@@ -63,21 +63,19 @@ class LeaseDeclines(StakedFeature):
         return decline is not None and decline.epoch < self._leases.epoch
 
     def hear_report(self, validator: int, report: ValidatorReport) -> None:
-        """Take those declines and withdrawals that are allowed. Effects: `LeasesDeclined`."""
+        """Take those declines and withdrawals that are allowed. Effects: `DeclineChanged`."""
         if not isinstance(report, DeclineReport) or validator >= len(self._inbox.holders):
             return
-        operator, declined, withdrawn = self._inbox.holders[validator], [], []
+        operator, emit = self._inbox.holders[validator], self.context.engine.emit
         for number in report.withdrawn:
             if self.can_withdraw(operator, number):
                 self._remove(self._by_operator[operator][number])
-                withdrawn.append(number)
+                emit(DeclineChanged(NO_SOURCE, operator, number, is_declined=False))
         for number in report.declined:
             lease = self._leases.by_number.get(number)
             if lease and operator not in self._leases.decliners(number) and self.has_room(operator):
                 self._add(Decline(operator, number, lease.size, self._leases.epoch))
-                declined.append(number)
-        if declined or withdrawn:
-            self.context.engine.emit(LeasesDeclined(NO_SOURCE, operator, declined, withdrawn))
+                emit(DeclineChanged(NO_SOURCE, operator, number, is_declined=True))
 
     def begin_epoch(self, _epoch: EpochInput) -> None:
         """Drop the declines of ended leases, and the newest ones beyond an allowance that fell."""
