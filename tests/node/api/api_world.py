@@ -174,6 +174,7 @@ class LocalNode:
         self.speakers = Speakers(index, self.exchange, rooms)
         self.chat = ChatService(index, self.network, self.speakers)
         self.chat.set_rooms(rooms)
+        self.chat_node = self  # services look for the speakers there
         self.pruning = Pruning(index, "all", lambda: 0)
         self.deny_list = DenyList()
         self.files = Files(
