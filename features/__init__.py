@@ -32,6 +32,7 @@ NAMES: Final = (
     "leases",
     "names",
     "rooms",
+    "calls",
     "credentials",
     "marketplace",
 )

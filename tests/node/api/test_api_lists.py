@@ -130,6 +130,7 @@ BOUNDS = [
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]
 FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
+    IceServers.servers IceServer.urls
     RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties"""
 """Their length follows from the program, or from the node's settings."""
 

@@ -6,6 +6,8 @@ import msgspec
 from outcry.cli.doctor.directory_checks import DECIMALS, SYMBOL_CHARS_MAX
 from outcry.cli.operating.init import API_DEFAULT, P2P_DEFAULT
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
+from outcry.features.calls.service.servers import CREDENTIAL_S, SECRET_BYTES_MIN
+from outcry.features.calls.service.settings import URLS_MAX
 from outcry.features.loans.service.service import PROVERS_USUAL_ITEMS_MAX
 from outcry.features.notes.service.settings import WORKERS_MAX
 from outcry.features.perpetuals.service.oracle.choice import REPORT_IDLE_MS_MAX
@@ -27,6 +29,10 @@ _least_ms, _most_ms = range_of(config.TimingSection, "idle_interval_ms")
 assert Timing().patience(1) == 1.5 * Timing().patience(0)
 
 FIGURES = [
+    f"`stun` | `[]` | Up to {URLS_MAX} URLs",
+    f"`turn` | `[]` | Up to {URLS_MAX} URLs",
+    f"share, of at least {SECRET_BYTES_MIN} bytes",
+    f"opens relays for {CREDENTIAL_S // 60} minutes",
     f"{DECIMALS} decimals and a symbol of up to {SYMBOL_CHARS_MAX} characters",
     f"a file of more than {config.CONFIG_BYTES_MAX // 1_024} KiB",
     f'`outcry init` writes `"{P2P_DEFAULT}"`',

@@ -1,0 +1,1 @@
+"""Voice and video calls in private rooms. A node only names the servers that connect browsers."""

@@ -1,0 +1,37 @@
+"""`[calls]` in node.toml: the operator's own servers that connect browsers in a call.
+
+[calls]
+stun = ["stun:turn.example.org:3478"]
+turn = ["turn:turn.example.org:3478", "turns:turn.example.org:5349?transport=tcp"]
+turn_secret = "turn.secret"     # the file with coturn's static-auth-secret
+"""
+
+from typing import Annotated, Final
+
+import msgspec
+
+URLS_MAX: Final = 4  # of each kind; a file with more is refused with E430
+
+_ADDRESS: Final = r"([A-Za-z0-9.-]{1,253}|\[[0-9A-Fa-f:]{2,39}\])(:[1-9][0-9]{0,4})?"
+StunUrl = Annotated[
+    str,
+    msgspec.Meta(pattern=rf"^stun:{_ADDRESS}\Z", description="a URL such as stun:HOST:3478"),
+]
+TurnUrl = Annotated[
+    str,
+    msgspec.Meta(
+        pattern=rf"^turns?:{_ADDRESS}(\?transport=(udp|tcp))?\Z",
+        description="a URL such as turn:HOST:3478",
+    ),
+]
+
+
+class CallsSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The section `[calls]` of node.toml."""
+
+    stun: Annotated[list[StunUrl], msgspec.Meta(max_length=URLS_MAX)] = []
+    turn: Annotated[list[TurnUrl], msgspec.Meta(max_length=URLS_MAX)] = []
+    turn_secret: str = "turn.secret"
+
+
+SETTINGS = [("calls", CallsSection)]
