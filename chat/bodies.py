@@ -8,6 +8,8 @@ one of a private room). What a reader sees of all bodies together is in `chat.ti
     Pin, Hide, Ban             decisions of a room's owner and moderators
     Typing, Seen               pass by, and are kept nowhere
     Attach                     a file; in private rooms only
+
+Tag 49 is taken by the signals of calls between browsers, which this package passes over.
 """
 
 import unicodedata

@@ -3,6 +3,7 @@
 import type { Kept, Talk } from "@outcry/protocol/private";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { notifyError } from "../app/notices.ts";
+import { CallButton } from "../calls/CallButton.tsx";
 import { Composer } from "../chat/Composer.tsx";
 import { Icon } from "../chat/Icon.tsx";
 import { MessageList } from "../chat/MessageList.tsx";
@@ -53,6 +54,7 @@ export function TalkView({ rooms, id, onBack }: Props) {
           <Written text={room.name} />
         </h3>
         <span class="muted private-sending">{unsent > 0 && !trouble && t("private.sending")}</span>
+        <CallButton calls={rooms.calls} talk={id} />
         {talk && (
           <button type="button" class="quiet" onClick={() => showMembers(true)}>
             {t("private.members")}

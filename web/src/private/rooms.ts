@@ -3,15 +3,24 @@
 
 import olmUrl from "@matrix-org/olm/olm.wasm";
 import { hex, type Trader } from "@outcry/protocol";
-import { Messenger, type Overview, provenKeys, trafficOf } from "@outcry/protocol/private";
+import {
+  Messenger,
+  type Overview,
+  provenKeys,
+  type Said,
+  trafficOf,
+} from "@outcry/protocol/private";
 import { effect, signal, untracked } from "@preact/signals";
 import { trader } from "../account/session.ts";
 import { api, network, stream } from "../app/connection.ts";
+import { notifyError } from "../app/notices.ts";
+import { Calls } from "../calls/calls.ts";
+import { showCalls } from "../calls/Overlay.tsx";
 import { stampAside } from "./stamper.ts";
 import { claimStore, Displaced } from "./store.ts";
 import { unseen } from "./talk.ts";
 
-export type OpenRooms = { kind: "open"; messenger: Messenger } & Overview;
+export type OpenRooms = { kind: "open"; messenger: Messenger; calls: Calls } & Overview;
 export type Rooms =
   OpenRooms | { kind: "keyless" | "opening" | "elsewhere" } | { kind: "failed"; error: unknown };
 
@@ -71,7 +80,10 @@ async function serve(key: Trader, name: string, ended: AbortSignal, fail: Fail):
   const whenEnded = new Promise((resume) => ended.addEventListener("abort", resume));
   const me = { network: network.idBytes, account: key.account, seed: key.signer.secret };
   const show = () => {
-    if (!ended.aborted) rooms.value = { kind: "open", messenger, ...messenger.overview() };
+    if (ended.aborted) return;
+    const overview = messenger.overview();
+    calls.follow(overview.talks);
+    rooms.value = { kind: "open", messenger, calls, ...overview };
   };
   const surroundings = {
     store: await claimStore(name, hex(key.key)),
@@ -79,11 +91,16 @@ async function serve(key: Trader, name: string, ended: AbortSignal, fail: Fail):
     askKeys: (account: string) => provenKeys(api, network, account),
     stamper: stampAside,
     onChange: show,
+    onSignals: (signals: Said[]): void => void calls.hear(signals).catch(notifyError),
     onEnd: fail,
   };
   const messenger = await Messenger.open(me, surroundings, new URL(olmUrl, import.meta.url).href);
+  const calls = new Calls(messenger);
+  const hideCalls = showCalls(calls);
   show();
   await whenEnded;
+  calls.close();
+  hideCalls();
   await messenger.close();
 }
 

@@ -6,8 +6,9 @@ from outcry.chat.sealed import PAYLOAD_SIZES
 from outcry.cli.chat.terminal.rooms import _SOON_S
 from outcry.cli.chat.terminal.session import MARKED_MEMBERS_MAX
 from outcry.cli.wallet import commands
+from tests.manual.figures.trading.page import constant
 
-_NUMBERS = {2: "two", 4: "four", 5: "five"}
+_NUMBERS = {2: "two", 4: "four", 5: "five", 6: "six"}
 _SPANS = {1 / 24: "an hour", 1: "a day", 7: "week"}
 _DAY_MS = 86_400_000
 _asks = [_voices.ASK_MS_MIN * 16**times // 60_000 for times in range(_voices.ASKS_ITEMS_MAX)]
@@ -16,6 +17,9 @@ _calls = [
 ]
 
 FIGURES = [
+    f"with up to {_NUMBERS[constant('src/calls/roster.ts', 'PEOPLE_MAX')]} people",
+    f"| {_NUMBERS[constant('src/calls/roster.ts', 'FREE_PEOPLE_MAX')]} | nothing |",
+    f"a heartbeat every {constant('src/calls/roster.ts', 'HEARTBEAT_MS') // 1_000} s",
     f"with up to {_NUMBERS[MARKED_MEMBERS_MAX]} members, what you have read",
     f"after {commands.DAYS_DEFAULT:.0f} days by default",
     f"reminds you in the last {_SPANS[_SOON_S * 1_000 / _DAY_MS]}",

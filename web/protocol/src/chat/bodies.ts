@@ -24,7 +24,9 @@ export type Body =
 
 /** An encrypted file; in private rooms only. */
 export type Attach = { type: "attach"; cid: string; key: Uint8Array; size: number; name: string };
-export type PrivateBody = Body | Attach;
+/** A step in setting up a call; in private rooms only. Clients without calls pass over it. */
+export type Signal = { type: "signal"; data: Uint8Array };
+export type PrivateBody = Body | Attach | Signal;
 
 /** How one field of a record is written and read. Reading throws E801 for another kind. */
 export interface Kind<T> {
@@ -68,6 +70,10 @@ const text: Kind<string> = {
   write: (value) => value,
   read: (value) => (typeof value === "string" ? value : refuse("a text")),
 };
+const blob: Kind<Uint8Array> = {
+  write: (value) => value,
+  read: (value) => (value instanceof Uint8Array ? value : refuse("bytes")),
+};
 const flag: Kind<boolean> = {
   write: (value) => value,
   read: (value) => (typeof value === "boolean" ? value : refuse("true or false")),
@@ -84,7 +90,7 @@ const answers: Kind<string | null> = {
   read: (value) => (value === null ? null : target.read(value)),
 };
 
-export const kinds = { bytes, hexed, text, flag, count, target };
+export const kinds = { blob, bytes, hexed, text, flag, count, target };
 
 type Fields<B> = { [Name in Exclude<keyof B, "type">]: Kind<B[Name]> };
 
@@ -101,6 +107,7 @@ const SHAPES: { [B in PrivateBody as B["type"]]: [tag: number, fields: Fields<B>
   typing: [32, {}],
   seen: [33, { target }],
   attach: [48, { cid: cid(), key: bytes(32), size: count, name: text }],
+  signal: [49, { data: blob }],
 };
 
 /** A body as its record, for `encode`. */

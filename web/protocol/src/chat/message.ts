@@ -55,6 +55,7 @@ export function admitMessage(wire: Uint8Array, network: string): Message {
   }
   const body = readBody(rawBody);
   if (body.type === "attach") throw malformed("only private rooms have attachments");
+  if (body.type === "signal") throw malformed("only private rooms have calls");
   checkBody(body);
   const message = {
     room: kinds.text.read(room),

@@ -180,7 +180,7 @@ export function callAll(group: Group, nowMs: number): void {
 // ---- what is said -----------------------------------------------------------------------------
 
 export function isPassing(body: PrivateBody): boolean {
-  return body.type === "typing" || body.type === "seen";
+  return body.type === "typing" || body.type === "seen" || body.type === "signal";
 }
 
 /** Whether the device `key` of an account may say that. Throws `Refused`. */

@@ -13,6 +13,7 @@
 
 export type { Identity } from "./credentials.ts";
 export { openFile, sealFile } from "./files.ts";
+export type { Said } from "./group.ts";
 export type { Kept } from "./history.ts";
 export type { Surroundings } from "./keeper.ts";
 export { Messenger, type Overview } from "./messenger.ts";

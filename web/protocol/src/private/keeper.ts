@@ -12,7 +12,7 @@ import { forgetOldest } from "./bounded.ts";
 import { Credentials, type Identity } from "./credentials.ts";
 import { Device } from "./device.ts";
 import { KEY_NOT_AUTHORIZED } from "./faults.ts";
-import { accountsOf } from "./group.ts";
+import { accountsOf, type Said } from "./group.ts";
 import { keep, sweep } from "./history.ts";
 import { type AskKeys, Keys } from "./keys.ts";
 import { deliver } from "./outbox.ts";
@@ -38,6 +38,8 @@ export interface Surroundings {
   stamper: Stamper;
   /** The state was stored, or `trouble` has changed. */
   onChange(): void;
+  /** Signals of calls, all that were read together. They are not stored, and may come again. */
+  onSignals?(signals: Said[]): void;
   /** The state could not be stored, and the keeper has ended. */
   onEnd(error: unknown): void;
 }
@@ -57,6 +59,7 @@ export class Keeper {
   readonly #stale = new Set<string>();
   readonly #doubtful = new Set<string>();
   readonly #stops: (() => void)[] = [];
+  readonly #signals: Said[] = [];
   #turn: Promise<unknown> = Promise.resolve();
   #sweeping: ReturnType<typeof setTimeout> | undefined;
   #isSending = false;
@@ -201,6 +204,7 @@ export class Keeper {
     try {
       const messages = this.device.receive(sealed, Date.now());
       for (const one of messages) keep(this.state.history, one, this.me.account);
+      this.#signals.push(...messages.filter(({ body }) => body.type === "signal"));
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
       return !isRefused(error, KEY_NOT_AUTHORIZED);
@@ -240,6 +244,8 @@ export class Keeper {
     if (endMs - nowMs <= 2 * TEND_MS) this.#sweeping = setTimeout(sweepNow, endMs - nowMs);
     this.#following.only(this.device.rooms);
     this.#around.onChange();
+    const signals = this.#signals.splice(0);
+    if (signals.length > 0) this.#around.onSignals?.(signals);
     if (!this.trouble.sending) void this.#send();
   }
 

@@ -1,6 +1,6 @@
 // Records by their fields, so that one description gives the type, the writer and the reader.
 
-import { type Kind, malformed } from "../chat/bodies.ts";
+import { type Kind, kinds, malformed } from "../chat/bodies.ts";
 import { decode, encode, type Value } from "../codec.ts";
 
 export type Shape<K> = K extends Kind<infer T> ? T : never;
@@ -8,13 +8,7 @@ type Fields = Record<string, Kind<unknown>>;
 type Filled<F extends Fields> = { [Name in keyof F]: Shape<F[Name]> };
 
 /** Bytes of any length. */
-export const blob: Kind<Uint8Array> = {
-  write: (value) => value,
-  read(value) {
-    if (value instanceof Uint8Array) return value;
-    throw malformed("a field is not a byte string");
-  },
-};
+export const { blob } = kinds;
 
 /** An exact number: what is signed has to be written again as it came. */
 export function between(low: number, high = Number.MAX_SAFE_INTEGER): Kind<number> {

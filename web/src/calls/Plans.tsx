@@ -1,0 +1,92 @@
+// The prices of larger calls, and buying a month.
+
+import type { PriceList } from "@outcry/protocol";
+import { useState } from "preact/hooks";
+import { network } from "../app/connection.ts";
+import { failureText } from "../orders/wording.ts";
+import { amount, moment } from "../ui/format.ts";
+import { Loaded, useLoaded } from "../ui/loading.tsx";
+import {
+  buyMonth,
+  feeMax,
+  loadPrices,
+  loadSubscriptions,
+  PLANS,
+  type Plan,
+} from "./subscriptions.ts";
+import { t } from "./texts.ts";
+
+const DOLLAR_DECIMALS = 6;
+
+export function Plans({ account }: { account: string }) {
+  const offer = useLoaded(() => Promise.all([loadPrices(), loadSubscriptions(account)]), [account]);
+  const [isPaying, setPaying] = useState(false);
+  const [problem, setProblem] = useState("");
+  const buy = async (prices: PriceList, plan: Plan) => {
+    setPaying(true);
+    setProblem("");
+    await buyMonth(account, prices, plan).catch((error) => setProblem(failureText(error)));
+    offer.again();
+    setPaying(false);
+  };
+  return (
+    <>
+      <Loaded from={offer}>
+        {([prices, owned]) =>
+          prices === null ? (
+            <p class="muted">{t("calls.plans.none")}</p>
+          ) : (
+            <table class="call-plans">
+              <caption class="muted">{t("calls.plans")}</caption>
+              <tbody>
+                {PLANS.map((plan) => (
+                  <PlanRow
+                    key={plan}
+                    plan={plan}
+                    prices={prices}
+                    untilMs={Number(owned?.[`${plan}_until_ms`] ?? 0)}
+                    onBuy={isPaying ? undefined : () => buy(prices, plan)}
+                  />
+                ))}
+              </tbody>
+            </table>
+          )
+        }
+      </Loaded>
+      {problem && (
+        <p class="problem" role="alert">
+          {problem}
+        </p>
+      )}
+    </>
+  );
+}
+
+interface RowProps {
+  plan: Plan;
+  prices: PriceList;
+  untilMs: number;
+  onBuy?: () => void;
+}
+
+function PlanRow({ plan, prices, untilMs, onBuy }: RowProps) {
+  const { decimals = 0, symbol = "" } = network.token(Number(prices.token)) ?? {};
+  const dollars = amount(prices.table[plan], DOLLAR_DECIMALS, 2);
+  return (
+    <tr>
+      <th scope="row">
+        {t(`calls.plan.${plan}`)}
+        <p class="muted">{t(`calls.plan.${plan}.covers`, { dollars })}</p>
+      </th>
+      <td>
+        {untilMs ? (
+          t("calls.plan.until", { time: moment(untilMs) })
+        ) : (
+          <button type="button" disabled={!onBuy} onClick={onBuy}>
+            {t("calls.plan.buy", { fee: amount(feeMax(prices, plan), decimals), symbol })}
+          </button>
+        )}
+      </td>
+    </tr>
+  );
+}

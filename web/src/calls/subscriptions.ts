@@ -1,0 +1,44 @@
+// The subscriptions that calls of more than two people need. Only this page enforces them.
+
+import { encoders, isRefused, type PriceList, queries } from "@outcry/protocol";
+import { api, network } from "../app/connection.ts";
+import { carryOut } from "../orders/sending.ts";
+import { FREE_PEOPLE_MAX, PEOPLE_MAX } from "./roster.ts";
+
+export const PLANS = ["premium_chat", "group_video"] as const;
+const NOT_SOLD = ["E341", "E404"]; // by this network, or by the node's release
+const SLIPPAGE_PERCENT = 2n; // so far the token's price may fall until a payment is executed
+
+export type Plan = (typeof PLANS)[number];
+
+/** Null in place of a refusal that says that there are no subscriptions. */
+function unlessSold(error: unknown): null {
+  if (NOT_SOLD.some((code) => isRefused(error, code))) return null;
+  throw error;
+}
+
+export function loadPrices(): Promise<PriceList | null> {
+  return queries.pricing.prices(api).catch(unlessSold);
+}
+
+export function loadSubscriptions(address: string) {
+  return queries.pricing.subscriptions(api, { address }).catch(unlessSold);
+}
+
+/** How many people a starter's call can have. Group video covers voice calls too. */
+export async function peopleMaxOf(starter: string, isVideo: boolean): Promise<number> {
+  const has = await loadSubscriptions(starter);
+  const isPaid = has?.group_video_until_ms || (!isVideo && has?.premium_chat_until_ms);
+  return isPaid ? PEOPLE_MAX : FREE_PEOPLE_MAX;
+}
+
+/** The most units of the price list's token that a month of a plan takes, rounded up. */
+export function feeMax({ table, token, token_price }: PriceList, plan: Plan): bigint {
+  const whole = 10n ** BigInt(network.token(Number(token))?.decimals ?? 0);
+  const divisor = BigInt(token_price) * 100n;
+  return (BigInt(table[plan]) * whole * (100n + SLIPPAGE_PERCENT) + divisor - 1n) / divisor;
+}
+
+export function buyMonth(account: string, prices: PriceList, plan: Plan): Promise<void> {
+  return carryOut([encoders.buySubscription(plan, 1, feeMax(prices, plan))], account);
+}
