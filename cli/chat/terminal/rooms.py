@@ -189,10 +189,23 @@ async def check_room(room: Room) -> None:
             raise BadParameter("you cannot chat with yourself; name another account")
         return
     rooms = [one.name for one in await room.viewer.rooms()]
-    if room.name not in rooms:
+    if room.name not in rooms and not await _is_readable(room):
         meant = f"#{room.name.lower()}"
         near = f"did you mean '{meant}', in quotes?" if meant in rooms else "see: outcry room list"
         raise BadParameter(f"there is no room {room.name!r}; {near}")
+
+
+async def _is_readable(room: Room) -> bool:
+    """Whether the node has a room that it does not list, such as the discussion of a listing."""
+    from outcry.client import RefusedByNode
+
+    if not room.name.replace("-", "").isalnum():
+        return False
+    try:
+        await room.history(1)
+    except RefusedByNode:
+        return False
+    return True
 
 
 def speaker(room: Room) -> "Trader":
