@@ -33,6 +33,7 @@ NAMES: Final = (
     "names",
     "rooms",
     "calls",
+    "pricing",
     "credentials",
     "marketplace",
 )
