@@ -15,7 +15,6 @@ from outcry.features.calls.types import ICE_SERVERS, IceServer, IceServers
 from outcry.node.api.route import Call, Route
 from outcry.node.faults import ConfigInvalid
 from outcry.node.service import Service
-from outcry.primitives.hashing import digest
 from outcry.primitives.text.text_files import TextUnreadable, read_text
 
 if TYPE_CHECKING:
@@ -40,7 +39,7 @@ class CallServers(Service):
         """The servers for a client. It is always the same TURN user, so that a quota binds it."""
         servers = [IceServer(self._section.stun, "", "")] if self._section.stun else []
         if self._section.turn:
-            user = digest("outcry/turn-user/1", self._secret, client.encode())[:8].hex()
+            user = hmac.digest(self._secret, client.encode(), "sha256")[:8].hex()
             username = f"{now_s + CREDENTIAL_S}:{user}"
             password = b64encode(hmac.digest(self._secret, username.encode(), "sha1"))
             servers.append(IceServer(self._section.turn, username, password.decode()))

@@ -110,8 +110,8 @@ export class Calls {
   #review(): void {
     const [call, nowMs, rooms] = [this.active.peek(), Date.now(), new Map<string, CallRoom>()];
     for (const talk of this.#talks) {
-      const [roster, isJoined] = [this.#roster(talk.id), call?.talk === talk.id];
-      const seats = roster.seats(talk.members, nowMs, isJoined ? call.connected : []);
+      const roster = this.#roster(talk.id);
+      const seats = roster.seats(talk.members, nowMs, call?.talk === talk.id ? call.connected : []);
       const caller = roster.caller(talk.members, this.account, this.#openedMs, nowMs);
       rooms.set(talk.id, { talk, seats, caller });
     }
