@@ -36,6 +36,7 @@ NAMES: Final = (
     "pricing",
     "credentials",
     "marketplace",
+    "moderation",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]

@@ -8,7 +8,9 @@ Nothing of it is kept, so nobody fills this node's disk by asking. Memory holds 
 file that is on its way.
 """
 
-from collections.abc import AsyncIterator, Mapping
+import random
+from collections.abc import AsyncIterator, Collection, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -16,8 +18,11 @@ import trio
 
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.faults import NotFound
+from outcry.node.files.deny_list import DenyList
 from outcry.node.files.uploads import deadline_s
+from outcry.primitives.faults import RemoteFault
 from outcry.storage import Blockstore, BlocksUnavailable, FileReader, retrieve
+from outcry.storage.ipfs.unixfs import WHOLE_FILE
 
 READING_THREADS_MAX: Final = 4  # blocks read at once for downloads; other reads do not wait
 PIECE_BYTES: Final = 65_536  # given at a time, or up to a block more
@@ -27,6 +32,8 @@ FETCHED_BYTES: Final = 1_048_576  # if they have no more than this together
 FETCHES_MAX: Final = 8  # at once; further ones wait for their turn
 ANSWER_MS_MAX: Final = 4_000  # what a peer has not sent by then is asked for again
 PATIENCE_MS: Final = 5_000  # without a block from anybody the file is not to be had
+LOCATING_PEERS_MAX: Final = 8  # asked at once which blocks they have
+LOCATED_BYTES_MAX: Final = 262_144  # a larger block that they send is not held, but fetched again
 
 
 @dataclass(frozen=True)
@@ -46,19 +53,22 @@ class DownloadsStatistics:
 class Downloads:
     """Opens files for download, and fetches from peers the blocks that this node lacks."""
 
-    def __init__(self, blocks: Blockstore, network: PeerNetwork) -> None:
+    def __init__(
+        self, blocks: Blockstore, network: PeerNetwork, deny_list: DenyList | None = None
+    ) -> None:
         self.blocks = blocks
+        self.deny_list = deny_list or DenyList()
         self.reading = trio.CapacityLimiter(READING_THREADS_MAX)
         self._fetching = trio.CapacityLimiter(FETCHES_MAX)
         self._network = network
         self._counts = {"opened": 0, "fetched": 0, "missed": 0}
 
-    async def open(self, cid: bytes) -> "Download":
-        """The file that `cid` names, as far as its first bytes.
+    async def open(self, cid: bytes, span: range = WHOLE_FILE) -> "Download":
+        """The file that `cid` names, as far as its first bytes; see `FileReader` for `span`.
 
-        Errors: `NotFound` when neither this node nor a peer has it, `FileInvalid`.
+        Errors: `NotFound` when neither this node nor a peer has it, `FileInvalid`, `Denied`.
         """
-        download = Download(self, cid)
+        download = Download(self, cid, span)
         await download.begin()
         self._counts["opened"] += 1
         return download
@@ -91,6 +101,34 @@ class Downloads:
         self._counts["fetched"] += len(found)
         return found, holder
 
+    async def locate(self, cids: Collection[bytes]) -> tuple[dict[bytes, str], dict[bytes, bytes]]:
+        """Ask each peer once for these blocks; who has which, and the bytes of the small ones.
+
+        Unlike `fetch`, it does not wait for blocks that all peers say they lack.
+        """
+        holders: dict[bytes, str] = {}
+        blocks: dict[bytes, bytes] = {}
+        peers = [peer.peer_id for peer in self._network.peers() if peer.connected]
+        random.shuffle(peers)  # so that silent ones are not always in the way
+
+        async def ask() -> None:
+            while peers and (wanted := [cid for cid in cids if cid not in holders]):
+                with suppress(RemoteFault):
+                    peer = peers.pop()
+                    sent = await self._network.request_blocks(
+                        peer, wanted, deadline_ms=ANSWER_MS_MAX
+                    )
+                    holders.update(dict.fromkeys(sent, peer))
+                    blocks.update(one for one in sent.items() if len(one[1]) <= LOCATED_BYTES_MAX)
+            if len(holders) == len(cids):
+                nursery.cancel_scope.cancel()
+
+        with trio.move_on_after(PATIENCE_MS / 1_000):
+            async with trio.open_nursery() as nursery:
+                for _ in range(LOCATING_PEERS_MAX):
+                    nursery.start_soon(ask)
+        return holders, blocks
+
     def statistics(self) -> DownloadsStatistics:
         return DownloadsStatistics(**self._counts)
 
@@ -100,9 +138,9 @@ class Download:
 
     size = 0
 
-    def __init__(self, source: Downloads, cid: bytes) -> None:
+    def __init__(self, source: Downloads, cid: bytes, span: range) -> None:
         self._source = source
-        self._reader = FileReader(cid)
+        self._reader = FileReader(cid, span)
         self._fetched: dict[bytes, bytes] = {}
         self._holder = ""
         self._first = b""
@@ -114,11 +152,14 @@ class Download:
         self.size = self._reader.size or 0
 
     async def pieces(self) -> AsyncIterator[bytes]:
-        """The bytes of the file, in order. Errors: `NotFound`, `FileInvalid`."""
-        piece, self._first = self._first, b""
-        while piece:
+        """The bytes of the file, in order. Errors: `NotFound`, `FileInvalid`, `Denied`."""
+        while piece := await self.read():
             yield piece
-            piece = await self._next()
+
+    async def read(self) -> bytes:
+        """The next of the `pieces`; empty at the end."""
+        piece, self._first = self._first, b""
+        return piece or await self._next()
 
     async def _next(self) -> bytes:
         """The bytes that follow; none at the end."""
@@ -134,6 +175,7 @@ class Download:
         """What follows, as far as it is at hand. Runs in a thread."""
         piece = bytearray()
         while len(piece) < PIECE_BYTES and (following := self._reader.following(1)):
+            self._source.deny_list.check(following[0])
             data = self._fetched.get(following[0])
             if data is None:
                 data = self._source.blocks.get(following[0])
