@@ -20,6 +20,7 @@ from typing import Any
 
 import httpx
 from eth_account import Account
+from eth_account.messages import encode_defunct
 from playwright.sync_api import Page, expect
 
 from outcry.devnet.layout import Layout
@@ -38,6 +39,7 @@ PROMPTS = {
     "eth_requestAccounts",
     "eth_sendTransaction",
     "eth_signTypedData_v4",
+    "personal_sign",
     "wallet_addEthereumChain",
     "wallet_switchEthereumChain",
 }
@@ -124,6 +126,7 @@ class BrowserWallet:
             "eth_requestAccounts": self._permit,
             "eth_sendTransaction": self._send,
             "eth_signTypedData_v4": self._sign,
+            "personal_sign": self._sign_text,
             "wallet_addEthereumChain": self._add_chain,
             "wallet_switchEthereumChain": self._switch_chain,
         }
@@ -153,6 +156,10 @@ class BrowserWallet:
         self._check_signer(signer)
         self._check_chain(int(typed["domain"]["chainId"]))
         return sign_as_metamask(self.secret, text)
+
+    def _sign_text(self, message: str, signer: str) -> str:
+        self._check_signer(signer)
+        return self.key.sign_message(encode_defunct(hexstr=message)).signature.to_0x_hex()
 
     def _send(self, call: dict[str, Any]) -> str:
         self._check_signer(call["from"])

@@ -2,6 +2,7 @@
 
 import * as Address from "ox/Address";
 import type { Hex } from "ox/Hex";
+import * as PersonalMessage from "ox/PersonalMessage";
 import * as Secp256k1 from "ox/Secp256k1";
 import * as Signature from "ox/Signature";
 import * as Transaction from "ox/TxEnvelopeEip1559";
@@ -71,6 +72,10 @@ export function developmentWallet(privateKey: Hex, chainId: number, endpoint: Ei
           const [, text] = params as [signer: string, text: string];
           const typed = JSON.parse(text);
           return Signature.toHex(await sign(TypedData.getSignPayload(typed), typed.domain.chainId));
+        }
+        case "personal_sign": {
+          const [message] = params as [Hex];
+          return Signature.toHex(await sign(PersonalMessage.getSignPayload(message), chainId));
         }
         default:
           return endpoint.request({ method, params });
