@@ -35,6 +35,7 @@ NAMES: Final = (
     "pricing",
     "credentials",
     "marketplace",
+    "moderation",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]

@@ -20,6 +20,7 @@ RemoteFault
     ReceiptMissing    E496  the node took an envelope, but its signer gave no receipt
     NetworkBusy       E497  a new envelope would wait too long to be executed
     ShareWaits        E498  most envelopes that wait are of the same owner
+    Denied            E841  the operator has denied this file, listing or account
   SnapshotInvalid     E437  a snapshot of the network's state cannot be used
 LocalFault
   SecretUnreadable    E421  the file with the passphrase cannot be used (`node.passphrase`)
@@ -27,6 +28,7 @@ LocalFault
   BlockFailed         E424  a block has failed; the node goes back to the state before it
   TrialLost           E425  a trial of a failed block has ended for a reason of this machine
   ConfigInvalid       E430  the configuration file cannot be used
+  DenyListInvalid     E842  the deny list cannot be read or written
   DirectoryInvalid    E439  the list of public addresses cannot be used (`node.directory`)
   GenesisInvalid      E431  the genesis, or the plan of a new network, cannot be used
   KeysMismatch        E432  the keystore does not hold the keys that are needed
@@ -132,6 +134,15 @@ class FileDiffers(RequestFault, code="E418"):
     """The file's bytes are not those that were signed."""
 
     advice = "send the file again, and do not change it meanwhile"
+
+
+class Denied(RequestFault, code="E841"):
+    """The operator of this node has put the file, listing or account on its deny list."""
+
+    status = 451
+
+    def __init__(self, what: str) -> None:
+        super().__init__(f"the operator of this node has denied {what}; use another node")
 
 
 class FilesFull(RequestFault, code="E419"):
@@ -308,6 +319,12 @@ class TrialLost(LocalFault, code="E425"):
     """A trial of a failed block has ended without a result, probably for lack of memory."""
 
     advice = "free some memory, and start the node again"
+
+
+class DenyListInvalid(LocalFault, code="E842"):
+    """The deny list cannot be read or written."""
+
+    advice = "correct the file, or deny_list under [storage] in node.toml"
 
 
 class StorageMismatch(LocalFault, code="E434"):

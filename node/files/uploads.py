@@ -25,6 +25,7 @@ from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.exchange.types.file_request import KeepFile, RemoveFile, read_file_request
 from outcry.node import faults
 from outcry.node.config import Config
+from outcry.node.files.deny_list import DenyList
 from outcry.primitives.ipfs.cid import RAW, codec_of, to_text
 from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Draft, FileReader, Index, Pin
@@ -41,7 +42,8 @@ WRITTEN_BYTES: Final = 1_048_576  # put in one transaction; a vote waits for no 
 READING_THREADS_MAX: Final = 2  # requests checked at once; further ones wait for their turn
 WRITING_THREADS_MAX: Final = 1  # however many files come, votes and blocks wait for one of them
 DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
-FILE_PINS: Final = "file/0x"  # then the account's hex, a slash, and the file's name
+FILE_FOLDER: Final = "file/"
+FILE_PINS: Final = f"{FILE_FOLDER}0x"  # then the account's hex, a slash, and the file's name
 KEPT_PINS: Final = "lease/"  # then the number of the lease
 
 Request = TypeVar("Request", KeepFile, RemoveFile)
@@ -84,6 +86,7 @@ class Files:
         network: bytes,
         exchange: Exchange,
         config: Config,
+        deny_list: DenyList,
         request_pruning: Callable[[], None],
     ) -> None:
         """`request_pruning` is called when blocks are no longer needed."""
@@ -91,6 +94,7 @@ class Files:
         self._index = index
         self._network = network
         self._accounts = exchange.accounts
+        self._deny_list = deny_list
         self._parts = 2 if config.node.role == "validator" else 1
         self._folder = config.index_path.parent
         self._request_pruning = request_pruning
@@ -108,9 +112,13 @@ class Files:
             node; and that the bytes are those that it names.
         Effects: the file is kept. One that the account gave the same name is let go of.
         Errors: `Malformed`, `Oversized`, `BadSignature`, `RequestStale`, `KeyNotAuthorized`,
-            `QuotaExceeded`, `FilesFull`, `NotReady`, `TooManyRequests`, `FileDiffers`, `BodyLate`.
+            `QuotaExceeded`, `FilesFull`, `NotReady`, `TooManyRequests`, `FileDiffers`, `BodyLate`,
+            `Denied`.
         """
         request = await self._read(self._admit, KeepFile, wire)
+        self._deny_list.check(request.cid)
+        if self._deny_list.denies_seller(request.account):
+            raise faults.Denied("this account")
         async with self._place(request):
             seconds = deadline_s(request.size)
             with trio.move_on_after(seconds) as scope:
@@ -196,7 +204,7 @@ class Files:
         is_full = len(mine) + len(others) >= FILES_PER_ACCOUNT_MAX or not self.bytes_max
         if is_full or used + request.size > self.bytes_max:
             raise faults.QuotaExceeded(used, request.size, self.bytes_max, FILES_PER_ACCOUNT_MAX)
-        found, (names, size) = pins.statistics(), pins.held(FILE_PINS)
+        found, (names, size) = pins.statistics(), pins.held(FILE_FOLDER)
         if names >= PINS_ITEMS_MAX // self._parts:
             raise faults.FilesFull
         room = min(
