@@ -36,7 +36,12 @@ export function hasFence(actions: readonly Action[]): boolean {
 
 /** Whether they trade, other than to get out of a position. */
 export function needSeal(actions: readonly Action[], network: Network): boolean {
-  return actions.some((action) => TRADING.includes(action[0]) && !isWayOut(action, network));
+  return actions.some((action) => trades(action) && !isWayOut(action, network));
+}
+
+/** A purchase trades if it has a route. */
+function trades(action: Action): boolean {
+  return action[0] === KIND.buyItem ? action.at(-1) !== null : TRADING.includes(action[0]);
 }
 
 /** Whether it only makes a position smaller: now, or at a trigger. */

@@ -67,11 +67,11 @@ export async function enableTrading(): Promise<void> {
   await grant(owner, await keyHolder(owner.account), scope, KEY_DAYS);
 }
 
-/** A trader that can withdraw, for networks before version 6 of the protocol. It costs a signature.
- * Its key is never stored, and soon expires. */
-export async function withdrawingTrader(owner: Owner): Promise<Trader> {
+/** A trader that can withdraw, and what `further` allows: for a purchase, or a withdrawal before
+ * version 6 of the protocol. It costs a signature. Its key is never stored, and soon expires. */
+export async function withdrawingTrader(owner: Owner, further = 0): Promise<Trader> {
   const runner = await traderOf(owner.account, newSecret());
-  await grant(owner, runner, SCOPE.withdraw, WITHDRAWING_DAYS);
+  await grant(owner, runner, SCOPE.withdraw | further, WITHDRAWING_DAYS);
   return runner;
 }
 

@@ -6,6 +6,8 @@ import { SecondOpinion } from "../trust/SecondOpinion.tsx";
 import { Guarded } from "../ui/Guarded.tsx";
 import { lazy } from "../ui/lazy.tsx";
 import { Written } from "../ui/Written.tsx";
+import { wallet } from "../account/session.ts";
+import { ShopCount } from "./Counts.tsx";
 import { chosenTheme, theme } from "./display.ts";
 import { Nodes } from "./Nodes.tsx";
 import { dismiss, notices } from "./notices.ts";
@@ -20,6 +22,7 @@ const VIEWS = {
   liquidity: lazy(async () => (await import("../liquidity/LiquidityPage.tsx")).LiquidityPage),
   portfolio: lazy(async () => (await import("../portfolio/PortfolioPage.tsx")).PortfolioPage),
   loans: lazy(async () => (await import("../loans/LoansPage.tsx")).LoansPage),
+  shop: lazy(async () => (await import("../shop/ShopPage.tsx")).ShopPage),
   network: lazy(async () => (await import("../network/NetworkPage.tsx")).NetworkPage),
 };
 
@@ -47,6 +50,7 @@ function TopBar() {
         {PAGES.map((page) => (
           <a key={page} href={linkTo(page)} aria-current={page === route.value && "page"}>
             {t(`app.page.${page}`)}
+            {page === "shop" && wallet.value && <ShopCount />}
           </a>
         ))}
       </nav>

@@ -7,7 +7,7 @@ import { notify } from "./notices.ts";
 import { remembered } from "./remembered.ts";
 import { t } from "./texts.ts";
 
-export const PAGES = ["trade", "swap", "liquidity", "portfolio", "loans", "network"] as const;
+export const PAGES = ["trade", "swap", "liquidity", "portfolio", "loans", "shop", "network"] as const;
 export type Page = (typeof PAGES)[number];
 
 const SYMBOL_CHARACTERS_MAX = 40;
@@ -30,7 +30,8 @@ export function showMarket(symbol: string, page: Page = "trade"): void {
 }
 
 function follow(): void {
-  const [, page, symbol] = location.hash.split("/");
+  const [, page, part] = location.hash.split(/[/?]/);
+  const symbol = page === "shop" ? "" : part;
   const named = symbol ? network.market(symbol.toUpperCase()) : market.peek();
   if (!named) {
     notify(t("app.noMarket", { market: symbol?.slice(0, SYMBOL_CHARACTERS_MAX) ?? "" }), "error");

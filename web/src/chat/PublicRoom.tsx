@@ -21,10 +21,10 @@ const Pins = lazy(async () => (await import("./Search.tsx")).Pins);
 
 export function PublicRoom({ name }: { name: string }) {
   const room = followed.value.get(name);
-  return room ? <Inside room={room} /> : null;
+  return room ? <RoomContent room={room} /> : null;
 }
 
-function Inside({ room }: { room: Room }) {
+export function RoomContent({ room }: { room: Room }) {
   const conversation = useConversation(room);
   const lines = room.lines.value;
   const firstUnread = useMemo(() => unreadIn(room.name)[0]?.cid, [lines === null]);

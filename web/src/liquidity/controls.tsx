@@ -51,11 +51,13 @@ interface FormProps {
   submission: Submission | null;
   /** The figures are from before a reading that has failed. */
   isStale: boolean;
+  /** False if nothing is converted. */
+  hasSlippage?: boolean;
   children: ComponentChildren;
 }
 
 /** A form that is sent only with fresh figures, enough money, and an accepted price impact. */
-export function PoolForm({ verb, submission, isStale, children }: FormProps) {
+export function PoolForm({ verb, submission, isStale, hasSlippage = true, children }: FormProps) {
   const { problem, isBusy, run } = useAttempt();
   const acceptedPpm = useSignal(IMPACT_PPM_MAX);
   const { spending = [], impactPpm = 0 } = submission ?? {};
@@ -71,7 +73,7 @@ export function PoolForm({ verb, submission, isStale, children }: FormProps) {
   return (
     <form class="stack pool-form" onSubmit={submit} onKeyDown={ignoreHeldEnter}>
       {children}
-      <Slippage />
+      {hasSlippage && <Slippage />}
       {impactPpm > IMPACT_PPM_MAX && (
         <Check
           label={t("swap.impact.accept", { impact: percent(impactPpm) })}

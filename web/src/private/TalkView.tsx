@@ -21,7 +21,7 @@ const TIMER_MS_MAX = 3_600_000;
 interface Props {
   rooms: OpenRooms;
   id: string;
-  onBack: () => void;
+  onBack?: () => void;
 }
 
 export function TalkView({ rooms, id, onBack }: Props) {
@@ -46,9 +46,9 @@ export function TalkView({ rooms, id, onBack }: Props) {
   return (
     <>
       <div class="chat-bar">
-        <button type="button" class="quiet" aria-label={t("private.back")} onClick={onBack}>
+        {onBack && (<button type="button" class="quiet" aria-label={t("private.back")} onClick={onBack}>
           <Icon name="back" />
-        </button>
+        </button>)}
         <h3 class="private-title">
           <Written text={room.name} />
         </h3>
@@ -87,7 +87,7 @@ export function TalkView({ rooms, id, onBack }: Props) {
           messenger={messenger}
           talk={talk}
           onClose={() => showMembers(false)}
-          onLeft={onBack}
+          onLeft={() => onBack?.()}
         />
       )}
     </>

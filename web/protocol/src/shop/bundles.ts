@@ -10,7 +10,7 @@ import type { ShopListingView } from "../views.ts";
 import { type BundledFile, type ListingDocument, readListing } from "./documents.ts";
 import { piecesRoot } from "./pieces.ts";
 
-const DOCUMENT_BYTES_MAX = 65_536; // a longer line is no document
+export const DOCUMENT_BYTES_MAX = 65_536; // a longer line is no document
 const NEWLINE = 10;
 
 export type FileToLease = readonly [cid: Uint8Array, size: number, pieces: Uint8Array];

@@ -1,9 +1,14 @@
 // A sealed bundle: a sealed box of a fresh key, then the bundle encrypted with that key.
 
+import type { Api } from "../api.ts";
+import type { Network } from "../network.ts";
+import { Seals } from "../validators/seals.ts";
+import type { ListingView } from "../views.ts";
 import { unhex } from "../codec.ts";
 import type { ShopKey } from "./keys.ts";
 
 const BOX_BYTES = 80;
+const REVIEW_BOXES_MAX = 3;
 
 /** Seal a bundle to the public key `reader`. */
 export async function sealBundle(content: Blob, reader: string): Promise<Blob> {
@@ -26,6 +31,21 @@ export async function openBundle(sealed: Blob, reader: ShopKey): Promise<Blob> {
   } catch (cause) {
     throw new Error("your shop key does not open this; ask in the private room", { cause });
   }
+}
+
+/** Seal a review's key to the strongest validators, but to none that the `reviewed` operates. */
+export async function reviewBoxes(api: Api, network: Network, key: ShopKey, reviewed: string) {
+  const [{ sodium }, { members }, { in_force }] = await Promise.all([
+    ciphers(),
+    Seals.of(api, network).validators(),
+    api.get<ListingView>("/v1/validators"),
+  ]);
+  const partial = in_force.find(({ operator }) => operator.toLowerCase() === reviewed.toLowerCase());
+  return members
+    .filter(({ place }) => place !== partial?.place)
+    .sort((one, other) => other.power - one.power)
+    .slice(0, REVIEW_BOXES_MAX)
+    .map(({ sealing }) => sodium.crypto_box_seal(key.secret, sealing));
 }
 
 /** Load libsodium, which is large, and which browsing does not need. */

@@ -1,0 +1,89 @@
+// Pays for an item. That can move money to anybody, so the wallet authorizes a key for it alone.
+
+import { type Action, addressBytes, type Conversion, encoders, Refused, SCOPE, type Trader, type Units } from "@outcry/protocol";
+import { cidBytes } from "@outcry/protocol/chat";
+import { type FileToLease, packBundle, sealBundle } from "@outcry/protocol/shop";
+import { presentOwner, withdrawingTrader } from "../../account/owner.ts";
+import { notify } from "../../app/notices.ts";
+import type { Spending } from "../../liquidity/sending.ts";
+import { drawing } from "../../orders/margin/backing.ts";
+import { carryOutAll, inTurn } from "../../orders/sending.ts";
+import { unlockShopKey } from "../key.ts";
+import { failInOwnWords, refreshAll, store } from "../sending.ts";
+import { t } from "../texts.ts";
+import { tokenOf } from "../wording.ts";
+import type { Item } from "./Offer.tsx";
+import { newestPurchase, pendingPayment, showPaid } from "./pending.ts";
+
+export interface Order extends Item {
+  shipping: number;
+  total: bigint;
+  /** Empty to have one drawn. */
+  arbiter: string;
+  address: string;
+  message: string;
+  conversion: Conversion | null;
+  /** The buyer's newest purchase of this listing when the checkout began, or 0. */
+  after: number;
+}
+
+/** Pay once, show the purchase, and open its room. */
+export async function pay(order: Order, spending: Spending): Promise<void> {
+  const { view, document, address, message, after } = order;
+  const owner = presentOwner();
+  const { content } = packBundle({ buyer_key: (await unlockShopKey()).public, address, message });
+  const note = await store(await sealBundle(content, document.seller_key));
+  const payer = await withdrawingTrader(owner, SCOPE.trade | SCOPE.transfer);
+  await inTurn(() => {
+    const funding = spending.flatMap(([token, units]) => drawing(token, units));
+    return carryOutAll(funding, () => submitOnce(payer, actionOf(order, note), view.number, after));
+  })
+    .catch(failInOwnWords)
+    .finally(refreshAll);
+  const purchase = await newestPurchase(owner.account, view.number, after);
+  if (!purchase) throw new Error(t("shop.pay.pending"));
+  showPaid(purchase);
+  import("../purchases/groups.ts")
+    .then(({ foundGroup }) => foundGroup(purchase, [address, message]))
+    .catch(() => notify(t("shop.room.failed")));
+}
+
+function actionOf(order: Order, note: FileToLease): Action {
+  const { view, arbiter, conversion } = order;
+  return encoders.buyItem(
+    BigInt(view.number),
+    BigInt(view.revision),
+    addressBytes(view.seller.address),
+    cidBytes(view.document),
+    order.variant,
+    order.quantity,
+    order.shipping,
+    tokenOf(view.token).id,
+    order.total,
+    arbiter ? addressBytes(arbiter) : null,
+    note,
+    conversion && [conversion.token, conversion.markets, BigInt(conversion.give)],
+  );
+}
+
+/** Send a payment, unless another tab has sent one since the checkout began. */
+async function submitOnce(payer: Trader, action: Action, listing: Units, after: number) {
+  const key = await payer.listed();
+  const earlier = await newestPurchase(payer.account, listing, after);
+  const pending = pendingPayment(payer.account, listing);
+  if (earlier || pending.peek()) throw new Error(t("shop.pay.elsewhere"));
+  if (!key) throw new Error(t("shop.pay.failed"));
+  const remember = (envelope: string) => {
+    pending.value = { envelope, after, untilMs: key.expires_ms };
+  };
+  remember("");
+  try {
+    const { code, rejections, message, next } = await payer.outcome(await payer.submit([action], remember));
+    const refusal = code || rejections[0]?.[1];
+    if (refusal) throw new Refused(refusal, message, next);
+  } catch (error) {
+    if (!(error instanceof Refused) || error.isInDoubt) throw new Error(t("shop.pay.pending"));
+    pending.value = null;
+    throw error;
+  }
+}

@@ -1,0 +1,42 @@
+// Reads sealed bundles, and seals a delivery to the key in the buyer's note.
+
+import { type Action, encoders, type PurchaseView } from "@outcry/protocol";
+import { getFile } from "@outcry/protocol/chat";
+import { describeFile, DOCUMENT_BYTES_MAX, openBundle, packBundle, readOrderNote, type ShopKey, sealBundle, unpackBundle } from "@outcry/protocol/shop";
+import { api } from "../../app/connection.ts";
+import { moneyNeeded } from "../../orders/wording.ts";
+import { unlockShopKey } from "../key.ts";
+import { feeMax, readTariff } from "../selling/tariff.ts";
+import { store } from "../sending.ts";
+import { t } from "../texts.ts";
+
+const GOODS_MAX = 48;
+const STORED_MONTHS = 2;
+const GB = 1e9;
+
+export async function fetchSealed(cid: string, key: ShopKey) {
+  return unpackBundle(await openBundle(await getFile(api, cid), key));
+}
+
+/** The most that storing a delivery with these files costs, whatever its message is. */
+export async function deliveryFee(goods: readonly File[]) {
+  if (goods.length === 0) return { units: 0n, text: "" };
+  const tariff = await readTariff();
+  const bytes = goods.reduce((sum, { size }) => sum + size, DOCUMENT_BYTES_MAX);
+  const units = feeMax(tariff, (Number(tariff.table.storage) * STORED_MONTHS * bytes) / GB);
+  return { units, text: moneyNeeded(units, tariff.stake) };
+}
+
+/** Store the delivery, if there is one, and return the action that ships with it. */
+export async function shipping(
+  { number, note }: PurchaseView,
+  message: string,
+  files: readonly File[],
+  fee: bigint,
+): Promise<Action> {
+  if (!note || (!message && !files.length)) return encoders.shipPurchase(BigInt(number), null, 0);
+  if (files.length > GOODS_MAX) throw new RangeError(t("shop.delivery.tooMany", { count: GOODS_MAX }));
+  const { buyer_key } = readOrderNote((await fetchSealed(note, await unlockShopKey())).document);
+  const { content } = packBundle({ message, goods: await Promise.all(files.map(describeFile)) }, files);
+  return encoders.shipPurchase(BigInt(number), await store(await sealBundle(content, buyer_key)), fee);
+}
