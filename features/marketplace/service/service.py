@@ -10,6 +10,7 @@ import trio
 
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.service.catalog import WAIT_S_MAX, Catalog
+from outcry.features.marketplace.service.discussions import Discussions
 from outcry.features.marketplace.service.documents import Resolved
 from outcry.features.marketplace.service.faults import CatalogBehind, CatalogDamaged, NoMarketplace
 from outcry.features.marketplace.service.references import Reference
@@ -103,4 +104,4 @@ class CatalogService(Service):
             yield from from_statistics("outcry_catalog", self._catalog.statistics(), CATALOG_SHOWN)
 
 
-SERVICES = [CatalogService]
+SERVICES = [CatalogService, Discussions]
