@@ -34,7 +34,7 @@ from outcry.primitives.text.human_text import same_words
 from outcry.primitives.text.wording import listed, quoted
 
 PENDING_BLOCKS: Final = 2 * LIFETIME_BLOCKS  # a payment is void then, even if it was signed again
-_NOT_PAID: Final = (MalformedEnvelope, faults.NodeUnreachable, faults.NotSent, faults.RefusedByNode)
+_NOT_PAID: Final = (MalformedEnvelope, faults.KeysUnproven, faults.NodeUnreachable, faults.NotSent, faults.RefusedByNode)
 
 
 @dataclass(frozen=True)
@@ -141,7 +141,7 @@ class BuyingMethods(ShopSender):
             total_max=quote.total,
             arbiter=parse_address(quote.arbiter.address) if quote.arbiter else None,
             note=note,
-            route=PaymentRoute(convert.token, convert.route, convert.give) if convert else None,
+            route=PaymentRoute(convert.token, convert.markets, convert.give) if convert else None,
         )
 
     async def _bought(self, listing: int) -> list[PurchaseView]:

@@ -175,6 +175,9 @@ class _Packer:
         most = terms.PREMIUM_PICTURES_ITEMS_MAX if draft.is_premium else terms.PICTURES_ITEMS_MAX
         if len(draft.pictures) > most:
             raise DraftInvalid(f"the listing has {len(draft.pictures)} pictures; choose {most}")
+        for option in draft.shipping:
+            if not all(re.fullmatch("[A-Z]{2}", country) for country in option.countries):
+                raise DraftInvalid("a destination is no country's code; write it like DE")
         pictures = [self._picture(place, one) for place, one in enumerate(draft.pictures, 1)]
         document = ListingDocument(
             **{name: getattr(draft, name) for name in _TEXTS},

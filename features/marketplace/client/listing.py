@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from outcry.client.envelopes.submission import Submission
 from outcry.client.wallet import parse_address
 from outcry.features.marketplace.client.drafts import DraftOrigin, ListingDraft, draft_of, pack
-from outcry.features.marketplace.client.sending import ShopSender, check_fields
+from outcry.features.marketplace.client.sending import ShopSender
 from outcry.features.marketplace.lib import bundles
 from outcry.features.marketplace.lib.pictures import AVATAR_PIXELS, clean_picture
 from outcry.features.marketplace.types import queries, terms
@@ -33,7 +33,7 @@ class ListingMethods(ShopSender):
     """The methods of `trader.marketplace` for listings and the profile."""
 
     async def draft(self, number: int) -> ListingDraft:
-        """One of your listings as a draft. Change it with `dataclasses.replace`, and `publish` it."""
+        """One of your listings as a draft. Use `dataclasses.replace`, then `publish`."""
         view = await self._query(queries.LISTING, number=number)
         if parse_address(view.seller.address) != self._client.address:
             raise UnknownListing(f"listing {number} is not yours")
@@ -57,8 +57,7 @@ class ListingMethods(ShopSender):
             days = min(days, max(1, ceil_div(old.expires_ms - now_ms, DAY_MS)))
         number, changes = (old.number, old.changes) if old else (0, 0)
         action = SetListing(number, changes, listed, days, draft.is_premium, fee_max=0)
-        check_fields(listed)
-        check_fields(action)
+        bundles.check_fields(action)
         paid_days = max(0, old.premium_until_ms - now_ms) // DAY_MS if old else 0
         return ListingPlan(replace(action, fee_max=await self._fee_max(action, paid_days)), bundle)
 

@@ -6,7 +6,6 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final, TypeVar, get_args
 
-import msgspec
 import trio
 
 from outcry.client import files
@@ -18,7 +17,7 @@ from outcry.features.leases.types import LEASE_BYTES_MAX, FileToLease
 from outcry.features.marketplace.client.faults import NotShownYet, NotTheOwner
 from outcry.features.marketplace.client.viewer import MarketplaceViewer
 from outcry.features.marketplace.lib import sealing
-from outcry.features.marketplace.lib.bundles import document_line, invalid_field
+from outcry.features.marketplace.lib.bundles import check_fields, document_line
 from outcry.features.marketplace.lib.faults import DraftInvalid
 from outcry.features.marketplace.types.actions import ShopAction
 from outcry.features.marketplace.types.documents import ShopDocument
@@ -31,14 +30,6 @@ SHOWN_DEADLINE_S: Final = 20.0  # for a node to show what it has executed; then 
 UPLOAD_PREFIX: Final = "shop-"
 
 T = TypeVar("T")
-
-
-def check_fields(record: msgspec.Struct) -> None:
-    """Check the bounds of an action or of a part of it. Errors: `DraftInvalid`."""
-    try:
-        msgspec.convert(msgspec.to_builtins(record), type(record))
-    except msgspec.ValidationError as error:
-        raise invalid_field(error) from None
 
 
 class ShopSender(MarketplaceViewer, TraderNamespace):

@@ -24,6 +24,7 @@ from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
 from outcry.primitives.ipfs.pieces import PieceTree
 from outcry.primitives.ipfs.unixfs import Cutter
+from outcry.primitives.text.mismatch import record_mismatch
 
 Document = TypeVar("Document", bound=ShopDocument)
 
@@ -64,20 +65,20 @@ def document_line(document: ShopDocument, earlier: bytes = b"") -> bytes:
 
     Errors: `DraftInvalid`.
     """
+    check_fields(document)
     try:
         line = json.encode(_edited(document, earlier) if earlier else document) + b"\n"
-        json.decode(line, type=type(document))
-    except (msgspec.ValidationError, UnicodeError) as error:
-        raise invalid_field(error) from None
+    except UnicodeError:
+        raise DraftInvalid("a text has bytes that are no characters; write it in UTF-8") from None
     if len(line) > DOCUMENT_BYTES_MAX:
         raise DraftInvalid(f"the texts have {len(line)} bytes; cut them to {DOCUMENT_BYTES_MAX}")
     return line
 
 
-def invalid_field(error: Exception) -> DraftInvalid:
-    """The fault for a field that msgspec has refused."""
-    expected, _, path = str(error).replace("`", "").partition(" - at $.")
-    return DraftInvalid(f"{path or 'a text'} is not valid: {expected}; change it")
+def check_fields(record: msgspec.Struct) -> None:
+    """Check the bounds of a document or an action. Errors: `DraftInvalid`."""
+    if sentence := record_mismatch(record):
+        raise DraftInvalid(f"{sentence}; change it")
 
 
 def _edited(document: ShopDocument, earlier: bytes) -> dict[str, object]:

@@ -10,7 +10,7 @@ class BundleUnreadable(RemoteFault, code="E373"):
 
 
 class DraftInvalid(RemoteFault, code="E374"):
-    """A text, number or list of yours is beyond what the marketplace takes. Nothing was sent."""
+    """A text, number or list of yours is beyond what the marketplace takes."""
 
     advice = "change what the message names"
 
