@@ -4,12 +4,16 @@ import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { type Plugin, transform } from "esbuild";
 
-const ON_DEMAND = /^(protocol\/)?src\/(calls|liquidity|loans|network|private|shop)\//;
+const ON_DEMAND = /^(src\/(calls|liquidity|loans|network|private|shop)|protocol\/src\/shop)\//;
 const INDEX = "protocol/src/index.ts";
 const COPIED = [INDEX, "protocol/src/views/encoders.ts", "protocol/src/views/queries.ts"];
 const COPY = "?on-demand";
 
 const isOnDemand = (path: string) => ON_DEMAND.test(relative(".", path));
+
+/** Not every module of an area: the trading view loads some of them for its notices. */
+const needsCopy = (path: string) =>
+  isOnDemand(path) && /\b(encoders|queries)\b/.test(readFileSync(path, "utf8"));
 
 /** Makes a module of each style sheet of these areas. esbuild would add it to the first one. */
 export const ownStyles: Plugin = {
@@ -35,10 +39,13 @@ export const ownEncoders: Plugin = {
   name: "own-encoders",
   setup(build) {
     const filter = /^@outcry\/protocol$|\/(index|encoders|queries)\.ts$/;
-    build.onResolve({ filter }, ({ path, importer, resolveDir }) => {
+    build.onResolve({ filter }, ({ path, importer, resolveDir, pluginData }) => {
       const file = path.startsWith("@") ? resolve(INDEX) : resolve(resolveDir, path);
       if (!COPIED.includes(relative(".", file))) return;
-      if (isOnDemand(importer) || importer.endsWith(COPY)) return { path: file, suffix: COPY };
+      if (pluginData === COPY || needsCopy(importer)) return { path: file, suffix: COPY };
+    });
+    build.onLoad({ filter }, ({ path, suffix }) => {
+      if (suffix === COPY) return { contents: readFileSync(path), loader: "ts", pluginData: COPY };
     });
   },
 };

@@ -3,7 +3,7 @@
 import { type EventView, eventsOf } from "@outcry/protocol";
 import { network } from "../app/connection.ts";
 import { notify } from "../app/notices.ts";
-import { hasText, t } from "./texts.ts";
+import { hasText, t } from "../app/texts.ts";
 import { pairText, sumText } from "./wording.ts";
 
 export function announceLiquidity(event: EventView): void {

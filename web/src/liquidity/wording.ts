@@ -3,11 +3,11 @@
 import { formatUnits, type SpotMarket, type Units } from "@outcry/protocol";
 import type { Pair, Range } from "@outcry/protocol/liquidity";
 import { network } from "../app/connection.ts";
+import { t } from "../app/texts.ts";
 import { NOTHING } from "../market/figures.ts";
 import { money } from "../orders/wording.ts";
 import { grouped } from "../ui/format.ts";
 import { boundText } from "./ranges.ts";
-import { t } from "./texts.ts";
 
 const PERCENT_PLACES = 4; // a millionth, in percent
 
