@@ -1,0 +1,37 @@
+// What selling costs at present: bonds, service prices, and the bound on a fee that a seller signs.
+
+import { queries, type Status, type Token, type Units } from "@outcry/protocol";
+import { api, network } from "../../app/connection.ts";
+import { amount } from "../../ui/format.ts";
+import { t } from "./texts.ts";
+
+const SLIPPAGE_PERCENT = 2n; // if a fee rises by more before it is paid: E340
+
+export type Tariff = Awaited<ReturnType<typeof readTariff>>;
+
+export async function readTariff() {
+  const [shop, prices, status] = await Promise.all([
+    queries.marketplace.shop(api),
+    queries.pricing.prices(api),
+    api.get<Status>("/v1/status"),
+  ]);
+  return { ...shop, ...prices, stake: tokenOf(Number(prices.token)), nowMs: status.time_ms };
+}
+
+/** The units of the stake token to allow for a cost in millionths of a dollar. */
+export function feeMax({ stake, token_price }: Tariff, cost: number): bigint {
+  if (cost <= 0) return 0n;
+  const units =
+    (BigInt(Math.ceil(cost)) * 10n ** BigInt(stake.decimals)) / BigInt(token_price) + 1n;
+  return units + (units * SLIPPAGE_PERCENT) / 100n;
+}
+
+export function tokenOf(idOrSymbol: number | string): Token {
+  const token = network.token(idOrSymbol);
+  if (!token) throw new Error(t("selling.newToken"));
+  return token;
+}
+
+export function money(units: Units | bigint, { decimals, symbol }: Token): string {
+  return `${amount(units, decimals)} ${symbol}`;
+}
