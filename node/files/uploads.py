@@ -42,7 +42,8 @@ WRITTEN_BYTES: Final = 1_048_576  # put in one transaction; a vote waits for no 
 READING_THREADS_MAX: Final = 2  # requests checked at once; further ones wait for their turn
 WRITING_THREADS_MAX: Final = 1  # however many files come, votes and blocks wait for one of them
 DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
-FILE_PINS: Final = "file/0x"  # then the account's hex, a slash, and the file's name
+FILE_FOLDER: Final = "file/"
+FILE_PINS: Final = f"{FILE_FOLDER}0x"  # then the account's hex, a slash, and the file's name
 KEPT_PINS: Final = "lease/"  # then the number of the lease
 
 Request = TypeVar("Request", KeepFile, RemoveFile)
@@ -76,7 +77,7 @@ class FilesStatistics:
 class Files:
     """The files that accounts store on this node.
 
-    `bytes_max` is what an account may keep, 0 where nobody may.
+    `bytes_max` is what an account may keep, 0 where nobody may. `on_kept` hears of each new file.
     """
 
     def __init__(
@@ -90,6 +91,7 @@ class Files:
     ) -> None:
         """`request_pruning` is called when blocks are no longer needed."""
         self.bytes_max = config.storage.file_bytes_per_account
+        self.on_kept: Callable[[Pin], None] = lambda _pin: None
         self._index = index
         self._network = network
         self._accounts = exchange.accounts
@@ -125,6 +127,7 @@ class Files:
             if scope.cancelled_caught:
                 raise faults.BodyLate(seconds)
         self._counts["kept"] += 1
+        self.on_kept(pin)
         return await self._read(self._shown, pin)
 
     async def remove(self, wire: bytes, cid: bytes) -> None:
@@ -203,7 +206,7 @@ class Files:
         is_full = len(mine) + len(others) >= FILES_PER_ACCOUNT_MAX or not self.bytes_max
         if is_full or used + request.size > self.bytes_max:
             raise faults.QuotaExceeded(used, request.size, self.bytes_max, FILES_PER_ACCOUNT_MAX)
-        found, (names, size) = pins.statistics(), pins.held(FILE_PINS)
+        found, (names, size) = pins.statistics(), pins.held(FILE_FOLDER)
         if names >= PINS_ITEMS_MAX // self._parts:
             raise faults.FilesFull
         room = min(
@@ -263,9 +266,9 @@ class Files:
                 pins.unpin(name)
 
     def _shown(self, pin: Pin) -> KeptFile:
-        return KeptFile(pin.root, pin.name.split("/")[-1], self._size(pin), pin.bytes)
+        return KeptFile(pin.root, pin.name.split("/")[-1], self.size_of(pin), pin.bytes)
 
-    def _size(self, pin: Pin) -> int:
+    def size_of(self, pin: Pin) -> int:
         """Bytes of the file itself: they may repeat blocks, and have none of the nodes above."""
         data = None if codec_of(pin.root) == RAW else self._index.blocks.get(pin.root)
         if data is None:  # a single chunk, or it was removed a moment ago
