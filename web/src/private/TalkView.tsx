@@ -3,6 +3,7 @@
 import type { Kept, Talk } from "@outcry/protocol/private";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { notifyError } from "../app/notices.ts";
+import { CallButton } from "../calls/CallButton.tsx";
 import { Composer } from "../chat/Composer.tsx";
 import { Icon } from "../chat/Icon.tsx";
 import { MessageList } from "../chat/MessageList.tsx";
@@ -21,7 +22,7 @@ const TIMER_MS_MAX = 3_600_000;
 interface Props {
   rooms: OpenRooms;
   id: string;
-  onBack: () => void;
+  onBack?: () => void;
 }
 
 export function TalkView({ rooms, id, onBack }: Props) {
@@ -46,13 +47,14 @@ export function TalkView({ rooms, id, onBack }: Props) {
   return (
     <>
       <div class="chat-bar">
-        <button type="button" class="quiet" aria-label={t("private.back")} onClick={onBack}>
+        {onBack && (<button type="button" class="quiet" aria-label={t("private.back")} onClick={onBack}>
           <Icon name="back" />
-        </button>
+        </button>)}
         <h3 class="private-title">
           <Written text={room.name} />
         </h3>
         <span class="muted private-sending">{unsent > 0 && !trouble && t("private.sending")}</span>
+        <CallButton calls={rooms.calls} talk={id} />
         {talk && (
           <button type="button" class="quiet" onClick={() => showMembers(true)}>
             {t("private.members")}
@@ -87,7 +89,7 @@ export function TalkView({ rooms, id, onBack }: Props) {
           messenger={messenger}
           talk={talk}
           onClose={() => showMembers(false)}
-          onLeft={onBack}
+          onLeft={() => onBack?.()}
         />
       )}
     </>
