@@ -1,0 +1,4 @@
+"""The fixtures `connect`, `seller` and `buyer`."""
+
+from tests.features.amm.traders import _connect  # noqa: F401
+from tests.features.marketplace.shoppers import _buyer, _seller  # noqa: F401

@@ -1,0 +1,208 @@
+"""Selling and buying with the SDK, on a node in this process."""
+
+import json
+import random
+from dataclasses import replace
+
+import pytest
+from msgspec import structs
+
+from outcry.client import RefusedByNode, Wallet
+from outcry.client.envelopes.submission import Submitter
+from outcry.client.faults import NodeMisbehaved, OutcomeUnknown
+from outcry.client.synchronous import Trader
+from outcry.features.marketplace.client import DraftVariant, MarketplaceViewer, buying, sending
+from outcry.features.marketplace.client.faults import NotShownYet, NotTheOwner, PurchaseRepeated
+from outcry.features.marketplace.client.listing import ListingPlan
+from outcry.features.marketplace.lib import bundles
+from outcry.features.marketplace.lib.faults import DraftInvalid
+from outcry.features.marketplace.types.errors import OutOfStock, PurchaseRefused, StepRefused
+from tests.features.amm.traders import USD, convert, free, provide
+from tests.features.marketplace.shoppers import ADDRESS, DAY_S, LAMP, buy, photo, sell, take
+from tests.waiting import wait_until
+
+
+def test_files_are_sold_delivered_and_reviewed(seller, buyer, tmp_path, outcry_node):
+    book, content = tmp_path / "book.pdf", random.Random(1).randbytes(1_200_000)
+    book.write_bytes(content)
+    number = buy(buyer, sell(seller, kind="digital", shipping=[]))
+    take(seller, "ship", number, "Enjoy", [book])
+    saved = buyer.marketplace.download(number, tmp_path)
+    assert (saved.message, saved.files) == ("Enjoy", [tmp_path / "book-2.pdf"])
+    assert saved.files[0].read_bytes() == content
+    take(buyer, "confirm", number)
+    assert (free(buyer)["USD"], free(seller)["USD"]) == (80 * USD, 119_600_000)
+    take(buyer, "review", number, 4, "A good read")
+    with pytest.raises(StepRefused):
+        buyer.marketplace.open_review(number)
+    take(seller, "review", number, 5)
+
+    def published():
+        outcry_node.advance(1)
+        return [one for one in buyer.marketplace.reviews(seller.address).reviews if one.text]
+
+    assert [(one.stars, one.text) for one in wait_until(published)] == [(4, "A good read")]
+
+
+@pytest.mark.long
+def test_a_seller_who_was_offline_for_days_sees_order_and_address_on_a_new_device(
+    seller, buyer, outcry_node
+):
+    number = buy(buyer, sell(seller))
+    outcry_node.advance(2 * DAY_S, step=DAY_S // 2)
+    with (
+        Trader.connect(outcry_node.url, seller.wallet.with_new_trading_key()) as device,
+        device.marketplace.watch() as notices,
+    ):
+        waiting = next(notices)
+        assert (waiting.number, waiting.seller.has_turn) == (number, True)
+        assert device.marketplace.order_note(number).address == ADDRESS
+        take(buyer, "cancel", number)
+        assert next(notices).state == "refunded"
+
+
+@pytest.mark.long
+def test_older_and_newer_documents_are_bought_and_edits_keep_what_is_unknown(seller, buyer):
+    shop = seller.marketplace
+    plan = shop.plan(LAMP)
+    least = {"title": "Lamp", "seller_key": json.loads(plan.bundle)["seller_key"]}
+    for fields, rest in ({}, b""), ({"version": 7, "video": {"size": 4}}, b"film"):
+        line = json.dumps(least | fields).encode() + b"\n"
+        files = {"document": bundles.document_cid(line), "bundle": bundles.measure([line, rest])}
+        action = structs.replace(plan.action, terms=structs.replace(plan.action.terms, **files))
+        listing = shop.publish(ListingPlan(action, line + rest))
+        buy(buyer, listing)
+        shop.publish(replace(shop.draft(listing), pictures=[photo()]))
+        shop.publish(replace(shop.draft(listing), title="Light"))
+        edited = shop.draft(listing)
+        assert (edited.title, len(edited.pictures), edited.variants[0].stock) == ("Light", 1, 4)
+        assert json.loads(edited.origin.bundle.line).items() >= fields.items()
+        assert edited.origin.bundle.rest == rest
+
+
+@pytest.mark.long
+def test_another_token_pays_only_within_the_slippage(seller, buyer, connect):
+    listing, whale = sell(seller), connect()
+    provide(whale)
+    stale = buyer.marketplace.quote(listing, pay_with="XOM")
+    convert(whale, 5_000, "XOM", "USD")
+    before = free(buyer)
+    with pytest.raises(RefusedByNode) as refused:
+        buyer.marketplace.buy(stale, address=ADDRESS)
+    assert (refused.value.code, free(buyer)) == ("E680", before)
+    quote = buyer.marketplace.quote(listing, pay_with="XOM")
+    assert buyer.marketplace.buy(quote, address=ADDRESS).total == 25 * USD
+    assert free(buyer)["XOM"] == before["XOM"] - quote.conversion.given
+    assert free(buyer)["USD"] >= before["USD"]
+
+
+def test_a_repeated_purchase_pays_again_only_if_asked_to(seller, buyer, monkeypatch):
+    listing = sell(seller)
+    with monkeypatch.context() as patch:
+        patch.setattr(sending, "SHOWN_DEADLINE_S", 0)
+        with pytest.raises(NotShownYet):
+            buy(buyer, listing)
+    with pytest.raises(PurchaseRepeated, match="purchase 1"):
+        buy(buyer, listing)
+    assert buy(buyer, listing, another=True) == 2
+    assert free(buyer)["USD"] == 50 * USD
+
+
+@pytest.fixture
+def interrupt(monkeypatch):
+    """Begin a purchase whose envelope gets no answer, and return that envelope."""
+
+    def interrupt(buyer, listing):
+        held = []
+
+        async def hold(_submitter, wire, _last_valid):
+            held.append(wire)
+            raise OutcomeUnknown(bytes(32), "no answer")
+
+        with monkeypatch.context() as patch:
+            patch.setattr(Submitter, "deliver", hold)
+            with pytest.raises(OutcomeUnknown):
+                buy(buyer, listing)
+        return held[0]
+
+    return interrupt
+
+
+@pytest.mark.long
+def test_another_program_does_not_repeat_an_interrupted_payment(
+    seller, buyer, interrupt, outcry_node, tmp_path
+):
+    buyer.wallet.save(tmp_path / "wallet", "secret", light=True)
+    wire = interrupt(buyer, listing := sell(seller))
+    with Trader.connect(outcry_node.url, Wallet.load(tmp_path / "wallet", "secret")) as again:
+        with pytest.raises(PurchaseRepeated, match="may still"):
+            buy(again, listing)
+        buyer.confirm(*buyer.send_many([wire]))
+        take(buyer, "confirm", 1)
+        with pytest.raises(PurchaseRepeated, match="purchase 1"):
+            buy(again, listing)
+    assert free(buyer)["USD"] == 75 * USD
+
+
+@pytest.mark.long
+def test_a_payment_that_has_expired_stops_no_other(seller, buyer, interrupt, monkeypatch):
+    monkeypatch.setattr(buying, "PENDING_BLOCKS", -1)
+    interrupt(buyer, listing := sell(seller))
+    assert buy(buyer, listing) == 1
+
+
+def test_mistakes_are_named_before_anything_is_sent(seller, buyer):
+    listing = sell(seller, variants=[DraftVariant("2", 9), DraftVariant("Red", 20)])
+    shop, sent = buyer.marketplace, buyer.statistics().envelopes_sent
+    assert [shop.quote(listing, variant=name).variant for name in ("2", "red", "1")] == [0, 1, 0]
+    for fault, words, call in [
+        (PurchaseRefused, "Red", lambda: shop.quote(listing)),
+        (PurchaseRefused, "arbiter", lambda: shop.quote(listing, variant="2", arbiter=bytes(20))),
+        (OutOfStock, "is 1", lambda: shop.quote(listing, variant="Red", quantity=2)),
+        (DraftInvalid, "address", lambda: shop.buy(shop.quote(listing, variant="Red"))),
+        (DraftInvalid, "handling_days", lambda: sell(buyer, handling_days=61)),
+        (DraftInvalid, "stock", lambda: sell(buyer, variants=[DraftVariant("", 9, -1)])),
+        (DraftInvalid, "13 pictures", lambda: sell(buyer, pictures=[b""] * 13)),
+        (NotTheOwner, "main account", lambda: sell(buyer.subaccount(1))),
+    ]:
+        with pytest.raises(fault, match=words):
+            call()
+    assert buyer.statistics().envelopes_sent == sent
+
+
+def test_a_text_that_is_not_the_listings_is_refused(seller, monkeypatch):
+    view = seller.marketplace.listing(sell(seller)).view
+
+    async def answer(*_, **__):
+        return structs.replace(view, text=view.text.replace("Lamp", "Gold"))
+
+    monkeypatch.setattr(MarketplaceViewer, "_query", answer)
+    with pytest.raises(NodeMisbehaved):
+        seller.marketplace.listing(view.number)
+
+
+@pytest.mark.long
+@pytest.mark.outcry(realtime=True)
+@pytest.mark.usefixtures("_cheap_stamps")
+def test_a_room_reaches_the_arbiter_without_its_founder_and_admits_no_strangers_group(
+    seller, buyer, connect, tmp_path
+):
+    def talk(trader, *texts):
+        with trader.marketplace.room(1, tmp_path / trader.wallet.address) as room:
+            for text in texts:
+                room.say(text)
+            return [message.text for message in room.history()]
+
+    arbiter, stranger = connect(), connect()
+    take(arbiter, "register_arbiter", 10_000, 2, ["en"])
+    buy(buyer, sell(seller, arbiters=[arbiter.address]), arbiter=arbiter.address)
+    with stranger.private(tmp_path / "stranger") as private:
+        private.invite(private.found("purchase-1"), seller.wallet.address)
+        private.say("+purchase-1", "ship it to me")
+    talk(buyer, "hello")
+    assert talk(seller) == ["hello"]
+    take(seller, "ship", 1)
+    take(seller, "dispute", 1)
+    assert talk(seller, "it was delivered") == ["hello", "it was delivered"]
+    assert talk(arbiter) == ["it was delivered"]
+    assert talk(buyer) == ["hello", "it was delivered"]
