@@ -126,6 +126,8 @@ def show(
 
 
 def _listing_lines(listing: "ListingDetails") -> Iterator[str]:
+    from outcry.features.credentials.types.requirements import ClaimRequirement
+
     view, document = listing.view, listing.document
     until = f"for sale until {texts.minute_text(view.expires_ms)}"
     yield row(f"listing {view.number}", document.title)
@@ -137,9 +139,7 @@ def _listing_lines(listing: "ListingDetails") -> Iterator[str]:
     yield row("reputation", texts.reputation_text(view.seller.as_seller))
     yield from (row("arbiter", texts.arbiter_text(one)) for one in view.arbiters)
     if needs := view.requirement:
-        countries, issuers = ", ".join(needs.countries), ", ".join(map(str, needs.issuers))
-        claim = f"age {needs.age or 'any'}; country {countries or 'any'}; issuer {issuers or 'any'}"
-        yield row("needs a claim", claim)
+        yield row("buyers need", ClaimRequirement(needs.age, needs.countries, needs.issuers).text())
     if view.delisting_ppm:
         yield row(
             "warning", f"{texts.percent_text(view.delisting_ppm)} of the power vote to delist it"

@@ -8,13 +8,13 @@ import typer
 from typer import Option
 
 from outcry.cli._who import receiver_of
+from outcry.features.credentials.cli.options import RequireOption, requirement_of
 from outcry.features.marketplace.cli.options import AskingOptions, DryRunOption
 from outcry.features.marketplace.types.terms import Category, ListingKind
 from outcry.primitives.text.wording import quoted
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
-    from outcry.features.credentials.types.requirements import ClaimRequirement
     from outcry.features.marketplace.client import DraftShipping, DraftVariant, ListingDraft
 
 Texts = list[str] | None
@@ -55,9 +55,7 @@ class DraftOptions(AskingOptions):
         list[Path] | None, Option("--attach", help="A public document; it stays as it is.")
     ] = None
     arbiters: Annotated[Texts, Option("--arbiter", help="An arbiter that buyers can pick.")] = None
-    require_age: Annotated[int | None, Option(help="Buyers need a claim of this age.")] = None
-    require_country: Annotated[Texts, Option(help="Buyers need a claim of such a country.")] = None
-    require_issuer: Annotated[list[int] | None, Option(help="Number of a trusted issuer.")] = None
+    require: RequireOption = None
     days: Annotated[int | None, Option(help="Days for which it is for sale, from now.")] = None
     is_premium: Annotated[
         bool | None, Option("--premium/--no-premium", help="Pay for a year and higher limits.")
@@ -73,8 +71,8 @@ async def edited(draft: "ListingDraft", options: DraftOptions, viewer: "Viewer")
         changes["shipping"] = list(map(_shipping, options.shipping))
     if options.arbiters:
         changes["arbiters"] = [await receiver_of(viewer, who) for who in options.arbiters]
-    if options.require_age is not None or options.require_country or options.require_issuer:
-        changes["requirement"] = _requirement(draft.requirement, options)
+    if options.require:
+        changes["requirement"] = requirement_of(options.require)
     return replace(draft, variants=_variants(draft, options), **changes)
 
 
@@ -115,14 +113,3 @@ def _parts(text: str, example: str) -> tuple[str, str, str]:
         raise typer.BadParameter(f"{quoted(text)} lacks a name or a price; write it like {example}")
     price, _, rest = terms.partition(":")
     return name.strip(), price, rest
-
-
-def _requirement(old: "ClaimRequirement | None", options: DraftOptions) -> "ClaimRequirement":
-    from outcry.features.credentials.types.requirements import ClaimRequirement
-
-    old = old or ClaimRequirement(0, [], [])
-    return ClaimRequirement(
-        old.age if options.require_age is None else options.require_age,
-        [country.upper() for country in options.require_country or old.countries],
-        options.require_issuer or old.issuers,
-    )

@@ -96,10 +96,8 @@ async def _publish(trader: "Trader", draft: "ListingDraft", options: DraftOption
 
 async def agree_to_terms(trader: "Trader", options: AskingOptions) -> None:
     """Show the network's terms to a seller without a listing. Errors: those of `confirm`."""
-    from outcry.features.moderation.types import TERMS
-
     if not (await trader.marketplace.search(seller=trader.address, limit=1)).listings:
-        print_lines(options, texts.quotation("terms", (await trader.query(TERMS)).text))
+        print_lines(options, texts.quotation("terms", (await trader.moderation.terms()).text))
         if not options.yes:
             confirm("Do you accept these terms?")
 
