@@ -4,6 +4,7 @@ A message's author signs its room and the messages that it follows; its CID cove
 a node can keep messages back, but it cannot change one or make one up.
 """
 
+import re
 import time
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import dataclass, field
@@ -86,8 +87,8 @@ class AllSaid(msgspec.Struct, frozen=True):
 
 
 def room_name(text: str) -> str:
-    """A room as nodes call it: `#pit`, or the symbol of a market."""
-    return text.lower() if text.startswith("#") else market_symbol(text)
+    """A room as nodes call it: `#pit`, `listing-7`, or the symbol of a market."""
+    return text.lower() if re.match(r"#|listing-[0-9]+\Z", text) else market_symbol(text)
 
 
 def room_path(room: str) -> str:
