@@ -13,11 +13,13 @@ class RoomRules:
     opened_ms   messages from before do not belong to it: another room may have had the name
     pause_ms    between two messages of one account
     keep_ms     after this, what was said is deleted; 0 as late as possible
+    history     it keeps so many times the usual number of messages
     """
 
     opened_ms: int = 0
     pause_ms: int = 0
     keep_ms: int = 0
+    history: int = 1
 
 
 class Authority(Protocol):
@@ -35,6 +37,9 @@ class Authority(Protocol):
 
     def may_speak(self, account: bytes, key: bytes, time_ms: int) -> bool:
         """Whether the account's owner had given the key the scope to chat at that time."""
+
+    def missing_claim(self, room: str, account: bytes, time_ms: int) -> str:
+        """The claim that the room requires and the account lacked at that time; empty if none."""
 
     def look_again(self, account: bytes, key: bytes) -> None:
         """A block has changed what a key may do: answers that were remembered are out of date."""

@@ -400,6 +400,9 @@ class ChatService:
         """Show what has waited too long for what it follows, and delete what was to last until now;
         call it every second or so."""
         with self._lock:
+            for name, room in self._rooms.items():
+                if room.history_factor != self._authority.rules(name).history:
+                    self._rooms[name] = self._load(name)
             with self._changing() as changes:
                 for room in self._rooms.values():
                     changes.add(room, room.tick(now_ms))
@@ -457,7 +460,7 @@ class ChatService:
     # ---- helpers -------------------------------------------------------------------------------
 
     def _check_authority(self, room: Room, entry: Entry) -> None:
-        """Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`."""
+        """Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`, `RoomRestricted`."""
         if entry.is_private:
             return
         if not self._authority.may_speak(entry.author, entry.key, entry.time_ms):
@@ -469,6 +472,10 @@ class ChatService:
             raise faults.NotModerator(room.name)
         if entry.time_ms < self._authority.rules(room.name).opened_ms:
             raise faults.TooOld("the message is older than the room")
+        place = room.name, entry.author, entry.time_ms
+        missing = self._authority.missing_claim(*place)
+        if missing and entry.kind is not Kind.RETRACT and not self._authority.may_decide(*place):
+            raise faults.RoomRestricted(f"{room.name} requires {missing}")
 
     def _placed(self, admitted: Admitted) -> Admitted:
         """A message with the room that keeps it. Errors: `UnknownRoom`."""
@@ -512,6 +519,6 @@ class ChatService:
 
     def _load(self, name: str) -> Room:
         rules = self._authority.rules(name)
-        room = self._store.load(name, rules.opened_ms)
-        room.keep_ms = rules.keep_ms
+        room = self._store.load(name, rules.opened_ms, rules.history)
+        room.keep_ms, room.history_factor = rules.keep_ms, rules.history
         return room

@@ -6,7 +6,7 @@ from typing import Any, Final
 from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import NoStaking
 from outcry.features.leases import types
-from outcry.features.leases.rules import UNENDING, LeasedFile, Leases
+from outcry.features.leases.rules import TIMED, UNENDING, LeasedFile, Leases
 from outcry.features.leases.types import (
     AccountQuery,
     FileQuery,
@@ -60,10 +60,13 @@ def _leases(node: NodeInterface) -> Leases:
 async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[LeaseView]:
     node, leases = call.node, _leases(call.node)
     epoch, decliners = leases.epoch, {item: set(leases.decliners(item.number)) for item in found}
+    timed = {item.number: leases.ends_ms[item.number] for item in found if item.last == TIMED}
     ends_ms, epoch_ms = await node.service(Validators).ends_ms(), node.genesis.epoch_ms
 
     def view(item: LeasedFile) -> LeaseView:
         last = epoch if item.last == UNENDING else item.last
+        if item.number in timed:
+            last = epoch + max(0, -((ends_ms - timed[item.number]) // epoch_ms))
         return LeaseView(
             cid=to_text(item.cid),
             account=hexed(item.account),
