@@ -4,7 +4,7 @@ A payment is noted beside the wallet's file until its outcome is known. So a cal
 finds the purchase or the note, and pays again only if it is told to.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Final
@@ -34,7 +34,13 @@ from outcry.primitives.text.human_text import same_words
 from outcry.primitives.text.wording import listed, quoted
 
 PENDING_BLOCKS: Final = 2 * LIFETIME_BLOCKS  # a payment is void then, even if it was signed again
-_NOT_PAID: Final = (MalformedEnvelope, faults.KeysUnproven, faults.NodeUnreachable, faults.NotSent, faults.RefusedByNode)
+_NOT_PAID: Final = (
+    MalformedEnvelope,
+    faults.KeysUnproven,
+    faults.NodeUnreachable,
+    faults.NotSent,
+    faults.RefusedByNode,
+)
 
 
 @dataclass(frozen=True)
@@ -185,7 +191,7 @@ class BuyingMethods(ShopSender):
         return await self._client._shortfall(action.token, action.total_max)
 
 
-def _place(what: str, wanted: str | None, names: Sequence[str]) -> int:
+def _place(what: str, wanted: str | None, names: list[str]) -> int:
     """The place of a choice; it needs no name if it is the only one. Errors: `PurchaseRefused`."""
     if wanted is None and len(names) <= 1:
         return 0
@@ -193,6 +199,6 @@ def _place(what: str, wanted: str | None, names: Sequence[str]) -> int:
         for place, key in enumerate(keys):
             if wanted is not None and key == same_words(str(wanted)):
                 return place
-    if not names:
+    if names in ([], [""]):
         raise PurchaseRefused(f"the listing has no {what}; leave it out")
     raise PurchaseRefused(f"the listing offers {listed(list(map(quoted, names)))}; name one {what}")

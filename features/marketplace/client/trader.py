@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import AsyncIterator, Sequence
 from contextlib import aclosing, asynccontextmanager
 from pathlib import Path
@@ -105,6 +106,8 @@ class MarketplaceTrader(ListingMethods, BuyingMethods, StepMethods, FeaturingMet
         self, bond: Amount, fee_percent: Amount, languages: Sequence[str]
     ) -> Submission:
         """Take disputes, or change your terms. `bond` is your whole bond, in the stake token."""
+        if not all(re.fullmatch("[a-z]{2,3}", language) for language in languages):
+            raise DraftInvalid("a language is no code of ISO 639; write it like en")
         units = amounts.units(bond, self._client.stake_token)
         fee_ppm = amounts.ppm_or_zero(fee_percent, terms.ARBITER_FEE_PPM_MAX)
         return await self._send(actions.SetArbiter(units, fee_ppm, list(languages)))
