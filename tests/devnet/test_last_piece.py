@@ -8,8 +8,10 @@ import trio
 
 from outcry.client import RefusedByNode, Trader, Wallet
 from outcry.client.transport.polling import poll
+from outcry.devnet.traders import fund
 from outcry.features.marketplace.client import DraftVariant
 from outcry.features.marketplace.lib.faults import BundleUnreadable
+from tests.features.amm.traders import USD, XOM
 from tests.features.marketplace.shoppers import LAMP
 from tests.waiting import WAIT_S
 
@@ -26,16 +28,15 @@ async def arrived(read, *arguments):
     return await poll(attempt, WAIT_S)
 
 
-async def test_of_ten_buyers_through_five_nodes_one_gets_the_last_piece(outcry_cluster, funded):
+async def test_of_ten_buyers_through_five_nodes_one_gets_the_last_piece(outcry_cluster):
     quotes, purchases, refusals = {}, {}, []
 
-    async def fund(trader, token, amount):
-        await sponsor.confirm(await sponsor.pay(token, amount, trader.address))
+    async def authorize(trader):
         await arrived(trader.account, trader.address)
         await trader.confirm(await trader.authorize())
 
     async def prepare(buyer):
-        await fund(buyer, "USD", 30)
+        await authorize(buyer)
         quotes[buyer] = await arrived(buyer.marketplace.quote, listing)
 
     async def race(buyer):
@@ -46,22 +47,25 @@ async def test_of_ten_buyers_through_five_nodes_one_gets_the_last_piece(outcry_c
             funds = {one.symbol: one.free for one in await buyer.balances()}
             refusals.append((fault.code, funds["USD"]))
 
-    deposits = ("XOM", "100"), ("USD", "300")
-    async with funded(2, deposits=deposits) as sponsor, AsyncExitStack() as stack:
+    async with AsyncExitStack() as stack:
         urls = [
             outcry_cluster.node(name).api for name in ["g0", *["v0", "v1", "v2", "v3", "v4"] * 2]
         ]
         seller, *buyers = [
             await stack.enter_async_context(Trader.connect(url, Wallet.create())) for url in urls
         ]
-        await fund(seller, "XOM", 100)
+        for symbol, units, traders in ("USD", 30 * USD, buyers), ("XOM", 100 * XOM, [seller]):
+            token, _ = seller.known_tokens.find(symbol)
+            deposits = [(one.address, units) for one in traders]
+            fund(outcry_cluster.state.evm, seller.genesis, token, deposits)
+        await authorize(seller)
         listing = await seller.marketplace.publish(replace(LAMP, variants=[DraftVariant("", 20)]))
         for work in prepare, race:
             async with trio.open_nursery() as nursery:
                 for buyer in buyers:
                     nursery.start_soon(work, buyer)
         [(winner, number)] = purchases.items()
-        assert refusals == [("E364", 30 * 10**6)] * 9
+        assert refusals == [("E364", 30 * USD)] * 9
         assert (
             await arrived(seller.marketplace.order_note, number)
         ).address == winner.wallet.address

@@ -83,7 +83,7 @@ def test_a_dispute_shows_in_balances_and_in_the_tax_export(run, seller, buyer, c
         return [
             (row["type"], row["received"], row["sent"], row["fee"])
             for row in rows
-            if row["reference"]
+            if "listing 1" in (row["reference"] or "")
         ]
 
     arbiter = connect()
