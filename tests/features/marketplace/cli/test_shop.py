@@ -3,12 +3,13 @@
 import csv
 import json
 import shlex
+from contextlib import aclosing
 from pathlib import Path
 
 import pytest
 
 from outcry.cli.chat.terminal.rooms import device_file
-from outcry.features.marketplace.client import DraftShipping, DraftVariant
+from outcry.features.marketplace.client import DraftShipping, DraftVariant, MarketplaceTrader
 from outcry.primitives.text.human_text import harmless
 from tests.features.amm.traders import provide
 from tests.features.marketplace.shoppers import buy, photo, sell, take
@@ -147,3 +148,15 @@ def test_an_older_network_says_that_it_has_no_marketplace(run, seller):
     for line in "search", "sell Lamp --price 9 --token USD", "close 1":
         assert "version 7" in run(seller, line, code=1)
     run(seller, "export", group=())
+
+
+def test_watch_says_when_it_is_your_turn(run, seller, buyer, monkeypatch):
+    changes = MarketplaceTrader._changes
+
+    async def first_only(shop, updates):
+        async with aclosing(changes(shop, updates)) as found:
+            yield await anext(found)
+
+    monkeypatch.setattr(MarketplaceTrader, "_changes", first_only)
+    buy(buyer, sell(seller))
+    assert "your turn     outcry shop accept 1" in run(seller, "watch")
