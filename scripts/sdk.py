@@ -302,7 +302,8 @@ def _call(method: Method, given: str) -> str:
     prefix = "await " if isinstance(method.node, ast.AsyncFunctionDef) else ""
     if manager:
         prefix = "async with " if manager[1] else "with "
-    name = ".".join(filter(None, [NAMESPACES.get(method.owner), method.name]))
+    namespaces = (name for kind, name in NAMESPACES.items() if issubclass(kind, method.owner))
+    name = ".".join(filter(None, [next(namespaces, ""), method.name]))
     name = name.removesuffix(".__call__")
     return name if "property" in method.marks else f"{prefix}{name}({given})"
 
