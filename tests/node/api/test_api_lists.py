@@ -158,6 +158,7 @@ BOUNDS = [
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]
 FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
+    IceServers.servers IceServer.urls
     RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties
     ShopView.listings PurchaseView.reviews PurchasePartyView.steps"""
 """Their length follows from the program, or from the node's settings."""
