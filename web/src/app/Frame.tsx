@@ -1,12 +1,12 @@
 // What is around every page: the top bar and the notices.
 
 import { AccountButton } from "../account/AccountButton.tsx";
+import { wallet } from "../account/session.ts";
 import { ProofDialog } from "../trust/ProofButton.tsx";
 import { SecondOpinion } from "../trust/SecondOpinion.tsx";
 import { Guarded } from "../ui/Guarded.tsx";
 import { lazy } from "../ui/lazy.tsx";
 import { Written } from "../ui/Written.tsx";
-import { wallet } from "../account/session.ts";
 import { ShopCount } from "./Counts.tsx";
 import { chosenTheme, theme } from "./display.ts";
 import { Nodes } from "./Nodes.tsx";

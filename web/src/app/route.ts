@@ -7,7 +7,15 @@ import { notify } from "./notices.ts";
 import { remembered } from "./remembered.ts";
 import { t } from "./texts.ts";
 
-export const PAGES = ["trade", "swap", "liquidity", "portfolio", "loans", "shop", "network"] as const;
+export const PAGES = [
+  "trade",
+  "swap",
+  "liquidity",
+  "portfolio",
+  "loans",
+  "shop",
+  "network",
+] as const;
 export type Page = (typeof PAGES)[number];
 
 const SYMBOL_CHARACTERS_MAX = 40;

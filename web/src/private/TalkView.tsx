@@ -47,9 +47,11 @@ export function TalkView({ rooms, id, onBack }: Props) {
   return (
     <>
       <div class="chat-bar">
-        {onBack && (<button type="button" class="quiet" aria-label={t("private.back")} onClick={onBack}>
-          <Icon name="back" />
-        </button>)}
+        {onBack && (
+          <button type="button" class="quiet" aria-label={t("private.back")} onClick={onBack}>
+            <Icon name="back" />
+          </button>
+        )}
         <h3 class="private-title">
           <Written text={room.name} />
         </h3>

@@ -92,7 +92,9 @@ function Categories({ counts }: { counts: ShopView["listings"] }) {
 function FilterPanel() {
   const { token } = filters.value;
   const orders = ["newest", ...(token ? PRICE_ORDERS : [])] as const;
-  const ratings = ["4", "3", "2"].map((count) => [count, t("shop.stars.least", { count })] as const);
+  const ratings = ["4", "3", "2"].map(
+    (count) => [count, t("shop.stars.least", { count })] as const,
+  );
   return (
     <div class="stack">
       <Filter name="order" options={orders.map((one) => [one, t(`shop.order.${one}`)])} />

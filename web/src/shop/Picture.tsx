@@ -16,7 +16,8 @@ interface Props {
 
 export function Picture({ bundle, index = 0, cid, label = "" }: Props) {
   const [frame, wasSeen] = useSeen();
-  const load = async () => wasSeen && bundle && dataUrl(await fetchBundledFile(api, bundle, index, cid));
+  const load = async () =>
+    wasSeen && bundle && dataUrl(await fetchBundledFile(api, bundle, index, cid));
   const { value, error } = useLoaded(load, [wasSeen, bundle, index]);
   return (
     <div ref={frame} class="shop-picture">

@@ -36,4 +36,5 @@ FIGURES = [
     f"files of up to {constant('protocol/src/chat/files.ts', 'FILE_BYTES_MAX') // 10**6} MB",
     f"up to {constant('src/chat/room.ts', 'KEPT_MESSAGES_MAX'):,} messages of a room",
     f"up to {WITHDRAWALS_ITEMS_MAX} withdrawals",
+    f"at most {constant('protocol/src/shop/pictures.ts', 'PICTURE_PIXELS_MAX') // 10**6} million",
 ]

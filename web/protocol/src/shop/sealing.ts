@@ -1,10 +1,10 @@
 // A sealed bundle: a sealed box of a fresh key, then the bundle encrypted with that key.
 
 import type { Api } from "../api.ts";
+import { unhex } from "../codec.ts";
 import type { Network } from "../network.ts";
 import { Seals } from "../validators/seals.ts";
 import type { ListingView } from "../views.ts";
-import { unhex } from "../codec.ts";
 import type { ShopKey } from "./keys.ts";
 
 const BOX_BYTES = 80;
@@ -40,7 +40,9 @@ export async function reviewBoxes(api: Api, network: Network, key: ShopKey, revi
     Seals.of(api, network).validators(),
     api.get<ListingView>("/v1/validators"),
   ]);
-  const partial = in_force.find(({ operator }) => operator.toLowerCase() === reviewed.toLowerCase());
+  const partial = in_force.find(
+    ({ operator }) => operator.toLowerCase() === reviewed.toLowerCase(),
+  );
   return members
     .filter(({ place }) => place !== partial?.place)
     .sort((one, other) => other.power - one.power)

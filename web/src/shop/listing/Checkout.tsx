@@ -42,7 +42,9 @@ export function Checkout({ item }: { item: Item }) {
               </p>
             </div>
           </div>
-          {earlier && <p class="warning">{t("shop.pay.again", { day: dayText(earlier.paid_ms) })}</p>}
+          {earlier && (
+            <p class="warning">{t("shop.pay.again", { day: dayText(earlier.paid_ms) })}</p>
+          )}
           <OrderForm item={item} after={Number(earlier?.number ?? 0)} />
         </>
       )}
@@ -67,7 +69,10 @@ function OrderForm({ item, after }: { item: Item; after: number }) {
   };
   const facts = [
     { name: t("shop.subtotal"), value: priceText(subtotal, view.token) },
-    { name: t("shop.shipping"), value: total > subtotal && priceText(total - subtotal, view.token) },
+    {
+      name: t("shop.shipping"),
+      value: total > subtotal && priceText(total - subtotal, view.token),
+    },
     { name: t("shop.total"), value: priceText(total, view.token), tone: "shop-price" },
     { name: t("shop.pay.expected"), value: quote && moneyNeeded(quote.given, token) },
   ];
@@ -78,12 +83,16 @@ function OrderForm({ item, after }: { item: Item; after: number }) {
           ? t("shop.pay.most", { sum: moneyNeeded(conversion.give, token) })
           : t("shop.pay", { sum: priceText(total, view.token) })
       }
-      submission={converts && !quote ? null : { spending, impactPpm: impactPpm(quote?.legs ?? []), work }}
+      submission={
+        converts && !quote ? null : { spending, impactPpm: impactPpm(quote?.legs ?? []), work }
+      }
       isStale={isStale}
       hasSlippage={converts}
     >
       {view.shipping.length > 0 && <ShippingMenu item={item} chosen={shipping} />}
-      {view.kind === "goods" && <RemarkField label={t("shop.address.label")} text={address} required />}
+      {view.kind === "goods" && (
+        <RemarkField label={t("shop.address.label")} text={address} required />
+      )}
       <RemarkField label={t("shop.message.label")} text={message} rows={1} />
       <ArbiterMenu named={view.arbiters} chosen={arbiter} />
       <TokenMenu priced={view.token} chosen={symbol} />
@@ -109,10 +118,19 @@ function useQuote(from: Token, to: Token, units: bigint) {
   return { quote, isStale: error !== undefined };
 }
 
-function ShippingMenu({ item: { view, document }, chosen }: { item: Item; chosen: Signal<number> }) {
+function ShippingMenu({
+  item: { view, document },
+  chosen,
+}: {
+  item: Item;
+  chosen: Signal<number>;
+}) {
   const countries = document.shipping[chosen.value]?.countries.map(countryText).join(", ");
   const options = view.shipping.map(
-    (units, at): Option<number> => [at, `${priceText(units, view.token)}: ${document.shipping[at]?.name ?? at + 1}`],
+    (units, at): Option<number> => [
+      at,
+      `${priceText(units, view.token)}: ${document.shipping[at]?.name ?? at + 1}`,
+    ],
   );
   return (
     <>
@@ -124,16 +142,28 @@ function ShippingMenu({ item: { view, document }, chosen }: { item: Item; chosen
 
 function ArbiterMenu({ named, chosen }: { named: ArbiterView[]; chosen: Signal<string> }) {
   const others = named.filter(({ address }) => address.toLowerCase() !== account.value);
-  const options = others.map((one): Option<string> => [
-    one.address,
-    t("shop.arbiter.named", { name: memberText(one), fee: rateText(Number(one.fee_ppm)) }),
-  ]);
-  const { rulings = 0, missed = 0, languages } = others.find((one) => one.address === chosen.value) ?? {};
+  const options = others.map(
+    (one): Option<string> => [
+      one.address,
+      t("shop.arbiter.named", { name: memberText(one), fee: rateText(Number(one.fee_ppm)) }),
+    ],
+  );
+  const {
+    rulings = 0,
+    missed = 0,
+    languages,
+  } = others.find((one) => one.address === chosen.value) ?? {};
   return (
     <>
-      <Menu label={t("shop.arbiter")} options={[["", t("shop.arbiter.drawn")], ...options]} {...bound(chosen)} />
+      <Menu
+        label={t("shop.arbiter")}
+        options={[["", t("shop.arbiter.drawn")], ...options]}
+        {...bound(chosen)}
+      />
       {languages && (
-        <p class="report-note">{t("shop.arbiter.record", { rulings, missed, languages: languages.join(", ") })}</p>
+        <p class="report-note">
+          {t("shop.arbiter.record", { rulings, missed, languages: languages.join(", ") })}
+        </p>
       )}
     </>
   );
@@ -142,9 +172,11 @@ function ArbiterMenu({ named, chosen }: { named: ArbiterView[]; chosen: Signal<s
 function TokenMenu({ priced, chosen }: { priced: string; chosen: Signal<string> }) {
   const options = network.tokens
     .filter(({ id, symbol }) => [priced, chosen.value].includes(symbol) || spendableUnits(id) > 0n)
-    .map((token): Option<string> => [
-      token.symbol,
-      t("shop.pay.token", { token: token.symbol, sum: money(spendableUnits(token.id), token) }),
-    ]);
+    .map(
+      (token): Option<string> => [
+        token.symbol,
+        t("shop.pay.token", { token: token.symbol, sum: money(spendableUnits(token.id), token) }),
+      ],
+    );
   return <Menu label={t("shop.pay.with")} options={options} {...bound(chosen)} />;
 }

@@ -19,7 +19,9 @@ export function useLacksClaim(required: ClaimRequirementView | null): boolean {
   if (!required || !found) return false;
   return !found.claims.some(
     ({ age, country, issuer }) =>
-      age >= required.age && allows(required.countries, country) && allows(required.issuers, issuer),
+      age >= required.age &&
+      allows(required.countries, country) &&
+      allows(required.issuers, issuer),
   );
 }
 

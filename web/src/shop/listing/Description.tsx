@@ -22,7 +22,11 @@ interface Props {
 export function Gallery({ bundle, document }: Props) {
   const shown = useSignal(0);
   const { pictures, thumbnail } = document;
-  const source = (at: number) => ({ bundle, index: at + (thumbnail ? 1 : 0), cid: pictures[at]?.cid });
+  const source = (at: number) => ({
+    bundle,
+    index: at + (thumbnail ? 1 : 0),
+    cid: pictures[at]?.cid,
+  });
   const label = (at: number) => t("shop.picture", { number: at + 1, count: pictures.length });
   if (pictures.length === 0) return null;
   return (
@@ -66,11 +70,14 @@ export function Description({ bundle, document }: Props) {
         <Download key={file.cid} file={file} read={() => read(file)} />
       ))}
       <p class="row shop-tags">
-        {document.tags.map((words) => words.trim() && (
-          <a key={words} href={searchLink({ words })}>
-            <Written text={words} />
-          </a>
-        ))}
+        {document.tags.map(
+          (words) =>
+            words.trim() && (
+              <a key={words} href={searchLink({ words })}>
+                <Written text={words} />
+              </a>
+            ),
+        )}
       </p>
     </>
   );

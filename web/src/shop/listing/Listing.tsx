@@ -2,10 +2,10 @@
 
 import { queries, type ShopListingView } from "@outcry/protocol";
 import { checkedListing, type ListingDocument } from "@outcry/protocol/shop";
-import { api } from "../../app/connection.ts";
 import { useLayoutEffect, useMemo } from "preact/hooks";
-import { Room } from "../../chat/room.ts";
+import { api } from "../../app/connection.ts";
 import { RoomContent } from "../../chat/PublicRoom.tsx";
+import { Room } from "../../chat/room.ts";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
 import { Card } from "../../ui/Report.tsx";
 import { Written } from "../../ui/Written.tsx";

@@ -26,7 +26,10 @@ export function Offer({ view, document }: Listed) {
   const chosen = useSignal(view.variants.find(({ stock }) => stock)?.id);
   const typed = useSignal("1");
   const item = useSignal<Item | null>(null);
-  const variant = Math.max(0, view.variants.findIndex(({ id }) => id === chosen.value));
+  const variant = Math.max(
+    0,
+    view.variants.findIndex(({ id }) => id === chosen.value),
+  );
   const { price = 0, stock = 0 } = view.variants[variant] ?? {};
   const quantity = /^\s*\d+\s*$/.test(typed.value) ? Number(typed.value) : 0;
   const isInStock = quantity >= 1 && quantity <= Number(stock);
@@ -56,7 +59,9 @@ export function Offer({ view, document }: Listed) {
       />
       {view.requirement && <Requirement {...view.requirement} />}
       {view.delisting_ppm !== 0 && (
-        <p class="warning">{t("shop.delisting", { share: percent(Number(view.delisting_ppm), 0) })}</p>
+        <p class="warning">
+          {t("shop.delisting", { share: percent(Number(view.delisting_ppm), 0) })}
+        </p>
       )}
       {obstacle && <p class="warning">{obstacle}</p>}
       <button type="button" class="primary" disabled={!isInStock || !!obstacle} onClick={begin}>
@@ -84,14 +89,19 @@ function useObstacle({ number, state, seller, requirement }: Listed["view"]): st
 function Terms({ view }: Pick<Listed, "view">) {
   const cheapest = view.shipping.toSorted((one, other) => Number(one) - Number(other)).slice(0, 1);
   const facts = [
-    ...cheapest.map((units) => ({ name: t("shop.shipping.from"), value: priceText(units, view.token) })),
+    ...cheapest.map((units) => ({
+      name: t("shop.shipping.from"),
+      value: priceText(units, view.token),
+    })),
     { name: t("shop.handling"), value: view.handling_days },
     { name: t("shop.expires"), value: dayText(view.expires_ms) },
   ];
   return (
     <>
       <Facts facts={facts} />
-      <p class="shop-callout">{t(view.kind === "digital" ? "shop.escrow.digital" : "shop.escrow")}</p>
+      <p class="shop-callout">
+        {t(view.kind === "digital" ? "shop.escrow.digital" : "shop.escrow")}
+      </p>
     </>
   );
 }

@@ -1,6 +1,15 @@
 // Pays for an item. That can move money to anybody, so the wallet authorizes a key for it alone.
 
-import { type Action, addressBytes, type Conversion, encoders, Refused, SCOPE, type Trader, type Units } from "@outcry/protocol";
+import {
+  type Action,
+  addressBytes,
+  type Conversion,
+  encoders,
+  Refused,
+  SCOPE,
+  type Trader,
+  type Units,
+} from "@outcry/protocol";
 import { cidBytes } from "@outcry/protocol/chat";
 import { type FileToLease, packBundle, sealBundle } from "@outcry/protocol/shop";
 import { presentOwner, withdrawingTrader } from "../../account/owner.ts";
@@ -78,7 +87,9 @@ async function submitOnce(payer: Trader, action: Action, listing: Units, after: 
   };
   remember("");
   try {
-    const { code, rejections, message, next } = await payer.outcome(await payer.submit([action], remember));
+    const { code, rejections, message, next } = await payer.outcome(
+      await payer.submit([action], remember),
+    );
     const refusal = code || rejections[0]?.[1];
     if (refusal) throw new Refused(refusal, message, next);
   } catch (error) {

@@ -1,6 +1,12 @@
 // A payment is stored before it is sent. Until its outcome is known, no tab pays for that listing.
 
-import { type EnvelopeView, type PurchaseView, queries, type Status, type Units } from "@outcry/protocol";
+import {
+  type EnvelopeView,
+  type PurchaseView,
+  queries,
+  type Status,
+  type Units,
+} from "@outcry/protocol";
 import { address } from "../../account/session.ts";
 import { api, network } from "../../app/connection.ts";
 import { notify } from "../../app/notices.ts";

@@ -19,7 +19,11 @@ export function OrderAddress({ cid }: { cid: string }) {
         const { address, message } = readOrderNote(document);
         return (
           <>
-            {address ? <Copyable text={address} what={t("shop.address")} /> : <p class="muted">{t("shop.address.none")}</p>}
+            {address ? (
+              <Copyable text={address} what={t("shop.address")} />
+            ) : (
+              <p class="muted">{t("shop.address.none")}</p>
+            )}
             {message && (
               <blockquote class="shop-text">
                 <Written text={message} />

@@ -26,7 +26,11 @@ const PAYMENTS = ["refunded", "proceeds", "commission", "arbiter_fee"] as const;
 
 export function Purchase({ number }: { number: string }) {
   const read = () => queries.marketplace.purchase(api, { number }).catch(failInOwnWords);
-  return <Loaded from={useLoaded(read, [number], REFRESH)}>{(found) => <Details purchase={found} />}</Loaded>;
+  return (
+    <Loaded from={useLoaded(read, [number], REFRESH)}>
+      {(found) => <Details purchase={found} />}
+    </Loaded>
+  );
 }
 
 function Details({ purchase }: { purchase: PurchaseView }) {

@@ -44,8 +44,12 @@ export function PurchaseList({ as: role }: { as: Role }) {
             {purchases.map((one) => (
               <Row key={one.number} purchase={one} as={role} />
             ))}
-            {purchases.length === 0 && <p class="card empty">{t(`shop.list.none.${only === "all" ? role : only}`)}</p>}
-            {next === null && forgotten !== 0 && <p class="report-note">{t("shop.list.forgotten", { forgotten })}</p>}
+            {purchases.length === 0 && (
+              <p class="card empty">{t(`shop.list.none.${only === "all" ? role : only}`)}</p>
+            )}
+            {next === null && forgotten !== 0 && (
+              <p class="report-note">{t("shop.list.forgotten", { forgotten })}</p>
+            )}
           </>
         )}
       </Paged>
@@ -61,7 +65,9 @@ function Row({ purchase, as }: { purchase: PurchaseView; as: Role }) {
       <p class="row">
         <span class="badge">{t(`shop.state.${purchase.state}`)}</span>
         {party?.has_turn && (
-          <span class="badge shop-marked">{t("shop.turn.until", { time: deadlineText(purchase.deadline_ms) })}</span>
+          <span class="badge shop-marked">
+            {t("shop.turn.until", { time: deadlineText(purchase.deadline_ms) })}
+          </span>
         )}
         {party?.steps.includes("review") && <span class="badge">{t("shop.step.review")}</span>}
       </p>

@@ -12,7 +12,14 @@ import { TalkView } from "../../private/TalkView.tsx";
 import { useLoaded } from "../../ui/loading.tsx";
 import { ActionForm } from "../controls.tsx";
 import { t } from "../texts.ts";
-import { foundGroup, gatherParties, groupsOf, invitationsOf, isFounding, missingIn } from "./groups.ts";
+import {
+  foundGroup,
+  gatherParties,
+  groupsOf,
+  invitationsOf,
+  isFounding,
+  missingIn,
+} from "./groups.ts";
 import { partiesOf } from "./roles.ts";
 
 const RETRY_MS = 15_000; // a party without a key that may chat is invited again so often
@@ -27,7 +34,9 @@ function OpenRoom({ now, purchase }: { now: OpenRooms; purchase: PurchaseView })
   const groups = groupsOf(now, purchase);
   const [invitation] = invitationsOf(now, purchase);
   const gather = () => gatherParties({ ...now, ...now.messenger.overview() }, purchase);
-  const { error } = useLoaded(gather, [invitation, `${partiesOf(purchase)}`], { everyMs: RETRY_MS });
+  const { error } = useLoaded(gather, [invitation, `${partiesOf(purchase)}`], {
+    everyMs: RETRY_MS,
+  });
   const usable =
     groups.find((group) => missingIn(group, purchase).length === 0) ??
     groups.find(({ owner }) => owner === now.messenger.account);
@@ -58,7 +67,11 @@ function Merged({ now, groups, spoken }: { now: OpenRooms; groups: Talk[]; spoke
   return (
     <div class="shop-room">
       <div class="chat-room private">
-        <TalkView key={spoken.id} rooms={{ ...now, talks: [{ ...spoken, messages }] }} id={spoken.id} />
+        <TalkView
+          key={spoken.id}
+          rooms={{ ...now, talks: [{ ...spoken, messages }] }}
+          id={spoken.id}
+        />
       </div>
     </div>
   );

@@ -29,9 +29,13 @@ export function Status({ purchase }: { purchase: PurchaseView }) {
       beside={has_turn && <span class="badge shop-marked">{t("shop.only.turn")}</span>}
     >
       <Course state={state} />
-      {sums.map(([key, units]) => units !== null && <strong key={key}>{t(key, { sum: priceText(units, token) })}</strong>)}
+      {sums.map(
+        ([key, units]) =>
+          units !== null && <strong key={key}>{t(key, { sum: priceText(units, token) })}</strong>,
+      )}
       <p class="shop-callout">
-        {t(outlookOf(purchase), { time })} {steps.includes("review") && t("shop.review.until", { time })}
+        {t(outlookOf(purchase), { time })}{" "}
+        {steps.includes("review") && t("shop.review.until", { time })}
       </p>
       <StepButtons purchase={purchase} offered={steps} />
     </Card>
@@ -62,7 +66,8 @@ function Course({ state }: Pick<PurchaseView, "state">) {
 function StepButtons({ purchase, offered }: { purchase: PurchaseView; offered: string[] }) {
   const [begun, begin] = useState<StepName | null>(null);
   const steps = (Object.keys(FORMS) as StepName[]).filter((step) => offered.includes(step));
-  const leads = (step: StepName) => step === "confirm" ? purchase.state === "shipped" : LEADING.includes(step);
+  const leads = (step: StepName) =>
+    step === "confirm" ? purchase.state === "shipped" : LEADING.includes(step);
   // A form can end after its step has closed it, and the next was opened.
   const close = () => begin((shown) => (shown === begun ? null : shown));
   const Form = begun && steps.includes(begun) && FORMS[begun];
@@ -70,7 +75,12 @@ function StepButtons({ purchase, offered }: { purchase: PurchaseView; offered: s
   return (
     <div class="row shop-steps">
       {steps.map((step) => (
-        <button key={step} type="button" class={leads(step) ? "primary" : ""} onClick={() => begin(step)}>
+        <button
+          key={step}
+          type="button"
+          class={leads(step) ? "primary" : ""}
+          onClick={() => begin(step)}
+        >
           {t(`shop.step.${step}`)}
         </button>
       ))}

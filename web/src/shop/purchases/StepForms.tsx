@@ -1,6 +1,12 @@
 // A form for each step of a purchase, which says what the step does before it is taken.
 
-import { type Action, encoders, formatUnits, type PurchaseView, parseUnits } from "@outcry/protocol";
+import {
+  type Action,
+  encoders,
+  formatUnits,
+  type PurchaseView,
+  parseUnits,
+} from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { Problem, useAttempt } from "../../account/attempt.tsx";
@@ -17,7 +23,19 @@ import { deliveryFee, shipping } from "./delivering.ts";
 import { answering, opening, reviewing } from "./reviewing.ts";
 import { ownRole } from "./roles.ts";
 
-export type StepName = "accept" | "ship" | "cancel" | "confirm" | "rule" | "appeal" | "dispute" | "refund" | "split" | "review" | "open_review" | "answer";
+export type StepName =
+  | "accept"
+  | "ship"
+  | "cancel"
+  | "confirm"
+  | "rule"
+  | "appeal"
+  | "dispute"
+  | "refund"
+  | "split"
+  | "review"
+  | "open_review"
+  | "answer";
 
 interface Props {
   purchase: PurchaseView;
@@ -51,8 +69,12 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
   return (
     <ActionForm verb={t(`shop.step.${step}`)} work={work} onDone={onDone}>
       <p>{t(`shop.step.${step}.about`, { held, deposit: priceText(appeal_deposit, token) })}</p>
-      {step === "confirm" && ["paid", "accepted"].includes(state) && <p class="warning">{t("shop.step.confirm.early")}</p>}
-      {step === "rule" && purchase.is_last_hearing && <p class="warning">{t("shop.step.rule.final")}</p>}
+      {step === "confirm" && ["paid", "accepted"].includes(state) && (
+        <p class="warning">{t("shop.step.confirm.early")}</p>
+      )}
+      {step === "rule" && purchase.is_last_hearing && (
+        <p class="warning">{t("shop.step.rule.final")}</p>
+      )}
       {children}
     </ActionForm>
   );
@@ -117,13 +139,19 @@ function ShipForm(props: Props) {
       <RemarkField label={t("shop.delivery.message")} text={message} />
       <label class="shop-field">
         <span>{t("shop.delivery.files")}</span>
-        <input type="file" multiple onChange={(event) => (goods.value = [...(event.currentTarget.files ?? [])])} />
+        <input
+          type="file"
+          multiple
+          onChange={(event) => (goods.value = [...(event.currentTarget.files ?? [])])}
+        />
       </label>
       {props.purchase.kind === "digital" && goods.value.length === 0 && !message.value && (
         <p class="warning">{t("shop.delivery.empty")}</p>
       )}
       {goods.value.length > 0 && (
-        <Loaded from={fee}>{({ text }) => <p class="report-note">{t("shop.delivery.fee", { sum: text })}</p>}</Loaded>
+        <Loaded from={fee}>
+          {({ text }) => <p class="report-note">{t("shop.delivery.fee", { sum: text })}</p>}
+        </Loaded>
       )}
     </StepForm>
   );

@@ -2,7 +2,16 @@
 
 import { type Action, encoders, type PurchaseView } from "@outcry/protocol";
 import { getFile } from "@outcry/protocol/chat";
-import { describeFile, DOCUMENT_BYTES_MAX, openBundle, packBundle, readOrderNote, type ShopKey, sealBundle, unpackBundle } from "@outcry/protocol/shop";
+import {
+  DOCUMENT_BYTES_MAX,
+  describeFile,
+  openBundle,
+  packBundle,
+  readOrderNote,
+  type ShopKey,
+  sealBundle,
+  unpackBundle,
+} from "@outcry/protocol/shop";
 import { api } from "../../app/connection.ts";
 import { moneyNeeded } from "../../orders/wording.ts";
 import { unlockShopKey } from "../key.ts";
@@ -35,8 +44,16 @@ export async function shipping(
   fee: bigint,
 ): Promise<Action> {
   if (!note || (!message && !files.length)) return encoders.shipPurchase(BigInt(number), null, 0);
-  if (files.length > GOODS_MAX) throw new RangeError(t("shop.delivery.tooMany", { count: GOODS_MAX }));
+  if (files.length > GOODS_MAX)
+    throw new RangeError(t("shop.delivery.tooMany", { count: GOODS_MAX }));
   const { buyer_key } = readOrderNote((await fetchSealed(note, await unlockShopKey())).document);
-  const { content } = packBundle({ message, goods: await Promise.all(files.map(describeFile)) }, files);
-  return encoders.shipPurchase(BigInt(number), await store(await sealBundle(content, buyer_key)), fee);
+  const { content } = packBundle(
+    { message, goods: await Promise.all(files.map(describeFile)) },
+    files,
+  );
+  return encoders.shipPurchase(
+    BigInt(number),
+    await store(await sealBundle(content, buyer_key)),
+    fee,
+  );
 }

@@ -1,8 +1,8 @@
 // A purchase's private room is the groups that its parties have founded under its name.
 
 import type { PurchaseView } from "@outcry/protocol";
-import type { Talk } from "@outcry/protocol/private";
 import { pause } from "@outcry/protocol";
+import type { Talk } from "@outcry/protocol/private";
 import { signal } from "@preact/signals";
 import { type OpenRooms, rooms } from "../../private/rooms.ts";
 import { t } from "../texts.ts";
@@ -34,7 +34,8 @@ export async function foundGroup(purchase: PurchaseView, texts: string[] = []): 
     const id = await messenger.found(nameOf(purchase));
     const others = partiesOf(purchase).filter((party) => party !== messenger.account);
     await Promise.all(others.map((party) => messenger.invite(id, party)));
-    for (const text of texts) if (text) await messenger.say(id, { type: "say", text, answers: null });
+    for (const text of texts)
+      if (text) await messenger.say(id, { type: "say", text, answers: null });
   } finally {
     isFounding.value = false;
   }

@@ -1,7 +1,13 @@
 // The actions that seal, publish and answer a review.
 
 import { type Action, encoders, type PurchaseView } from "@outcry/protocol";
-import { packBundle, reviewBoxes, reviewCommitment, reviewKey, sealBundle } from "@outcry/protocol/shop";
+import {
+  packBundle,
+  reviewBoxes,
+  reviewCommitment,
+  reviewKey,
+  sealBundle,
+} from "@outcry/protocol/shop";
 import { api, network } from "../../app/connection.ts";
 import { unlockShopKey } from "../key.ts";
 import { presentTrader, store } from "../sending.ts";
