@@ -21,7 +21,7 @@ export function tokenOf(symbol: string): Token {
 export function priceText(units: Units | bigint, symbol: string): string {
   const { decimals } = tokenOf(symbol);
   const [whole, part = ""] = amount(units, decimals).split(".");
-  return `${whole}.${part.padEnd(PLACES_MIN, "0")} ${symbol}`;
+  return `${whole}.${part.padEnd(PLACES_MIN, "0")}\u00a0${symbol}`;
 }
 
 export function dayText(timeMs: Units): string {

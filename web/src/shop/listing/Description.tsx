@@ -73,7 +73,7 @@ export function Description({ bundle, document }: Props) {
         {document.tags.map(
           (words) =>
             words.trim() && (
-              <a key={words} href={searchLink({ words })}>
+              <a key={words} class="shop-tag" href={searchLink({ words })}>
                 <Written text={words} />
               </a>
             ),

@@ -55,7 +55,7 @@ function Details({ view, document }: Listed) {
         </div>
         <Card title={t("shop.role.seller")} beside={<MemberLink {...seller} />}>
           <Reputation member={seller} as="seller" />
-          <p class="report-note">{t("shop.score.about")}</p>
+          {seller.as_seller.score !== null && <p class="report-note">{t("shop.score.about")}</p>}
         </Card>
       </div>
       <div class="stack">
@@ -63,9 +63,11 @@ function Details({ view, document }: Listed) {
           <Description bundle={bundle} document={document} />
         </Card>
         <Reviews address={seller.address} listing={number} />
-        <Card title={t("shop.discussion")}>
-          <Discussion name={`listing-${number}`} />
-        </Card>
+        {view.state === "open" && (
+          <Card title={t("shop.discussion")}>
+            <Discussion name={`listing-${number}`} />
+          </Card>
+        )}
       </div>
     </div>
   );

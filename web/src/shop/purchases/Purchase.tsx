@@ -34,11 +34,13 @@ export function Purchase({ number }: { number: string }) {
 }
 
 function Details({ purchase }: { purchase: PurchaseView }) {
-  const { number, note, delivery, reviews } = purchase;
+  const { number, title, note, delivery, reviews } = purchase;
   const role = ownRole(purchase);
   return (
     <>
-      <h1>{t("shop.purchase", { number })}</h1>
+      <h1 class="shop-title">
+        <Written text={title || t("shop.purchase", { number })} />
+      </h1>
       <div class="shop-purchase">
         <div class="stack">
           <Status purchase={purchase} />

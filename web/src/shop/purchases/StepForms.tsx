@@ -65,12 +65,15 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
   const { purchase, step, onDone, compose, children } = props;
   const { number, total, refunded, appeal_deposit, token, state } = purchase;
   const held = priceText(BigInt(total) - BigInt(refunded), token);
+  const isUnshipped = state === "paid" || state === "accepted";
   const work = async () => send([await compose(Number(number))]);
   return (
     <ActionForm verb={t(`shop.step.${step}`)} work={work} onDone={onDone}>
       <p>{t(`shop.step.${step}.about`, { held, deposit: priceText(appeal_deposit, token) })}</p>
-      {step === "confirm" && ["paid", "accepted"].includes(state) && (
-        <p class="warning">{t("shop.step.confirm.early")}</p>
+      {step === "confirm" && state !== "shipped" && (
+        <p class="warning">
+          {t(isUnshipped ? "shop.step.confirm.early" : "shop.step.confirm.disputed")}
+        </p>
       )}
       {step === "rule" && purchase.is_last_hearing && (
         <p class="warning">{t("shop.step.rule.final")}</p>
@@ -109,9 +112,10 @@ function RefundForm({ encode, suggested = "", ...props }: RefundProps) {
 }
 
 function SplitForm(props: Props) {
-  const { buyer, seller, token, number } = props.purchase;
+  const { buyer, seller, token, number, ruling } = props.purchase;
   const [own, other] = ownRole(props.purchase) === "buyer" ? [buyer, seller] : [seller, buyer];
-  const suggested = other.offer === null ? "" : formatUnits(other.offer, tokenOf(token).decimals);
+  const refund = other.offer ?? ruling;
+  const suggested = refund === null ? "" : formatUnits(refund, tokenOf(token).decimals);
   const { problem, run } = useAttempt();
   const retract = () => send([encoders.proposeSplit(Number(number), null)]).then(props.onDone);
   return (

@@ -4,7 +4,7 @@ import { type EventFields, eventsOf, type PurchaseView, queries } from "@outcry/
 import { signal } from "@preact/signals";
 import { address, onAccount, wallet } from "../../account/session.ts";
 import { api } from "../../app/connection.ts";
-import { notify } from "../../app/notices.ts";
+import { notify, retract } from "../../app/notices.ts";
 import { refreshAll } from "../sending.ts";
 import { hasText, t } from "../texts.ts";
 import { ownRole, type Role } from "./roles.ts";
@@ -13,6 +13,7 @@ const COUNTED_MAX = 100;
 
 const waiting = signal<PurchaseView[]>([]);
 let newestReading = 0;
+let lastNews = { purchase: 0, text: "" };
 
 /** The count of all roles, or of one. */
 export function TurnCount({ as }: { as?: Role }) {
@@ -57,5 +58,9 @@ async function recount(): Promise<void> {
 function announce({ purchase, state, cause, is_your_turn }: EventFields["purchase_changed"]): void {
   const isOpen = !["released", "refunded", "split"].includes(state);
   const key = [isOpen ? `shop.cause.${cause}` : "", `shop.state.${state}`].find(hasText);
-  if (key) notify(t(is_your_turn ? "shop.news.turn" : "shop.news", { purchase, news: t(key) }));
+  if (!key) return;
+  const text = t(is_your_turn ? "shop.news.turn" : "shop.news", { purchase, news: t(key) });
+  if (lastNews.purchase === purchase) retract(lastNews.text);
+  lastNews = { purchase: Number(purchase), text };
+  notify(text);
 }
