@@ -14,7 +14,7 @@ import io
 import re
 import unicodedata
 from collections import deque
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from difflib import get_close_matches
 from itertools import islice
 from typing import Final, NamedTuple
@@ -92,6 +92,63 @@ def written_name(
     """The head's line, and the name that a `needed` column has there. Errors: `LineRefused`."""
     head = _find_head(_unframed(text), needed, needed, aliases)
     return head.line, head.written[head.places[column]]
+
+
+class Sheet(NamedTuple):
+    """A table of free text: the column that each name in its `head` stands for, and its `rows`."""
+
+    head: dict[str, str]
+    rows: list[Row]
+
+
+def read_sheet(
+    text: str, columns: Mapping[str, Sequence[str]], *, needed: Sequence[str], rows_max: int
+) -> Sheet:
+    """Read a table whose cells may be long, have several lines, or begin with #.
+
+    `columns` come with their aliases. Rows have only the columns of the head, and the numbers that
+    a spreadsheet gives them. Errors: `LineRefused`.
+    """
+    head = _find_head(text, needed, needed, columns)
+    names = _renamed(head.written, list(columns), columns)
+    places = {name: place for place, name in enumerate(names) if name in columns}
+    _check_head(head.line, names, list(places))
+    lines, number = islice(io.StringIO(text), head.line, None), head.line
+    rows: list[Row] = []
+    try:
+        for row in csv.reader(lines, delimiter=head.parting, skipinitialspace=True, strict=True):
+            number += 1
+            cells = [cell.strip() for cell in row]
+            if any(cells[len(names) :]):
+                raise LineRefused(number, f"{len(cells)} cells under a head of {len(names)}")
+            if any(cells):
+                rows.append(
+                    (number, {it: "".join(cells[at : at + 1]) for it, at in places.items()})
+                )
+            if len(rows) > rows_max:
+                raise LineRefused(number, f"there are more than {rows_max} rows")
+    except csv.Error:
+        raise LineRefused(number + 1, "a quote is not closed, or a cell is too long") from None
+    if not rows:
+        raise LineRefused(head.line, "nothing follows the head")
+    return Sheet(dict(zip(head.written, names, strict=True)), rows)
+
+
+def decimal_sign(cells: Iterable[str]) -> str | None:
+    """The sign before decimals, if some of these numbers show it and none shows the other."""
+    signs = {_point_of(_unspaced(cell)) for cell in cells} - {None}
+    return signs.pop() if len(signs) == 1 else None
+
+
+def plain_number(cell: str, sign: str | None) -> str | None:
+    """A number with a point at most, and any other text as it is; None if it can mean two numbers.
+
+    `sign` is the `decimal_sign` of its table.
+    """
+    try:
+        return _plain(0, cell, decimal_sign([cell]) or sign, None)
+    except LineRefused:
+        return None
 
 
 def _unframed(text: str) -> str:
