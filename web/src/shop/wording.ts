@@ -11,7 +11,7 @@ const REGIONS = new Intl.DisplayNames("en", { type: "region" });
 const LETTERS = [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"];
 const NO_COUNTRIES = ["EU", "EZ", "QO", "UN", "XA", "XB", "ZZ"];
 
-export function tokenOf(symbol: string): Token {
+export function tokenOf(symbol: string | number): Token {
   const token = network.token(symbol);
   if (!token) throw new Error(t("shop.newToken"));
   return token;

@@ -13,11 +13,13 @@ import { Card } from "../../ui/Report.tsx";
 import { type Column, Table } from "../../ui/Table.tsx";
 import { Written } from "../../ui/Written.tsx";
 import { shopLink } from "../links.ts";
+import { Picture } from "../Picture.tsx";
 import { REFRESH, send } from "../sending.ts";
+import { priceText, tokenOf } from "../wording.ts";
 import { Check } from "./controls.tsx";
 import { Featuring } from "./Featuring.tsx";
 import { readSales, salesCsv } from "./sheets/sales.ts";
-import { money, type Tariff, tokenOf } from "./tariff.ts";
+import type { Tariff } from "./tariff.ts";
 import { t } from "./texts.ts";
 
 const PAGE_ITEMS = 25;
@@ -40,7 +42,7 @@ export function OwnListings({ seller, tariff }: { seller: string; tariff: Tariff
     { title: t("selling.field.title"), cell: (card) => <Title {...card} /> },
     {
       title: t("selling.price"),
-      cell: (one) => money(one.price, tokenOf(one.token)),
+      cell: (one) => priceText(one.price, one.token),
       kind: "number",
     },
     {
@@ -99,14 +101,15 @@ function button(
   );
 }
 
-function Title({ number, title, is_featured }: ListingCard) {
+function Title({ number, title, bundle, has_thumbnail, is_featured }: ListingCard) {
   return (
-    <span class="selling-title">
-      <a href={shopLink("listing", number)}>
+    <div class="selling-title">
+      <Picture bundle={has_thumbnail ? bundle : null} />
+      <a class="shop-title" href={shopLink("listing", number)}>
         <Written text={title || `#${number}`} />
       </a>
       {is_featured && <span class="badge">{t("selling.featured")}</span>}
-    </span>
+    </div>
   );
 }
 

@@ -3,7 +3,9 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
 import { askToDeposit, balances } from "../../account/session.ts";
+import { network } from "../../app/connection.ts";
 import { bareNumber } from "../../ui/pasted.ts";
+import { Menu } from "../controls.tsx";
 import { LABEL_CHARS_MAX } from "./limits.ts";
 import { drawPicture, SIDES } from "./pictures.ts";
 import { money, type Tariff } from "./tariff.ts";
@@ -57,26 +59,9 @@ export function Entry({ label, onValue, hint, problem, rows, unit, ...given }: E
   );
 }
 
-interface SelectProps<T> extends Bound<T> {
-  options: readonly T[];
-  nameOf?: (option: T) => string;
-}
-
-export function Select<T extends string>(props: SelectProps<T>) {
-  const { label, value, onValue, options, nameOf = String } = props;
-  const id = useId();
-  return (
-    <div class="selling-entry">
-      <label for={id}>{label}</label>
-      <select id={id} value={value} onChange={(event) => onValue(event.currentTarget.value as T)}>
-        {options.map((option) => (
-          <option key={option} value={option}>
-            {nameOf(option)}
-          </option>
-        ))}
-      </select>
-    </div>
-  );
+export function TokenMenu(props: Omit<Bound<string>, "label">) {
+  const options = network.tokens.map(({ symbol }) => [symbol, symbol] as const);
+  return <Menu label={t("selling.token")} options={options} {...props} />;
 }
 
 export function Check({
@@ -135,7 +120,7 @@ export function Remove({ label, onClick }: { label: string; onClick: () => void 
 
 /** Says so if the account lacks some of these units of the stake token. */
 export function Shortfall({ units, tariff: { stake } }: { units: bigint; tariff: Tariff }) {
-  const free = BigInt(balances.value.find(({ token }) => token === stake.symbol)?.free ?? 0);
+  const free = BigInt(balances.value.find(({ token }) => token === stake.id)?.free ?? 0);
   if (free >= units) return null;
   return (
     <p class="row warning">

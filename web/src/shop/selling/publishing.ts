@@ -6,10 +6,11 @@ import * as shop from "@outcry/protocol/shop";
 import { api } from "../../app/connection.ts";
 import { unlockShopKey } from "../key.ts";
 import { presentTrader, send, store } from "../sending.ts";
+import { tokenOf } from "../wording.ts";
 import { costOf, countOf, countriesOf, type Draft, type Origin, tagsOf } from "./draft.ts";
 import { allowance, DAY_MS, STOCK_MAX } from "./limits.ts";
 import { cleanPicture } from "./pictures.ts";
-import { type Tariff, tokenOf } from "./tariff.ts";
+import type { Tariff } from "./tariff.ts";
 import { t } from "./texts.ts";
 
 /** The drafts that were sent. If the answer was lost, a second try must not list one twice. */

@@ -1,9 +1,9 @@
 // What selling costs at present: bonds, service prices, and the bound on a fee that a seller signs.
 
 import { queries, type Status, type Token, type Units } from "@outcry/protocol";
-import { api, network } from "../../app/connection.ts";
+import { api } from "../../app/connection.ts";
 import { amount } from "../../ui/format.ts";
-import { t } from "./texts.ts";
+import { tokenOf } from "../wording.ts";
 
 const SLIPPAGE_PERCENT = 2n; // if a fee rises by more before it is paid: E340
 
@@ -24,12 +24,6 @@ export function feeMax({ stake, token_price }: Tariff, cost: number): bigint {
   const units =
     (BigInt(Math.ceil(cost)) * 10n ** BigInt(stake.decimals)) / BigInt(token_price) + 1n;
   return units + (units * SLIPPAGE_PERCENT) / 100n;
-}
-
-export function tokenOf(idOrSymbol: number | string): Token {
-  const token = network.token(idOrSymbol);
-  if (!token) throw new Error(t("selling.newToken"));
-  return token;
 }
 
 export function money(units: Units | bigint, { decimals, symbol }: Token): string {

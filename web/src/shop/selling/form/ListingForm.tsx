@@ -4,12 +4,13 @@ import { type Signal, signal, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { Problem, useAttempt } from "../../../account/attempt.tsx";
 import { notify } from "../../../app/notices.ts";
-import { capitalised } from "../../../ui/format.ts";
 import { Loaded, useLoaded } from "../../../ui/loading.tsx";
 import { Card } from "../../../ui/Report.tsx";
+import { Menu } from "../../controls.tsx";
 import { shopLink } from "../../links.ts";
+import { categoryText } from "../../wording.ts";
 import { Costs } from "../Costs.tsx";
-import { Check, Entry, Select } from "../controls.tsx";
+import { Check, Entry } from "../controls.tsx";
 import { type Draft, emptyDraft, problemsOf } from "../draft.ts";
 import * as limits from "../limits.ts";
 import { draftOf, publish } from "../publishing.ts";
@@ -96,16 +97,14 @@ function Item({ draft, bind }: Editing) {
         {...bind("description")}
       />
       <div class="selling-fields">
-        <Select
+        <Menu
           label={t("selling.kind")}
-          options={limits.KINDS}
-          nameOf={(kind) => t(`selling.kind.${kind}`)}
+          options={limits.KINDS.map((kind) => [kind, t(`selling.kind.${kind}`)] as const)}
           {...bind("kind")}
         />
-        <Select
+        <Menu
           label={t("selling.category")}
-          options={limits.CATEGORIES}
-          nameOf={capitalised}
+          options={limits.CATEGORIES.map((name) => [name, categoryText(name)] as const)}
           {...bind("category")}
         />
         <Entry label={t("selling.condition")} {...bind("condition")} />

@@ -1,9 +1,8 @@
 // A listing's variants with their prices and stock, and its ways to ship.
 
 import { Problem } from "../../../account/attempt.tsx";
-import { network } from "../../../app/connection.ts";
 import { Card } from "../../../ui/Report.tsx";
-import { Entry, Remove, Select } from "../controls.tsx";
+import { Entry, Remove, TokenMenu } from "../controls.tsx";
 import { NEW_SHIPPING, NEW_VARIANT } from "../draft.ts";
 import { allowance, REMARK_CHARS_MAX, SHIPPING_MAX } from "../limits.ts";
 import { t } from "../texts.ts";
@@ -12,11 +11,10 @@ import type { Editing } from "./editing.ts";
 export function Variants({ draft, problems, bind, bindRow, append, remove }: Editing) {
   const { variants, token } = draft;
   const hasSeveral = variants.length > 1;
-  const symbols = network.tokens.map(({ symbol }) => symbol);
   return (
     <Card title={t("selling.offer")}>
       <div class="selling-fields">
-        <Select label={t("selling.token")} options={symbols} {...bind("token")} />
+        <TokenMenu {...bind("token")} />
       </div>
       {variants.map(({ name }, at) => (
         <fieldset key={at} class="selling-row" aria-label={t("selling.variant", { place: at + 1 })}>

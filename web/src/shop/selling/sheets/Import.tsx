@@ -3,15 +3,15 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Problem, useAttempt } from "../../../account/attempt.tsx";
-import { network } from "../../../app/connection.ts";
 import { explain, notify } from "../../../app/notices.ts";
 import { download } from "../../../ui/download.ts";
 import { useLoaded } from "../../../ui/loading.tsx";
 import { Card } from "../../../ui/Report.tsx";
 import { Written } from "../../../ui/Written.tsx";
+import { Menu } from "../../controls.tsx";
 import { shopLink } from "../../links.ts";
 import { Costs } from "../Costs.tsx";
-import { Check, Entry, FilePicker, Select } from "../controls.tsx";
+import { Check, Entry, FilePicker, TokenMenu } from "../controls.tsx";
 import { emptyDraft } from "../draft.ts";
 import { allowance } from "../limits.ts";
 import { PICTURE_TYPES } from "../pictures.ts";
@@ -120,11 +120,7 @@ function Source({ file, onFile, options, onOptions }: SourceProps) {
           multiple
           onFiles={(files) => bind("pictures").onValue([...options.pictures, ...files])}
         />
-        <Select
-          label={t("selling.token")}
-          options={network.tokens.map(({ symbol }) => symbol)}
-          {...bind("token")}
-        />
+        <TokenMenu {...bind("token")} />
         <Entry
           label={t("selling.option.price")}
           hint={t("selling.import.shipping")}
@@ -132,10 +128,9 @@ function Source({ file, onFile, options, onOptions }: SourceProps) {
           {...bind("shipping")}
         />
       </div>
-      <Select
+      <Menu
         label={t("selling.import.existing")}
-        options={MODES}
-        nameOf={(mode) => t(`selling.import.existing.${mode}`)}
+        options={MODES.map((mode) => [mode, t(`selling.import.existing.${mode}`)] as const)}
         {...bind("existing")}
       />
       <Check label={t("selling.premium", allowance(true))} {...bind("isPremium")} />

@@ -3,7 +3,7 @@
 import { Problem } from "../../../account/attempt.tsx";
 import { type Column, Table } from "../../../ui/Table.tsx";
 import { Written } from "../../../ui/Written.tsx";
-import { money, tokenOf } from "../tariff.ts";
+import { priceText } from "../../wording.ts";
 import { t } from "../texts.ts";
 import type { ImportItem, ImportPlan } from "./planning.ts";
 import type { Product, RowNote } from "./products.ts";
@@ -64,9 +64,6 @@ function sentence({ row, column, kind, value = "", limit = "" }: RowNote): strin
 
 function lowestPrice({ variants, token }: Product): string {
   const prices = [...variants.values()].map(([price]) => price);
-  const lowest = money(
-    prices.reduce((one, other) => (other < one ? other : one)),
-    tokenOf(token),
-  );
+  const lowest = priceText(prices.sort((one, other) => Number(one - other))[0] ?? 0, token);
   return new Set(prices).size > 1 ? t("selling.from", { price: lowest }) : lowest;
 }

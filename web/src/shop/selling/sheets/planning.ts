@@ -2,11 +2,12 @@
 
 import { formatUnits, type ListingCard, queries } from "@outcry/protocol";
 import { api } from "../../../app/connection.ts";
+import { tokenOf } from "../../wording.ts";
 import { type Draft, emptyDraft, NEW_VARIANT, problemsOf } from "../draft.ts";
 import { allowance } from "../limits.ts";
 import { cleanPicture } from "../pictures.ts";
 import { draftOf } from "../publishing.ts";
-import { type Tariff, tokenOf } from "../tariff.ts";
+import type { Tariff } from "../tariff.ts";
 import { t } from "../texts.ts";
 import { handleOf, type Product, type Products, readProducts } from "./products.ts";
 import { readSales } from "./sales.ts";
