@@ -7,6 +7,7 @@ from outcry.features.marketplace.cli import (
     listing,
     members,
     purchases,
+    sheets,
     steps,
     talking,
 )
@@ -18,5 +19,5 @@ app = App(
     no_args_is_help=True,
 )
 app.add_commands(browsing.app, buying.app, listing.app, purchases.app, steps.app, talking.app)
-app.add_commands(members.app, moderation.app)
+app.add_commands(sheets.app, members.app, moderation.app)
 app.add_typer(members.arbiter_app, name="arbiter")

@@ -13,7 +13,7 @@ from outcry.client.envelopes.submission import Submission
 from outcry.client.wallet import parse_address
 from outcry.exchange.types.network import decode_node_record
 from outcry.features.marketplace.client.buying import BuyingMethods
-from outcry.features.marketplace.client.listing import ListingMethods
+from outcry.features.marketplace.client.sheets.methods import SheetMethods
 from outcry.features.marketplace.client.steps import StepMethods
 from outcry.features.marketplace.lib import bundles, sealing
 from outcry.features.marketplace.lib.faults import DraftInvalid
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from outcry.features.marketplace.client.rooms import PurchaseRoom
 
 
-class MarketplaceTrader(ListingMethods, BuyingMethods, StepMethods):
+class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods):
     """`trader.marketplace`: selling, buying, disputes and reviews."""
 
     @asynccontextmanager

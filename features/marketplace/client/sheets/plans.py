@@ -1,0 +1,90 @@
+"""What an import is asked to do, and the draft that each product becomes."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Literal
+
+from outcry.client import amounts
+from outcry.client.amounts import Amount
+from outcry.exchange.types.genesis import Token
+from outcry.features.marketplace.client.drafts import DraftShipping, DraftVariant, ListingDraft
+from outcry.features.marketplace.client.sheets.products import Product, RowNote
+
+ImportStep = Literal["new", "update", "keep", "sold"]
+
+
+@dataclass(frozen=True, kw_only=True)
+class ImportOptions:
+    """What a file does not say.
+
+    token         that of rows which name none
+    shipping      the price for goods in that token which have no way to ship
+    existing      for products that were listed before: "keep" them, "update" all but their stock,
+                  or "restock" them too
+    pictures      their folder; by default that of the file
+    may_download  whether pictures are fetched from web addresses
+    """
+
+    token: str = "USD"
+    shipping: Amount | None = None
+    existing: Literal["keep", "update", "restock"] = "keep"
+    pictures: str | Path | None = None
+    may_download: bool = False
+    is_premium: bool = False
+
+
+@dataclass
+class ImportItem:
+    """A product with its `step`, and the number of its `listing` once it has one.
+
+    "keep" leaves a listing as it is; "sold" leaves out a product whose listing ended after a sale.
+    """
+
+    product: Product
+    step: ImportStep
+    listing: int | None = None
+    pictures: Sequence[Path] = ()
+    fee_max: int = 0
+
+
+@dataclass(frozen=True)
+class ImportPlan:
+    """A checked file. Its `bond` and `fee_max` are in units of the stake token."""
+
+    options: ImportOptions
+    items: list[ImportItem]
+    drafts: list[str]
+    remarks: list[RowNote]
+    bond: int
+    fee_max: int
+
+
+def draft_for(
+    item: ImportItem, options: ImportOptions, token: Token, old: ListingDraft | None
+) -> ListingDraft:
+    """The draft of a product. All that its rows leave empty stays as in the `old` one."""
+    product, start = item.product, old or ListingDraft("", token.symbol, [])
+    left = {one.name: one.stock for one in start.variants if options.existing != "restock"}
+    variants = [
+        DraftVariant(name, amounts.text(price, token), left.get(name, stock))
+        for name, (price, stock) in product.variants.items()
+    ]
+    shipping = [
+        DraftShipping(name, amounts.text(price, token), countries)
+        for name, (price, countries) in product.shipping.items()
+    ]
+    draft = replace(
+        start,
+        **product.fields,
+        handle=product.handle,
+        token=token.symbol,
+        variants=variants,
+        shipping=shipping or start.shipping,
+        pictures=item.pictures or start.pictures,
+        is_premium=options.is_premium or start.is_premium,
+    )
+    needs_shipping = draft.kind == "goods" and not draft.shipping
+    if needs_shipping and options.shipping is not None and token.symbol == options.token.upper():
+        return replace(draft, shipping=[DraftShipping("Standard", options.shipping)])
+    return draft
