@@ -48,8 +48,10 @@ _TEXT_CHARS_MAX: Final = {
 }
 _STATUSES: Final = ("active", "draft", "archived", "unlisted")
 _SIGNS: Final = {"$": "USD", "US$": "USD", "€": "EUR", "£": "GBP", "¥": "JPY", "₹": "INR"}
-_MONEY = re.compile(r"([^\d.,-]*)(.*\d)([^\d.,-]*)")
+_MONEY = re.compile(r"([^\d.,#=(-]*)(.*\d)([^\d.,-]*)")
+_SUM = re.compile("(grand |sub)?total:?|sum(me)?:?|gesamt:?", re.IGNORECASE)
 _SENTENCES: Final = {
+    "sum": "{value} looks like a row of sums: remove it, or give it a handle",
     "missing": "it is empty: fill it in",
     "long": "it is too long: shorten it to {limit} characters",
     "choice": "{value} is not known: write one of {limit}",
@@ -131,6 +133,8 @@ def read_products(text: str, given: SheetTerms) -> Products:
     groups: dict[str, list[Row]] = {}
     handle = ""
     for row, cells in rows:
+        if not cells.get("handle") and _SUM.fullmatch(cells["title"]):
+            found.problems.append(RowNote(row, "title", "sum", cells["title"]))
         handle = handle_of(cells.get("handle") or cells["title"] or handle)
         groups.setdefault(handle, []).append((row, cells))
     for handle, group in groups.items():

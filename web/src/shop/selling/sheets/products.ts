@@ -38,9 +38,10 @@ const TEXT_CHARS_MAX: Record<string, number> = {
 };
 const STATUSES = ["active", "draft", "archived", "unlisted"];
 const SIGNS: Cells = { $: "USD", US$: "USD", "€": "EUR", "£": "GBP", "¥": "JPY", "₹": "INR" };
-const MONEY = /^([^\p{Nd}.,-]*)(.*\p{Nd})([^\p{Nd}.,-]*)$/u;
+const SUM = /^((grand |sub)?total|sum(me)?|gesamt):?$/i;
+const MONEY = /^([^\p{Nd}.,#=(-]*)(.*\p{Nd})([^\p{Nd}.,-]*)$/u;
 
-type TextKind = "missing" | "long" | "choice" | "differs" | "twice" | "country" | "many";
+type TextKind = "missing" | "long" | "choice" | "differs" | "twice" | "country" | "many" | "sum";
 type NumberKind = "count" | "amount" | "ambiguous" | "currency" | "cheap";
 type RemarkKind = "cut" | "assumed" | "ignored" | "address";
 
@@ -92,6 +93,8 @@ export function readProducts(text: string, given: SheetTerms): Products {
   const groups = new Map<string, Row[]>();
   let handle = "";
   for (const [row, cells] of sheet.rows) {
+    if (!cells.handle && SUM.test(cells.title ?? ""))
+      found.problems.push({ row, column: "title", kind: "sum", value: cells.title });
     handle = handleOf(cells.handle || cells.title || handle);
     if (!groups.has(handle)) groups.set(handle, []);
     groups.get(handle)?.push([row, isShopify ? shopify.ownCells(cells) : cells]);
