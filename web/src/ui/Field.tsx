@@ -60,7 +60,7 @@ export function Field({ label, onValue, unit, suffix, problem, inputRef, ...inpu
 }
 
 /** Says how "1.500" is read, if the browser's language would read it as 1500. */
-function PointWarning({ text }: { text: string }) {
+export function PointWarning({ text }: { text: string }) {
   if (!IS_POINT_FOR_THOUSANDS || !/^[1-9]\d{0,2}\.\d{3}$/.test(text)) return null;
   const values = { small: Number(text).toLocaleString(), large: text.replace(".", "") };
   return <p class="warning">{t("ui.number.point", values)}</p>;

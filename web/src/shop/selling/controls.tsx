@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
 import { askToDeposit, balances } from "../../account/session.ts";
 import { network } from "../../app/connection.ts";
+import { PointWarning } from "../../ui/Field.tsx";
 import { bareNumber } from "../../ui/pasted.ts";
 import { Menu } from "../controls.tsx";
 import { LABEL_CHARS_MAX } from "./limits.ts";
@@ -55,6 +56,7 @@ export function Entry({ label, onValue, hint, problem, rows, unit, ...given }: E
       <p id={`${id}-note`} class={problem ? "problem" : "report-note"}>
         {problem || hint}
       </p>
+      {unit !== undefined && <PointWarning text={given.value.trim()} />}
     </div>
   );
 }

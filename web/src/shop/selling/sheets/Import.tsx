@@ -1,7 +1,8 @@
 // Listings from a CSV file: its problems or a preview first, then one listing after the other.
 
+import { pause } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Problem, useAttempt } from "../../../account/attempt.tsx";
 import { explain, notify } from "../../../app/notices.ts";
 import { download } from "../../../ui/download.ts";
@@ -21,6 +22,8 @@ import { t } from "../texts.ts";
 import { ImportPreview } from "./ImportPreview.tsx";
 import { type ImportOptions, listingsOf, MODES, planImport } from "./planning.ts";
 
+const TYPING_MS = 300; // a file is checked again when its options have rested so long
+
 export function Import({ seller, tariff }: { seller: string; tariff: Tariff }) {
   const [file, setFile] = useState<File>();
   const [options, setOptions] = useState<ImportOptions>({
@@ -30,10 +33,12 @@ export function Import({ seller, tariff }: { seller: string; tariff: Tariff }) {
     isPremium: false,
     pictures: [],
   });
-  const plan = useLoaded(
-    async () => file && planImport(file, options, seller, tariff),
-    [file, options],
-  );
+  const outdated = useMemo(() => new AbortController(), [file, options]);
+  useEffect(() => () => outdated.abort(), [outdated]);
+  const plan = useLoaded(async () => {
+    await pause(TYPING_MS);
+    return file && planImport(file, options, seller, tariff, outdated.signal);
+  }, [outdated]);
   const [{ isBusy, problem, run }, done, isStopped] = [useAttempt(), useSignal(0), useRef(false)];
   const stop = () => (isStopped.current = true);
   useEffect(() => stop, []);

@@ -43,7 +43,9 @@ export async function planImport(
   options: ImportOptions,
   seller: string,
   tariff: Tariff,
+  outdated: AbortSignal,
 ) {
+  outdated.throwIfAborted();
   const plan: ImportPlan = { ...(await readFile(file, options, tariff)), items: [] };
   const [cards, { sales }] = await Promise.all([listingsOf(seller), readSales(api, seller)]);
   const listed = new Map(cards.map((card) => [handleOf(card.handle || card.title), card]));
@@ -53,6 +55,7 @@ export async function planImport(
   const files = matchPictures(plan.products, options.pictures);
   const isReadable = plan.problems.length === 0;
   for (const product of plan.products) {
+    outdated.throwIfAborted();
     const { row, handle, token, fields } = product;
     const card = listed.get(handle);
     const isSold = !card && sold.has(handleOf(String(fields.title)));
