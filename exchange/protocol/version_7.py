@@ -4,10 +4,11 @@ from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
-from outcry.features.credentials.rules import Credentials
+from outcry.features.credentials.rules import Credentials, Restrictions
 from outcry.features.marketplace.rules import Marketplace
+from outcry.features.marketplace.rules.featured import Placements
 from outcry.features.moderation.rules import LeaseDeclines, Moderation
-from outcry.features.pricing.rules import Pricing
+from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
 
@@ -25,8 +26,13 @@ RULES: Final = Rules(
         PerpetualListings,
         Pricing,
         Credentials,
+        Restrictions,
         Marketplace,
         Moderation,
         LeaseDeclines,
+        Placements,
+        PaidLeases,
+        DownloadCredits,
+        Budgets,
     ),
 )

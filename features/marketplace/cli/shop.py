@@ -4,6 +4,7 @@ from outcry.cli._option_groups import App
 from outcry.features.marketplace.cli import (
     browsing,
     buying,
+    featured,
     listing,
     members,
     purchases,
@@ -19,5 +20,5 @@ app = App(
     no_args_is_help=True,
 )
 app.add_commands(browsing.app, buying.app, listing.app, purchases.app, steps.app, talking.app)
-app.add_commands(sheets.app, members.app, moderation.app)
+app.add_commands(sheets.app, members.app, featured.app, moderation.app)
 app.add_typer(members.arbiter_app, name="arbiter")
