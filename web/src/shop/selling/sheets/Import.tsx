@@ -1,17 +1,18 @@
 // Listings from a CSV file: its problems or a preview first, then one listing after the other.
 
+import { pause } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Problem, useAttempt } from "../../../account/attempt.tsx";
-import { network } from "../../../app/connection.ts";
 import { explain, notify } from "../../../app/notices.ts";
 import { download } from "../../../ui/download.ts";
 import { useLoaded } from "../../../ui/loading.tsx";
 import { Card } from "../../../ui/Report.tsx";
 import { Written } from "../../../ui/Written.tsx";
+import { Menu } from "../../controls.tsx";
 import { shopLink } from "../../links.ts";
 import { Costs } from "../Costs.tsx";
-import { Check, Entry, FilePicker, Select } from "../controls.tsx";
+import { Check, Entry, FilePicker, TokenMenu } from "../controls.tsx";
 import { emptyDraft } from "../draft.ts";
 import { allowance } from "../limits.ts";
 import { PICTURE_TYPES } from "../pictures.ts";
@@ -20,6 +21,8 @@ import type { Tariff } from "../tariff.ts";
 import { t } from "../texts.ts";
 import { ImportPreview } from "./ImportPreview.tsx";
 import { type ImportOptions, listingsOf, MODES, planImport } from "./planning.ts";
+
+const TYPING_MS = 300; // a file is checked again when its options have rested so long
 
 export function Import({ seller, tariff }: { seller: string; tariff: Tariff }) {
   const [file, setFile] = useState<File>();
@@ -30,10 +33,12 @@ export function Import({ seller, tariff }: { seller: string; tariff: Tariff }) {
     isPremium: false,
     pictures: [],
   });
-  const plan = useLoaded(
-    async () => file && planImport(file, options, seller, tariff),
-    [file, options],
-  );
+  const outdated = useMemo(() => new AbortController(), [file, options]);
+  useEffect(() => () => outdated.abort(), [outdated]);
+  const plan = useLoaded(async () => {
+    await pause(TYPING_MS);
+    return file && planImport(file, options, seller, tariff, outdated.signal);
+  }, [outdated]);
   const [{ isBusy, problem, run }, done, isStopped] = [useAttempt(), useSignal(0), useRef(false)];
   const stop = () => (isStopped.current = true);
   useEffect(() => stop, []);
@@ -120,11 +125,7 @@ function Source({ file, onFile, options, onOptions }: SourceProps) {
           multiple
           onFiles={(files) => bind("pictures").onValue([...options.pictures, ...files])}
         />
-        <Select
-          label={t("selling.token")}
-          options={network.tokens.map(({ symbol }) => symbol)}
-          {...bind("token")}
-        />
+        <TokenMenu {...bind("token")} />
         <Entry
           label={t("selling.option.price")}
           hint={t("selling.import.shipping")}
@@ -132,10 +133,9 @@ function Source({ file, onFile, options, onOptions }: SourceProps) {
           {...bind("shipping")}
         />
       </div>
-      <Select
+      <Menu
         label={t("selling.import.existing")}
-        options={MODES}
-        nameOf={(mode) => t(`selling.import.existing.${mode}`)}
+        options={MODES.map((mode) => [mode, t(`selling.import.existing.${mode}`)] as const)}
         {...bind("existing")}
       />
       <Check label={t("selling.premium", allowance(true))} {...bind("isPremium")} />

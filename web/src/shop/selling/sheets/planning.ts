@@ -2,11 +2,12 @@
 
 import { formatUnits, type ListingCard, queries } from "@outcry/protocol";
 import { api } from "../../../app/connection.ts";
+import { tokenOf } from "../../wording.ts";
 import { type Draft, emptyDraft, NEW_VARIANT, problemsOf } from "../draft.ts";
 import { allowance } from "../limits.ts";
 import { cleanPicture } from "../pictures.ts";
 import { draftOf } from "../publishing.ts";
-import { type Tariff, tokenOf } from "../tariff.ts";
+import type { Tariff } from "../tariff.ts";
 import { t } from "../texts.ts";
 import { handleOf, type Product, type Products, readProducts } from "./products.ts";
 import { readSales } from "./sales.ts";
@@ -42,7 +43,9 @@ export async function planImport(
   options: ImportOptions,
   seller: string,
   tariff: Tariff,
+  outdated: AbortSignal,
 ) {
+  outdated.throwIfAborted();
   const plan: ImportPlan = { ...(await readFile(file, options, tariff)), items: [] };
   const [cards, { sales }] = await Promise.all([listingsOf(seller), readSales(api, seller)]);
   const listed = new Map(cards.map((card) => [handleOf(card.handle || card.title), card]));
@@ -52,6 +55,7 @@ export async function planImport(
   const files = matchPictures(plan.products, options.pictures);
   const isReadable = plan.problems.length === 0;
   for (const product of plan.products) {
+    outdated.throwIfAborted();
     const { row, handle, token, fields } = product;
     const card = listed.get(handle);
     const isSold = !card && sold.has(handleOf(String(fields.title)));
