@@ -1,4 +1,4 @@
-"""A seller, a buyer on a phone and an arbiter, each in a browser and through a node of their own."""
+"""A seller, a buyer on a phone and an arbiter, in three browsers through three nodes."""
 
 import pytest
 from playwright.sync_api import expect

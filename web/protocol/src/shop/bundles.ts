@@ -28,7 +28,8 @@ export async function describeFile(file: File): Promise<BundledFile> {
 
 /** The bundle of a document and of the `files` that it describes, in their order. */
 export function packBundle(document: object, files: readonly Blob[] = []): Bundle {
-  const line = new TextEncoder().encode(`${JSON.stringify({ version: 1, ...document })}\n`);
+  const versioned = "version" in document ? document : { ...document, version: 1 };
+  const line = new TextEncoder().encode(`${JSON.stringify(versioned)}\n`);
   if (line.length > DOCUMENT_BYTES_MAX) {
     throw new RangeError(`the texts have more than ${DOCUMENT_BYTES_MAX} bytes; shorten them`);
   }

@@ -40,7 +40,8 @@ function OpenRoom({ now, purchase }: { now: OpenRooms; purchase: PurchaseView })
   const usable =
     groups.find((group) => missingIn(group, purchase).length === 0) ??
     groups.find(({ owner }) => owner === now.messenger.account);
-  const spoken = usable ?? groups[0];
+  // The others could not read what is written before they are invited.
+  const spoken = isFounding.value ? undefined : (usable ?? groups[0]);
   return (
     <>
       {purchase.arbiter && <p class="report-note">{t("shop.room.arbiter")}</p>}
@@ -53,7 +54,7 @@ function OpenRoom({ now, purchase }: { now: OpenRooms; purchase: PurchaseView })
           </ActionForm>
         </div>
       )}
-      {!spoken && isFounding.value && <p class="empty">{t("ui.loading")}</p>}
+      {isFounding.value && <p class="empty">{t("ui.loading")}</p>}
     </>
   );
 }
