@@ -69,7 +69,7 @@ def step(page, name):
     press(page, name)
     dialog = page.get_by_role("dialog", name=name)
     yield dialog
-    press(dialog, name)
+    dialog.locator("[type=submit]").click()
     expect(dialog).to_be_hidden()
 
 

@@ -34,7 +34,7 @@ function OpenRoom({ now, purchase }: { now: OpenRooms; purchase: PurchaseView })
   const groups = groupsOf(now, purchase);
   const [invitation] = invitationsOf(now, purchase);
   const gather = () => gatherParties({ ...now, ...now.messenger.overview() }, purchase);
-  const { error } = useLoaded(gather, [invitation, `${partiesOf(purchase)}`], {
+  const { error } = useLoaded(gather, [invitation, isFounding.value, `${partiesOf(purchase)}`], {
     everyMs: RETRY_MS,
   });
   const usable =

@@ -51,7 +51,7 @@ function outlookOf({ state, ruling, is_last_hearing }: PurchaseView) {
 
 function Course({ state }: Pick<PurchaseView, "state">) {
   const reached = (USUAL_COURSE as readonly string[]).indexOf(state);
-  if (reached < 0) return null;
+  if (reached < 0 || state === "released") return null; // which may have skipped steps
   return (
     <Steps
       label={t("shop.course")}

@@ -68,7 +68,11 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
   const isUnshipped = state === "paid" || state === "accepted";
   const work = async () => send([await compose(Number(number))]);
   return (
-    <ActionForm verb={t(`shop.step.${step}`)} work={work} onDone={onDone}>
+    <ActionForm
+      verb={t(step === "review" ? "shop.review.send" : `shop.step.${step}`)}
+      work={work}
+      onDone={onDone}
+    >
       <p>{t(`shop.step.${step}.about`, { held, deposit: priceText(appeal_deposit, token) })}</p>
       {step === "confirm" && state !== "shipped" && (
         <p class="warning">

@@ -13,9 +13,13 @@ const LOOK_MS = 100;
 
 export const isFounding = signal(false);
 
-/** The purchase's groups on this device, the liveliest first. */
-export function groupsOf({ talks }: OpenRooms, purchase: PurchaseView): Talk[] {
-  return talks.filter(({ name, id }) => belongs(purchase, name, id));
+/** The purchase's groups. First is that in which others spoke last, for their devices are there. */
+export function groupsOf({ talks, messenger }: OpenRooms, purchase: PurchaseView): Talk[] {
+  const heardMs = ({ messages }: Talk) =>
+    messages.findLast(({ account }) => account !== messenger.account)?.timeMs ?? 0;
+  return talks
+    .filter(({ name, id }) => belongs(purchase, name, id))
+    .sort((one, other) => heardMs(other) - heardMs(one));
 }
 
 export function invitationsOf({ invitations }: OpenRooms, purchase: PurchaseView): string[] {
