@@ -11,7 +11,7 @@ const REGIONS = new Intl.DisplayNames("en", { type: "region" });
 const LETTERS = [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"];
 const NO_COUNTRIES = ["EU", "EZ", "QO", "UN", "XA", "XB", "ZZ"];
 
-export function tokenOf(symbol: string): Token {
+export function tokenOf(symbol: string | number): Token {
   const token = network.token(symbol);
   if (!token) throw new Error(t("shop.newToken"));
   return token;
@@ -21,7 +21,7 @@ export function tokenOf(symbol: string): Token {
 export function priceText(units: Units | bigint, symbol: string): string {
   const { decimals } = tokenOf(symbol);
   const [whole, part = ""] = amount(units, decimals).split(".");
-  return `${whole}.${part.padEnd(PLACES_MIN, "0")} ${symbol}`;
+  return `${whole}.${part.padEnd(PLACES_MIN, "0")}\u00a0${symbol}`;
 }
 
 export function dayText(timeMs: Units): string {

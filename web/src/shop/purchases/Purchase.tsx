@@ -26,15 +26,21 @@ const PAYMENTS = ["refunded", "proceeds", "commission", "arbiter_fee"] as const;
 
 export function Purchase({ number }: { number: string }) {
   const read = () => queries.marketplace.purchase(api, { number }).catch(failInOwnWords);
-  return <Loaded from={useLoaded(read, [number], REFRESH)}>{(found) => <Details purchase={found} />}</Loaded>;
+  return (
+    <Loaded from={useLoaded(read, [number], REFRESH)}>
+      {(found) => <Details purchase={found} />}
+    </Loaded>
+  );
 }
 
 function Details({ purchase }: { purchase: PurchaseView }) {
-  const { number, note, delivery, reviews } = purchase;
+  const { number, title, note, delivery, reviews } = purchase;
   const role = ownRole(purchase);
   return (
     <>
-      <h1>{t("shop.purchase", { number })}</h1>
+      <h1 class="shop-title">
+        <Written text={title || t("shop.purchase", { number })} />
+      </h1>
       <div class="shop-purchase">
         <div class="stack">
           <Status purchase={purchase} />

@@ -1,6 +1,12 @@
 // A form for each step of a purchase, which says what the step does before it is taken.
 
-import { type Action, encoders, formatUnits, type PurchaseView, parseUnits } from "@outcry/protocol";
+import {
+  type Action,
+  encoders,
+  formatUnits,
+  type PurchaseView,
+  parseUnits,
+} from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { Problem, useAttempt } from "../../account/attempt.tsx";
@@ -17,7 +23,19 @@ import { deliveryFee, shipping } from "./delivering.ts";
 import { answering, opening, reviewing } from "./reviewing.ts";
 import { ownRole } from "./roles.ts";
 
-export type StepName = "accept" | "ship" | "cancel" | "confirm" | "rule" | "appeal" | "dispute" | "refund" | "split" | "review" | "open_review" | "answer";
+export type StepName =
+  | "accept"
+  | "ship"
+  | "cancel"
+  | "confirm"
+  | "rule"
+  | "appeal"
+  | "dispute"
+  | "refund"
+  | "split"
+  | "review"
+  | "open_review"
+  | "answer";
 
 interface Props {
   purchase: PurchaseView;
@@ -47,12 +65,23 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
   const { purchase, step, onDone, compose, children } = props;
   const { number, total, refunded, appeal_deposit, token, state } = purchase;
   const held = priceText(BigInt(total) - BigInt(refunded), token);
+  const isUnshipped = state === "paid" || state === "accepted";
   const work = async () => send([await compose(Number(number))]);
   return (
-    <ActionForm verb={t(`shop.step.${step}`)} work={work} onDone={onDone}>
+    <ActionForm
+      verb={t(step === "review" ? "shop.review.send" : `shop.step.${step}`)}
+      work={work}
+      onDone={onDone}
+    >
       <p>{t(`shop.step.${step}.about`, { held, deposit: priceText(appeal_deposit, token) })}</p>
-      {step === "confirm" && ["paid", "accepted"].includes(state) && <p class="warning">{t("shop.step.confirm.early")}</p>}
-      {step === "rule" && purchase.is_last_hearing && <p class="warning">{t("shop.step.rule.final")}</p>}
+      {step === "confirm" && state !== "shipped" && (
+        <p class="warning">
+          {t(isUnshipped ? "shop.step.confirm.early" : "shop.step.confirm.disputed")}
+        </p>
+      )}
+      {step === "rule" && purchase.is_last_hearing && (
+        <p class="warning">{t("shop.step.rule.final")}</p>
+      )}
       {children}
     </ActionForm>
   );
@@ -87,9 +116,10 @@ function RefundForm({ encode, suggested = "", ...props }: RefundProps) {
 }
 
 function SplitForm(props: Props) {
-  const { buyer, seller, token, number } = props.purchase;
+  const { buyer, seller, token, number, ruling } = props.purchase;
   const [own, other] = ownRole(props.purchase) === "buyer" ? [buyer, seller] : [seller, buyer];
-  const suggested = other.offer === null ? "" : formatUnits(other.offer, tokenOf(token).decimals);
+  const refund = other.offer ?? ruling;
+  const suggested = refund === null ? "" : formatUnits(refund, tokenOf(token).decimals);
   const { problem, run } = useAttempt();
   const retract = () => send([encoders.proposeSplit(Number(number), null)]).then(props.onDone);
   return (
@@ -117,13 +147,19 @@ function ShipForm(props: Props) {
       <RemarkField label={t("shop.delivery.message")} text={message} />
       <label class="shop-field">
         <span>{t("shop.delivery.files")}</span>
-        <input type="file" multiple onChange={(event) => (goods.value = [...(event.currentTarget.files ?? [])])} />
+        <input
+          type="file"
+          multiple
+          onChange={(event) => (goods.value = [...(event.currentTarget.files ?? [])])}
+        />
       </label>
       {props.purchase.kind === "digital" && goods.value.length === 0 && !message.value && (
         <p class="warning">{t("shop.delivery.empty")}</p>
       )}
       {goods.value.length > 0 && (
-        <Loaded from={fee}>{({ text }) => <p class="report-note">{t("shop.delivery.fee", { sum: text })}</p>}</Loaded>
+        <Loaded from={fee}>
+          {({ text }) => <p class="report-note">{t("shop.delivery.fee", { sum: text })}</p>}
+        </Loaded>
       )}
     </StepForm>
   );

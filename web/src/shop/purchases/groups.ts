@@ -1,8 +1,8 @@
 // A purchase's private room is the groups that its parties have founded under its name.
 
 import type { PurchaseView } from "@outcry/protocol";
-import type { Talk } from "@outcry/protocol/private";
 import { pause } from "@outcry/protocol";
+import type { Talk } from "@outcry/protocol/private";
 import { signal } from "@preact/signals";
 import { type OpenRooms, rooms } from "../../private/rooms.ts";
 import { t } from "../texts.ts";
@@ -13,9 +13,13 @@ const LOOK_MS = 100;
 
 export const isFounding = signal(false);
 
-/** The purchase's groups on this device, the liveliest first. */
-export function groupsOf({ talks }: OpenRooms, purchase: PurchaseView): Talk[] {
-  return talks.filter(({ name, id }) => belongs(purchase, name, id));
+/** The purchase's groups. First is that in which others spoke last, for their devices are there. */
+export function groupsOf({ talks, messenger }: OpenRooms, purchase: PurchaseView): Talk[] {
+  const heardMs = ({ messages }: Talk) =>
+    messages.findLast(({ account }) => account !== messenger.account)?.timeMs ?? 0;
+  return talks
+    .filter(({ name, id }) => belongs(purchase, name, id))
+    .sort((one, other) => heardMs(other) - heardMs(one));
 }
 
 export function invitationsOf({ invitations }: OpenRooms, purchase: PurchaseView): string[] {
@@ -34,7 +38,8 @@ export async function foundGroup(purchase: PurchaseView, texts: string[] = []): 
     const id = await messenger.found(nameOf(purchase));
     const others = partiesOf(purchase).filter((party) => party !== messenger.account);
     await Promise.all(others.map((party) => messenger.invite(id, party)));
-    for (const text of texts) if (text) await messenger.say(id, { type: "say", text, answers: null });
+    for (const text of texts)
+      if (text) await messenger.say(id, { type: "say", text, answers: null });
   } finally {
     isFounding.value = false;
   }
