@@ -49,6 +49,7 @@ _TEXT_CHARS_MAX: Final = {
 _STATUSES: Final = ("active", "draft", "archived", "unlisted")
 _SIGNS: Final = {"$": "USD", "US$": "USD", "€": "EUR", "£": "GBP", "¥": "JPY", "₹": "INR"}
 _MONEY = re.compile(r"([^\d.,#=(-]*)(.*\d)([^\d.,-]*)")
+_COUNTRY = re.compile("(?!UK|EU)[A-Z]{2}")  # no buyer lives in UK, which is GB, or in EU
 _SUM = re.compile("(grand |sub)?total:?|sum(me)?:?|gesamt:?", re.IGNORECASE)
 _SENTENCES: Final = {
     "sum": "{value} looks like a row of sums: remove it, or give it a handle",
@@ -62,7 +63,7 @@ _SENTENCES: Final = {
     "ambiguous": "{value} can mean two numbers: leave the sign out, or add a 0 to the decimals",
     "currency": "{value} is not in {limit}: convert it, or name another token",
     "cheap": "{value} is too low: ask {limit} or more",
-    "country": "{value} is no country: write codes such as DE",
+    "country": "{value} is no country: write codes such as DE or GB",
     "many": "there are more than {limit}: split the product",
     "token": "the listing is in {limit}, not in {value}: name that token, or close the listing",
     "absent": "{value} is not in {limit}, or several pictures have its name",
@@ -211,7 +212,7 @@ class _ProductReader:
         countries = _items(cells.get("countries", "").upper(), r"[,;\s]")
         if not (name or price or countries):
             return
-        if wrong := [code for code in countries if not re.fullmatch("[A-Z]{2}", code)]:
+        if wrong := [code for code in countries if not _COUNTRY.fullmatch(code)]:
             self._refuse("countries", "country", wrong[0])
         name = self._text("shipping", name or "Standard")
         option = self._units("shipping_price", price, product.token), countries

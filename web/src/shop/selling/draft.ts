@@ -125,7 +125,7 @@ function excess({ length }: unknown[], most: number): string | false {
 
 function noCountries(text: string, most: number): string | false {
   const codes = countriesOf(text);
-  const areCodes = codes.every((code) => /^[A-Z]{2}$/.test(code));
+  const areCodes = codes.every((code) => limits.COUNTRY.test(code));
   return areCodes ? excess(codes, most) : t("selling.problem.countries");
 }
 

@@ -13,6 +13,8 @@ export const ARBITERS_MAX = 3;
 export const AGE_MAX = 99;
 export const RESIDENCES_MAX = 64;
 export const ISSUERS_MAX = 8;
+/** No buyer lives in UK, which is GB, or in EU. */
+export const COUNTRY = /^(?!UK|EU)[A-Z]{2}$/;
 export const KINDS = ["goods", "digital", "service"] as const;
 export const CATEGORIES = [
   ...(["art", "books", "clothing", "collectibles", "electronics", "food", "health"] as const),

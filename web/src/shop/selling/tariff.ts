@@ -6,6 +6,7 @@ import { amount } from "../../ui/format.ts";
 import { tokenOf } from "../wording.ts";
 
 const SLIPPAGE_PERCENT = 2n; // if a fee rises by more before it is paid: E340
+const FEE_DIGITS = 3; // a bound is rounded up to so many, for people to read
 
 export type Tariff = Awaited<ReturnType<typeof readTariff>>;
 
@@ -21,9 +22,10 @@ export async function readTariff() {
 /** The units of the stake token to allow for a cost in millionths of a dollar. */
 export function feeMax({ stake, token_price }: Tariff, cost: number): bigint {
   if (cost <= 0) return 0n;
-  const units =
-    (BigInt(Math.ceil(cost)) * 10n ** BigInt(stake.decimals)) / BigInt(token_price) + 1n;
-  return units + (units * SLIPPAGE_PERCENT) / 100n;
+  const worth = BigInt(Math.ceil(cost)) * 10n ** BigInt(stake.decimals) * (100n + SLIPPAGE_PERCENT);
+  const below = (worth - 1n) / (100n * BigInt(token_price));
+  const step = 10n ** BigInt(Math.max(0, String(below).length - FEE_DIGITS));
+  return (below / step + 1n) * step;
 }
 
 export function money(units: Units | bigint, { decimals, symbol }: Token): string {

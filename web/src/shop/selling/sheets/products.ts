@@ -187,7 +187,7 @@ class ProductReader {
   #addShipping(product: Product, { shipping, shipping_price = "", countries = "" }: Cells): void {
     const codes = itemsOf(countries.toUpperCase(), /[,;\s]/);
     if (!(shipping || shipping_price || codes.length > 0)) return;
-    const wrong = codes.find((code) => !/^[A-Z]{2}$/.test(code));
+    const wrong = codes.find((code) => !limits.COUNTRY.test(code));
     if (wrong) this.#refuse("countries", "country", wrong);
     const name = this.#text("shipping", shipping || "Standard");
     const units = this.#units("shipping_price", shipping_price, product.token);
