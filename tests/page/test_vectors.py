@@ -15,6 +15,7 @@ from outcry.features.loans.rules import Loans
 from outcry.features.loans.types.actions import Bid
 from outcry.features.notes.rules import Notes
 from tests.page import vector_files, vectors
+from tests.page.shop import vectors as shop_vectors
 
 VIEWS = Path(__file__).resolve().parents[2] / "scripts" / "views.py"
 DIGESTS = Path(__file__).with_name("vector_digests.json")
@@ -44,7 +45,7 @@ def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vect
         *Notes.actions,
         *Loans.actions,
     }
-    assert {type(action) for action in vectors.ACTIONS.values()} == wanted | {Bid}
+    assert set(map(type, [*vectors.ACTIONS.values(), *shop_vectors.ACTIONS])) == wanted | {Bid}
 
 
 def test_the_types_of_answers_are_current():

@@ -50,11 +50,13 @@ def purchases(other, page):
 def test_a_visitor_narrows_a_search_by_each_filter_and_can_share_it(other, visit):
     shop, post = other.marketplace, [DraftShipping("Post", 4, ["DE"])]
     shop.publish(draft("Café cup", 8, category="home", shipping=post, pictures=[picture("teal")]))
-    shop.publish(draft("Café table", 120, category="home", pictures=[picture("sienna")]))
+    table = shop.publish(draft("Café table", 120, category="home", pictures=[picture("sienna")]))
     shop.publish(draft("Café guide", 9, "XOM", category="books", kind="digital"))
+    other.confirm(shop.feature(table))
     page = visit(path="#/shop?words=cafe")
     titles = card(page, "Listings").locator(".shop-title")
     expect(titles).to_have_count(3)
+    expect(card(page, "Listings").get_by_role("link").first).to_contain_text("Featured · paid for")
     check_view(page, "browse")
     page.get_by_label("Kind").select_option("digital")
     expect(titles).to_have_text(["Café guide"])
@@ -171,6 +173,11 @@ def test_a_seller_on_a_new_device_is_told_and_delivers_refunds_and_splits(
         dialog.get_by_label("Files for the buyer").set_input_files(font)
     assert [file.read_bytes() for file in shop.download(number, tmp_path).files] == [font["buffer"]]
     take(page, "Refund", refund="2")
+    take(page, "Agree on a split", refund="3")
+    press(page, "Agree on a split")
+    check_view(page, "split")
+    press(page, "Take my offer back")
+    expect(page.get_by_text("The seller offers")).to_be_hidden()
     other.confirm(shop.split(number, 5))
     expect(
         page.get_by_text("The buyer offers to end this with a refund of 5.00 USD.")
@@ -179,14 +186,11 @@ def test_a_seller_on_a_new_device_is_told_and_delivers_refunds_and_splits(
     expect(fact(page, "Paid to the seller")).to_have_text("14.70 USD")
 
 
-def hostile_listing(shop, monkeypatch, attachment):
+def hostile_listing(shop, monkeypatch, **files):
     """Publish a listing as a seller would whose program cleans nothing."""
-    huge = io.BytesIO()
-    Image.new("1", (10_000, 10_000)).save(huge, "PNG")
     monkeypatch.setattr(drafts, "clean_picture", lambda content, *_: content)
     monkeypatch.setattr(drafts, "harmless", str)
     texts = dict.fromkeys(("description", "condition", "returns"), HOSTILE)
-    files = {"pictures": [huge.getvalue(), SVG], "attachments": [attachment]}
     listed = draft(HOSTILE, tags=[HOSTILE], shipping=[DraftShipping(HOSTILE, 1)], **texts, **files)
     return shop.publish(
         replace(listed, variants=[DraftVariant(HOSTILE, 20), DraftVariant("b", 20)])
@@ -209,7 +213,15 @@ def test_hostile_texts_file_names_and_pictures_stay_harmless(other, sign_in, mon
     shop, file = other.marketplace, tmp_path / "<b>photo\u202egnp.exe"
     file.write_bytes(SVG)
     other.confirm(shop.set_profile(about=HOSTILE, location=HOSTILE))
-    page = sign_in(path=f"#/shop/listing/{hostile_listing(shop, monkeypatch, file)}", screen=PHONE)
+    Image.new("1", (10_000, 10_000)).save(huge := io.BytesIO(), "PNG")
+    listing = hostile_listing(
+        shop, monkeypatch, pictures=[huge.getvalue(), SVG], attachments=[file]
+    )
+    page = sign_in(path="#/shop/purchases", screen=PHONE)
+    # An honest node does not even send these two.
+    page.route("**/bundles/*/files/1?*", lambda route: route.fulfill(body=huge.getvalue()))
+    page.route("**/bundles/*/files/2?*", lambda route: route.fulfill(body=SVG))
+    go(page, f"listing/{listing}")
     expect(page.get_by_role("heading", level=1)).to_contain_text(SCRIPT)
     for preview in "Picture 1 of 2", "Picture 2 of 2":
         press(page, preview)

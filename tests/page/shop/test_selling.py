@@ -6,10 +6,10 @@ from dataclasses import replace
 
 from PIL import ExifTags, Image
 from playwright.sync_api import expect
-from tests.page.shop.shopping import check_view, follow, picture, program
 
 from outcry.features.marketplace.client import DraftShipping, DraftVariant
 from tests.page.browser import PHONE
+from tests.page.shop.shopping import check_view, follow, picture, program
 from tests.page.trading import cell, fact, press, rows
 from tests.page.wallet import funded
 

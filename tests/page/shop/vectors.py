@@ -6,8 +6,10 @@ from outcry.features.marketplace.client.drafts import variant_id
 from outcry.features.marketplace.lib import bundles, sealing
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types.documents import DeliveryNote
+from outcry.features.marketplace.types.featured import BidForPlacement, CancelPlacementBid
 from outcry.features.marketplace.types.terms import review_commitment
 from outcry.features.moderation.types import ReportListing
+from outcry.features.pricing.types.actions import BuyDownloads, BuyLease, BuySubscription
 from outcry.primitives import codec
 from tests.page.vectors import CID, HASH, LARGE, OWNER, OWNER_SECRET, SOMEBODY, shown
 
@@ -36,6 +38,11 @@ ACTIONS = [
     shop.OpenReview(300, HASH),
     shop.AnswerReview(300, FILE),
     ReportListing(7, "fraud", "Grüße"),
+    BidForPlacement(7, 50_000_000, LARGE),
+    CancelPlacementBid(7),
+    BuySubscription("group_video", 2, LARGE),
+    BuyLease(FILE, 30, LARGE),
+    BuyDownloads(SOMEBODY, 1_000, LARGE),
 ]
 
 

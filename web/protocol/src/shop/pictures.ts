@@ -1,6 +1,6 @@
 // Reads a picture's header before a browser decodes it: a small file can have a billion pixels.
 
-export const PICTURE_PIXELS_MAX = 25_000_000; // a larger picture is not shown
+export const PICTURE_PIXELS_MAX = 17_000_000; // a larger picture is not shown
 
 export interface PictureHeader {
   type: "image/png" | "image/jpeg" | "image/webp";
