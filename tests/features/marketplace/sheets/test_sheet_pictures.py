@@ -65,6 +65,6 @@ async def test_a_picture_is_downloaded_only_on_request_and_once(tmp_path):
         (URL, lambda _: httpx.Response(200, content=endless(b"x", 1)), "does not answer"),
     ],
 )
-async def test_a_download_is_bounded(tmp_path, autojump_clock, url, answer, why):
+async def test_a_download_is_bounded(tmp_path, autojump_clock, url, answer, why):  # noqa: ARG001
     _, table = await find(tmp_path, [url], answer)
     assert why in str(*table.problems)
