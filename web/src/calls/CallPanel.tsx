@@ -37,7 +37,7 @@ export function CallPanel({ call, room: { talk }, onLeave }: Props) {
         <h2>
           <Written text={titleOf(talk)} />
         </h2>
-        {starter === account && talk.members.length > FREE_PEOPLE_MAX && (
+        {!isSmall && starter === account && talk.members.length > FREE_PEOPLE_MAX && (
           <button type="button" class="quiet" onClick={() => showPlans(true)}>
             {t("calls.larger")}
           </button>
@@ -57,15 +57,15 @@ export function CallPanel({ call, room: { talk }, onLeave }: Props) {
           <LinkTile key={link.seat.account} link={link} />
         ))}
       </ul>
-      {links.length === 0 && <p class="muted">{t("calls.alone")}</p>}
-      {who && (
+      {!isSmall && links.length === 0 && <p class="muted">{t("calls.alone")}</p>}
+      {!isSmall && who && (
         <p class="problem" role="alert">
           {t("calls.unreachable", { who })}
         </p>
       )}
       <div class="call-buttons">
         {toggle("audio")}
-        {isVideo && toggle("video")}
+        {!isSmall && isVideo && toggle("video")}
         <button type="button" class="sell" onClick={onLeave}>
           {t("calls.leave")}
         </button>

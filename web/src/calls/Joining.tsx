@@ -50,7 +50,12 @@ export function Joining({ calls, room: { talk, seats } }: { calls: Calls; room: 
         <p>{t("calls.present", { who: others.map((one) => called(one.account)).join(", ") })}</p>
       )}
       {calls.active.value && <p>{t("calls.leavesOther")}</p>}
-      {isStarter && talk.members.length > FREE_PEOPLE_MAX && <Plans account={calls.account} />}
+      {isStarter && talk.members.length > FREE_PEOPLE_MAX && (
+        <details>
+          <summary>{t("calls.plans.summary")}</summary>
+          <Plans account={calls.account} />
+        </details>
+      )}
       {problem && (
         <p class="problem" role="alert">
           {problem}
