@@ -97,7 +97,7 @@ def trade_while_up(cluster: "Cluster") -> bool:
     from outcry.devnet.live import LivePlan
 
     async def trade(watch_scope: trio.CancelScope) -> None:
-        await _trade(cluster, LivePlan(perpetuals=True, pools=True), None)
+        await _trade(cluster, LivePlan(perpetuals=True, pools=True, shop=True), None)
         watch_scope.cancel()
 
     async def work() -> None:

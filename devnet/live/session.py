@@ -15,6 +15,7 @@ from outcry.devnet.live.bots import Maker, Price, Taker
 from outcry.devnet.live.perpetuals import Index, PerpetualMaker, PerpetualTaker, fill_margin
 from outcry.devnet.live.pools import PROVIDER, fill_pools
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated
+from outcry.devnet.live.shop.bots import SHOP_BOTS, run_shop
 from outcry.devnet.oracle import perpetuals_of
 from outcry.devnet.traders import count_trades, open_traders, running_nodes, spot_tokens
 from outcry.features.perpetuals.types.responses import PerpetualView
@@ -31,6 +32,7 @@ class LivePlan:
     In a perpetual market the price is its index. With `perpetuals`, bots trade in all of those too.
     `seed` decides the walk and the taker's orders. Unless `sealed`, validators can read orders
     before their order is fixed. With `pools`, a provider first fills three liquidity pools.
+    With `shop`, a sample shop opens while the bots trade.
     """
 
     market: str = "XOM-USD"
@@ -39,6 +41,7 @@ class LivePlan:
     sealed: bool = True
     perpetuals: bool = False
     pools: bool = False
+    shop: bool = False
 
 
 class Moment(msgspec.Struct, frozen=True):
@@ -94,6 +97,10 @@ async def trade_live(
     needs |= {name: [view.quote_token] for view in views for name in bot_names(view.symbol)}
     if plan.pools:
         needs[PROVIDER] = list(range(len(genesis.exchange.tokens)))
+    if plan.shop and genesis.exchange.staking is not None:
+        needs |= {name: [genesis.exchange.staking.token] for name in SHOP_BOTS}
+    elif plan.shop:
+        progress("there is no sample shop: the marketplace needs a network with staking")
     async with open_traders(cluster, needs, progress, sealed=plan.sealed) as traders:
         named = dict(zip(needs, traders, strict=True))
         async with trio.open_nursery() as nursery:
@@ -112,6 +119,8 @@ async def trade_live(
                 nursery.start_soon(pair.maker.run)
                 nursery.start_soon(pair.taker.run, plan.seed + number)
             nursery.start_soon(_watch, pairs, began, on_progress)
+            if shop_bots := [named[name] for name in SHOP_BOTS if name in named]:
+                nursery.start_soon(run_shop, shop_bots, progress)
             await ended()
             nursery.cancel_scope.cancel()
         return await _moment(pairs, began)

@@ -11,6 +11,7 @@ from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
 from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
+from outcry.devnet.live.shop.samples import SAMPLES
 from outcry.devnet.outcomes import TROUBLE_S_MAX
 from outcry.devnet.outside.pools import FEES_BPS, PRICES_USD
 from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
@@ -41,6 +42,7 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
+    f"has {len(SAMPLES)} listings",
     *(f"| {venue} | {bps / 100}% |" for venue, bps in FEES_BPS.items()),
     "{ETH:,} USD for ETH, {BTC:,} for BTC and {XOM} for XOM".format(**PRICES_USD),
     f"makes {inspect.signature(payments).parameters['count'].default} [private payments]",
