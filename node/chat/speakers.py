@@ -2,6 +2,7 @@
 
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from typing import Final
 
 from outcry.chat import LANES, RoomRules
@@ -34,11 +35,16 @@ class Speakers:
     """The `Authority` of a node's rooms. Safe to ask from any thread, from one at a time."""
 
     def __init__(self, index: Index, exchange: Exchange, markets: Iterable[str]) -> None:
+        self.history_factor: Callable[[bytes], int] = lambda _owner: 1
+        """The `RoomRules.history` of an owner's community rooms."""
+        self._owners: dict[str, bytes] = {}
         self._index = index
         self._exchange = exchange
         self._rules = dict.fromkeys((*markets, *LANES), RoomRules())
         self._markets = 0  # whose rooms were opened
         self._newest: OrderedDict[tuple[bytes, bytes], KeyRow] = OrderedDict()
+        self.restriction: Callable[[str, bytes, int], str] | None = None
+        """Answers `missing_claim`; set by the feature that restricts rooms."""
         self._discussions: Callable[[str], DiscussionState] | None = None
 
     @property
@@ -55,9 +61,10 @@ class Speakers:
         changes = list(changes)
         for row in changes:
             if row.owner:
-                self._rules[row.room] = _rules(row)
+                self._rules[row.room], self._owners[row.room] = _rules(row), row.owner
             else:
                 self._rules.pop(row.room, None)
+                self._owners.pop(row.room, None)
         return bool(changes) or len(self._rules) > before
 
     def host_discussions(self, state_of: Callable[[str], DiscussionState]) -> None:
@@ -71,7 +78,8 @@ class Speakers:
 
     def rules(self, room: str) -> RoomRules:
         """See `Authority.rules`."""
-        return self._rules.get(room, RoomRules())
+        rules, owner = self._rules.get(room, RoomRules()), self._owners.get(room)
+        return replace(rules, history=self.history_factor(owner)) if owner else rules
 
     def may_speak(self, account: bytes, key: bytes, time_ms: int) -> bool:
         """See `Authority.may_speak`."""
@@ -88,6 +96,10 @@ class Speakers:
             if len(self._newest) > KEYS_ITEMS_MAX:
                 self._newest.popitem(last=False)
         return row
+
+    def missing_claim(self, room: str, account: bytes, time_ms: int) -> str:
+        """See `Authority.missing_claim`."""
+        return "" if self.restriction is None else self.restriction(room, account, time_ms)
 
     def look_again(self, account: bytes, key: bytes) -> None:
         """See `Authority.look_again`."""
