@@ -35,7 +35,10 @@ WATCH = """
   const capture = MediaDevices.prototype.getUserMedia;
   MediaDevices.prototype.getUserMedia = async function (wanted) {
     if (isDenied) throw new DOMException("", "NotAllowedError");
-    const stream = await capture.call(this, wanted);
+    const cheap = wanted.video  // one machine encodes up to 30 streams of each kind
+      ? { video: { width: 96, height: 54, frameRate: 2 } }
+      : { audio: { echoCancellation: false, noiseSuppression: false, autoGainControl: false } };
+    const stream = await capture.call(this, cheap);
     tracks.push(...stream.getTracks());
     return stream;
   };
@@ -119,6 +122,7 @@ def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):
     expect(button(bob, "Answer")).to_have_count(0)
 
 
+@pytest.mark.long
 @pytest.mark.full
 def test_a_call_of_six_needs_a_subscription_and_drops_a_removed_member(visit, cluster, tmp_path):
     founder, *wallets = funded_many(cluster.layout, 7, {"USD": 100, "XOM": 100})
@@ -145,8 +149,9 @@ def test_a_call_of_six_needs_a_subscription_and_drops_a_removed_member(visit, cl
             expect(plan).to_contain_text("Yours until")
             assert serious_faults(ann) == []
             press(ann.get_by_role("dialog"), "Close")
-            for page in others:
+            for present, page in enumerate(others, 2):
                 press(page, "Join call", "Join with video")
+                sees_and_hears(page, present)
             for page in pages:
                 sees_and_hears(page, len(pages) - 1)
 
