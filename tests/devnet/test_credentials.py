@@ -1,6 +1,5 @@
 """A showing on real validators."""
 
-
 import pytest
 
 from outcry.client import Wallet

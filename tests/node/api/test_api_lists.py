@@ -35,10 +35,9 @@ from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
 from outcry.features.marketplace.rules import featured
-from outcry.features.marketplace.types.terms import Category
 from outcry.features.marketplace.service.routes import SHOWN_ARBITERS_MAX
 from outcry.features.marketplace.types import actions as shop
-from outcry.features.marketplace.types.terms import PREMIUM_VARIANTS_ITEMS_MAX
+from outcry.features.marketplace.types.terms import PREMIUM_VARIANTS_ITEMS_MAX, Category
 from outcry.features.moderation.rules.reports import LISTING_REPORTS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
