@@ -26,9 +26,9 @@ from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
-from tests.all_features.credential_actions import showing_reports
-from tests.all_features.shop_actions import review_keys
-from tests.all_features.token_actions import trials
+from tests.all_features.generators.credential_actions import showing_reports
+from tests.all_features.generators.shop_actions import review_keys
+from tests.all_features.generators.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within
 from tests.exchange.staking.staking_world import VAULT

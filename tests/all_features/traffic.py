@@ -29,9 +29,14 @@ from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.sealing import BadSeal, Sealed
-from tests.all_features import credential_actions, service_actions, shop_actions, token_actions  # noqa: F401
 from tests.all_features.actions import ACTIONS, Row
-from tests.all_features.pool_actions import rest_of_group
+from tests.all_features.generators import (  # noqa: F401
+    credential_actions,
+    service_actions,
+    shop_actions,
+    token_actions,
+)
+from tests.all_features.generators.pool_actions import rest_of_group
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM
 from tests.all_features.values import SUBACCOUNTS, Draw
 from tests.exchange.world import DOMAIN, NETWORK, InboxChain

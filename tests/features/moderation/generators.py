@@ -4,7 +4,7 @@ from outcry.exchange.types.actions import Action
 from outcry.features.moderation import types
 from outcry.features.moderation.rules import Moderation
 from tests.all_features.actions import generates
-from tests.all_features.shop_actions import any_listing
+from tests.all_features.generators.shop_actions import any_listing
 from tests.all_features.values import Draw
 
 

@@ -7,8 +7,8 @@ from outcry.features.marketplace.types.featured import BidForPlacement, CancelPl
 from outcry.features.pricing.types.actions import BuyDownloads, BuyLease, BuySubscription
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.actions import generates
+from tests.all_features.generators.shop_actions import any_listing
 from tests.all_features.scenario import XOM
-from tests.all_features.shop_actions import any_listing
 from tests.all_features.values import Draw
 from tests.features.marketplace.rules.world import file
 
