@@ -17,8 +17,9 @@ from outcry.features.marketplace.types.terms import (
 )
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.liquidity.arithmetic import PPM
+from outcry.primitives.secp256k1 import ADDRESS_BYTES
 
-OptionalAddress = Annotated[bytes, Meta(max_length=20)]  # empty for nobody
+OptionalAddress = Annotated[bytes, Meta(max_length=ADDRESS_BYTES)]  # empty for nobody
 
 
 class MutableRecord(Struct, array_like=True, forbid_unknown_fields=True, gc=False):
