@@ -111,7 +111,7 @@ class Escrows:
             case actions.ConfirmPurchase():
                 self._end(purchase, 0, source)
             case actions.RefundPurchase() if purchase.total - step.refund <= dispute.fee:
-                self._end(purchase, step.refund, source)
+                self._end(purchase, purchase.total, source)
             case actions.RefundPurchase():
                 self._refund(purchase, step.refund - purchase.refunded, source)
             case actions.ProposeSplit():
@@ -126,6 +126,7 @@ class Escrows:
             case actions.RuleDispute():
                 self._rule(purchase, max(step.refund, purchase.refunded), source)
             case actions.AppealRuling():
+                dispute.ruling = max(dispute.ruling or 0, purchase.refunded)
                 dispute.appellant = request.account.address
                 dispute.deposit = purchase.appeal_deposit
                 self._custody.pay_in(purchase, dispute.appellant, dispute.deposit, source)
@@ -142,7 +143,7 @@ class Escrows:
         """Record a ruling. If an appeal changes it, it earns no fee. A failed appeal pays."""
         dispute = purchase.dispute
         fee = purchase.held * dispute.fee_ppm // PPM
-        change = ruling - max(dispute.ruling or 0, purchase.refunded)
+        change = ruling - (dispute.ruling or 0)
         gain = change if dispute.appellant == purchase.buyer else -change
         if dispute.appellant and gain <= 0:
             self._custody.pay_out(purchase, dispute.arbiter, fee, source)

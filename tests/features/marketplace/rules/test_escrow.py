@@ -144,6 +144,21 @@ def test_a_refund_that_is_sent_twice_is_paid_once_and_counts_towards_a_ruling(wo
     assert world.gains() == (-5_000, 4_753, 150, 0)
 
 
+def test_a_seller_who_refunds_all_but_the_fee_keeps_nothing(world):
+    world.reach("ruled")
+    world.do(world.seller, shop.RefundPurchase(1, PRICE - 300))
+    assert world.gains() == (-300, 0, 300, 0)
+
+
+def test_a_refund_during_an_appeal_does_not_make_it_fail(world):
+    world.reach("ruled")
+    world.do(world.buyer, shop.AppealRuling(1))
+    world.draw()
+    world.do(world.seller, shop.RefundPurchase(1, 9_000))
+    world.do(world.second, shop.RuleDispute(1, 9_000))
+    assert world.gains() == (-1_000, 941, 0, 40)
+
+
 def test_nobody_can_give_more_than_was_paid(world):
     world.reach("disputed")
     world.reach("paid")
