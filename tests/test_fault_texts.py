@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from outcry.exchange.admission import ENVELOPE_BYTES_MAX
+from outcry.exchange.admission import ENVELOPE_BYTES_MAX, SINCE
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
@@ -22,9 +22,12 @@ from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.network import NODE_RECORD_BYTES_MAX
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
+from outcry.features.credentials.types.actions import ShowCredential
 from outcry.features.leases.rules import LEASES_ITEMS_MAX, LEASES_PER_OWNER_ITEMS_MAX
+from outcry.features.marketplace.types.terms import DAY_MS, REVIEW_MS
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
+from outcry.features.pricing.types.actions import BuySubscription
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.types.resolutions import NOTICE_DAYS_MIN
@@ -64,6 +67,9 @@ LIMITS = {
     "E283": [f"have {NAMES_PER_OWNER_ITEMS_MAX} names", f"counts for {REST_DAYS}"],
     "E286": [f"at most {ROOMS_ITEMS_MAX} community rooms"],
     "E287": [f"has had {MARKETS_EVER_ITEMS_MAX:,} markets"],
+    "E329": [f"version {SINCE[ShowCredential]} of"],
+    "E341": [f"version {SINCE[BuySubscription]} of"],
+    "E368": [f"within {REVIEW_MS // DAY_MS} days"],
     "E670": [f"its {ENVELOPE_STEPS_MAX} steps"],
     "E674": [f"{SPONSORS_MAX} sponsors"],
     "E675": [f"have {OWNER_POSITIONS_MAX} liquidity positions"],

@@ -62,7 +62,9 @@ class DenyList:
             await next_tick(RELOAD_S)
             if self._stamp != self._present_stamp():
                 try:
-                    await trio.to_thread.run_sync(self.reload, abandon_on_cancel=True)
+                    await trio.to_thread.run_sync(  # type: ignore[call-arg]
+                        self.reload, abandon_on_cancel=True
+                    )
                 except DenyListInvalid as fault:
                     log.error("deny_list_invalid", code=fault.code, reason=fault.sentence)
 

@@ -38,6 +38,9 @@ def test_each_optional_feature_refuses_with_its_released_code():
     assert {one.__name__: type(one.refusal()).__name__ for one in optional} == {
         "AtomicOrders": "NotPerpetual",
         "Leases": "NoStaking",
+        "Credentials": "NoStaking",
+        "Restrictions": "NoStaking",
+        "Marketplace": "NoStaking",
         "Pricing": "NoStaking",
         "PaidLeases": "NoStaking",
         "DownloadCredits": "NoStaking",

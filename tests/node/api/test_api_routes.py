@@ -67,6 +67,7 @@ def examples(api):
         "/v1/tokens/proposals": "/v1/tokens/proposals",
         "/v1/markets": "/v1/markets",
         "/v1/markets/statistics": "/v1/markets/statistics",
+        "/v1/calls/servers": "/v1/calls/servers",
         "/v1/credentials/issuers": "/v1/credentials/issuers",
         "/v1/credentials/restrictions": "/v1/credentials/restrictions",
         "/v1/accounts/{address}/credentials": f"/v1/accounts/{alice}/credentials",
@@ -129,6 +130,8 @@ ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDIT
 `tests.cli.notes.test_loans` ask them."""
 ELSEWHERE |= {route.path for route in shop.ROUTES}  # `test_shop_routes` asks them
 ELSEWHERE |= {"/v1/fees/services", "/v1/shop/placements"}  # see tests/features/pricing
+# Only version 7 has these; tests/features/moderation asks them.
+ELSEWHERE |= {"/v1/shop/reports", "/v1/shop/terms", "/v1/shop/terms/proposals"}
 ELSEWHERE |= {"/v1/downloads", "/v1/accounts/{address}/download-credit"}
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
