@@ -110,7 +110,8 @@ class Placements(StakedFeature):
 
     def _bid(self, request: ActionContext, action: BidForPlacement, listing: ShopListing) -> None:
         pricing, category, source = self._pricing, listing.terms.category, request.source
-        units, until_ms = pricing.units(action.bid), self.context.time_ms + BID_MS
+        units = pricing.units(action.bid)
+        until_ms = min(self.context.time_ms + BID_MS, listing.expires_ms - WEEK_MS + 1)
         earlier = self.bids.get(listing.number)
         rivals = [one for one in self.ranked(self.bids.values(), category) if one is not earlier]
         outbid = rivals[BIDS_ITEMS_MAX - 1 :]
@@ -123,7 +124,7 @@ class Placements(StakedFeature):
         self.bids[listing.number] = bid
         self._emit(bid, "waiting", source)
         self._award(category, source)
-        self._due_ms = min(self._due_ms, self.context.time_ms + WEEK_MS)
+        self._due_ms = min(self._due_ms, until_ms, self.context.time_ms + WEEK_MS)
 
     def _check(self, bid: int, listing: ShopListing, outbid: Sequence[Placement]) -> None:
         """Check a bid's amount and listing. Errors: `PlacementRefused`."""

@@ -5,11 +5,13 @@ from msgspec.structs import replace
 
 from outcry.exchange.types.actions import CloseAccount
 from outcry.exchange.types.faults import UnknownToken
+from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.leases import rules as leases
 from outcry.features.leases.types import EndLease, Lease, LeasesFull, UnknownLease
 from outcry.features.marketplace.rules import listings
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types import errors
+from outcry.features.marketplace.types.featured import BidForPlacement
 from outcry.features.marketplace.types.terms import DAY_MS
 from outcry.features.staking.types.resolutions import NoVote
 from tests.exchange.world import codes
@@ -69,6 +71,15 @@ def test_an_expired_listing_frees_its_bond_and_its_files(world):
     world.run(time_ms=world.shop.due_ms())
     assert world.exchange.time_ms // DAY_MS == 90
     assert (world.balance(world.seller, XOM)[1], len(world.exchange.leases)) == (0, 0)
+
+
+def test_a_bid_for_a_featured_place_returns_when_its_listing_has_no_week_left(world):
+    world.do(world.seller, world.offer(1, days=8))
+    bid = BidForPlacement(1, 50 * DOLLAR, 5_000)
+    world.do(world.seller, bid, bid)
+    paid = world.gains(XOM)
+    world.run(time_ms=world.exchange.time_ms + 7 * DAY_MS)
+    assert (world.gains(XOM), world.balance(world.seller, XOM)[1]) == (paid, 1)
 
 
 def test_closing_the_account_ends_listings_profile_and_arbitration(world):
