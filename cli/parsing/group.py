@@ -9,6 +9,7 @@ from outcry.primitives.text.wording import near_names, quoted
 
 SUGGESTED_ITEMS_MAX = 5  # further commands that may be meant are left out
 HELP_WORDS = ("help", "-h", "--help")
+_LAST_GROUP = "shop"  # its words, such as "buy" and "sell", more often mean trading
 _SLOW_GROUP = "devnet"  # takes seconds to import, so it is searched only from inside
 OTHER_NAMES = {
     "order place": ("buy", "sell", "long", "short", "trade", "swap", "limit", "new", "create"),
@@ -78,7 +79,7 @@ def meant(context: Any, word: str) -> list[str]:
     inside = [(name, path) for name, path in named if path.startswith(here)]
     exact = [[path for name, path in some if name == word.lower()] for some in (inside, named)]
     found = exact[0] or exact[1] or _near(word, inside) or _near(word, named)
-    return list(dict.fromkeys(found))
+    return sorted(dict.fromkeys(found), key=lambda path: path.split()[0] == _LAST_GROUP)
 
 
 def _near(word: str, named: list[tuple[str, str]]) -> list[str]:
