@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
+from outcry.exchange.admission import by_rules_of
 from outcry.exchange.types.actions import Action, Side, Together
 from outcry.exchange.types.events import (
     ActionRejected,
@@ -23,7 +24,8 @@ from tests.all_features.findings import require
 
 def check_atomicity(exchange: Exchange, block: BlockInput, result: BlockResult) -> None:
     """Errors: `Violation`."""
-    for item in block.transactions:
+    for given in block.transactions:
+        item = by_rules_of(block.version, given)
         actions = item.actions if isinstance(item, Admitted) else ()
         if any(isinstance(action, Together | Convert | BuyItem) for action in actions):
             _check_envelope(exchange, item, result.events)
