@@ -18,7 +18,8 @@ from tests.exchange.staking.staking_world import VALIDATORS, make_staking
 from tests.exchange.world import NETWORK, Trader, World, codes, make_genesis, place
 
 PAGE = (Path(__file__).parents[3] / "docs" / "trading" / "fees.md").read_text()
-EXAMPLES = re.findall(r"^```\n(.+?)^```$", PAGE, re.M | re.S)
+BLOCKS = re.findall(r"^```(\w*)\n(.+?)^```$", PAGE, re.M | re.S)
+EXAMPLES = [text for language, text in BLOCKS if not language]
 XOM, USD = 0, 1
 FUNDS = "10000000"
 DAY_MS = 24 * 3_600_000
