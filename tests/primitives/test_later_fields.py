@@ -60,9 +60,9 @@ def test_a_genesis_stays_what_it_was_when_its_records_get_a_field(monkeypatch):
     genesis = make_genesis()
     told, name = document.render(genesis), genesis.network_id()
     *first, version = msgspec.msgpack.decode(codec.encode(genesis))
-    *first[2], funding_ms, vault_version, pool, pool_fees = first[2]
+    *first[2], funding_ms, vault_version, pool, pool_fees, prices, budgets = first[2]
     assert (version, funding_ms) == (genesis.version, genesis.exchange.funding_ms)
-    assert (vault_version, pool, pool_fees) == (1, None, None)
+    assert (vault_version, pool, pool_fees, prices, budgets) == (1, None, None, None, None)
     assert later_fields.encode(genesis) == codec.encode(first)
     # As if the last of the rules had come later than the first release.
     monkeypatch.setattr(MarketRules, "later", 1)
