@@ -34,7 +34,7 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import Closed, Disarmed, Filled, Withdrawn
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.exchange.types.genesis import Market, MarketRules
+from outcry.exchange.types.genesis import Budget, Market, MarketRules
 from outcry.exchange.types.pauses import Paused, Resumed
 from outcry.exchange.types.tokens import TrialReport
 from outcry.features.staking.rules.convictions import Convictions
@@ -274,6 +274,11 @@ class Governed(StakingWorld, Recovering):
 
 class Complete(LoanWorld, Recovering):
     """A network with every feature."""
+
+    def make_exchange(self, **changes):
+        return super().make_exchange(
+            budgets=[Budget("reserve", "company", b"r" * 20, 1)], **changes
+        )
 
 
 def test_a_resolution_ends_a_pause_with_the_next_epoch(monkeypatch):
