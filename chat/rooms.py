@@ -460,7 +460,10 @@ class ChatService:
     # ---- helpers -------------------------------------------------------------------------------
 
     def _check_authority(self, room: Room, entry: Entry) -> None:
-        """Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`, `RoomRestricted`."""
+        """Check that an entry's author may write it in this room.
+
+        Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`, `RoomRestricted`.
+        """
         if entry.is_private:
             return
         if not self._authority.may_speak(entry.author, entry.key, entry.time_ms):

@@ -84,7 +84,10 @@ def buy(options: BuyOptions, number: ListingArgument) -> None:
 
 
 async def _quote(trader: "Trader", number: int, options: BuyOptions) -> "PurchaseQuote":
-    """Errors: those of `marketplace.quote`; `ListingChanged` above --max-total."""
+    """Quote the purchase that the options describe.
+
+    Errors: those of `marketplace.quote`; `ListingChanged` above --max-total.
+    """
     from outcry.client import amounts
     from outcry.features.marketplace.types.errors import ListingChanged
 

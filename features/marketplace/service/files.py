@@ -49,13 +49,16 @@ class BundledFileQuery(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 async def read_bundle_document(call: Call[BundleQuery, Nothing]) -> Response:
-    """Errors: those of `_resolve`."""
+    """Return the document of a bundle. Errors: those of `_resolve`."""
     _, found = await _resolve(call.node, call.parameters.cid)
     return Response(found.line, media_type=JSON, headers=_HEADERS)
 
 
 async def read_bundled_file(call: Call[BundledFileQuery, Nothing]) -> Response:
-    """Errors: `BundledFileDiffers`, `TooManyRequests`, `NotReady`, and those of `_resolve`."""
+    """Return a picture or an attachment of a bundle.
+
+    Errors: `BundledFileDiffers`, `TooManyRequests`, `NotReady`, and those of `_resolve`.
+    """
     node, index = call.node, call.parameters.index
     with ExitStack() as held:
         held.enter_context(node.service(CatalogService).files.take(call.client))

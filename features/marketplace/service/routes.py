@@ -28,7 +28,7 @@ SCANNED_ITEMS_MAX: Final = 5_000  # purchases for one page; then it is short, an
 
 
 async def read_shop(call: Call[Nothing, Nothing]) -> responses.ShopView:
-    """Errors: `CatalogBehind`."""
+    """Return the categories and bonds. Errors: `CatalogBehind`."""
     market, tokens = marketplace_of(call.node), call.node.exchange.context.tokens
     return responses.ShopView(
         listings=(await call.node.service(CatalogService).catalog()).table.counts(),
@@ -40,7 +40,7 @@ async def read_shop(call: Call[Nothing, Nothing]) -> responses.ShopView:
 
 
 async def read_listing(call: Call[ShopNumberQuery, Nothing]) -> responses.ShopListingView:
-    """Errors: `UnknownListing`, `Denied`."""
+    """Return one listing. Errors: `UnknownListing`, `Denied`."""
     market, number = marketplace_of(call.node), call.parameters.number
     listing = copy(market.listings.by_number.get(number))  # a block may revise it meanwhile
     if listing is None:
@@ -67,7 +67,7 @@ async def read_member(call: Call[AccountQuery, Nothing]) -> responses.ShopMember
 
 
 async def read_purchase(call: Call[ShopNumberQuery, Nothing]) -> responses.PurchaseView:
-    """Errors: `UnknownPurchase`."""
+    """Return one purchase. Errors: `UnknownPurchase`."""
     purchase = marketplace_of(call.node).purchases.find(call.parameters.number)
     return (await _views(call.node, [purchase])).purchase(purchase)
 

@@ -23,7 +23,10 @@ from outcry.primitives.text.wording import suggestion
 
 
 async def search_listings(call: Call[ListingSearch, Nothing]) -> ListingCards:
-    """Errors: `NoMarketplace`, `BadRequest`, `UnknownToken`, `ShareUsed`, `CatalogBehind`."""
+    """Return a page of matching listings.
+
+    Errors: `NoMarketplace`, `BadRequest`, `UnknownToken`, `ShareUsed`, `CatalogBehind`.
+    """
     node, search, service = call.node, call.parameters, call.node.service(CatalogService)
     market, token = marketplace_of(node), _token(node, search)
     with service.searches.hold(call.client) as held:

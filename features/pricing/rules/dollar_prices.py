@@ -1,7 +1,7 @@
 """Time-weighted prices of tokens in dollars, from the network's own trades.
 
 A token's price is the median of the last `HOURS` finished hours in which it traded, each with its
-volume-weighted price. So volume buys no weight beyond one hour, and whoever wants to set the price
+volume-weighted price. So volume buys no weight beyond one hour, and to set the price, a trader
 must do so in most of these hours. Hours that are still missing count as a cent for `size_units`.
 
 Only the genesis' markets against the dollar count: anybody can open others, and trade there alone.

@@ -25,7 +25,7 @@ class PictureFolder:
     """The pictures of a table. Nothing outside `folder` is read: a stranger may have written it."""
 
     def __init__(self, folder: Path, table: Products, web: httpx.AsyncClient | None) -> None:
-        """Errors: OSError."""
+        """Prepare to find a table's pictures. Errors: OSError."""
         self._folder, self._table, self._web = folder.resolve(), table, web
         paths = {_path(name).lower() for one in table.products for name in one.pictures}
         uses = Counter(map(_file_name, paths))
