@@ -15,13 +15,14 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, eq=False)
 class Position:
-    """Liquidity between two pool ticks, since block time `since_ms`. Its size never changes.
+    """Liquidity between two pool ticks, since block time `since_ms`.
 
     deposit    the units of base and quote with which it began
     sells      BASE or QUOTE if it is a range order
     inside     by counter, the growth in its range when it last collected
     collected  by counter, the units that it has collected
     cover      the quote units that `sponsor` has set aside for it
+    is_fund    it is a fund's: its size changes, it is never displaced, and it forfeits nothing
     """
 
     number: int
@@ -37,6 +38,7 @@ class Position:
     collected: list[int]
     cover: int = 0
     sponsor: Account | None = None
+    is_fund: bool = False
 
     def principal(self, root: int = 0) -> tuple[int, int]:
         """Its units of base and quote at a root, by default the pool's; rounded down."""

@@ -19,7 +19,7 @@ from outcry.primitives.liquidity.arithmetic import (
     root_at,
     root_of,
 )
-from outcry.primitives.liquidity.curve import Walk
+from outcry.primitives.liquidity.curve import Point, Walk
 from outcry.primitives.liquidity.lots import FINE
 
 
@@ -48,8 +48,7 @@ def plan_deposit(pool: Pool, action: AddLiquidity) -> Deposit:
         `WouldMatch`.
     """
     book, lower, upper, spacing = pool.book, action.lower, action.upper, pool.curve.spacing
-    if book.is_calling:
-        raise MarketHalted(f"{book.symbol} waits for an auction; add liquidity after it")
+    _check_trading(pool)
     if lower >= upper or lower % spacing or upper % spacing or action.lowest > action.highest:
         raise InvalidRange(f"bounds and prices must ascend, and bounds be multiples of {spacing}")
     move = _plan_move(pool, action)
@@ -67,13 +66,32 @@ def plan_deposit(pool: Pool, action: AddLiquidity) -> Deposit:
         raise DepositTooSmall(
             f"a range order needs {RANGE_ORDER_LOTS_MIN} lots of market {book.market}"
         )
-    if pool.would_match(move, lower, upper, liquidity):
-        raise WouldMatch(
-            f"the pool would match a resting order of {book.symbol}; name a price between the best "
-            "bid and ask"
-        )
+    _check_uncrossed(pool, move.end, lower, upper, liquidity)
     sells = (BASE if base else QUOTE) if action.is_range_order else None
     return Deposit(move, cost, liquidity, (base, quote), sells)
+
+
+def check_addition(pool: Pool, lower: int, upper: int, liquidity: int) -> None:
+    """Check that a pool can take more liquidity at its present price.
+
+    Errors: `MarketHalted`, `TooManySteps`, `WouldMatch`.
+    """
+    _check_trading(pool)
+    pool.meter.check()
+    _check_uncrossed(pool, pool.curve.point, lower, upper, liquidity)
+
+
+def _check_trading(pool: Pool) -> None:
+    if pool.book.is_calling:
+        raise MarketHalted(f"{pool.book.symbol} waits for an auction; add liquidity after it")
+
+
+def _check_uncrossed(pool: Pool, point: Point, lower: int, upper: int, liquidity: int) -> None:
+    if pool.would_match(point, lower, upper, liquidity):
+        raise WouldMatch(
+            f"the pool would match a resting order of {pool.book.symbol}; add liquidity at a "
+            "price between the best bid and ask"
+        )
 
 
 def _plan_move(pool: Pool, action: AddLiquidity) -> Walk:

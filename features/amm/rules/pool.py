@@ -11,7 +11,7 @@ from outcry.features.amm.rules import auctions
 from outcry.features.amm.rules.claims import Position, Reward
 from outcry.features.amm.rules.mean import MeanTick
 from outcry.primitives.liquidity.arithmetic import BASE, QUOTE, moved, root_at
-from outcry.primitives.liquidity.curve import Curve, Walk
+from outcry.primitives.liquidity.curve import Curve, Point, Walk
 from outcry.primitives.liquidity.lots import FINE, NO_KEY, Quoter, Sweep, depth
 
 FEE_COUNTERS: Final = 2  # those of rewards follow
@@ -117,10 +117,10 @@ class Pool:
         self.curve.commit(walk)
         self._listener.on_move(self, tick)
 
-    def would_match(self, walk: Walk, lower: int, upper: int, liquidity: int) -> bool:
-        """Whether the pool would cross a resting order after a walk, with one more position."""
+    def would_match(self, point: Point, lower: int, upper: int, liquidity: int) -> bool:
+        """Whether the pool would cross a resting order at a point, with one more position."""
         curve, book, before = self.curve, self.book, self.curve.point
-        curve.point = walk.end.after(0)
+        curve.point = point.after(0)
         curve.change(lower, upper, liquidity)
         crosses = False
         for side, other in ((book.bids, book.asks), (book.asks, book.bids)):

@@ -15,7 +15,7 @@ from outcry.features.amm.types.actions import AddLiquidity
 from outcry.features.amm.types.cover import check_cover
 from outcry.features.amm.types.errors import PositionTooYoung, TooManyPositions, UnknownPosition
 from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved
-from outcry.primitives.liquidity.arithmetic import BASE, QUOTE
+from outcry.primitives.liquidity.arithmetic import BASE, QUOTE, amounts_of, ceil_div
 from outcry.primitives.liquidity.lots import FINE
 
 
@@ -91,19 +91,52 @@ class Positions:
         pool.move(move)
         if action.wants_cover:
             self._cover.set_aside(position)
+        self._begin(position, source)
+
+    def open_for_fund(
+        self, account: Account, pool: Pool, bounds: tuple[int, int], liquidity: int, source: bytes
+    ) -> None:
+        """Open a fund's position. Effects: `PoolTransfer`, `LiquidityAdded`."""
+        self.opened += 1
+        principal = _principal(pool, bounds, liquidity)
+        fields = self.opened, account, pool, *bounds, liquidity, self._context.time_ms, principal
+        position = Position(
+            *fields, None, inside=[], collected=[0] * len(pool.tokens), is_fund=True
+        )
+        for token, units in enumerate(principal):
+            self._pay(position, token, -units, "principal", source)
+        pool.accrue()
+        self._begin(position, source)
+
+    def resize(self, position: Position, liquidity: int, source: bytes) -> None:
+        """Add liquidity to a fund's position that has just collected, or below 0 take some out."""
+        pool, bounds = position.pool, (position.lower, position.upper)
+        if liquidity == -position.liquidity:
+            self.remove([position], "removed", source)
+            return
+        for token, units in enumerate(_principal(pool, bounds, liquidity)):
+            self._pay(position, token, -units, "principal", source)
+        position.liquidity += liquidity
+        pool.curve.change(*bounds, liquidity)
+        pool.book.bids.changes += 1
+        pool.quote()
+
+    def _begin(self, position: Position, source: bytes) -> None:
+        pool = position.pool
         self.insert(position)
         position.inside = position.growth()
         pool.book.bids.changes += 1
         pool.quote()
-        where = action.market, position.number, action.lower, action.upper
-        what = *deposit.principal, action.is_range_order, position.cover
-        context.engine.emit(LiquidityAdded(source, account.address, *where, *what))
+        where = pool.book.market, position.number, position.lower, position.upper
+        what = *position.deposit, position.sells is not None, position.cover
+        self._context.engine.emit(LiquidityAdded(source, position.account.address, *where, *what))
 
     def insert(self, position: Position) -> None:
         """Keep a position that is paid for."""
         self.by_number[position.number] = position
         self._owned[position.account.owner] += 1
-        insort(self._ranks, _rank(position))
+        if not position.is_fund:
+            insort(self._ranks, _rank(position))
         position.pool.insert(position)
         self._custody.add(position)
         self._cover.watch(position)
@@ -112,7 +145,7 @@ class Positions:
 
     def is_young(self, position: Position) -> bool:
         """Whether a position would forfeit its earnings if it ended now."""
-        return self._context.time_ms - position.since_ms < terms.YOUNG_MS
+        return not position.is_fund and self._context.time_ms - position.since_ms < terms.YOUNG_MS
 
     def check_collectable(self, position: Position) -> None:
         """Check that a position may collect. Errors: `PositionTooYoung`."""
@@ -146,7 +179,8 @@ class Positions:
             self._custody.remove(position)
             pool.delete(position)
             del self.by_number[position.number]
-            del self._ranks[bisect_left(self._ranks, _rank(position))]
+            if not position.is_fund:
+                del self._ranks[bisect_left(self._ranks, _rank(position))]
             self._owned[account.owner] -= 1
             pool.book.bids.changes += 1
             what = pool.book.market, position.number, *principal, reason
@@ -169,6 +203,14 @@ class Positions:
         self._custody.transfer(
             to, pool, pool.tokens[counter], units, reason, source, position.number
         )
+
+
+def _principal(pool: Pool, bounds: tuple[int, int], liquidity: int) -> tuple[int, int]:
+    """The units that a pool gets for liquidity, rounded up; both are below 0 if it is taken out."""
+    is_added = liquidity > 0
+    amounts = amounts_of(pool.curve.point.root, *bounds, abs(liquidity), is_added)
+    base, quote = (ceil_div(part if is_added else -part, FINE) for part in amounts)
+    return base, quote
 
 
 def _rank(position: Position) -> tuple[int, int]:

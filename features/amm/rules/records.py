@@ -43,6 +43,7 @@ class PositionRecord(Record):
     collected: list[bytes]
     cover: Unsigned
     sponsor: Unsigned | None
+    is_fund: bool
 
     @classmethod
     def of(cls, one: Position) -> Self:
@@ -60,6 +61,7 @@ class PositionRecord(Record):
             _pack_all(one.collected),
             one.cover,
             None if one.sponsor is None else one.sponsor.index,
+            one.is_fund,
         )
 
     def restored(self, pool: Pool, accounts: Sequence[Account]) -> Position:
@@ -77,6 +79,7 @@ class PositionRecord(Record):
             _unpack_all(self.collected),
             self.cover,
             None if self.sponsor is None else accounts[self.sponsor],
+            self.is_fund,
         )
 
 
