@@ -27,6 +27,7 @@ NAMES: Final = (
     "loans",
     "listings",
     "amm",
+    "funds",
     "tokens",
     "staking",
     "leases",

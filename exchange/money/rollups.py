@@ -28,7 +28,7 @@ vault four times as much input.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from itertools import zip_longest
 from operator import add
 from typing import Protocol
@@ -125,6 +125,10 @@ class Rollups(Feature):
         self._tokens_hash = NOTHING
         self.named: list[LaterToken] = []
         """The later tokens that the last rollup block names."""
+        self.shares: list[tuple[LaterToken, int]] = []
+        """The funds' shares that it names behind them, each with its supply."""
+        self.count_shares: Callable[[], list[tuple[LaterToken, int]]] = list
+        """Gives those of the next one; set by their feature."""
         self.number = 0
 
     def add_token(self) -> None:
@@ -133,7 +137,17 @@ class Rollups(Feature):
     def name_tokens(self, count: int) -> None:
         """Let the pool commitment name the first `count` later tokens."""
         self.named = [one.for_vault() for one in self.context.later_tokens.values()][:count]
-        self._tokens_hash = tokens_hash(self.named)
+        self._tokens_hash = tokens_hash(self.vault_tokens)
+
+    def name_shares(self, shares: list[tuple[LaterToken, int]]) -> None:
+        """Let the pool commitment have these `shares`."""
+        self.shares = shares
+        self._tokens_hash = tokens_hash(self.vault_tokens)
+
+    @property
+    def vault_tokens(self) -> list[LaterToken]:
+        """All tokens that the vault can register by the last rollup block, in its order."""
+        return self.named + [token for token, _ in self.shares]
 
     def ask(self, custodian: Custodian, own: Account) -> None:
         """From now on count what a feature keeps for accounts; its `own` one belongs to nobody."""
@@ -149,7 +163,13 @@ class Rollups(Feature):
     def commitment(self) -> PoolCommitment | None:
         """That of the last rollup block; None without notes and later tokens."""
         found = None if self._keeper is None else self._keeper.commitment
-        return replace(found or WITHOUT_NOTES, tokens=self._tokens_hash) if self.named else found
+        if self._tokens_hash == NOTHING:
+            return found
+        found = found or WITHOUT_NOTES
+        hidden = list(found.hidden)
+        for token, supply in self.shares:
+            hidden += [*[0] * (token.id - len(hidden)), supply]
+        return replace(found, tokens=self._tokens_hash, hidden=hidden)
 
     @property
     def accounts_root(self) -> bytes:
@@ -197,6 +217,7 @@ class Rollups(Feature):
         withdrawals = self.context.the(WithdrawalQueue).take()
         self.note()
         self.name_tokens(len(self.context.later_tokens))
+        self.name_shares(self.count_shares())
         changes = self._publish() + self._publish_commitment()
         self._check_owed()
         leaves = [

@@ -1,10 +1,11 @@
-"""Version 7: liquidity pools, tokens after genesis, and the marketplace."""
+"""Version 7: liquidity pools and funds, tokens after genesis, and the marketplace."""
 
 from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
 from outcry.features.credentials.rules import Credentials, Restrictions
+from outcry.features.funds.rules import FundMotions, FundQueues, Funds, FundTrades, Treasury
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
 from outcry.features.moderation.rules import LeaseDeclines, Moderation
@@ -17,7 +18,8 @@ RULES: Final = Rules(
     "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
     "conversions over several markets; groups can trade, and take flash loans; "
     "operators admit tokens and list perpetual markets by resolution; "
-    "a marketplace with escrow, arbiters, reviews and moderation; credentials; paid services",
+    "a marketplace with escrow, arbiters, reviews and moderation; credentials; paid services; "
+    "funds whose shares are private notes, with queues and a treasury",
     (
         Amm,
         Conversions,
@@ -34,5 +36,10 @@ RULES: Final = Rules(
         PaidLeases,
         DownloadCredits,
         Budgets,
+        Funds,
+        FundTrades,
+        Treasury,
+        FundQueues,
+        FundMotions,
     ),
 )

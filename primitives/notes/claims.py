@@ -116,7 +116,12 @@ def payment_context(
 
 def operation_context(payment: int, operation: LoanOperation) -> int:
     """The context of a transaction that has a loan operation, from its context as a `payment`."""
-    return _scalar(digest(_OPERATION, to_word(payment), codec.encode(operation)))
+    return narrowed_context(payment, _OPERATION, codec.encode(operation))
+
+
+def narrowed_context(payment: int, domain: str, terms: bytes) -> int:
+    """The context of a transaction that holds only on further `terms`, and never as a `payment`."""
+    return _scalar(digest(domain, to_word(payment), terms))
 
 
 def round_context(network: bytes, liquidator: bytes) -> int:

@@ -154,8 +154,48 @@ class Exposed(Record, tag=9):
     secret: Bytes32
 
 
+class FundOpening(Record, tag=10):
+    """The log entry of a new fund between two pool ticks, whose shares are the token `fund`.
+
+    `base` and `quote` are the tokens of its market. The `factory` deploys its exit contract.
+    """
+
+    time_ms: Unsigned
+    fund: Unsigned
+    market: Unsigned
+    base: Unsigned
+    quote: Unsigned
+    lower: int
+    upper: int
+    factory: Bytes20
+
+
+class FundTrade(Spending, tag=11):
+    """The log entry of a spending whose public units went to a fund, and paid no recipient.
+
+    `proceeds` are (token, units) of further leaves on the `blank`. For a redemption they are the
+    base and the quote token. A purchase is two entries: that of the base token has no proceeds, and
+    the next has the change of both tokens, and the shares.
+    """
+
+    carrier: Bytes20
+    fund: Unsigned
+    fee_token: Unsigned
+    proceeds: list[tuple[Unsigned, Unsigned]]
+
+
 PoolEntry: TypeAlias = (
-    Shielding | Spending | Dealing | Opened | Round | Purchase | Reward | Sold | Exposed
+    Shielding
+    | Spending
+    | Dealing
+    | Opened
+    | Round
+    | Purchase
+    | Reward
+    | Sold
+    | Exposed
+    | FundOpening
+    | FundTrade
 )
 
 
@@ -174,6 +214,13 @@ def continued(running: bytes, wire: bytes) -> bytes:
     return sha256(running + wire).digest()
 
 
+def proceeds_of(entry: Spending) -> list[tuple[int, int]]:
+    """(token, units) of the notes that the exchange has put on a spending's blank, in order."""
+    if isinstance(entry, Dealing) and isinstance(entry.deed, Conversion):
+        return [(entry.deed.into, entry.proceeds)]
+    return entry.proceeds if isinstance(entry, FundTrade) else []
+
+
 def leaves_of(entry: PoolEntry) -> list[int]:
     """What an entry appends to the tree, in order."""
     if isinstance(entry, Shielding):
@@ -181,9 +228,7 @@ def leaves_of(entry: PoolEntry) -> list[int]:
         return [note_of(entry.token, entry.units, blank)]
     if isinstance(entry, Spending):
         leaves = [] if entry.box == NO_NOTES else [from_word(leaf) for leaf in entry.leaves]
-        if isinstance(entry, Dealing) and isinstance(entry.deed, Conversion):
-            leaves.append(note_of(entry.deed.into, entry.proceeds, from_word(entry.blank)))
-        return leaves
+        return leaves + [note_of(*given, from_word(entry.blank)) for given in proceeds_of(entry)]
     if isinstance(entry, Round):
         return [from_word(leaf) for _, leaf in entry.positions]
     return [from_word(entry.opening.leaf)] if isinstance(entry, Opened) else []
@@ -207,6 +252,4 @@ def hidden_by(entry: PoolEntry) -> list[tuple[int, int]]:
     moved = [(entry.token, -entry.out)]
     if isinstance(entry, Dealing) and isinstance(entry.deed, Change):
         moved.append((entry.token, entry.deed.lent))
-    if isinstance(entry, Dealing) and isinstance(entry.deed, Conversion):
-        moved.append((entry.deed.into, entry.proceeds))
-    return moved
+    return moved + proceeds_of(entry)

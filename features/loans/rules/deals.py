@@ -25,10 +25,10 @@ from outcry.features.loans.rules.terms import LoanTerms
 from outcry.features.loans.rules.watch import Watch
 from outcry.features.loans.types.actions import Deal
 from outcry.features.loans.types.errors import DeedMalformed, LendersShort, LendersWait, PricesMoved
-from outcry.features.notes.rules.feature import Notes, check_form, check_scalars
+from outcry.features.notes.rules.feature import Notes, check_fee, check_form, check_scalars
 from outcry.features.notes.rules.limits import Rate
 from outcry.features.notes.rules.verifying import Case
-from outcry.features.notes.types.errors import PoolFeeWrong, PoolShort
+from outcry.features.notes.types.errors import PoolShort
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, Dealing
@@ -160,11 +160,7 @@ class Deals:
         notes, operation, token = self._notes, deal.deed, self.fee_token(deal)
         network_fee = notes.network_fee(token) + self.surcharge(deal)
         check_form(deal, height)
-        if deal.fee < network_fee:
-            raise PoolFeeWrong(
-                f"a fee of {deal.fee} units of token {token} must cover the network's "
-                f"{network_fee} units of token {token}; {PoolFeeWrong.advice}"
-            )
+        check_fee(deal.fee, network_fee, token)
         if deal.recipient != NO_RECIPIENT or deal.box == NO_NOTES:
             raise _malformed("a loan operation has no recipient, and always makes notes")
         notes.check_unspent(deal.root, deal.nullifiers)

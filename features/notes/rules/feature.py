@@ -24,6 +24,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import ActionFault, StateCorrupt, UnknownRecipient, UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, PoolTerms
 from outcry.exchange.views import PoolView
@@ -240,12 +241,12 @@ class Notes(Feature):
         context.engine.emit(Carried(request.source, request.position, *fields))
 
     def note_trade(self, token: int, units: int) -> None:
-        """Record that the lenders got units from accounts, or gave them if below 0."""
+        """Record that the pool got units in a trade, or gave them if below 0."""
         self._day = self._day.traded(token, units, self._held()[token])
 
     # ---- checks -------------------------------------------------------------------------------
 
-    def check(self, spend: Spend, relayer: bytes, height: int) -> Case:
+    def check(self, spend: Action, relayer: bytes, height: int) -> Case:
         """Whether a block at `height` would now take a spend, if its proof holds; changes nothing.
 
         Day and rate are judged by the time of the last block.
@@ -411,6 +412,15 @@ def check_form(spend: Spend, height: int) -> None:
         raise SpendExpired(
             f"the proof held up to height {spend.last_valid}, and the network is at {height}; "
             f"{SpendExpired.advice}"
+        )
+
+
+def check_fee(fee: int, network_fee: int, token: int) -> None:
+    """Check that a fee covers the network's. Errors: `PoolFeeWrong`."""
+    if fee < network_fee:
+        raise PoolFeeWrong(
+            f"a fee of {fee} units of token {token} must cover the network's "
+            f"{network_fee} units of token {token}; {PoolFeeWrong.advice}"
         )
 
 

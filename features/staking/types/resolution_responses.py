@@ -7,7 +7,16 @@ import msgspec
 from outcry.answers.texts import Hex20, Hex32, Number, one_of
 
 MotionKind = Literal[
-    "pool", "move", "resume", "token", "perpetual", "issuer", "issuer_removal", "terms"
+    "pool",
+    "move",
+    "resume",
+    "token",
+    "perpetual",
+    "issuer",
+    "issuer_removal",
+    "terms",
+    "fund",
+    "treasury",
 ]
 
 

@@ -39,7 +39,8 @@ class Registration:
         self._proofs: deque[_Proof] = deque(maxlen=PROOFS_ITEMS_MAX)
         self._checked = 0  # the rollup block at which the vault had all its tokens last
         self._missed_s: float | None = None  # since when it lacks one
-        self._seen = self._confirmed = 0  # tokens that it had at one check, and at two in a row
+        self._seen: set[int] = set()  # the ids of the tokens that it had at one check
+        self._confirmed: set[int] = set()  # and at two in a row
 
     async def step(self, place: int) -> None:
         """Register what the vault lacks, if it is this validator's turn. Errors: `ChainFault`."""
@@ -48,18 +49,20 @@ class Registration:
             return
         if self._missed_s is not None and not self._is_turn(place, self._missed_s):
             return
-        for at, token in list(enumerate(proof.tokens))[self._confirmed :]:
+        for at, token in enumerate(proof.tokens):
+            if token.id in self._confirmed:
+                continue
             vault = self._chain.deployment.vault
             if await self._chain.inspect(partial(is_registered, vault=vault, number=token.id)):
                 continue
-            self._seen = min(self._seen, at)  # the chain may have taken it back
+            self._seen.discard(token.id)  # the chain may have taken it back
             self._missed_s = self._missed_s or trio.current_time()
             if not self._is_turn(place, self._missed_s):
                 return
             call = register_call(proof.commitment, proof.accounts_root, proof.tokens, at)
             receipt = await self._chain.send(call)
             log.info("token_registered", token=token.id, tx="0x" + receipt.tx.hex())
-        self._confirmed, self._seen = self._seen, len(proof.tokens)
+        self._confirmed, self._seen = self._seen, {token.id for token in proof.tokens}
         self._checked, self._missed_s = proof.number, None
 
     def _is_turn(self, place: int, since_s: float) -> bool:
@@ -70,6 +73,6 @@ class Registration:
         """Keep that of the newest rollup block, and find that of the vault's last one."""
         rollups, proofs = self._node.exchange.rollups, self._proofs
         is_new = not proofs or proofs[-1].number != rollups.number
-        if is_new and rollups.named and (commitment := rollups.commitment) is not None:
-            proofs.append(_Proof(rollups.number, commitment, rollups.accounts_root, rollups.named))
+        if is_new and (tokens := rollups.vault_tokens) and (commitment := rollups.commitment):
+            proofs.append(_Proof(rollups.number, commitment, rollups.accounts_root, tokens))
         return next((one for one in proofs if one.number == self._anchor.committed), None)

@@ -1,0 +1,1 @@
+"""Private liquidity: funds of standard ranges, whose shares are notes."""
