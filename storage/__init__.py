@@ -65,6 +65,7 @@ from outcry.storage.rows import BlockRow as BlockRow
 from outcry.storage.rows import CandleRow as CandleRow
 from outcry.storage.rows import ChainRecord as ChainRecord
 from outcry.storage.rows import ChatRow as ChatRow
+from outcry.storage.rows import ExpiredTicketRow as ExpiredTicketRow
 from outcry.storage.rows import FlowRow as FlowRow
 from outcry.storage.rows import GivenRow as GivenRow
 from outcry.storage.rows import InstalmentRow as InstalmentRow

@@ -73,6 +73,13 @@ CREATE TABLE service_payments(
 ) STRICT;
 CREATE INDEX service_payments_of_account ON service_payments(account, position);
 """
+_TICKETS_TABLE: Final = """
+CREATE TABLE expired_tickets(
+    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, fund INTEGER NOT NULL,
+    shares INTEGER NOT NULL, position INTEGER PRIMARY KEY
+) STRICT;
+CREATE INDEX expired_tickets_by_time ON expired_tickets(time_ms);
+"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
@@ -190,6 +197,7 @@ CREATE INDEX chat_of_room ON chat(room, position);
     + _ACTIVITY_INDEXES
     + _LIQUIDITY_TABLE
     + _PAYMENTS_TABLE
+    + _TICKETS_TABLE
 )
 
 
@@ -237,6 +245,11 @@ def _note_payments(connection: apsw.Connection) -> None:
     connection.execute(_PAYMENTS_TABLE)
 
 
+def _note_tickets(connection: apsw.Connection) -> None:
+    """The expired tickets of funds' queues are kept."""
+    connection.execute(_TICKETS_TABLE)
+
+
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -251,6 +264,7 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", _note_liquidity),
         Migration("0.3.0", _total_pins),
         Migration("0.3.0", _note_payments),
+        Migration("0.3.0", _note_tickets),
     ),
     readable=11,
 )

@@ -103,6 +103,7 @@ def _prune_entries(connection: apsw.Connection, below: int) -> Iterator[Freed]:
         "liquidations",
         "liquidity_entries",
         "service_payments",
+        "expired_tickets",
     ):
         page = f"SELECT position FROM {table} ORDER BY position LIMIT ?"
         old = f"{table} WHERE position IN ({page}) AND height < ?"

@@ -85,6 +85,7 @@ _SHORTENED_ROWS: Final = {
     "instalments": "INSERT INTO instalments SELECT *, NULL FROM ({rows})",
     "liquidations": "INSERT INTO liquidations SELECT *, NULL FROM ({rows})",
     "liquidity_entries": "INSERT INTO liquidity_entries SELECT *, NULL FROM ({rows})",
+    "expired_tickets": "INSERT INTO expired_tickets SELECT *, NULL FROM ({rows})",
     "service_payments": "INSERT INTO service_payments SELECT *, NULL FROM ({rows})",
 }
 

@@ -15,6 +15,7 @@ from outcry.storage.candles import DAY_MS
 from outcry.storage.rows import (
     BlockRow,
     ChatRow,
+    ExpiredTicketRow,
     FlowRow,
     KeyRow,
     LiquidityEntryRow,
@@ -175,6 +176,16 @@ class Queries(CandleQueries, MarginQueries):
             WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?""",
             account,
             cursor(before),
+            rows_at_most(limit),
+        )
+
+    def expired_tickets(self, after: tuple[int, int], limit: int) -> list[ExpiredTicketRow]:
+        """The tickets that have expired after a time and a position, oldest first."""
+        return self._many(
+            ExpiredTicketRow,
+            """SELECT * FROM expired_tickets
+            WHERE (time_ms, position) > (?, ?) ORDER BY time_ms, position LIMIT ?""",
+            *after,
             rows_at_most(limit),
         )
 

@@ -330,6 +330,16 @@ class LiquidityEntryRow(NamedTuple):
     position: int = 0
 
 
+class ExpiredTicketRow(NamedTuple):
+    """A ticket for `shares` of a fund has expired. See `MarginEntryRow` for `position`."""
+
+    height: int
+    time_ms: int
+    fund: int
+    shares: int
+    position: int = 0
+
+
 class ServicePaymentRow(NamedTuple):
     """An account's payment for a service. See `MarginEntryRow` for `position`."""
 
@@ -419,3 +429,4 @@ class ChainRecord:
     liquidations: Sequence[LiquidationRow] = ()
     liquidity_entries: Sequence[LiquidityEntryRow] = ()
     service_payments: Sequence[ServicePaymentRow] = ()
+    expired_tickets: Sequence[ExpiredTicketRow] = ()
