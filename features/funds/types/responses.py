@@ -79,7 +79,7 @@ class FundQueueView(msgspec.Struct, frozen=True):
 
 
 class FundQueueList(msgspec.Struct, frozen=True):
-    """The queues of all sizes that were ever bought, or have had a ticket waiting in the last day."""
+    """The queues of all sizes that were ever bought, have tickets, or had some expire."""
 
     height: Number
     queues: list[FundQueueView]

@@ -31,6 +31,7 @@ from outcry.features.amm.types.queries import DEPTH_MARKETS_MAX
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.credentials.rules.feature import CLAIMS_PER_OWNER_ITEMS_MAX, ISSUERS_ITEMS_MAX
 from outcry.features.credentials.types.requirements import COUNTRIES_ITEMS_MAX
+from outcry.features.funds.types.terms import FUNDS_MAX, LEVELS
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
@@ -54,6 +55,7 @@ from outcry.node.api.routes.worth import POINTS_MAX
 from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
 from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.p2p.peers import PEERS_MAX
+from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.ipfs.cid import to_text
 from outcry.storage.queries import QUERY_ROWS_MAX
@@ -73,10 +75,17 @@ CURSORS = {
     "after": """BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases
         ReportQueuePage.listings""",
     "from": "Candles.candles Blocks.blocks",
-    "offset": "ListingCards.listings",
+    "offset": "ListingCards.listings ShieldingOwners.subaccounts",
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
+    (FUNDS_MAX, "FundList.funds"),
+    (3 * FUNDS_MAX + 1, "FundAlerts.alerts"),
+    (len(LEVELS), "FundQueueView.levels"),
+    (
+        FUNDS_MAX * 3 * len(str(AMOUNT_MAX)),  # the standard sizes
+        "FundQueueList.queues AccountTickets.tickets TreasuryView.allocations",
+    ),
     (FIRST_FUND_ID, "ValidatorIncome.sources"),
     (len(get_args(Category)) * featured.PLACES, "PlacementAuctions.places"),
     (len(get_args(Category)) * featured.BIDS_ITEMS_MAX, "PlacementAuctions.bids"),
