@@ -78,7 +78,7 @@ class _Amount(NamedTuple):
     account: bytes
 
 
-class _Token:
+class TokenTrail:
     """What is public of one token. `left` is what each account has not visibly taken out."""
 
     def __init__(self) -> None:
@@ -88,16 +88,17 @@ class _Token:
         self._shelves: defaultdict[int, list[_Amount]] = defaultdict(list)
 
     def shield(self, entry: Shielding) -> None:
+        """Credit a shielding to its account."""
         self._shieldings.append(entry)
         if entry.account in self.left:
             self._remember(_Amount(entry.units, entry.time_ms, entry.account))
-        self._change(entry.account, entry.units, entry.time_ms)
+        self.change(entry.account, entry.units, entry.time_ms)
 
     def withdraw(self, withdrawal: Withdrawal) -> None:
         """If it is plain whose it is, that account hides others less from now on."""
         self.latest.append(withdrawal)
         if (account := self._evident_owner(withdrawal)) is not None:
-            self._change(account, -withdrawal.out, withdrawal.time_ms)
+            self.change(account, -withdrawal.out, withdrawal.time_ms)
 
     def had(self, amounts: range, until_ms: int) -> frozenset[bytes]:
         """Who had shielded one of these amounts by then, or had it left."""
@@ -119,7 +120,8 @@ class _Token:
         able = {each.account for each in matches if self.left[each.account] >= withdrawal.out}
         return able.pop() if len(able) == 1 and len(matches) <= MATCHES_TRIED_MAX else None
 
-    def _change(self, account: bytes, units: int, time_ms: int) -> None:
+    def change(self, account: bytes, units: int, time_ms: int) -> None:
+        """Add to what an account has left, or below 0 take from it."""
         self.left[account] = self.left.get(account, 0) + units
         self._remember(_Amount(self.left[account], time_ms, account))
 
@@ -138,7 +140,7 @@ class Trail:
     """An observer's record of all that the pool's log has shown so far."""
 
     def __init__(self) -> None:
-        self._tokens: defaultdict[int, _Token] = defaultdict(_Token)
+        self._tokens: defaultdict[int, TokenTrail] = defaultdict(TokenTrail)
         self._received: defaultdict[bytes, list[Withdrawal]] = defaultdict(list)
 
     def read(self, entry: PoolEntry) -> None:
