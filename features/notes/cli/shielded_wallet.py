@@ -203,7 +203,7 @@ def with_sending_wallet(
 def money(viewer: "Viewer", token: int, units: int) -> dict[str, str]:
     """An amount for programs."""
     from outcry.client import text
-    from outcry.features.loans.rules.terms import note_tokens
+    from outcry.features.notes.lib.tokens import note_token
 
-    parameters = note_tokens(viewer.genesis.exchange)[token]
+    parameters = note_token(viewer.genesis.exchange, token)
     return {"token": parameters.symbol, "amount": text(units, parameters)}

@@ -16,6 +16,7 @@ from outcry.client.transport.http import Nodes
 from outcry.client.transport.polling import poll
 from outcry.client.viewer import open_nodes
 from outcry.client.views import EnvelopeView
+from outcry.features.funds.types.actions import BuyShares
 from outcry.features.notes.client.unproven import makes_sense
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.responses import CarriedView, PoolView
@@ -43,7 +44,7 @@ class Relayer(Protocol):
         Errors: those of any request.
         """
 
-    async def carry(self, spend: Spend) -> None:
+    async def carry(self, spend: Spend | BuyShares) -> None:
         """Return when it says that the spend is executed.
 
         Errors: `RefusedByNode` and `NodeUnreachable` if it says that it was not, or did not get it;
@@ -69,7 +70,7 @@ class NodeRelayer:
             raise NodeUnreachable(self.endpoint, "it names no height")
         return view.height + LIFETIME_BLOCKS
 
-    async def carry(self, spend: Spend) -> None:
+    async def carry(self, spend: Spend | BuyShares) -> None:
         async with self._connected() as node:
             body = {"spend": "0x" + codec.encode(spend).hex()}
             carried = (await node.post("/v1/pool/spends", body)).read(CarriedView)
@@ -106,7 +107,7 @@ class OwnRelayer:
             return codec.AMOUNT_MAX
         return (await self.trader.pool()).height + LIFETIME_BLOCKS
 
-    async def carry(self, spend: Spend) -> None:
+    async def carry(self, spend: Spend | BuyShares) -> None:
         sent = await self.trader.batch([spend])
         await self.trader.confirm(sent)
 

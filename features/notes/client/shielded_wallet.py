@@ -18,7 +18,6 @@ from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
 from outcry.features.loans.client.borrower import Borrower
 from outcry.features.loans.client.lender import Lender
-from outcry.features.loans.rules.terms import note_tokens
 from outcry.features.notes.client.spender import viewing_key_of as viewing_key_of
 from outcry.features.notes.client.spending import RECENT_S, TransferRequest
 from outcry.features.notes.client.spending import Sent as Sent
@@ -28,6 +27,7 @@ from outcry.features.notes.lib.habits import Assessment, assess
 from outcry.features.notes.lib.keys import PrivateAddress
 from outcry.features.notes.lib.planning import Payment, Transfer, Withdrawal, check_transfer
 from outcry.features.notes.lib.records import Kind, Movement
+from outcry.features.notes.lib.tokens import note_token
 from outcry.features.notes.types.errors import DayLimitReached
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import decode_entry
@@ -73,11 +73,11 @@ class ShieldedWallet(Lender, Borrower):
 
     async def balances(self) -> list[PrivateBalance]:
         """The sum of the unspent notes, for each token that has some."""
-        tokens = note_tokens(self._viewer.genesis.exchange)
+        genesis = self._viewer.genesis.exchange
         async with self._looking() as wallet:
             notes = Counter(note.token for note in wallet.notes())
             return [
-                PrivateBalance(token, tokens[token].symbol, units, notes[token])
+                PrivateBalance(token, note_token(genesis, token).symbol, units, notes[token])
                 for token, units in wallet.balances().items()
             ]
 

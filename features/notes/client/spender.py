@@ -33,6 +33,7 @@ from outcry.features.notes.client.relayers import OwnRelayer, Relayer, offering
 from outcry.features.notes.client.spending import RECENT_S, Sending, Sent, TransferRequest
 from outcry.features.notes.lib.keys import SpendingKey, ViewingKey
 from outcry.features.notes.lib.planning import Step, Transfer, most
+from outcry.features.notes.lib.tokens import note_token
 from outcry.features.notes.lib.wallet import Wallet as NoteWallet
 from outcry.primitives import codec
 
@@ -146,7 +147,7 @@ class Spender:
         return self._wallet
 
     def _text(self, token: int, units: int) -> str:
-        parameters = self._viewer.genesis.exchange.tokens[token]
+        parameters = note_token(self._viewer.genesis.exchange, token)
         return f"{amounts.text(units, parameters)} {parameters.symbol}"
 
 

@@ -28,6 +28,7 @@ from outcry.features.notes.lib.keys import (
     derive_scalar,
     public_key,
 )
+from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
 from outcry.primitives.notes.entries import Shielding, Spending
 from outcry.primitives.notes.formulas import NO_ORIGIN, address_of, blank_of, note_of, origin_of
@@ -158,6 +159,21 @@ def open_stub(viewing: ViewingKey, entry: Spending) -> Stub | None:
     stub = Stub(seed, PrivateAddress(owner, box_key), change, origin)
     blank = blank_of(origin_of(origin), address_of(viewing.owner, stub.change_randomness))
     return stub if to_word(note_of(entry.token, change, blank)) == entry.leaves[1] else None
+
+
+def open_blank(viewing: ViewingKey, entry: Shielding | Spending) -> tuple[bytes, int] | None:
+    """The origin and the randomness of an entry's blank; None if it is not this key's.
+
+    The blank of a purchase of shares may have given up the origin that the change keeps.
+    """
+    if isinstance(entry, Shielding):
+        letter = open_shielding(viewing, entry)
+        return (entry.account, letter.randomness) if letter else None
+    if stub := open_stub(viewing, entry):
+        for origin in (stub.origin, GIVEN_UP):
+            if stub._replace(origin=origin).has_blank(viewing, entry):
+                return origin, stub.blank_randomness
+    return None
 
 
 def seal_shielding(viewing: ViewingKey, salt: bytes, memo: str) -> tuple[bytes, int]:

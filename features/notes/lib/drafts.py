@@ -74,6 +74,11 @@ class Draft:
     box: bytes
     operation: LoanOperation | None = None
 
+    @property
+    def nullifiers(self) -> tuple[bytes, bytes, bytes]:
+        """Those of its two notes, and of its position."""
+        return _words(self.claim.nullifier_0, self.claim.nullifier_1, self.claim.position_nullifier)
+
     def spend(self, proof: bytes) -> Spend:
         """The action for the relayer."""
         claim = self.claim
@@ -84,7 +89,7 @@ class Draft:
             fee=self.fee,
             recipient=self.recipient,
             last_valid=self.last_valid,
-            nullifiers=_words(claim.nullifier_0, claim.nullifier_1, claim.position_nullifier),
+            nullifiers=self.nullifiers,
             leaves=_words(claim.note_0, claim.note_1, claim.position),
             blank=to_word(claim.blank),
             told=to_word(claim.told),
@@ -177,6 +182,26 @@ def _draft_operation(
         secrets, root=wallet.root, token=step.token, out=out, context=context, loan=loan
     )
     return Draft(claim, secrets, step.fee, NO_RECIPIENT, last_valid, box, operation)
+
+
+def draft_public(
+    wallet: Wallet, key: SpendingKey, step: Step, out: int, binding: RelayBinding, entropy: Entropy
+) -> Draft:
+    """Draft a step that makes `out` units public for no recipient; the caller narrows its context.
+
+    Errors: `NoteGone`, `NotEnough`.
+    """
+    notes = _notes_of(wallet, step)
+    if (held := sum(note.units for note in notes)) < out:
+        raise NotEnough(out, held)
+    stub = boxes.Stub(entropy(boxes.SEED_BYTES), key.address, held - out, common_origin(notes))
+    box, randomness = boxes.seal_spending(key.viewing, stub, 0, "")
+    nothing = MadeNote(0, NO_ORIGIN, address_of(key.viewing.owner, randomness))
+    secrets = _secrets(wallet, key, notes, nothing, stub)
+    network, relayer, last_valid = binding
+    context = payment_context(network, relayer, NO_RECIPIENT, step.fee, last_valid, box)
+    claim = transaction_claim(secrets, root=wallet.root, token=step.token, out=out, context=context)
+    return Draft(claim, secrets, step.fee, NO_RECIPIENT, last_valid, box)
 
 
 def draft_exit(

@@ -7,7 +7,7 @@ from typing import Self
 
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import from_word, is_scalar, to_word
-from outcry.primitives.notes.entries import Dealing, PoolEntry, Shielding, leaves_of
+from outcry.primitives.notes.entries import Dealing, FundTrade, PoolEntry, Shielding, leaves_of
 from outcry.primitives.notes.tree import NoteTree
 
 
@@ -50,7 +50,7 @@ class LateTree:
             _check_scalars([entry.address])
             self._waiting.append(entry)
         else:
-            _check_scalars([entry.blank] if isinstance(entry, Dealing) else [])
+            _check_scalars([entry.blank] if isinstance(entry, Dealing | FundTrade) else [])
             leaves = [to_word(leaf) for leaf in leaves_of(entry)]
             _check_scalars(leaves)
             self._waiting += leaves

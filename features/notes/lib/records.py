@@ -41,11 +41,17 @@ class Kind(StrEnum):
     BORROWED = "borrowed"
     REPAID = "repaid"
     LIQUIDATED = "liquidated"
+    INVESTED = "invested"
+    BOUGHT = "bought"
+    DIVESTED = "divested"
 
 
 class Movement(Record):
     """The effect of a log `entry` on a shielded wallet. One that pays itself is two movements, and
     a liquidation is one for each token that it takes.
+
+    A trade with a fund is three: both tokens are `INVESTED` and shares `BOUGHT`, or shares are
+    `REDEEMED` and both tokens `DIVESTED`. Shares from a queue are `SHIELDED`.
 
     units    what came or left, without the fee; for a merge, what the new note holds
     fee      what the notes paid for the proof

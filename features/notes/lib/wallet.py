@@ -28,6 +28,7 @@ from outcry.primitives.bn254.field import to_word
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     Dealing,
+    FundTrade,
     PoolEntry,
     Round,
     Shielding,
@@ -160,11 +161,12 @@ class Wallet:
         if isinstance(entry, Shielding | Spending):
             if isinstance(entry, Spending) and (changes or self._spends_notes(entry)):
                 moved = self._expense(entry, place)
-                yield (
-                    self._operation_movement(entry, place, moved, changes)
-                    if type(entry) is Dealing
-                    else moved
-                )
+                if isinstance(entry, FundTrade):
+                    yield from self._fund_trade(entry, place, replace(moved, account=b""))
+                elif isinstance(entry, Dealing):
+                    yield self._operation_movement(entry, place, moved, changes)
+                else:
+                    yield moved
             yield from self._income(entry, place)
         elif isinstance(entry, Round):
             for before, own in changes:
@@ -258,6 +260,36 @@ class Wallet:
         movement = replace(moved, kind=kind, token=entry.fee_token, units=units, shares=shares)
         return replace(movement, account=b"", made=made)
 
+    def _fund_trade(self, entry: FundTrade, place: int, moved: Movement) -> Iterator[Movement]:
+        """Classify a trade with a fund by what its notes `moved`, and keep its proceeds."""
+        proceeds = list(self._proceeds(entry, place))
+        if entry.token == entry.fund:
+            yield replace(moved, kind=Kind.REDEEMED, units=entry.out, fee=0)
+            for received in proceeds:
+                fee = entry.fee if received.token == entry.fee_token else 0
+                yield replace(received, units=received.units + fee, fee=fee)
+            return
+        offer = replace(moved, kind=Kind.INVESTED, units=entry.out - entry.fee)
+        if not proceeds:
+            yield offer
+            return
+        base_change, quote_change, shares = proceeds
+        before = self.history[-1]  # only this entry tells what the base token's offer has paid
+        if (before.entry, before.kind) == (self.entries - 1, Kind.INVESTED):
+            self.history[-1] = _less_change(before, base_change)
+        yield _less_change(offer, quote_change)
+        yield replace(shares, kind=Kind.BOUGHT)
+
+    def _proceeds(self, entry: FundTrade, place: int) -> Iterator[Movement]:
+        """Keep the notes that a fund has put on the blank, if that is this wallet's."""
+        if blank := boxes.open_blank(self.viewing, entry):
+            (origin, randomness), leaves = blank, leaves_of(entry)
+            for index, (token, units) in enumerate(entry.proceeds, len(entry.leaves)):
+                letter = boxes.Letter(units, "", randomness)
+                made = self._keep(place + index, leaves[index], token, letter, origin)
+                fields = self.entries, entry.time_ms, Kind.DIVESTED, token, units
+                yield Movement(*fields, origin=origin, made=made)
+
     def _seizures(self, entry: Round, before: Position, own: OwnPosition) -> list[Movement]:
         """The first one has the debt."""
         slots = zip(entry.tokens, before.pledges, own.now.pledges, strict=False)
@@ -280,3 +312,7 @@ class Wallet:
             place, token, letter.units, origin, to_word(letter.randomness), nullifier, self.entries
         )
         return [place]
+
+
+def _less_change(offer: Movement, change: Movement) -> Movement:
+    return replace(offer, units=offer.units - change.units, made=offer.made + change.made)

@@ -55,6 +55,10 @@ class Verifier:
         """A judge is given an action, its sender and a height; it raises, or changes nothing."""
         self._judges[kind] = judge
 
+    def knows(self, action: Action) -> bool:
+        """Whether a feature of this network and version judges such an action."""
+        return type(action) in self._judges
+
     def check(self, action: Action, sender: bytes, height: int) -> Case:
         """Check all of an action but its proofs, and return those to verify.
 

@@ -22,6 +22,7 @@ from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.exchange.types.receipt import Receipt
+from outcry.features.funds.types.actions import BuyShares
 from outcry.features.notes.service.faults import CarrierBusy
 from outcry.features.notes.types.actions import Spend
 from outcry.node.faults import ReceiptMissing
@@ -54,9 +55,9 @@ class Sent:
     last_valid: int
 
 
-def loads_of(spends: Sequence[Spend]) -> Iterator[list[Spend]]:
+def loads_of(spends: Sequence[Spend | BuyShares]) -> Iterator[list[Spend | BuyShares]]:
     """The spends in their order, as many together as one envelope can seal."""
-    load: list[Spend] = []
+    load: list[Spend | BuyShares] = []
     for spend in spends:
         if len(codec.encode([*load, spend])) > PLAIN_BYTES_MAX:
             yield load
@@ -109,7 +110,7 @@ class CarryingAccount:
             return
         raise CarrierBusy("its key is not authorized yet")
 
-    async def send(self, loads: Sequence[Sequence[Spend]]) -> list[Sent | CarrierBusy]:
+    async def send(self, loads: Sequence[Sequence[Spend | BuyShares]]) -> list[Sent | CarrierBusy]:
         """Hand the node an envelope for each load; what became of it."""
         horizon = self._exchange.height + LIFETIME_HEIGHTS_MAX
         wires, envelopes = [], []

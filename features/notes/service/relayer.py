@@ -17,9 +17,12 @@ import trio
 
 from outcry.exchange import Exchange
 from outcry.exchange.types.genesis import PoolTerms
+from outcry.features.funds.types.actions import BuyShares, RedeemShares
+from outcry.features.funds.types.errors import UnknownFund
 from outcry.features.loans.types.actions import Deal
 from outcry.features.loans.types.errors import NoLoans
 from outcry.features.notes.rules import Notes
+from outcry.features.notes.rules.verifying import Case
 from outcry.features.notes.service import faults
 from outcry.features.notes.service.account import (
     UNDER_WAY_ITEMS_MAX,
@@ -59,7 +62,7 @@ class RelayerStatistics:
 class _QueuedSpend:
     """A spend that was taken. Once it is `done`, it has its `position` in an envelope, or none."""
 
-    spend: Spend
+    spend: Spend | BuyShares
     done: trio.Event = field(default_factory=trio.Event)
     outcome: Sent | faults.CarrierBusy | None = None
     position: int = 0
@@ -71,6 +74,10 @@ def open_pool(exchange: Exchange) -> tuple[Notes, PoolTerms]:
     if notes is None or notes.terms is None:
         raise PoolClosed(f"this network has no open pool of private notes; {PoolClosed.advice}")
     return notes, notes.terms
+
+
+def _parts(spend: Spend | BuyShares) -> tuple[Spend, ...]:
+    return spend.spends if isinstance(spend, BuyShares) else (spend,)
 
 
 class Relayer:
@@ -117,7 +124,7 @@ class Relayer:
         fees = [self._fee(terms, token) for token in range(len(terms.fee_units))]
         return CarrierView("0x" + self._account.address.hex(), fees, HEIGHTS_LEFT_MIN)
 
-    async def carry(self, spend: Spend) -> CarriedView:
+    async def carry(self, spend: Spend | BuyShares) -> CarriedView:
         """Send a spend; one that is on its way already is not sent again.
 
         From: anybody.
@@ -135,7 +142,7 @@ class Relayer:
         except RemoteFault as fault:
             self._refused[fault.code] += 1
             raise
-        last_valid = min(sent.last_valid, spend.last_valid)
+        last_valid = min(sent.last_valid, *(part.last_valid for part in _parts(spend)))
         return CarriedView("0x" + sent.name.hex(), queued.position, last_valid)
 
     async def run(self) -> None:
@@ -169,12 +176,14 @@ class Relayer:
 
     def _required_fee(self, terms: PoolTerms, spend: Spend) -> int:
         """The fee for one spend, with the network's surcharge."""
+        if isinstance(spend, RedeemShares):
+            return self._fee(terms, spend.fee_token)
         loans = self._exchange.loans
         if loans is None or not isinstance(spend, Deal):
             return self._fee(terms, spend.token)
         return self._fee(terms, loans.deals.fee_token(spend)) + loans.deals.surcharge(spend)
 
-    def _under_way(self, spend: Spend) -> _QueuedSpend | None:
+    def _under_way(self, spend: Spend | BuyShares) -> _QueuedSpend | None:
         """The same spend, if it was taken before. Errors: `SpendUnderWay`."""
         self._forget()
         for nullifier in spend.nullifiers:
@@ -185,34 +194,37 @@ class Relayer:
                 return queued
         return None
 
-    async def _take(self, spend: Spend) -> _QueuedSpend:
+    async def _take(self, spend: Spend | BuyShares) -> _QueuedSpend:
         """Only a proof shows who may use a nullifier: none is held for a spend before that."""
-        key = self._check(spend).keys.transaction
-        claim = spend.claim(self._exchange.network, self._account.address)
+        case = self._check(spend)
         self._unchecked += 1
         try:
-            if not await self._proofs.is_right(key, spend.proof, claim):
-                raise faults.ProofRefused(self._account.address)
+            for check in case.checks:
+                if not await self._proofs.is_right(check.key, check.proof, check.inputs):
+                    raise faults.ProofRefused(self._account.address)
         finally:
             self._unchecked -= 1
         return self._under_way(spend) or self._hold(spend)
 
-    def _check(self, spend: Spend) -> PoolTerms:
+    def _check(self, spend: Spend | BuyShares) -> Case:
         notes, terms = self._check_ready()
         height = self._exchange.height
         if isinstance(spend, Deal) and self._exchange.loans is None:
             raise NoLoans
-        notes.check(spend, self._account.address, height + 1)
-        if spend.fee < (fee := self._required_fee(terms, spend)):
-            raise faults.CarrierFeeTooLow(spend.fee, fee)
-        if spend.last_valid < height + HEIGHTS_LEFT_MIN:
-            raise faults.SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)
+        if not notes.verifier.knows(spend):
+            raise UnknownFund("this network has no funds; provide liquidity in public")
+        case = notes.check(spend, self._account.address, height + 1)
+        for part in _parts(spend):
+            if part.fee < (fee := self._required_fee(terms, part)):
+                raise faults.CarrierFeeTooLow(part.fee, fee)
+            if part.last_valid < height + HEIGHTS_LEFT_MIN:
+                raise faults.SpendEndsTooSoon(part.last_valid, height + HEIGHTS_LEFT_MIN)
         is_full = len(self._parcels) + self._unchecked >= UNDER_WAY_ITEMS_MAX
         if is_full or self._unchecked >= UNCHECKED_ITEMS_MAX:
             raise faults.CarrierBusy("too many others wait")
-        return terms
+        return case
 
-    def _hold(self, spend: Spend) -> _QueuedSpend:
+    def _hold(self, spend: Spend | BuyShares) -> _QueuedSpend:
         queued = _QueuedSpend(spend)
         self._parcels.add(queued)
         self._by_nullifier |= dict.fromkeys(spend.nullifiers, queued)

@@ -12,6 +12,7 @@ from starlette.responses import Response
 
 from outcry.answers.parameters import GivenHex, GivenNumber
 from outcry.answers.queries import Nothing
+from outcry.features.funds.types.actions import BuyShares, RedeemShares
 from outcry.features.loans.types.actions import Deal
 from outcry.features.notes.service.service import Pool
 from outcry.features.notes.types import queries
@@ -28,7 +29,7 @@ from outcry.primitives.codec import Malformed
 PAGE_ITEMS_MAX: Final = 2_000  # entries in one answer, some 1.2 MB; more: refused with E401
 SPEND_BYTES_MAX: Final = 4_096  # a larger body: refused with E413
 KEYS_NAME: Final = "proving.keys"
-_CARRIED: Final[Any] = Spend | Deal
+_CARRIED: Final[Any] = Spend | Deal | BuyShares | RedeemShares
 
 
 class EntriesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -37,7 +38,10 @@ class EntriesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class OneSpend(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A request to relay `spend`: a hex `Spend` or `Deal` whose proof names this node's relayer."""
+    """A request to relay `spend`: a hex action whose proofs name this node's relayer.
+
+    It is a `Spend`, a `Deal`, a `BuyShares` or a `RedeemShares`.
+    """
 
     spend: GivenHex
 
@@ -57,13 +61,13 @@ async def list_entries(call: Call[EntriesQuery, Nothing]) -> Response:
 
 
 async def carry_spend(call: Call[Nothing, OneSpend]) -> CarriedView:
-    """Relay a client's private payment or loan operation with this node's account.
+    """Relay a client's private payment, loan operation or fund trade with this node's account.
 
     Errors: `BadRequest`, `TooManyRequests`, and those of
     `features.notes.service.relayer.Relayer.carry`.
     """
     try:
-        spend: Spend = codec.decode(_CARRIED, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
+        spend = codec.decode(_CARRIED, unhexed(call.body.spend), bytes_max=SPEND_BYTES_MAX)
     except Malformed as fault:
         raise BadRequest(
             f"this is not a spend: {fault.sentence}; see docs/programming/api.md"

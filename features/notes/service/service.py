@@ -15,6 +15,7 @@ from msgspec.structs import replace
 
 from outcry.answers.node import PoolStatus, Status
 from outcry.exchange.types.genesis import ExchangeGenesis, Token
+from outcry.features.funds.types.actions import BuyShares
 from outcry.features.notes.service.account import CarryingAccount
 from outcry.features.notes.service.faults import NotCarrying
 from outcry.features.notes.service.key_file import KeyFile
@@ -170,7 +171,7 @@ class Pool(Service):
         entries = open_pool(self._exchange)[0].entries
         return PoolPage(first, len(entries), entries[first : first + limit])
 
-    async def carry(self, spend: Spend) -> CarriedView:
+    async def carry(self, spend: Spend | BuyShares) -> CarriedView:
         """See `Relayer.carry`."""
         if self.relayer is None:
             raise NotCarrying(self._why_not)

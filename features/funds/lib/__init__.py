@@ -1,0 +1,1 @@
+"""What wallets compute about funds, without I/O."""
