@@ -88,6 +88,11 @@ def decode(shape: type[T], data: bytes, *, bytes_max: int) -> T:
     return value
 
 
+def has_fields_of(shape: type[Record], data: bytes) -> bool:
+    """Whether encoded data has as many fields as a record without a tag, which has at most 15."""
+    return data[:1] == bytes([0x90 + len(shape.__struct_fields__)])
+
+
 _decoders: dict[Any, msgspec.msgpack.Decoder[Any]] = {}  # one per message type of the program
 # The same by the identity of each key above: to hash a union takes longer than to decode it.
 _decoders_by_id: dict[int, msgspec.msgpack.Decoder[Any]] = {}

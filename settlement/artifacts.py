@@ -14,7 +14,7 @@ import msgspec
 from outcry.primitives.evm.calldata import calldata
 from outcry.settlement.faults import ArtifactUnreadable
 
-CONTRACTS = ("Claimed", "Pool", "TestToken", "Trial", "Vault")
+CONTRACTS = ("Claimed", "FundExit", "Pool", "TestToken", "Trial", "Vault")
 FIRST_VAULT = "Vault1"  # has no source any more, and never changes: networks run on it
 DIRECTORY = "artifacts"
 

@@ -453,6 +453,12 @@ class Chain:
         """Send a call that was made before, such as a payment's, to the vault or `to` its pool."""
         return await self._transact(to or self.deployment.vault_bytes, data, wei)
 
+    async def create(self, creation: bytes) -> bytes:
+        """Deploy a contract, and return its address."""
+        if (address := (await self._transact(None, creation)).contract) is None:
+            raise ChainContradiction("the receipt of a deployment names no contract")
+        return address
+
     async def send_wei(self, account: bytes, wei: int) -> Receipt:
         """Give `account` some of the chain's own coin."""
         return await self._transact(account, b"", wei)
@@ -488,7 +494,9 @@ class Chain:
         data = self._vault.calldata(name, *arguments)
         return await self._transact(self.deployment.vault_bytes, data)
 
-    async def _transact(self, to: bytes, data: bytes, value: int = 0, gas: int = 0) -> Receipt:
+    async def _transact(
+        self, to: bytes | None, data: bytes, value: int = 0, gas: int = 0
+    ) -> Receipt:
         writer = self._writer
         async with self._sending:
             # Whatever it takes: to leave it halfway would be not to know whether it was sent.

@@ -98,12 +98,12 @@ class Exits(Closing):
         self._vault = checksum_address(vault)
         self._owner = owner
         self._endpoints = Endpoints(endpoints, vault=self._vault)
-        self._web3 = self._endpoints.web3()
+        self.web3 = self._endpoints.web3()
         with ExitStack() as unless_opened:
             unless_opened.callback(self.close)
-            self.deployment = discover(self._web3, self._vault)
+            self.deployment = discover(self.web3, self._vault)
             unless_opened.pop_all()
-        self._rebuild = Rebuild(self._web3, self.deployment, owner)
+        self._rebuild = Rebuild(self.web3, self.deployment, owner)
         self._tokens = dict(enumerate(self.deployment.tokens))
         place = self.deployment.chain_id, self.deployment.vault_bytes
         self._separator = vault_separator(*place)
@@ -130,7 +130,7 @@ class Exits(Closing):
     @property
     def pool(self) -> Pool:
         """The contract that pays private notes; the first version of the vault has none."""
-        return Pool(self._web3, self.deployment.vault_bytes)
+        return Pool(self.web3, self.deployment.vault_bytes)
 
     def tokens(self, wanted: Iterable[int] = ()) -> dict[int, TokenDeployment]:
         """The vault's tokens by id: those of its founding, and the `wanted` later ones that it has.
@@ -138,7 +138,7 @@ class Exits(Closing):
         Errors: those of `standing`.
         """
         for number in sorted(set(wanted) - self._tokens.keys()):
-            if found := later_token(self._web3, self._vault, number):
+            if found := later_token(self.web3, self._vault, number):
                 taken = {token.symbol.upper() for token in self._tokens.values()}
                 if found.symbol.upper() in taken or not found.symbol.isascii():
                     found = msgspec.structs.replace(found, symbol=f"token{number}")
@@ -161,8 +161,8 @@ class Exits(Closing):
         """The whole units of a token that the owner has on the chain. Errors: as `standing`."""
         plan, owner = self.deployment.tokens[token], self._owner or _NOBODY
         if plan.is_coin:
-            return read_balance(self._web3, checksum_address(owner)) // plan.scale
-        amount = view(self._web3, plan.address, "balanceOf(address)(uint256)", owner)
+            return read_balance(self.web3, checksum_address(owner)) // plan.scale
+        amount = view(self.web3, plan.address, "balanceOf(address)(uint256)", owner)
         return int(amount) // plan.scale
 
     def follow(self) -> Iterator[tuple[int, int]]:
@@ -171,7 +171,7 @@ class Exits(Closing):
 
     def standing(self) -> Standing:
         """Whether the exchange goes on. Errors: `ChainContradiction`, `ChainUnreachable`."""
-        now_s = max(read_block(self._web3).time_s, int(time.time()))  # blocks may be rare
+        now_s = max(read_block(self.web3).time_s, int(time.time()))  # blocks may be rare
         *_, rollup_s = self._view(LAST_ROLLUP)
         stoppable_s, entry = rollup_s + self._view("silence_s()(uint256)"), 0
         waiting = [item.index for item in self._rebuild.waiting if item.kind != DEPOSIT_KIND]
@@ -184,7 +184,7 @@ class Exits(Closing):
 
     def answer_due_s(self) -> int:
         """Until when a request of now must be answered, in seconds since 1970."""
-        return read_block(self._web3).time_s + int(self._view("deadline_s()(uint256)"))
+        return read_block(self.web3).time_s + int(self._view("deadline_s()(uint256)"))
 
     def payments(self, offering: tuple[EvmKey, int] | None = None) -> Iterator[Payment]:
         """What the owner has not been paid yet, by what `follow` has read.
@@ -201,7 +201,7 @@ class Exits(Closing):
 
     def _claims(self) -> Iterator[Payment]:
         payouts = sorted(self._rebuild.payouts, key=lambda one: (one.token, -one.units))
-        claimed = read_claimed(self._web3, self.deployment.vault, {one.number for one in payouts})
+        claimed = read_claimed(self.web3, self.deployment.vault, {one.number for one in payouts})
         unpaid = (one for one in payouts if not claimed[one.number] >> one.index & 1)
         by_token = [list(some) for _, some in groupby(unpaid, key=lambda one: one.token)]
         for one in chain.from_iterable(zip_longest(*by_token)):
@@ -256,7 +256,7 @@ class Exits(Closing):
                 yield Payment("refund", f"deposit {entry.index}", entry.token, entry.units, data)
 
     def _view(self, function: str, *arguments: Any) -> Any:
-        return view(self._web3, self._vault, function, *arguments)
+        return view(self.web3, self._vault, function, *arguments)
 
 
 def read_payment(data: bytes) -> Payment:

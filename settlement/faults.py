@@ -139,6 +139,12 @@ class TokenUnfit(ChainFault, code="E708"):
         )
 
 
+class FactoryUnfit(ChainFault, code="E990"):
+    """The contract is not this release's factory of exit contracts for the network's vault."""
+
+    advice = "check the address, or deploy one with outcry fund deploy-factory"
+
+
 class TokenUnsound(ChainFault, code="E734"):
     """The token keeps a part of each transfer, or changes balances by itself."""
 

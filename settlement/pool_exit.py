@@ -13,11 +13,11 @@ from typing import Final, Self
 
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.codec import Bytes32, Record
+from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.evm.balances import Balances, balance_root
-from outcry.primitives.evm.pool_commitment import WITHOUT_NOTES, PoolCommitment
+from outcry.primitives.evm.pool_commitment import WITHOUT_NOTES, LaterToken, PoolCommitment
 from outcry.primitives.notes.claims import TransactionClaim, exit_context, vault_keys_hash
-from outcry.primitives.notes.entries import decode_entry, nullifiers_of
+from outcry.primitives.notes.entries import FundOpening, decode_entry, nullifiers_of
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.nullifiers import Gap, Nullifiers
 from outcry.settlement.exits import NOTES, OPENING, Exits, Payment
@@ -35,19 +35,48 @@ class LastPool(Record):
     entries: list[bytes]
 
     @classmethod
-    def of(cls, balances: Balances) -> Self | None:
+    def of(cls, balances: Balances) -> "LastPool | None":
         """That which the rollup blocks have published; None if nobody has shielded money."""
         if balances.annex is None or balances.annex.notes == WITHOUT_NOTES.notes:
             return None
-        return cls(balances.accounts_root, balances.annex, balances.entries)
+        pool = balances.accounts_root, balances.annex, balances.entries
+        if not balances.named:
+            return cls(*pool)
+        entries = map(decode_entry, balances.entries)
+        funds = [FundLeaf.of(one, balances) for one in entries if isinstance(one, FundOpening)]
+        return LastPoolWithFunds(*pool, balances.named, funds)
 
     @classmethod
-    def decode(cls, data: bytes) -> Self:
-        """Errors: `PoolOutdated`."""
+    def decode(cls, data: bytes) -> "LastPool":
+        """Read one that was saved. Errors: `PoolOutdated`."""
+        shape = LastPoolWithFunds if codec.has_fields_of(LastPoolWithFunds, data) else cls
         try:
-            return codec.decode(cls, data, bytes_max=POOL_BYTES_MAX)
+            return codec.decode(shape, data, bytes_max=POOL_BYTES_MAX)
         except (codec.Malformed, codec.Oversized):
             raise PoolOutdated("the saved log of the pool is damaged") from None
+
+
+class FundLeaf(Record):
+    """A fund's account in a rollup block, with its `proof`; the `owner` is its exit contract."""
+
+    opening: FundOpening
+    index: Unsigned
+    owner: Bytes20
+    units: list[Unsigned]
+    proof: list[Bytes32]
+
+    @classmethod
+    def of(cls, opening: FundOpening, balances: Balances) -> Self:
+        owner = next(token.contract for token in balances.named if token.id == opening.fund)
+        (index,) = balances.of_owner(owner)
+        return cls(opening, index, owner, list(balances.leaf(index)[1]), balances.proof(index))
+
+
+class LastPoolWithFunds(LastPool):
+    """That of a network with `funds`, and all later `tokens` that the rollup block names."""
+
+    tokens: list[LaterToken]
+    funds: list[FundLeaf]
 
 
 class PoolExit:
@@ -56,11 +85,11 @@ class PoolExit:
     def __init__(self, exits: Exits, last: LastPool) -> None:
         self.last = last
         self.pool = exits.pool
-        self._exits = exits
+        self.exits = exits
 
     def check_current(self) -> None:
         """Errors: `PoolOutdated` unless that is the state of the vault's last rollup block."""
-        if balance_root(self.last.accounts_root, self.last.annex) != self._exits.last_root():
+        if balance_root(self.last.accounts_root, self.last.annex) != self.exits.last_root():
             raise PoolOutdated("this log of the pool is not that of the vault's last rollup block")
 
     def check_tree(self, root: int) -> None:
@@ -74,7 +103,7 @@ class PoolExit:
 
     def context(self, recipient: bytes, fee: int) -> int:
         """What a proof is bound to that pays `recipient`, but for the sender's `fee`."""
-        return exit_context(self._exits.deployment.chain_id, self.pool.address, recipient, fee)
+        return exit_context(self.exits.deployment.chain_id, self.pool.address, recipient, fee)
 
     def opening(self) -> Payment | None:
         """What must be sent before any notes; None if somebody has done that."""

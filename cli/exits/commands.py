@@ -56,6 +56,7 @@ CLAIMS_ITEMS_MAX = 32  # paid by one command, the largest of each token; others 
 WATCH_INTERVAL_S = 15.0
 _WHILE_IT_RUNS = {
     "collect": "outcry lend redeem",
+    "fund": "outcry fund redeem",
     "unlock": "outcry loan take-out",
     "notes": "outcry private withdraw",
 }
@@ -164,6 +165,8 @@ class _Run:
 
     def send_holdings(self) -> None:
         for holdings in self.request.holdings:
+            holdings.prepare(self._send)
+        for holdings in self.request.holdings:
             holdings.take_out(self._send)
 
     @property
@@ -198,7 +201,7 @@ class _Run:
             typer.echo("this wallet has no private notes; for all else run the kit's exit.py")
         for line in lines:
             typer.echo(line)
-        waiting = {item.way for item, _ in self.payments} - {"claim"}
+        waiting = {_kind(item) for item, _ in self.payments} - {"claim"}
         if self._stoppable and waiting:
             named = (command for way, command in _WHILE_IT_RUNS.items() if way in waiting)
             ways = ", ".join(["outcry settlement close", *named])
@@ -326,6 +329,11 @@ def _save(
             f"saved after rollup block {exits.number}: {len(steps) - 1} payments. To use the kit: "
             f"python {quote(str(directory / 'exit.py'))} URL"
         )
+
+
+def _kind(payment: "Payment") -> str:
+    """Its key in `_WHILE_IT_RUNS`."""
+    return "fund" if payment.source.startswith("fund") else payment.way
 
 
 def _payment_json(tokens: "dict[int, TokenDeployment]", payment: "Payment") -> dict[str, Any]:

@@ -32,7 +32,8 @@ from outcry.cli.exits.vault import (
 
 if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
-    from outcry.settlement.loan_exit import LoanExit
+    from outcry.settlement.fund_exit import FundExit
+    from outcry.settlement.pool_exit import PoolExit
 
 OFFER_BYTES_MAX = 1 << 20  # a longer file is no offer
 PAYMENT_GAS_MAX = 400_000  # a payment to a contract that needs more is left to its owner
@@ -117,13 +118,14 @@ def send_offer(
     Only payments are sent, each with at most 400,000 gas, or 1,200,000 for private notes and
     collateral, and never one that pays a debt. If the chain charges more for new state, as under
     Amsterdam, both limits rise in proportion. You pay for the gas, and earn tokens of the exchange
-    or lenders' shares: check first that they are worth it.
+    or shares: check first that they are worth it. If you are the first, you also pay for opening
+    the pool, and for a fund's exit contract.
     """
     opened = open_wallet(wallet)
     calls = _read(file)
     with open_vault(rpc, vault, opened.account) as exits:
-        offered, loans = _understood(exits, calls)
-        tokens = paid_tokens(exits, loans.way.last if loans else None, offered)
+        offered, way = _understood(exits, calls)
+        tokens = paid_tokens(exits, way.last if way else None, offered)
         found = [item for item in offered if item.way != "open"]
         opening = next((item for item in offered if item.way == "open"), None)
         if any(item.token not in tokens for item in found):
@@ -131,9 +133,12 @@ def send_offer(
                 f"{file} names a token that the vault does not have; check --vault"
             )
         payments = [item for item in found if item.fee or unpaid]
+        funds = _funds_of(way, payments) if way else []
+        if first := [call for fund in funds for call in fund.preparations()]:
+            send(exits, rpc, opened, lambda chain: pay(chain, first))
         done = send(exits, rpc, opened, lambda chain: _pay(chain, opening, payments))
         rows = [_payment_json(tokens, item) | done[item] for item in payments]
-        if loans and (parts := _first_parts(loans, done)):
+        if way and (parts := _first_parts(way, funds, done)):
             done = send(exits, rpc, opened, lambda chain: pay(chain, parts, PAYMENT_GAS_MAX))
             rows += [_payment_json(tokens, item) | done[item] for item in parts]
         for row in rows:
@@ -153,8 +158,8 @@ def send_offer(
         say(f"{left} more would earn nothing; to send them too, add --unpaid")
 
 
-def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], LoanExit | None]":
-    """What the calls pay. Only if they are about loans, the rollup blocks are read for their terms.
+def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], PoolExit | None]":
+    """What the calls pay. Only if they are about loans or shares, the rollup blocks are read.
 
     Errors: `PaymentUnknown`, and those of the chain.
     """
@@ -164,22 +169,37 @@ def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], Loa
 
     vault, shares = exits.deployment.vault_bytes, len(exits.deployment.tokens)
     others = [call for call in calls if is_about_loans(call)]
-    offered, loans = [read_offered(call, vault) for call in calls if call not in others], None
-    if others or any((item.way, item.token) == ("notes", shares) for item in offered):
+    offered, way = [read_offered(call, vault) for call in calls if call not in others], None
+    if others or any(item.way == "notes" and item.token >= shares for item in offered):
         follow(exits)
         last = LastPool.of(exits.balances)
-        loans = LoanExit.of(PoolExit(exits, last)) if last else None
+        way = PoolExit(exits, last) if last else None
+    loans = LoanExit.of(way) if way else None
     offered += [loans.read_offered(call) if loans else read_offered(call, vault) for call in others]
-    return offered, loans
+    return offered, way
 
 
-def _first_parts(loans: "LoanExit", done: "dict[Payment, dict[str, Any]]") -> "list[Payment]":
+def _funds_of(way: "PoolExit", payments: "list[Payment]") -> "list[FundExit]":
+    """The funds whose shares are among the payments."""
+    from outcry.settlement.fund_exit import FundExit
+
+    tokens = {item.token for item in payments}
+    return [fund for token, fund in FundExit.all_of(way).items() if token in tokens]
+
+
+def _first_parts(
+    way: "PoolExit", funds: "list[FundExit]", done: "dict[Payment, dict[str, Any]]"
+) -> "list[Payment]":
     """What makes money of the shares that were sent: without it their owner would have nothing."""
-    taken = (
-        item for item, outcome in done.items() if outcome["tx"] and item.token == loans.terms.shares
-    )
-    lenders = dict.fromkeys(item.payee for item in taken if item.payee)
-    return [part for lender in lenders for part in loans.collections(lender)]
+    from outcry.settlement.loan_exit import LoanExit
+
+    holders = dict.fromkeys(item.payee for item in done if item.payee)
+    parts = [part for fund in funds for holder in holders for part in fund.collections(holder)]
+    if loans := LoanExit.of(way):
+        taken = (item for item in done if done[item]["tx"] and item.token == loans.terms.shares)
+        lenders = dict.fromkeys(item.payee for item in taken if item.payee)
+        parts += [part for lender in lenders for part in loans.collections(lender)]
+    return parts
 
 
 async def _pay(

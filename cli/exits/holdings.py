@@ -25,6 +25,10 @@ class Holdings(ABC):
     def payments(self) -> "list[tuple[Payment, dict[str, Any]]]":
         """All that is owed, each with what was done about it."""
 
+    def prepare(self, _send: Send, /) -> None:
+        """Send what has to reach the stopped vault before any holdings are taken out."""
+        return
+
     @abstractmethod
     def take_out(self, send: Send) -> None:
         """Send the payments to the stopped vault."""

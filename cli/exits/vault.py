@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
     from outcry.settlement.pool_exit import LastPool, PoolExit
 
+OPENING_GAS_MAX = 3_000_000  # if somebody else offers the call; enough for 64 funds
 TRIES_MAX = 3
 TRY_PAUSE_S = 2.0
 UNSENT: dict[str, Any] = {"tx": None, "refused": None}  # the outcome of a payment, so far
@@ -197,7 +198,7 @@ async def pay_notes(
 ) -> "dict[Payment, dict[str, Any]]":
     """The same for private notes, after the pool's `opening` if that is still needed."""
     if opening is not None:
-        opened = (await pay(chain, [opening], gas_max))[opening]
+        opened = (await pay(chain, [opening], gas_max and OPENING_GAS_MAX))[opening]
         if _keeps_closed(opened):
             return dict.fromkeys(payments, opened)
     return await pay(chain, payments, gas_max)
@@ -220,14 +221,17 @@ def _keeps_closed(opened: dict[str, Any]) -> bool:
 def paid_tokens(
     exits: "Exits", last: "LastPool | None", payments: "Iterable[Payment]"
 ) -> "dict[int, TokenDeployment]":
-    """What these payments can be in, by id: the vault's tokens, and the lenders' shares."""
+    """What these payments can be in, by id: the vault's tokens, and all shares."""
     from msgspec.structs import replace
 
+    from outcry.exchange.types.tokens import FIRST_FUND_ID
     from outcry.primitives.notes.operations import SHARES_SYMBOL
 
     tokens, loans = exits.tokens(one.token for one in payments), last and last.annex.loans
     if loans:
         tokens[loans.shares] = replace(tokens[loans.token], symbol=SHARES_SYMBOL)
+    for fund in range(FIRST_FUND_ID, len(last.annex.hidden)) if last else ():
+        tokens[fund] = replace(tokens[0], symbol=f"FUND{fund}", decimals=0)
     return tokens
 
 

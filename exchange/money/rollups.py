@@ -216,8 +216,6 @@ class Rollups(Feature):
         self.number += 1
         withdrawals = self.context.the(WithdrawalQueue).take()
         self.note()
-        self.name_tokens(len(self.context.later_tokens))
-        self.name_shares(self.count_shares())
         changes = self._publish() + self._publish_commitment()
         self._check_owed()
         leaves = [
@@ -258,7 +256,13 @@ class Rollups(Feature):
     def _publish_commitment(self) -> bytes:
         """Update the pool commitment; return its encoding, which is empty before there is one."""
         entries = [] if self._keeper is None else self._keeper.publish()
-        return b"" if self.commitment is None else encode_pool_update(self.commitment, entries)
+        before = self._tokens_hash
+        self.name_tokens(len(self.context.later_tokens))
+        self.name_shares(self.count_shares())
+        if (commitment := self.commitment) is None:
+            return b""
+        is_listed = self.shares and self._tokens_hash != before
+        return encode_pool_update(commitment, entries, self.vault_tokens if is_listed else None)
 
     def _check_owed(self) -> None:
         """Errors: `StateCorrupt` if what is published is not what the vault owes."""

@@ -36,8 +36,10 @@ from outcry.primitives.evm.anchors import keccak, word
 from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.primitives.evm.pool_commitment import (
     MARK,
+    LaterToken,
     PoolCommitment,
     PoolUpdate,
+    PoolUpdateWithTokens,
     decode_pool_update,
 )
 from outcry.primitives.faults import RemoteFault
@@ -110,6 +112,8 @@ class Balances:
         self._tree = KeccakTree()
         self.annex: PoolCommitment | None = None
         self.entries: list[bytes] = []
+        self.named: list[LaterToken] = []
+        """The later tokens, if the network has funds."""
 
     def __len__(self) -> int:
         return len(self._leaves)
@@ -138,6 +142,7 @@ class Balances:
         self._tree.update({index: balance_leaf(index, *leaves[index]) for index in leaves})
         self.annex = None if update is None else update.annex
         self.entries += [] if update is None else update.entries
+        self.named = update.tokens if isinstance(update, PoolUpdateWithTokens) else self.named
         return self.root
 
     def leaf(self, index: int) -> Leaf:

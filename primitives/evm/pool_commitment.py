@@ -100,6 +100,15 @@ class PoolUpdate(Record):
     entries: list[bytes]
 
 
+class PoolUpdateWithTokens(PoolUpdate):
+    """One that lists the later `tokens`, because they have changed in a network with funds.
+
+    The vault registers a fund's shares only with that list, and all validators may be gone.
+    """
+
+    tokens: list[LaterToken]
+
+
 def tokens_hash(tokens: Iterable[LaterToken]) -> bytes:
     """The running hash of later tokens, in the order of their registration."""
     running = NOTHING
@@ -108,16 +117,22 @@ def tokens_hash(tokens: Iterable[LaterToken]) -> bytes:
     return running
 
 
-def encode_pool_update(commitment: PoolCommitment, entries: list[bytes]) -> bytes:
+def encode_pool_update(
+    commitment: PoolCommitment, entries: list[bytes], tokens: list[LaterToken] | None = None
+) -> bytes:
     """What a rollup block publishes behind the changes of accounts."""
-    return MARK + commitment.leaf() + codec.encode(PoolUpdate(commitment, entries))
+    fields = commitment, entries
+    update = PoolUpdateWithTokens(*fields, tokens) if tokens else PoolUpdate(*fields)
+    return MARK + commitment.leaf() + codec.encode(update)
 
 
 def decode_pool_update(data: bytes) -> PoolUpdate:
     """What `encode_pool_update` was given. Errors: ValueError."""
     head = len(MARK) + WORD_BYTES
+    has_tokens = codec.has_fields_of(PoolUpdateWithTokens, data[head:])
     try:
-        found = codec.decode(PoolUpdate, data[head:], bytes_max=len(data))
+        shape = PoolUpdateWithTokens if has_tokens else PoolUpdate
+        found = codec.decode(shape, data[head:], bytes_max=len(data))
     except codec.Malformed as fault:
         raise ValueError(f"the pool commitment is malformed: {fault.sentence}") from None
     if data[:head] != MARK + found.annex.leaf():
