@@ -358,7 +358,7 @@ def _resume(draw: Draw) -> Action:
 # ---- private notes and loans ------------------------------------------------------------------
 
 
-def _spending(draw: Draw, token: int, out: int, recipient: bytes = NO_RECIPIENT) -> list[Any]:
+def spending(draw: Draw, token: int, out: int, recipient: bytes = NO_RECIPIENT) -> list[Any]:
     """The fields of a `Spend` that makes `out` units public beside its fee."""
     pool, fee = draw.exchange.notes, draw.one(10, 10, 15)
     nullifiers, leaves = (tuple(draw.scalar() for _ in range(3)) for _ in range(2))
@@ -377,7 +377,7 @@ def _shield(draw: Draw) -> Action:
 def _spend(draw: Draw) -> Action:
     token, pool = draw.one(*TOKENS), draw.exchange.notes
     out = draw.one(0, 1, 10**4, 0 if pool is None else pool.log.hidden[token] // 5)
-    return notes.Spend(*_spending(draw, token, out, draw.address() if out else NO_RECIPIENT))
+    return notes.Spend(*spending(draw, token, out, draw.address() if out else NO_RECIPIENT))
 
 
 @generates(actions.Deal, "loans", 5)
@@ -389,21 +389,21 @@ def _deal(draw: Draw) -> Action:
     deed = draw.one("lend", "redeem", "borrow", "borrow", "pledge", "open")
     if deed == "lend":
         out = draw.one(1, 3_000 * dollar, 3_000 * dollar, draw.exchange.notes.log.hidden[USD] // 2)
-        return actions.Deal(*_spending(draw, USD, out), Conversion(shares))
+        return actions.Deal(*spending(draw, USD, out), Conversion(shares))
     if deed == "redeem":
         out = max(0, lenders.shares // draw.one(1, 3, 100) - 10)
-        return actions.Deal(*_spending(draw, shares, out), Conversion(USD))
+        return actions.Deal(*spending(draw, shares, out), Conversion(USD))
     if deed == "open":
         leaf = to_word(position_of(NO_COLLATERAL, 0, draw.choice(SECRETS), 0))
         opening = Opening(leaf, feature.watch.public or bytes(32), SEALED, bytes(16))
-        return actions.Deal(*_spending(draw, USD, 0), opening)
+        return actions.Deal(*spending(draw, USD, 0), opening)
     token = USD if deed == "borrow" else draw.choice(feature.terms.collateral)
     size = draw.one(dollar, 500 * dollar, lenders.cash, lenders.cash // 3, lenders.owed)
     debt = cover.largest_standard(size, dollar) * draw.one(1, 1, -1) if token == USD else 0
     lent = max(-AMOUNT_MAX, min(cover.debt_units(debt, lenders.index), AMOUNT_MAX))
     terms = lent, debt, cover.borrowing_limit(lenders.index), NO_COLLATERAL
     change = Change(feature.terms.slot_of(token), draw.chance(0.8), *terms)
-    return actions.Deal(*_spending(draw, token, 0), change)
+    return actions.Deal(*spending(draw, token, 0), change)
 
 
 @generates(actions.Liquidate, "loans")

@@ -93,6 +93,8 @@ class Blocks:
         draw = self._draw
         if self._scenario.topics[0] == "shop" and draw.chance(0.025):
             return draw.one(3, 14, 30) * DAY_MS
+        if self._scenario.topics[0] == "funds" and draw.chance(0.02):
+            return draw.one(60_000, 60_000, 3_600_000)
         if draw.chance(0.005):
             return draw.one(4_000, 15_000, DAY_MS, 31 * DAY_MS, 10_000 * DAY_MS)
         return draw.one(0, 1, 300, 1_000, 1_000, 1_000, 1_000, 2_500)

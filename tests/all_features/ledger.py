@@ -23,6 +23,7 @@ from outcry.exchange.money.system_accounts import (
 )
 from outcry.exchange.types import events
 from outcry.exchange.types.actions import Place, Side
+from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.genesis import PPM, margin_token
 from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved, PoolTransfer
 from outcry.features.leases.types import Leased
@@ -49,6 +50,7 @@ from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.features.tokens.types.events import TokenAdmitted
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.findings import Violation, require
+from tests.all_features.fund_ledger import FundLedger
 from tests.all_features.mandates import ANY, Mandates
 from tests.all_features.pool_ledger import PoolLedger
 from tests.all_features.shop_ledger import ShopLedger
@@ -97,6 +99,7 @@ class Ledger:
         self.supply = [0] * len(genesis.tokens)
         self.liquidity = PoolLedger(exchange, self.mandates)
         self.shop = ShopLedger(exchange, self.mandates)
+        self.funds = FundLedger(exchange, self.mandates, self.liquidity)
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
         self.funding: Counter[tuple[bytes, int]] = Counter()
@@ -123,6 +126,7 @@ class Ledger:
         require(not any(self.unbooked.values()), "positions have changed otherwise than by trades")
         self.unbooked.clear()
         self.shop.end_block()
+        self.funds.end_block()
         if self.exchange.staking not in self.exchange.pauses.features:  # else they wait
             self.verdicts = []
         booked, self.balances = self.balances, held_in(self.exchange)
@@ -322,7 +326,8 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     if owner_of(event.recipient) == owner_of(event.account):
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
-    if not ledger.shop.allows(event) and (event.source != NO_SOURCE or not returns):
+    is_rule = ledger.shop.allows(event) or ledger.funds.allows(event)
+    if not is_rule and (event.source != NO_SOURCE or not returns):
         ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.move(event.account, event.recipient, event.token, event.units)
 
@@ -349,6 +354,12 @@ def _pool_transfer(ledger: Ledger, event: PoolTransfer) -> None:
 
 rule(LiquidityAdded)(lambda ledger, event: ledger.liquidity.open(event))
 rule(LiquidityRemoved)(lambda ledger, event: ledger.liquidity.end(event))
+
+
+@rule(*FundLedger.EVENTS)
+def _fund_event(ledger: Ledger, event: AccountEvent) -> None:
+    for token, units in ledger.funds.book(event):
+        ledger.add(event.account, WALLET, token, units)
 
 
 @rule(Leased)

@@ -24,6 +24,7 @@ from outcry.exchange.types.faults import SealedWrongly
 from outcry.exchange.types.genesis import ExchangeGenesis, Token, margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.amm.types import actions as amm
+from outcry.features.funds.types import actions as funds
 from outcry.features.leases.types import Lease
 from outcry.features.loans.types import actions as loans
 from outcry.features.marketplace.types import actions as shop
@@ -208,7 +209,7 @@ class Mandates:
                 yield ("margin", action.token), action.units
             case notes.Shield():
                 yield ("shield", action.token), action.units
-            case notes.Spend() | loans.Liquidate():
+            case notes.Spend() | loans.Liquidate() | funds.BuyShares():
                 yield from self._bond("proof")
             case loans.Bid():
                 yield ("bid", action.token, action.discount_ppm), action.units
@@ -235,6 +236,12 @@ def _allowed_in_pools(action: core.Action) -> Iterator[tuple[Purpose, int]]:
             yield ("reward_funding", action.market, action.token), action.units
         case amm.SetCover():
             yield ("cover_funding", action.market, "quote"), action.units
+        case funds.JoinQueue():
+            yield ("ticket", action.fund, action.shares, "base"), action.base
+            yield ("ticket", action.fund, action.shares, "quote"), action.quote
+        case funds.Allocate():
+            yield ("allocate", "stake"), action.stake_units
+            yield ("allocate", "dollars"), action.dollar_units
         case amm.Convert():
             yield from ((("trade", market, ANY, 0), ALL) for market in action.markets)
             if isinstance(action, amm.ConvertAndPay):

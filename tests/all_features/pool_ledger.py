@@ -18,6 +18,7 @@ class PoolLedger:
     def __init__(self, exchange: Exchange, mandates: Mandates) -> None:
         self.address = pools_address(exchange.network)
         self._exchange, self._mandates = exchange, mandates
+        self.funds: dict[bytes, int] = {}  # their markets, by their accounts
         self._held: Counter[tuple[int, int]] = Counter()
         self._sponsored: Counter[tuple[object, ...]] = Counter()
         self._positions: dict[int, tuple[bytes, int]] = {}  # account and market
@@ -29,7 +30,7 @@ class PoolLedger:
     def end(self, event: LiquidityRemoved) -> None:
         """Book the end of a position."""
         require(self._positions.pop(event.position, None), "the position is not open")
-        if event.reason == "removed":
+        if event.reason == "removed" and event.account not in self.funds:
             self._mandates.use(event.source, event.account, 1, ("remove", event.position))
 
     def trade(self, event: Filled) -> None:
@@ -43,7 +44,9 @@ class PoolLedger:
     def transfer(self, event: PoolTransfer) -> None:
         """Book a payment of a pool, or to one."""
         purpose = "provide" if event.position else event.reason
-        if event.units < 0:
+        if event.units < 0 and event.account in self.funds:
+            require(event.market == self.funds[event.account], "the fund is another market's")
+        elif event.units < 0:
             allowed = purpose, event.market, self._token_as_named(event)
             self._mandates.use(event.source, event.account, -event.units, allowed)
         elif event.reason in ("move", "forfeit"):

@@ -23,6 +23,7 @@ from outcry.node.execution.feed import BlockUpdate
 from outcry.node.execution.recording import chain_record, refused_whole
 from outcry.primitives import codec
 from outcry.primitives.evm.balances import Balances
+from outcry.primitives.evm.pool_commitment import tokens_hash
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import ChainRecord, Index
 from tests.all_features.findings import require
@@ -151,6 +152,10 @@ class RollupReader:
         """Each owner has in the vault what the ledger says, and the withdrawals that still wait."""
         ledger, missing = self._ledger, Counter[tuple[bytes, int]]()
         require(self._balances.apply(rollup.changes) == rollup.balance_root, "its root is wrong")
+        for fund, shares in ledger.funds.shares.items():
+            require(self._balances.annex.hidden[fund] == shares, f"it miscounts fund {fund}")
+            named = tokens_hash(self._balances.named)
+            require(named == self._balances.annex.tokens, "no holder could register the shares")
         for (owner, _, token, units), count in self._waiting.items():
             missing[owner, token] += units * count
         for (address, token), units in (ledger.liquidity.claims() + ledger.shop.claims()).items():

@@ -23,6 +23,7 @@ from outcry.exchange.types.genesis import (
     StorageRules,
     Token,
 )
+from outcry.features.funds.rules import tickets
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.work import exchange_modules
 from tests.exchange.pool_world import KEYS
@@ -37,7 +38,7 @@ OWNERS = (*(validator.evm for validator in VALIDATORS), b"\x01" * 20, b"\x02" * 
 
 TOPICS = (
     "orders", "triggers", "parents", "auctions", "offers", "margin", "listings", "liquidity",
-    "shop", "money", "staking", "people", "notes", "loans", "resolutions",
+    "shop", "money", "staking", "people", "notes", "loans", "resolutions", "funds",
 )  # fmt: skip
 """The groups of actions. Consecutive seeds take turns in having each as their main topic."""
 
@@ -48,6 +49,7 @@ LIMITS = re.compile(
     r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED)_ITEMS_MAX"
     r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|IMPACT_ORDERS_MAX"
     r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX|(PURCHASES|ARBITERS)_ITEMS_MAX"
+    r"|TICKETS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -87,8 +89,9 @@ class Scenario:
 
     @contextmanager
     def limits(self) -> Iterator[None]:
-        """If the scenario says so, make all `LIMITS` small, and restore them afterwards."""
+        """Let two owners make a batch; if the scenario says so, make all `LIMITS` small."""
         with ExitStack() as stack:
+            stack.enter_context(patch.dict(tickets.OWNERS_MIN, {10: 2, 50: 3, 100: 4}))
             for module in exchange_modules() if self.has_small_limits else ():
                 for name in filter(LIMITS.fullmatch, list(vars(module))):
                     value = Random(f"{name} {self.seed}").choice([1, 2, 3])
@@ -116,7 +119,7 @@ def scenario_of(seed: int) -> Scenario:
     genesis = _genesis(rng, main)
     usual = tuple(10 ** (token.decimals + 6) for token in genesis.tokens)
     focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
-    focus["liquidity"] = focus["shop"] = "spot"
+    focus["liquidity"] = focus["funds"] = focus["shop"] = "spot"
     has_small_limits = rng.random() < 0.3
     return Scenario(
         seed=seed,

@@ -30,6 +30,8 @@ WANTED = {
     "restore",
     "event TokenAdmitted",
     "event PerpetualListed",
+    "event TicketFilled",
+    "event TicketSponsored",
     "event Paused",
     "event Resumed",
 }

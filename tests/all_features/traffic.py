@@ -32,6 +32,7 @@ from outcry.primitives.sealing import BadSeal, Sealed
 from tests.all_features.actions import ACTIONS, Row
 from tests.all_features.generators import (  # noqa: F401
     credential_actions,
+    fund_actions,
     service_actions,
     shop_actions,
     token_actions,

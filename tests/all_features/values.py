@@ -227,6 +227,8 @@ class Draw(Random):
 
     def stretched(self, value: Any, shape: Any = None) -> Any:
         """A copy in which one integer is 0, 1, huge, or the largest that its type allows."""
+        if isinstance(shape, inspect.LiteralType):
+            return self.one(*shape.values)
         if type(value) is int:
             (bounds,) = (one for one in getattr(shape, "types", [shape]) if hasattr(one, "ge"))
             low, high = bounds.ge, bounds.lt - 1 if bounds.le is None else bounds.le

@@ -16,7 +16,13 @@ from outcry.features.amm.rules.custody import NO_SOURCE
 from outcry.features.amm.rules.deposits import size_of
 from outcry.features.funds.rules.feature import FundFeature, Funds
 from outcry.features.funds.rules.fund import Fund
-from outcry.features.funds.rules.tickets import QueueId, QueueTicket, Tickets, largest_batch
+from outcry.features.funds.rules.tickets import (
+    OWNERS_MIN,
+    QueueId,
+    QueueTicket,
+    Tickets,
+    largest_batch,
+)
 from outcry.features.funds.rules.trades import FundTrades
 from outcry.features.funds.rules.treasury import Treasury
 from outcry.features.funds.types import terms
@@ -92,7 +98,7 @@ class FundQueues(FundFeature):
         self._keep(ticket)
         for token, units in self._reservation(action):
             context.money.reserve(account, token, units)
-        if len(self.tickets.by_queue[ticket.queue]) >= min(terms.LEVELS):
+        if len(self.tickets.by_queue[ticket.queue]) >= min(OWNERS_MIN.values()):
             self._schedule(ticket.queue)
         fields = ticket.number, *ticket.queue, action.level, ticket.until_ms
         context.engine.emit(TicketOpened(source, account.address, *fields))

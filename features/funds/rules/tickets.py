@@ -3,12 +3,14 @@
 from bisect import bisect_left, insort
 from collections import OrderedDict
 from collections.abc import Iterable
-from typing import TypeAlias
+from typing import Final, TypeAlias
 
 from outcry.features.funds.types.actions import JoinQueue
 from outcry.features.funds.types.assets import Pair
 from outcry.features.funds.types.terms import BATCH_TICKETS_MAX, LEVELS, TICKET_MS
 from outcry.primitives.codec import Bytes20, Record, Unsigned
+
+OWNERS_MIN: Final[dict[int, int]] = {level: level for level in LEVELS}  # of a batch, by its level
 
 QueueId: TypeAlias = tuple[int, int]
 """A fund, and a number of shares."""
@@ -77,8 +79,8 @@ class Tickets:
 def largest_batch(tickets: Iterable[QueueTicket]) -> list[QueueTicket]:
     """The most tickets of which none has a level above their number; of too many, the first."""
     batch = list(tickets)
-    for level in reversed(LEVELS):
-        if len(batch) >= level:
+    for level, owners in reversed(OWNERS_MIN.items()):
+        if len(batch) >= owners:
             return batch[:BATCH_TICKETS_MAX]
         batch = [ticket for ticket in batch if ticket.terms.level < level]
     return []
