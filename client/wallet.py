@@ -24,7 +24,7 @@ from outcry.primitives.text.human_text import harmless
 AUTHORIZED_S = 30 * 24 * 3_600  # default lifetime of a trading key
 SCOPE_DEFAULT = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW | Scope.CHAT
 
-_EVM, _TRADING = "evm", "trading"
+_EVM, _TRADING, _SPENDING = "evm", "trading", "spending"
 _DERIVED = "outcry/trading-key/1"
 _DEVELOPMENT_SCRYPT_N = 1 << 12
 
@@ -33,12 +33,22 @@ class Wallet:
     """The keys of one account. `evm` owns it, `trading` signs for it.
 
     `notes` are of what it sent to the EVM chain and has not heard of yet, `payments` likewise of
-    private payments, and `withdrawals` of `withdrawing`; they lie beside its file.
+    private payments, and `withdrawals` of `withdrawing`; they lie beside its file. If it has an
+    imported `spending` key, its private notes are that key's, and not those of `evm`.
     """
 
-    __slots__ = ("_file", "evm", "notes", "payments", "trading", "trading_seed", "withdrawals")
+    __slots__ = (
+        "_file",
+        "evm",
+        "notes",
+        "payments",
+        "spending",
+        "trading",
+        "trading_seed",
+        "withdrawals",
+    )
 
-    def __init__(self, evm_secret: bytes, trading_seed: bytes) -> None:
+    def __init__(self, evm_secret: bytes, trading_seed: bytes, spending: bytes = b"") -> None:
         """Errors: `InvalidKey` unless both are 32 bytes that make a key."""
         try:
             self.evm = EvmKey(evm_secret)
@@ -46,6 +56,7 @@ class Wallet:
         except ValueError as error:
             raise InvalidKey(f"not a private key ({error}); give 32 bytes") from None
         self.trading_seed = trading_seed
+        self.spending = spending
         self._file: Path | None = None
         self.notes, self.payments, self.withdrawals = Notes(), Notes(), LockedNotes()
 
@@ -78,12 +89,12 @@ class Wallet:
         Errors: `KeystoreUnreadable`, `WrongPassphrase`, `WalletInvalid`.
         """
         named = keystore.read(Path(path), passphrase)
-        if set(named) != {_EVM, _TRADING}:
+        if set(named) - {_SPENDING} != {_EVM, _TRADING}:
             raise WalletInvalid(
                 f"{path} holds other keys than a wallet's; name another file in --wallet, or make "
                 "a wallet with: outcry wallet new"
             )
-        found = cls(named[_EVM], named[_TRADING])
+        found = cls(named[_EVM], named[_TRADING], named.get(_SPENDING, b""))
         found._keep_notes_beside(Path(path))
         return found
 
@@ -98,6 +109,8 @@ class Wallet:
         if not replace and Path(path).exists():
             raise WalletExists(path)
         named = {_EVM: self.evm.secret, _TRADING: self.trading_seed}
+        if self.spending:
+            named[_SPENDING] = self.spending
         if light:
             keystore.write(Path(path), named, passphrase, scrypt_n=_DEVELOPMENT_SCRYPT_N)
         else:
@@ -121,7 +134,7 @@ class Wallet:
 
     def with_new_trading_key(self) -> "Wallet":
         """The same account with a fresh trading key, which its owner must authorise."""
-        return Wallet(self.evm.secret, secrets.token_bytes(SECRET_BYTES))
+        return Wallet(self.evm.secret, secrets.token_bytes(SECRET_BYTES), self.spending)
 
     def sign_transaction(self, fields: dict[str, Any]) -> bytes:
         """The raw bytes of an EVM transaction; `fields` as eth-account takes them."""

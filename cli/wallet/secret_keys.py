@@ -14,6 +14,10 @@ from outcry.cli._options import (
 from outcry.cli._output import confirm, print_json, progress, say
 
 _WORDS_IN_LINE = 4
+_WITHOUT_NOTES = (
+    "warning: this does not bring back the wallet's private notes, whose spending key was "
+    "imported; save that, too: outcry private export-key"
+)
 
 
 def change_passphrase(
@@ -51,6 +55,8 @@ def export_key(
     if not yes:
         confirm("Print it?")
     opened = open_wallet(wallet)
+    if opened.spending:
+        say(_WITHOUT_NOTES)
     key = "0x" + opened.evm.secret.hex()
     if as_json:
         print_json({"address": opened.address, "private_key": key})
@@ -71,6 +77,8 @@ def show_phrase(
     if not yes:
         confirm("Print it?")
     opened = open_wallet(wallet)
+    if opened.spending:
+        say(_WITHOUT_NOTES)
     phrase = phrase_of(opened)
     if as_json:
         print_json({"address": opened.address, "phrase": phrase})

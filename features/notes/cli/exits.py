@@ -12,9 +12,9 @@ from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
 from outcry.cli.exits.vault import KEYS_FILE, UNSENT, pay_notes
 from outcry.cli.extensions import exit_holdings, exit_kit_files
 from outcry.client import Wallet
+from outcry.features.notes.client.spender import spending_key_of
 from outcry.features.notes.lib import wallet as notes
 from outcry.features.notes.lib.drafts import draft_exit
-from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Step, exit_steps
 from outcry.features.notes.lib.positions import OwnPosition
 from outcry.primitives.notes.development import development_keys
@@ -38,7 +38,7 @@ class NoteExit:
     def __init__(self, way: PoolExit, owner: Wallet) -> None:
         """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""
         self.way, self.account = way, owner.account
-        self._key = SpendingKey.of(owner.evm.secret)
+        self._key = spending_key_of(owner)
         self._wallet = notes.Wallet(self._key.viewing)
         entries = way.last.entries
         with counted("looking for private notes", len(entries)) as advance:

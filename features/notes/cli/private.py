@@ -4,6 +4,7 @@ from outcry.cli._option_groups import App
 from outcry.features.notes.cli.balances import balance, history, pool, receive, viewing_key
 from outcry.features.notes.cli.proofs import association, check, show
 from outcry.features.notes.cli.sending import pay, shield, withdraw
+from outcry.features.notes.cli.spending_keys import export_key, import_key
 
 app = App(
     help="Hold and pay money without showing who has how much.",
@@ -20,6 +21,8 @@ for name, command, example in (
     ("show", show, "17 > payment.txt"),
     ("check", check, "payment.txt"),
     ("viewing-key", viewing_key, "--yes > viewing.key"),
+    ("export-key", export_key, "--yes > spending.key"),
+    ("import-key", import_key, "outcry-spending-key.txt --wallet page.json"),
     ("pool", pool, ""),
 ):
     app.command(name, epilog=f"Example: outcry private {name} {example}".rstrip())(command)

@@ -35,6 +35,7 @@ from outcry.features.notes.lib.keys import SpendingKey, ViewingKey
 from outcry.features.notes.lib.planning import Step, Transfer, most
 from outcry.features.notes.lib.wallet import Wallet as NoteWallet
 from outcry.primitives import codec
+from outcry.primitives.bn254.field import from_word
 
 log = get_logger("outcry.client.notes")
 
@@ -84,7 +85,7 @@ class Spender:
 
     def _parts(self) -> tuple[bytes, SpendingKey, Holdings, Prover, Stages]:
         """What a `StepRunner` is made of."""
-        key = SpendingKey.of(self._owner().evm.secret)
+        key = spending_key_of(self._owner())
         return self._viewer.network, key, self._holdings, self._prover, self._progress
 
     def _relayers_for(
@@ -152,4 +153,11 @@ class Spender:
 
 def viewing_key_of(key: Wallet | str) -> ViewingKey:
     """The viewing key of a wallet, or the one in a text. Errors: `Mistyped`."""
-    return ViewingKey.parse(key) if isinstance(key, str) else SpendingKey.of(key.evm.secret).viewing
+    return ViewingKey.parse(key) if isinstance(key, str) else spending_key_of(key).viewing
+
+
+def spending_key_of(wallet: Wallet) -> SpendingKey:
+    """The spending key that a wallet has imported, or else that of its account."""
+    if wallet.spending:
+        return SpendingKey(from_word(wallet.spending))
+    return SpendingKey.of(wallet.evm.secret)

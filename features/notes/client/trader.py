@@ -22,8 +22,8 @@ class NotesTrader(NotesViewer, TraderNamespace):
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
         another owner's.
         """
+        from outcry.features.notes.client.spender import viewing_key_of
         from outcry.features.notes.lib.drafts import shield
-        from outcry.features.notes.lib.keys import SpendingKey
 
         number, parameters = find_token(self._client.genesis, token)
         units = amounts.units(amount, parameters)
@@ -31,7 +31,7 @@ class NotesTrader(NotesViewer, TraderNamespace):
             raise ShieldedForOther
         if not (await self._client.pool()).is_open:
             raise NoPool
-        viewing = SpendingKey.of(self._client.wallet.evm.secret).viewing
+        viewing = viewing_key_of(self._client.wallet)
         return await self._client.batch([shield(viewing, number, units, memo)])
 
     async def _explain(self, action: Action, code: str) -> tuple[str, str] | None:

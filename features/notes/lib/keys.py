@@ -116,8 +116,12 @@ class ViewingKey:
         return PrivateAddress(to_word(self.owner), public_key(self.box_secret))
 
 
+class _Spending(Record):
+    spending: Bytes32
+
+
 class SpendingKey:
-    """The key that spends a wallet's notes. It has no text: it is derived whenever it is needed."""
+    """The key that spends a wallet's notes. The trading page makes one without an account."""
 
     def __init__(self, spending: int) -> None:
         self.spending = spending
@@ -128,6 +132,18 @@ class SpendingKey:
         if len(evm_secret) != SECRET_BYTES:
             raise ValueError(f"an EVM secret has {SECRET_BYTES} bytes, not {len(evm_secret)}")
         return cls(derive_scalar(evm_secret, "spending"))
+
+    @classmethod
+    def parse(cls, text: str) -> Self:
+        """Parse a spending key, or raise `Mistyped`."""
+        word = texts.SPENDING_KEY.read(_Spending, text).spending
+        if not is_scalar(word):
+            raise Mistyped("no wallet has this spending key; export it again")
+        return cls(from_word(word))
+
+    def text(self) -> str:
+        """The form in which its owner saves it, or takes it to the trading page."""
+        return texts.SPENDING_KEY.write(_Spending(to_word(self.spending)))
 
     @cached_property
     def viewing(self) -> ViewingKey:

@@ -68,5 +68,6 @@ ADDRESS: Final = Form(1, "outcry", "a private address")
 VIEWING_KEY: Final = Form(2, "outcryview", "a viewing key")
 DISCLOSURE: Final = Form(3, "outcrypaid", "the proof of a payment")
 ASSOCIATION: Final = Form(4, "outcryfrom", "the proof of an origin")
+SPENDING_KEY: Final = Form(5, "outcryspend", "a spending key")
 
-_FORMS: Final = (ADDRESS, VIEWING_KEY, DISCLOSURE, ASSOCIATION)
+_FORMS: Final = (ADDRESS, VIEWING_KEY, DISCLOSURE, ASSOCIATION, SPENDING_KEY)

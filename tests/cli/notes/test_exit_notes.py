@@ -129,6 +129,17 @@ def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_
 
 
 @pytest.mark.long
+def test_notes_leave_with_their_spending_key_alone(exchange, outcry, paid, tmp_path):
+    exchange.end()
+    exchange.bench.send("stop", 0)
+    (tmp_path / "key.txt").write_text(exchange.bob.key.text())
+    outcry("private", "import-key", "key.txt", "--wallet", "page.json", "--light")
+    (tmp_path / "offer.json").write_text(outcry("exit-offer", "0", "--wallet", "page.json").out)
+    paid("exit-send", "offer.json", "--unpaid")
+    assert exchange.held(Wallet.load("page.json", "secret").account) == [BOBS, BOBS_BTC]
+
+
+@pytest.mark.long
 def test_a_run_proves_the_largest_notes_and_the_next_one_goes_on(
     exchange, outcry, paid, monkeypatch, tmp_path
 ):
