@@ -4,13 +4,14 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile } from "esbuild";
+import { PROVING, proverFiles } from "./proving.ts";
 import { ownEncoders, ownStyles } from "./splitting.ts";
 import words from "./src/texts.json" with { type: "json" };
 
 const MAIN = "src/main.tsx";
 const CHART_NOTICE = words["market.chart.notice"]; // its licence asks for it; its package lacks it
 
-/** The names of the page's files, by when they are needed. */
+/** The names of the page's files, by when they are needed. Those of the prover wait for its use. */
 interface Files {
   style: string;
   script: string;
@@ -23,7 +24,11 @@ function filesOf({ outputs }: Metafile): Files {
   if (!found) throw new Error(`${MAIN} has made no file`);
   const [script, { cssBundle = "", imports }] = found;
   const first = imports.filter(({ kind }) => kind === "import-statement").map(({ path }) => path);
-  const isLater = (path: string) => !path.endsWith(".css") && ![script, ...first].includes(path);
+  const proves = (path: string) =>
+    Object.keys(outputs[path]?.inputs ?? {}).some((input) => input.includes(PROVING));
+  if ([script, ...first].some(proves)) throw new Error("the trading view imports the prover");
+  const isLater = (path: string) =>
+    !path.endsWith(".css") && !proves(path) && ![script, ...first].includes(path);
   const names = (paths: string[]) => paths.map((path) => basename(path));
   const later = names(Object.keys(outputs).filter(isLater)).sort();
   return { style: basename(cssBundle), script: basename(script), first: names(first), later };
@@ -80,7 +85,7 @@ const { metafile, outputFiles } = await build({
   entryNames: "[name]-[hash]",
   chunkNames: "[name]-[hash]",
   assetNames: "[name]-[hash]",
-  plugins: [ownStyles, ownEncoders],
+  plugins: [ownStyles, ownEncoders, proverFiles],
   outdir: "page",
 }).catch(() => process.exit(1)); // esbuild has said why
 empty(folder);

@@ -49,9 +49,14 @@ def poseidon_many(words: bytes, inputs: int) -> bytes:
     return bytes(hashes)
 
 
+def table_words(width: int) -> bytes:
+    """The constants and matrices from which the kernel prepares its table for this width."""
+    return b"".join(map(to_word, chain.from_iterable(_rows_of_table(width))))
+
+
 @cache
 def _table(width: int) -> bytes:
-    words = b"".join(map(to_word, chain.from_iterable(_rows_of_table(width))))
+    words = table_words(width)
     table = bytearray(len(words))
     kernel.call("poseidon_prepare", table, words, len(words) // SCALAR_BYTES)
     return bytes(table)

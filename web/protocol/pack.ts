@@ -18,6 +18,8 @@ for (const [door, source] of Object.entries<string>(manifest.exports)) {
   manifest.exports[door] = source.replace(/^\.\/src\/(.*)\.ts$/, "./lib/$1.js");
 }
 writeFileSync(join(out, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
+const kernel = "proving/built/kernel.wasm";
+cpSync(join(here, "src", kernel), join(out, "lib", kernel));
 cpSync(join(here, "../../LICENSE"), join(out, "LICENSE"));
 for (const name of ["README.md", "examples"]) {
   cpSync(join(here, name), join(out, name), { recursive: true });

@@ -2,6 +2,7 @@
 #ifndef KERNEL_FAST
 #include "residue.h"
 
+#ifndef __wasm__
 void residue_mul(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
     u256 t = {{0}};
 #pragma GCC unroll 4
@@ -20,6 +21,7 @@ void residue_mul(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
     }
     *r = t;
 }
+#endif
 
 /* a - b, and 2p more if that is below 0. */
 void residue_sub(u256 *r, const u256 *a, const u256 *b, const modulus *m) {
