@@ -176,7 +176,7 @@ def vectors():
         "entries": [shown(wire) for wire in told.wires],
         "states": told.states,
         "signed": {str(count): signed_proof(told.wires[:count]) for count in (10, len(told.wires))},
-        "later": signed_proof([codec.encode([10, TIME_MS])]),
+        "later": signed_proof([codec.encode([99, TIME_MS])]),
         "quote": " ".join(map(str, (QUOTE.index, *QUOTE.prices))),
         "standings": [standing(held, debt, True) for held in pledges for debt in debts]
         + [standing(pledges[2], debt, False) for debt in debts[:2]],

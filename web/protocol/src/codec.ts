@@ -3,12 +3,14 @@
 
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 
-/** A number of up to 32 bits in a field that may be below 0. Elsewhere that would be a mistake. */
+/** A number in a field that may be below 0. Elsewhere that would be a mistake. */
 export class Signed {
   readonly value: number;
+  readonly exact: bigint;
 
   constructor(value: number | bigint) {
     this.value = Number(value);
+    this.exact = BigInt(value);
   }
 }
 
@@ -52,9 +54,9 @@ function head(value: number | bigint, ...forms: [tag: number, size: number][]): 
   throw new RangeError(`${value} is too large`);
 }
 
-function negative(value: number): Uint8Array {
+function negative(value: bigint): Uint8Array {
   if (value >= -32) return bigEndian(value, 1);
-  const form = [1, 2, 4].findIndex((size) => value >= -(2 ** (8 * size - 1)));
+  const form = [1, 2, 4, 8].findIndex((size) => value >= -(2 ** (8 * size - 1)));
   if (form < 0) throw new RangeError(`${value} is too small`);
   return concat([Uint8Array.of(0xd0 + form), bigEndian(value, 1 << form)]);
 }
@@ -62,7 +64,7 @@ function negative(value: number): Uint8Array {
 function parts(value: Value, out: Uint8Array[]): void {
   if (value === null) out.push(Uint8Array.of(0xc0));
   else if (typeof value === "boolean") out.push(Uint8Array.of(value ? 0xc3 : 0xc2));
-  else if (value instanceof Signed) out.push((value.value < 0 ? negative : encode)(value.value));
+  else if (value instanceof Signed) out.push((value.value < 0 ? negative : encode)(value.exact));
   else if (typeof value === "number" || typeof value === "bigint") {
     if (value < 0 || (typeof value === "number" && !Number.isSafeInteger(value))) {
       throw new RangeError(`${value} is no number that a record can hold`);

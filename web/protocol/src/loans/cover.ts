@@ -73,6 +73,12 @@ export function roundedShares(units: bigint, index: bigint, dollar: bigint): big
   return (goesUp ? steps + 1n : steps) * step * dollar;
 }
 
+/** The most of these shares that is 1, 2 or 5 times a power of ten `unit`s; 0 if none is. */
+export function largestStandard(shares: bigint, unit: bigint): bigint {
+  const power = 10n ** BigInt(String(shares / unit).length - 1) * unit;
+  return [5n * power, 2n * power, power].find((part) => part <= shares) ?? 0n;
+}
+
 /** A price less its margin, rounded down to `PRICE_DIGITS`. */
 function counted(price: bigint): bigint {
   const lower = price - up(price, PRICE_MARGIN_PARTS);
@@ -94,6 +100,19 @@ export class Basis {
     this.later = up(later, INDEX_STEP) * INDEX_STEP;
     this.#prices = prices.map(counted);
     this.#goodPrices = this.#prices.map((price, slot) => (isGood || backing[slot] ? price : 0n));
+  }
+
+  /** The units that so many shares of debt bring; both are below 0 for a repayment. */
+  lent(shares: bigint): bigint {
+    if (shares < 0n) return -owedUnits(-shares, this.later);
+    return (shares * (this.index - (this.index % INDEX_STEP))) / ONE;
+  }
+
+  /** What a proof shows the pledges to be worth for each share of debt, and at which prices. */
+  cover(change: "relief" | "risk"): { limit: bigint; prices: readonly bigint[] } {
+    return change === "relief"
+      ? { limit: liquidationLimit(this.later), prices: this.#prices }
+      : { limit: borrowingLimit(this.later), prices: this.#goodPrices };
   }
 
   /** Whether a position may be so after a pledge was added or a debt repaid. */
@@ -143,6 +162,6 @@ function stepOf(dollars: bigint): bigint {
 }
 
 /** The quotient of numbers that are not negative, rounded up. */
-function up(dividend: bigint, divisor: bigint): bigint {
+export function up(dividend: bigint, divisor: bigint): bigint {
   return (dividend + divisor - 1n) / divisor;
 }

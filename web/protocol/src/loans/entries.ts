@@ -5,12 +5,21 @@ import { concat, hex } from "../codec.ts";
 import type { Quote } from "./cover.ts";
 import { fromWord } from "./formulas.ts";
 
-const ENTRY = { shielding: 1, spending: 2, dealing: 3, opened: 4, round: 5, exposed: 9 };
-const WITHOUT_LEAVES = [6, 7, 8]; // a purchase, a reward, the end of a sale
-const DEED = { change: 2, conversion: 3 };
+export const ENTRY = {
+  shielding: 1,
+  spending: 2,
+  dealing: 3,
+  opened: 4,
+  round: 5,
+  exposed: 9,
+  fundOpening: 10,
+  fundTrade: 11,
+};
+const WITHOUT_LEAVES = [6, 7, 8, 10]; // a purchase, a reward, the end of a sale, a new fund
+export const DEED = { opening: 1, change: 2, conversion: 3 };
 const POSITION_AT = 2; // among the nullifiers of a spending, and among its leaves
 const BOX_BYTES = 256;
-const NO_NOTES = hex(new TextEncoder().encode("no notes".padEnd(BOX_BYTES, "\0")));
+export const NO_NOTES = hex(new TextEncoder().encode("no notes".padEnd(BOX_BYTES, "\0")));
 
 type Word = Uint8Array;
 type Integer = number | bigint;
@@ -57,6 +66,8 @@ export function readEntry(wire: Uint8Array, place: number): Reading | null {
     case ENTRY.spending:
     case ENTRY.dealing:
       return readSpending(entry as Spending, place);
+    case ENTRY.fundTrade:
+      return { leaves: 3 + (entry.at(-1) as unknown[]).length, events: [] };
     case ENTRY.opened: {
       const [, leaf, key, , salt] = entry[2] as Opening;
       const opening = { leaf: fromWord(leaf), watchKeyAndSalt: concat([key, salt]) };

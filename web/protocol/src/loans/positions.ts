@@ -15,7 +15,10 @@ export interface OwnPosition extends Position {
   number: number;
   liquidations: number;
   isExposed: boolean;
+  watchKeyAndSalt: Uint8Array;
 }
+
+export type PositionChange = [before: OwnPosition, after: OwnPosition];
 
 type Event<Kind> = Extract<PositionEvent, { kind: Kind }>;
 
@@ -25,8 +28,9 @@ export class OwnPositions {
   readonly #secretsByNullifier = new Map<bigint, bigint>();
   #read = 0;
 
-  constructor(key: ViewingKey) {
+  constructor(key: ViewingKey, known: readonly OwnPosition[] = []) {
     this.#key = key;
+    for (const own of known) this.#keep(own);
   }
 
   /** In the order of their numbers. */
@@ -41,7 +45,7 @@ export class OwnPositions {
   ): Promise<void> {
     let until = performance.now() + WORK_MS_MAX;
     while (this.#read < events.length) {
-      this.#take(events[this.#read++] as PositionEvent);
+      this.take(events[this.#read++] as PositionEvent);
       if (performance.now() < until) continue;
       onProgress(this.#read, events.length);
       await breathe();
@@ -49,17 +53,20 @@ export class OwnPositions {
     }
   }
 
-  #take(event: PositionEvent): void {
+  /** Take the next event; returns what it changes in a position of the key. */
+  take(event: PositionEvent): PositionChange[] {
     if (event.kind === "opened") this.#recognise(event);
     else if (event.kind === "exposed") this.#expose(event);
-    else this.#follow(event);
+    else return this.#follow(event);
+    return [];
   }
 
   /** Anybody can open a copy of a position; only the first one counts. */
   #recognise({ place, leaf, watchKeyAndSalt }: Event<"opened">): void {
     const position = { ...EMPTY, secret: this.#key.secretFor(watchKeyAndSalt), place };
     if (this.#bySecret.has(position.secret) || leafOf(position) !== leaf) return;
-    this.#keep({ ...position, number: this.#bySecret.size + 1, liquidations: 0, isExposed: false });
+    const number = this.#bySecret.size + 1;
+    this.#keep({ ...position, number, liquidations: 0, isExposed: false, watchKeyAndSalt });
   }
 
   #expose({ secret }: Event<"exposed">): void {
@@ -67,13 +74,14 @@ export class OwnPositions {
     if (own) this.#bySecret.set(secret, { ...own, isExposed: true });
   }
 
-  #follow(event: Event<"changed" | "seized">): void {
+  #follow(event: Event<"changed" | "seized">): PositionChange[] {
     const secret = this.#secretsByNullifier.get(event.used);
-    if (secret === undefined) return;
+    if (secret === undefined) return [];
     this.#secretsByNullifier.delete(event.used);
     const before = this.#bySecret.get(secret) as OwnPosition;
     const after = event.kind === "seized" ? seized(before, event) : changed(before, event);
     this.#keep({ ...after, since: event.used, place: event.place });
+    return [[before, after]];
   }
 
   #keep(own: OwnPosition): void {

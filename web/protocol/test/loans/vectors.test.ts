@@ -111,7 +111,7 @@ test("nothing is taken of a log that validators have not signed", async () => {
     [WHOLE, WIRES.with(3, Uint8Array.of(0xc1)), /does not prove/],
     [{ ...WHOLE, signatures: WHOLE?.signatures.slice(1) }, WIRES, /another state/],
     [{ ...WHOLE, proof: EARLY?.proof }, WIRES, /another state/],
-    [vectors.later, [encode([10, 1_800_000_000_000])], /new kind of entry/],
+    [vectors.later, [encode([99, 1_800_000_000_000])], /new kind of entry/],
   ];
   for (const [signed, wires, message] of cases) {
     const { node, log } = served(signed, wires);
