@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { type Plugin, transform } from "esbuild";
 
-const ON_DEMAND = /^(src\/(calls|liquidity|loans|network|private|shop)|protocol\/src\/shop)\//;
+const ON_DEMAND = /^(src\/(calls|liquidity|loans|network|notes|private|shop)|protocol\/src\/(notes|shop))\//;
 const INDEX = "protocol/src/index.ts";
 const COPIED = [INDEX, "protocol/src/views/encoders.ts", "protocol/src/views/queries.ts"];
 const COPY = "?on-demand";

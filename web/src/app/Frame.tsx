@@ -21,6 +21,7 @@ const VIEWS = {
   swap: lazy(async () => (await import("../liquidity/SwapPage.tsx")).SwapPage),
   liquidity: lazy(async () => (await import("../liquidity/LiquidityPage.tsx")).LiquidityPage),
   portfolio: lazy(async () => (await import("../portfolio/PortfolioPage.tsx")).PortfolioPage),
+  private: lazy(async () => (await import("../notes/PrivatePage.tsx")).PrivatePage),
   loans: lazy(async () => (await import("../loans/LoansPage.tsx")).LoansPage),
   shop: lazy(async () => (await import("../shop/ShopPage.tsx")).ShopPage),
   network: lazy(async () => (await import("../network/NetworkPage.tsx")).NetworkPage),

@@ -12,6 +12,7 @@ export const PAGES = [
   "swap",
   "liquidity",
   "portfolio",
+  "private",
   "loans",
   "shop",
   "network",

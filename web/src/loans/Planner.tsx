@@ -1,5 +1,4 @@
-// Lending and changing a position take the spending key, which no browser wallet gives out. So this
-// shows what a deed would do, and the command that does it.
+// Shows what a loan operation would do. The private wallet carries it out, or else a command.
 
 import { type Holdings, healthPercent, owedUnits } from "@outcry/protocol/cover";
 import { useComputed, useSignal } from "@preact/signals";
@@ -8,9 +7,11 @@ import { money } from "../orders/wording.ts";
 import { Command } from "../trust/Command.tsx";
 import { commandLine } from "../trust/shell.ts";
 import { Choice } from "../ui/Choice.tsx";
+import { Dialog } from "../ui/Dialog.tsx";
 import { Field } from "../ui/Field.tsx";
+import { lazy } from "../ui/lazy.tsx";
 import { Card, Facts, type Figure } from "../ui/Report.tsx";
-import { sight } from "./own.ts";
+import { isWalletOpen, sight } from "./own.ts";
 import {
   COMMANDS,
   changesPosition,
@@ -25,6 +26,8 @@ import { exactly, healthText, healthTone, type Terms } from "./terms.ts";
 import { t } from "./texts.ts";
 
 const DEEDS = Object.keys(COMMANDS) as Deed[];
+const LoanForm = lazy(async () => (await import("../notes/PrivatePage.tsx")).LoanForm);
+const Unlocking = lazy(async () => (await import("../notes/PrivatePage.tsx")).Unlocking);
 
 export function Planner({ terms }: { terms: Terms }) {
   const [operation, slot, number, text] = [
@@ -36,11 +39,13 @@ export function Planner({ terms }: { terms: Terms }) {
   const positions = useComputed(() => sight.value.positions).value;
   const position = positions?.[number.value - 1] ?? positions?.[0] ?? null;
   const wish = { deed: operation.value, slot: slot.value, amount: text.value, position };
-  const { words, problem, after, obstacle } = planOf(wish, terms);
+  const plan = planOf(wish, terms);
+  const { words, problem, after, obstacle } = plan;
+  const outcome = after ? factsAfter(after, terms) : [];
   const [token, most] = [tokenOf(wish, terms), mostOf(wish, terms)];
   const facts = [
     ...(most === null ? [] : [{ name: t("loans.plan.most"), value: exactly(most, token) }]),
-    ...(after ? factsAfter(after, terms) : []),
+    ...outcome,
   ];
   const surcharge = surchargeOf(wish, terms);
   const isChange = changesPosition(wish.deed);
@@ -103,11 +108,31 @@ export function Planner({ terms }: { terms: Terms }) {
           {obstacle}
         </p>
       )}
-      {words && <Command text={commandLine(network.id, [...words, "--node", api.node])} />}
-      <p class="report-note">
-        {t(`loans.deed.${wish.deed}.about`)} {t("loans.plan.about")}
-      </p>
+      <p class="report-note">{t(`loans.deed.${wish.deed}.about`)}</p>
+      {isWalletOpen.value ? (
+        <LoanForm {...{ wish, plan, terms, outcome }} onSent={() => (text.value = "")} />
+      ) : (
+        <WithoutWallet words={words} />
+      )}
     </Card>
+  );
+}
+
+function WithoutWallet({ words }: { words: string[] | undefined }) {
+  const isAsked = useSignal(false);
+  return (
+    <>
+      <button type="button" class="primary" onClick={() => (isAsked.value = true)}>
+        {t("loans.plan.unlock")}
+      </button>
+      {isAsked.value && (
+        <Dialog title={t("loans.plan.unlock")} onClose={() => (isAsked.value = false)}>
+          <Unlocking />
+        </Dialog>
+      )}
+      {words && <p class="report-note">{t("loans.plan.about")}</p>}
+      {words && <Command text={commandLine(network.id, [...words, "--node", api.node])} />}
+    </>
   );
 }
 

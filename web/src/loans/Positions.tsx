@@ -12,7 +12,7 @@ import { Command } from "../trust/Command.tsx";
 import { Field } from "../ui/Field.tsx";
 import { grouped, PPM, percent } from "../ui/format.ts";
 import { Card, Facts } from "../ui/Report.tsx";
-import { follow, forgetKey, type Progress, reader, sight, takeKey } from "./own.ts";
+import { follow, forgetKey, isWalletOpen, type Progress, reader, sight, takeKey } from "./own.ts";
 import {
   exactly,
   healthText,
@@ -41,7 +41,7 @@ export function Positions({ terms }: { terms: Terms }) {
   );
   return (
     <Card title={t("loans.own")} columns={2} beside={forget}>
-      {own ? <Seen terms={terms} /> : <KeyForm field={field} />}
+      {own || isWalletOpen.value ? <Seen terms={terms} /> : <KeyForm field={field} />}
     </Card>
   );
 }

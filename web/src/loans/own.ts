@@ -27,6 +27,8 @@ const NOTHING_SEEN: Sight = { positions: null, entries: 0 };
 
 export const reader = signal<OwnPositions | null>(null);
 export const sight = signal(NOTHING_SEEN);
+/** While it is, the private wallet fills `sight`. */
+export const isWalletOpen = signal(false);
 let log: ProvenLog | undefined; // is the same for every key
 
 /** Throws a sentence for people if the text is no viewing key. */

@@ -116,7 +116,7 @@ function againstPaying(units: bigint, { view: { lenders }, lent }: Terms): strin
 }
 
 function add({ position, amount, slot, basis }: Change): Plan {
-  if (amount === ALL) return {}; // the page does not read notes
+  if (amount === ALL) return {}; // it depends on the fees
   const after = withPledge(position, slot, amount);
   return { after, obstacle: unless(basis.allowsRelief(after), "loans.no.relief") };
 }

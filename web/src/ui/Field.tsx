@@ -20,6 +20,7 @@ interface Props {
   problem?: ComponentChildren;
   placeholder?: string;
   inputMode?: "decimal" | "numeric" | "text" | "url" | "search";
+  type?: "password";
   disabled?: boolean;
   autofocus?: boolean;
   inputRef?: Ref<HTMLInputElement>;
