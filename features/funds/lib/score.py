@@ -43,7 +43,7 @@ ADVICE: Final = {
     Remedy.ONE_PURCHASE: "redeem no more shares at once than you bought at once",
     Remedy.PART: "withdraw a clearly smaller, round amount, and leave the rest",
     Remedy.WAIT: "wait some hours, better days",
-    Remedy.QUEUE: "buy fewer shares, or join a queue",
+    Remedy.QUEUE: "join a queue, or wait until more owners have shielded both tokens",
     Remedy.LEVEL: "choose a higher level",
     Remedy.MORE_BUYERS: "wait until more owners have bought this size",
 }
@@ -102,6 +102,7 @@ class Scorer:
         self.trail = trail or FundTrail()
         self.entries = 0
         self._own: set[bytes] = set()
+        self._shielded_ms: dict[int, int] = {}
         self._shares: defaultdict[int, int] = defaultdict(int)
         self._purchases: defaultdict[int, list[tuple[int, int, _Crowd | None]]] = defaultdict(list)
         self._payouts: defaultdict[int, list[_Payout]] = defaultdict(list)
@@ -122,6 +123,7 @@ class Scorer:
         """Note one of the wallet's own entries, before the trail reads it."""
         if isinstance(entry, Shielding):
             self._own.add(self.trail.owners.of(entry.account))
+            self._shielded_ms[entry.token] = entry.time_ms
             if entry.token in self.trail.pairs:
                 self._acquire(entry.token, entry.units, entry.time_ms, None)
         elif isinstance(entry, FundTrade) and entry.proceeds:
@@ -193,7 +195,7 @@ class Scorer:
         return min([self._shielders(outflows, now_ms), *crowds], key=self._size)
 
     def _shielders(self, outflows: Sequence[Outflow], now_ms: int) -> _Crowd:
-        """Those who have shielded enough, and fit each true clue.
+        """Those who have shielded enough, no earlier than the wallet, and fit each true clue.
 
         If others have paid the wallet, it cannot know which clues are true, and follows them all.
         """
@@ -201,6 +203,8 @@ class Scorer:
         able = {one for one in trail.tokens[outflows[0].token].left if trail.can_pay(one, outflows)}
         suspects, is_paid = able, able.isdisjoint(self._own)
         for token, out, fee in outflows:
+            if (age_ms := now_ms - self._shielded_ms.get(token, now_ms)) > AT_ONCE_MS:
+                suspects = suspects & trail.tokens[token].recent(now_ms, age_ms)
             for remedy, fitting in (
                 (Remedy.SHIELD_MORE, trail.tokens[token].had(equal_to(out, fee), now_ms)),
                 (Remedy.SHIELD_MORE, trail.tokens[token].had(similar_to(out, fee), now_ms)),
@@ -219,25 +223,21 @@ class Scorer:
         return min((self._holders(lot, len(lots), now_ms) for lot in lots), key=self._size)
 
     def _holders(self, lot: _Lot, own_lots: int, now_ms: int) -> _Crowd:
-        """The lot's own crowd or, if they are more, the buyers of its size who still hold it."""
+        if now_ms - lot.crowd.time_ms <= AT_ONCE_MS:
+            return lot.crowd.advising(Remedy.WAIT)
         trail, size = self.trail, (lot.fund, lot.shares)
-        is_recent = now_ms - lot.crowd.time_ms <= AT_ONCE_MS
-        since_ms = now_ms - AT_ONCE_MS if is_recent else 0
-        held = sum(one.time_ms >= since_ms for one in trail.bought[size])
-        held -= sum(time_ms >= since_ms for time_ms in trail.redeemed[size])
+        held = len(trail.bought[size]) - trail.redeemed[size]
         most = min(held, trail.supply[lot.fund] // lot.shares) // own_lots
-        crowd = max(lot.crowd, self._providers(lot, since_ms, now_ms, most), key=self._size)
-        return crowd.advising(Remedy.WAIT) if is_recent else crowd
+        return max(lot.crowd, self._later_buyers(lot, now_ms, most), key=self._size)
 
-    def _providers(self, lot: _Lot, since_ms: int, now_ms: int, most: int) -> _Crowd:
-        """The buyers of a lot's size. Those from notes are at most all who shielded both tokens."""
-        trail = self.trail
+    def _later_buyers(self, lot: _Lot, now_ms: int, most: int) -> _Crowd:
+        """The buyers of a lot's size since it; from notes, at most all who shielded both tokens."""
+        trail, since_ms = self.trail, lot.crowd.time_ms
         bought = [one for one in trail.bought[lot.fund, lot.shares] if one.time_ms >= since_ms]
-        named = self._others(
-            who for when, who in bought if who and not trail.is_revealed(who, when)
-        )
+        hidden = (who for when, who in bought if who and not trail.is_revealed(who, when))
+        from_notes = sum(not who and when > since_ms for when, who in bought)
         base, quote = (trail.tokens[token].left.keys() for token in trail.pairs[lot.fund])
-        from_notes = sum(not who and when != lot.crowd.time_ms for when, who in bought)
+        named = self._others(hidden)
         return _Crowd(now_ms, named, min(from_notes, len(self._others(base & quote) - named)), most)
 
     def _withdrawers(self, outflow: Outflow, recipient: bytes, now_ms: int) -> _Crowd:
@@ -267,7 +267,7 @@ class Scorer:
             elif payout.lot:
                 most = (len(proceeds) - bisect_left(proceeds, out)) // redemptions
                 yield max(
-                    payout.crowd, self._providers(payout.lot, 0, now_ms, most), key=self._size
+                    payout.crowd, self._later_buyers(payout.lot, now_ms, most), key=self._size
                 )
 
     def _others(self, owners: Iterable[bytes | None]) -> frozenset[bytes]:

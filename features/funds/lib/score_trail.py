@@ -60,7 +60,7 @@ class FundTrail:
     pairs      by fund, its two tokens
     supply     by fund, its shares
     bought     by fund and size
-    redeemed   by fund and size, the times
+    redeemed   by fund and size, how often
     proceeds   by token, those of redemptions that were not withdrawn whole, ascending
     paid_ms    by owner, the time of the last withdrawal to it
     """
@@ -71,7 +71,7 @@ class FundTrail:
         self.pairs: dict[int, tuple[int, int]] = {}
         self.supply: defaultdict[int, int] = defaultdict(int)
         self.bought: defaultdict[tuple[int, int], list[Acquisition]] = defaultdict(list)
-        self.redeemed: defaultdict[tuple[int, int], list[int]] = defaultdict(list)
+        self.redeemed: defaultdict[tuple[int, int], int] = defaultdict(int)
         self.proceeds: defaultdict[int, list[int]] = defaultdict(list)
         self.paid_ms: dict[bytes, int] = {}
         self._base = Outflow(0, 0, 0)
@@ -110,7 +110,7 @@ class FundTrail:
     def _trade(self, entry: FundTrade) -> None:
         if entry.token == entry.fund:
             self.supply[entry.fund] -= entry.out
-            self.redeemed[entry.fund, entry.out].append(entry.time_ms)
+            self.redeemed[entry.fund, entry.out] += 1
             for token, units in entry.proceeds:
                 insort(self.proceeds[token], units)
         elif entry.proceeds:

@@ -104,11 +104,11 @@ class TokenTrail:
         """Who had shielded one of these amounts by then, or had it left."""
         return frozenset(each.account for each in self._among(amounts) if each.time_ms <= until_ms)
 
-    def recent(self, until_ms: int) -> frozenset[bytes]:
-        """Who shielded in the hour before."""
+    def recent(self, until_ms: int, span_ms: int = AT_ONCE_MS) -> frozenset[bytes]:
+        """Who shielded in the span before, by default an hour."""
         start, stop = (
             bisect_left(self._shieldings, time_ms, key=lambda entry: entry.time_ms)
-            for time_ms in (until_ms - AT_ONCE_MS, until_ms + 1)
+            for time_ms in (until_ms - span_ms, until_ms + 1)
         )
         return frozenset(entry.account for entry in self._shieldings[start:stop])
 
