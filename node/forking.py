@@ -1,7 +1,8 @@
 """Child processes that work on the node's state as it is at one moment.
 
 The operating system copies only what parent or child changes afterwards (fork). The child touches
-nothing else that it inherited: no socket, no database, no lock.
+nothing else that it inherited: no socket, no database, no lock. It only reads the files of
+`storage.file_buffer`, which are a part of the state.
 """
 
 import ctypes
@@ -9,6 +10,8 @@ import gc
 import os
 import signal
 from collections.abc import Callable
+
+from outcry.storage.file_buffer import DESCRIPTORS
 
 _DIE_WITH_PARENT = 1  # PR_SET_PDEATHSIG, see prctl(2)
 _FIRST_INHERITED = 3  # file descriptors from here on are the node's
@@ -27,9 +30,9 @@ def fork_child(work: Callable[[], int], keep: int | None = None) -> int:
             os._exit(1)  # the node was killed before it could be asked for
         gc.disable()
         first = _FIRST_INHERITED
-        if keep is not None:
-            os.closerange(first, keep)
-            first = keep + 1
+        for kept in sorted(DESCRIPTORS if keep is None else {keep, *DESCRIPTORS}):
+            os.closerange(first, kept)
+            first = kept + 1
         os.closerange(first, os.sysconf("SC_OPEN_MAX"))
         os._exit(work())
     finally:

@@ -13,6 +13,7 @@ keccak(0x01 || left || right). Leaves are 32-byte words; the caller tags them 0x
 from collections.abc import Mapping, Sequence
 from itertools import accumulate, repeat
 
+from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR as _PADDING
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
 
@@ -77,8 +78,9 @@ class KeccakTree:
     Only nodes that have leaves below are held, 32 bytes each.
     """
 
-    def __init__(self) -> None:
-        self._levels = [bytearray()]
+    def __init__(self, new_buffer: NewBuffer = bytearray) -> None:
+        self._new_buffer = new_buffer
+        self._levels = [new_buffer()]
         self.root = _PADDING
 
     def __len__(self) -> int:
@@ -100,12 +102,12 @@ class KeccakTree:
         nodes = [leaves[index] for index in touched]
         for number, padding in enumerate(_PADDINGS):
             if number == len(self._levels):
-                self._levels.append(bytearray())
+                self._levels.append(self._new_buffer())
             level = self._levels[number]
             for index, node in zip(touched, nodes, strict=True):
                 level[index * WORD_BYTES : (index + 1) * WORD_BYTES] = node  # or one more
             if len(level) <= WORD_BYTES:
-                self.root = bytes(level) or padding
+                self.root = bytes(level[:]) or padding
                 break
             touched = list(dict.fromkeys(index >> 1 for index in touched))
             pairs = [level[index * _PAIR_BYTES : (index + 1) * _PAIR_BYTES] for index in touched]

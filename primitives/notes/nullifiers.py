@@ -11,16 +11,16 @@ begins at 0, and the largest nullifier is followed by the largest word.
 """
 
 from collections.abc import Iterable
+from itertools import chain, pairwise
 from typing import Final, NamedTuple
 
-from sortedcontainers import SortedDict
-
+from outcry.primitives.buffers import NewBuffer, pieces
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
 from outcry.primitives.evm.keccak_tree import KeccakTree
+from outcry.primitives.notes.word_index import HIGHEST, WordIndex
 
 _LEAF: Final = b"\x03"
-_LOWEST: Final = bytes(WORD_BYTES)
-_HIGHEST: Final = b"\xff" * WORD_BYTES
+_BATCH_BYTES: Final = 4_096 * WORD_BYTES  # of the leaves that enter a new tree at once
 
 
 class Gap(NamedTuple):
@@ -40,51 +40,44 @@ def gap_leaf(low: bytes, high: bytes) -> bytes:
 class Nullifiers:
     """The set of used nullifiers, which only grows. The word 0 is in it from the start."""
 
-    def __init__(self, used: Iterable[bytes] = ()) -> None:
-        self._places = SortedDict({_LOWEST: 0})
-        self._outdated = {_LOWEST}
-        self._tree = KeccakTree()
+    def __init__(self, used: Iterable[bytes] = (), new_buffer: NewBuffer = bytearray) -> None:
+        """Begin with many, hashing each node once. Errors: ValueError if one is repeated."""
+        self._index = WordIndex(new_buffer())
+        self._tree = KeccakTree(new_buffer)
+        self._outdated: dict[int, tuple[bytes, bytes]] = {}  # gaps by their place
         for nullifier in used:
-            self.add(nullifier)
+            self._index.add(nullifier)
+        leaves, size = new_buffer(), len(self._index) * WORD_BYTES
+        while missing := size - len(leaves):
+            leaves.extend(bytes(min(missing, _BATCH_BYTES)))
+        for (low, place), (high, _) in pairwise(chain(self._index.items(), [(HIGHEST, 0)])):
+            leaves[place * WORD_BYTES : (place + 1) * WORD_BYTES] = gap_leaf(low, high)
+        for batch in map(bytearray, pieces(leaves, _BATCH_BYTES)):
+            self._tree.update(dict(enumerate(pieces(batch, WORD_BYTES), len(self._tree))))
 
     def __len__(self) -> int:
-        return len(self._places) - 1
+        return len(self._index) - 1
 
     def __contains__(self, nullifier: bytes) -> bool:
-        return nullifier in self._places
+        return nullifier in self._index
 
     def add(self, nullifier: bytes) -> None:
         """Mark a nullifier as used, or raise ValueError if it already is."""
-        if nullifier in self._places:
-            raise ValueError(f"the nullifier {nullifier.hex()} was used before")
-        self._outdated |= {self._below(nullifier), nullifier}
-        self._places[nullifier] = len(self._places)
+        low, place, high = self._index.add(nullifier)
+        self._outdated |= {place: (low, nullifier), len(self): (nullifier, high)}
 
     @property
     def root(self) -> bytes:
         """That of the tree; costs two paths for each nullifier that came since it was asked for."""
         if self._outdated:
-            places = self._places
-            self._tree.update(
-                {places[low]: gap_leaf(low, self._above(low)) for low in self._outdated}
-            )
+            self._tree.update({place: gap_leaf(*gap) for place, gap in self._outdated.items()})
             self._outdated.clear()
         return self._tree.root
 
     def gap(self, nullifier: bytes) -> Gap:
         """What shows the vault that a nullifier was not used. Errors: ValueError if it was."""
-        if nullifier in self._places:
+        low, place, high = self._index.around(nullifier)
+        if low == nullifier:
             raise ValueError(f"the nullifier {nullifier.hex()} was used")
         assert self.root
-        low = self._below(nullifier)
-        place = self._places[low]
-        return Gap(low, self._above(low), place, self._tree.proof(place))
-
-    def _below(self, nullifier: bytes) -> bytes:
-        found: bytes = self._places.keys()[self._places.bisect_left(nullifier) - 1]
-        return found
-
-    def _above(self, nullifier: bytes) -> bytes:
-        larger = self._places.irange(nullifier, inclusive=(False, True))
-        found: bytes = next(larger, _HIGHEST)
-        return found
+        return Gap(low, high, place, self._tree.proof(place))

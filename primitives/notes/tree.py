@@ -18,6 +18,7 @@ from typing import Final, Self, TypeAlias
 
 from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES, from_word, to_word
 from outcry.primitives.bn254.poseidon import poseidon, poseidon_many
+from outcry.primitives.buffers import Buffer, NewBuffer
 
 DEPTH: Final = 15
 CHILDREN: Final = 4
@@ -64,7 +65,7 @@ def root_above(leaf: int, place: int, path: Iterable[Siblings]) -> int:
 class _GrowingTree:
     """Holds for each level words of its finished nodes: at least those that have no parent yet."""
 
-    def __init__(self, size: int, levels: list[bytearray]) -> None:
+    def __init__(self, size: int, levels: list[Buffer]) -> None:
         self._size = size
         self._levels = levels
         self._known_edge: list[int] = []
@@ -78,7 +79,7 @@ class _GrowingTree:
     def root(self) -> int:
         """The root over all leaves so far."""
         top = self._levels[-1]
-        return from_word(bytes(top)) if top else self._edge()[-1]
+        return from_word(bytes(top[:])) if top else self._edge()[-1]
 
     def append(self, leaves: Sequence[int]) -> None:
         """Errors: ValueError if one is no scalar or has no room; then nothing changed."""
@@ -92,7 +93,7 @@ class _GrowingTree:
             whole = len(families) - len(families) % _FAMILY_BYTES
             fresh.append(poseidon_many(families[:whole], CHILDREN))
         for level, nodes in zip(self._levels, fresh, strict=False):
-            level += nodes
+            level.extend(nodes)
         self._size += len(leaves)
         self._known_edge = []
 
@@ -122,20 +123,19 @@ class Frontier(_GrowingTree):
     @property
     def nodes(self) -> tuple[int, ...]:
         """The finished nodes whose parent is not finished, the lowest first."""
-        return tuple(_scalars(b"".join(self._levels)))
+        return tuple(_scalars(b"".join(level[:] for level in self._levels)))
 
     def append(self, leaves: Sequence[int]) -> None:
         """Errors: ValueError if one is no scalar or has no room; then nothing changed."""
         super().append(leaves)
-        for level in self._levels:
-            level[:] = _orphans(level)
+        self._levels = [bytearray(_orphans(level)) for level in self._levels]
 
 
 class NoteTree(_GrowingTree):
     """The whole note tree, in 43 bytes a leaf. `depth` is at most `DEPTH`."""
 
-    def __init__(self, depth: int = DEPTH) -> None:
-        super().__init__(0, _cut(b"", _finished(0, depth)))
+    def __init__(self, depth: int = DEPTH, new_buffer: NewBuffer = bytearray) -> None:
+        super().__init__(0, [new_buffer() for _ in _finished(0, depth)])
 
     def leaf(self, place: int) -> int:
         """Return the leaf at this place, or raise IndexError."""
@@ -160,8 +160,8 @@ class NoteTree(_GrowingTree):
 
     def to_bytes(self) -> bytes:
         """All nodes, so that `from_bytes` hashes nothing."""
-        depth = len(self._levels) - 1
-        return b"".join([bytes([depth]), self._size.to_bytes(_SIZE_BYTES, "big"), *self._levels])
+        depth, levels = len(self._levels) - 1, (level[:] for level in self._levels)
+        return b"".join([bytes([depth]), self._size.to_bytes(_SIZE_BYTES, "big"), *levels])
 
     @classmethod
     def from_bytes(cls, stored: bytes) -> Self:
@@ -186,15 +186,15 @@ def _finished(size: int, depth: int) -> list[int]:
     return [size // CHILDREN**height for height in range(depth + 1)]
 
 
-def _cut(words: bytes, counts: Iterable[int]) -> list[bytearray]:
-    levels, start = [], 0
+def _cut(words: bytes, counts: Iterable[int]) -> list[Buffer]:
+    levels, start = list[Buffer](), 0
     for count in counts:
         levels.append(bytearray(words[start : start + count * SCALAR_BYTES]))
         start += count * SCALAR_BYTES
     return levels
 
 
-def _orphans(level: bytearray) -> bytes:
+def _orphans(level: Buffer) -> bytes:
     """The last nodes of a level, which are too few for a parent."""
     return bytes(level[len(level) - len(level) % _FAMILY_BYTES :])
 
