@@ -99,7 +99,8 @@ async def _block_rate(world: PoolWorld) -> float:
 async def _fetching(world: PoolWorld, entries: int) -> float:
     """Seconds for so many entries, over HTTP on this machine; they are copies of a payment's."""
     log = world.notes.entries
-    log += log[-1:] * (entries - len(log))
+    for wire in log[-1:] * (entries - len(log)):
+        log.append(wire)
     async with trio.open_nursery() as nursery:
         url = await nursery.start(serve_api, world.node, "127.0.0.1", 0)
         async with httpx.AsyncClient(base_url=url, trust_env=False) as http:

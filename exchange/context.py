@@ -14,6 +14,7 @@ from outcry.exchange.types.faults import UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, Market
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.tokens import AdmittedToken
+from outcry.primitives.buffers import Buffer, NewBuffer
 
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature
@@ -46,11 +47,16 @@ class ExchangeContext:
         network: bytes,
         validators: Sequence[ValidatorGenesis],
         vault: bytes,
+        new_buffer: NewBuffer = bytearray,
     ) -> None:
         self.genesis = genesis
         self.network = network
         self.validators = validators
         self.vault = vault
+        self.new_buffer = new_buffer
+        """Makes room for state that grows without end; in a node, on disk."""
+        self.attachments: dict[str, Buffer] = {}
+        """Those of a snapshot, until their features are restored."""
         self.height = 0
         self.time_ms = 0
         self.before_ms = 0

@@ -87,6 +87,7 @@ from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused
 from outcry.primitives import codec, later_fields
+from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
 from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
@@ -115,11 +116,12 @@ class Exchange(Queries):
         network: bytes,
         validators: Sequence[ValidatorGenesis] = (),
         vault: bytes = bytes(20),
+        new_buffer: NewBuffer = bytearray,
     ) -> None:
         check_genesis(genesis)
         self.genesis = genesis
         self.network = network
-        self.context = context = ExchangeContext(genesis, network, validators, vault)
+        self.context = context = ExchangeContext(genesis, network, validators, vault, new_buffer)
         self.accounts, self.engine = context.accounts, context.engine
         context.touched.add(context.accounts.fees)
         self.version = 0

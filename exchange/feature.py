@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.faults import ActionFault
     from outcry.exchange.types.genesis import ExchangeGenesis, Market
     from outcry.exchange.types.reports import ValidatorReport
+    from outcry.primitives.buffers import Buffer
     from outcry.primitives.sections import Form
 
 
@@ -174,6 +175,13 @@ class Feature:
     def record(self) -> Any:
         """All that it remembers after a block, as `form` says; None if there is nothing."""
         raise AssertionError(f"{type(self).__name__} remembers nothing")
+
+    def attachments(self) -> dict[str, Buffer]:
+        """What it remembers beside its record, by name; `restore` finds it in the context.
+
+        Only append to these buffers: a snapshot reads them while later blocks are executed.
+        """
+        return {}
 
     def restore(self, record: Any) -> None:
         """Remember what a record says. Accounts, books and the features before it are there."""

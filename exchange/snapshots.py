@@ -12,6 +12,7 @@ that the state root binds. For the rest a snapshot is as good as the signatures 
 """
 
 from collections.abc import Mapping, Sequence
+from io import BytesIO
 
 from outcry.exchange.core_state import (
     ACCOUNTS,
@@ -28,6 +29,8 @@ from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.primitives import sections
+from outcry.primitives.attachments import attach, detach
+from outcry.primitives.buffers import Buffer, NewBuffer
 from outcry.primitives.sections import Section, Unreadable
 
 _DAMAGED = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, AssertionError)
@@ -35,7 +38,7 @@ _DAMAGED = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError,
 
 def take(exchange: Exchange) -> bytes:
     """Everything that an exchange knows after its last block."""
-    return sections.write(sections_of(exchange))
+    return b"".join(attach(attachments_of(exchange), sections.write(sections_of(exchange))))
 
 
 def restore(
@@ -50,10 +53,16 @@ def restore(
     Errors: `SnapshotUnreadable` for anything else.
     """
     try:
-        found = sections.read(data)
+        attachments, records = detach(BytesIO(data), bytearray)
+        found = sections.read(records)
     except Unreadable as error:
         raise SnapshotUnreadable(str(error)) from None
-    return restored(found, genesis, network, validators, vault)
+    return restored(found, genesis, network, validators, vault, attachments)
+
+
+def attachments_of(exchange: Exchange) -> dict[str, Buffer]:
+    """What its parts remember beside their records: `primitives.attachments`."""
+    return {name: data for one in exchange.features for name, data in one.attachments().items()}
 
 
 def sections_of(exchange: Exchange) -> list[Section]:
@@ -74,12 +83,15 @@ def restored(
     network: bytes,
     validators: Sequence[ValidatorGenesis] = (),
     vault: bytes = bytes(20),
+    attachments: dict[str, Buffer] | None = None,
+    new_buffer: NewBuffer = bytearray,
 ) -> Exchange:
     """The exchange whose records these are, in the network that began so.
 
     Errors: `SnapshotUnreadable` for anything else.
     """
-    exchange = Exchange(genesis, network, validators, vault)
+    exchange = Exchange(genesis, network, validators, vault, new_buffer)
+    exchange.context.attachments = attachments or {}
     try:
         time, accounts = TIME.unpack(kept), ACCOUNTS.unpack(kept)
         books = BOOKS.unpack(kept)

@@ -10,7 +10,7 @@ The manifest names the chunks in their order, and is itself named by the snapsho
 
     ["outcry/snapshot/1", height, head, bytes, [chunk, ...]]
 
-where `head` is whatever the writer says of it, and every chunk but the last has `CHUNK_BYTES`.
+where `head` is whatever the writer says of it, and every chunk but the last has `chunk_bytes`.
 The file is a CARv1 with the manifest first, so it can be handed to anybody as it is. Where a chunk
 lies in it follows from the manifest.
 """
@@ -20,7 +20,7 @@ import os
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, BinaryIO, Final
 
 from outcry.primitives.codec import Oversized
 from outcry.primitives.ipfs import dagcbor, varint
@@ -32,6 +32,7 @@ from outcry.storage.blockstore import BLOCK_BYTES_MAX
 from outcry.storage.faults import ArchiveInvalid, SnapshotMalformed
 
 CHUNK_BYTES: Final = 262_144
+CHUNKS_ITEMS_MAX: Final = 131_072  # with more they double in size, so that a manifest fits a block
 SNAPSHOTS_KEPT_ITEMS: Final = 2  # older ones are removed: peers may still be reading the last one
 _DOMAIN: Final = "outcry/snapshot/1"
 _WHOLE, _PART = ".car", ".part"
@@ -52,6 +53,11 @@ class Manifest:
         return dagcbor.encode([_DOMAIN, self.height, self.head, self.size, links])
 
 
+def chunk_bytes(size: int) -> int:
+    """The length of the chunks of a value with `size` bytes."""
+    return CHUNK_BYTES << (max(size - 1, 0) // (CHUNK_BYTES * CHUNKS_ITEMS_MAX)).bit_length()
+
+
 def decode_manifest(data: bytes) -> Manifest:
     """Errors: `SnapshotMalformed`."""
     try:
@@ -62,7 +68,7 @@ def decode_manifest(data: bytes) -> Manifest:
         case [str(domain), int(height), head, int(size), list(links)] if (
             domain == _DOMAIN
             and height >= 0
-            and len(links) == -(-size // CHUNK_BYTES)
+            and len(links) == -(-size // chunk_bytes(size))
             and all(isinstance(item, Link) and item.cid[1] == RAW for item in links)
         ):
             return Manifest(height, head, size, tuple(item.cid for item in links))
@@ -81,7 +87,7 @@ class Snapshot:
         self._places: dict[bytes, tuple[int, int]] = {}  # offset and size of each chunk
         at, left = len(_beginning(root, data)), manifest.size
         for cid in manifest.links:
-            size = min(CHUNK_BYTES, left)
+            size = min(chunk_bytes(manifest.size), left)
             left -= size
             if cid not in self._places:  # a CAR file holds each block once
                 at += len(varint.encode(CID_BYTES + size)) + CID_BYTES
@@ -123,10 +129,30 @@ class Snapshot:
 
     def read(self) -> bytes:
         """The whole value. Errors: `SnapshotMalformed` where a chunk is missing or damaged."""
-        chunks = [self.get(cid) for cid in self.manifest.links]
-        if None in chunks:
-            raise SnapshotMalformed(f"{self.path.name} is damaged; remove it")
-        return b"".join(chunk for chunk in chunks if chunk is not None)
+        return self.open().read()
+
+    def open(self) -> BinaryIO:
+        """The value as a stream, which raises the errors of `read`."""
+        return io.BufferedReader(_Value(self))
+
+
+class _Value(io.RawIOBase):
+    """Reads a snapshot's chunks in order, each verified."""
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self._snapshot = snapshot
+        self._links = iter(snapshot.manifest.links)
+        self._chunk = io.BytesIO()
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, target: Any) -> int:
+        while not (size := self._chunk.readinto(target)) and (cid := next(self._links, None)):
+            if (chunk := self._snapshot.get(cid)) is None:
+                raise SnapshotMalformed(f"{self._snapshot.path.name} is damaged; remove it")
+            self._chunk = io.BytesIO(chunk)
+        return size
 
 
 class SnapshotFolder:
@@ -154,15 +180,13 @@ class SnapshotFolder:
         Errors: OSError of the files.
         """
         parts = list(parts)
-        links, size = [], 0
-        for chunk in _chunks(parts):
-            links.append(cid_of(chunk, RAW))
-            size += len(chunk)
+        size = sum(len(part) if isinstance(part, bytes) else part.stat().st_size for part in parts)
+        links = [cid_of(chunk, RAW) for chunk in _chunks(parts, chunk_bytes(size))]
         data = Manifest(height, head, size, tuple(links)).encode()
         snapshot = self.begin(cid_of(data), data)
         known: set[bytes] = set()
         try:
-            for cid, chunk in zip(links, _chunks(parts), strict=True):
+            for cid, chunk in zip(links, _chunks(parts, chunk_bytes(size)), strict=True):
                 if cid not in known:
                     snapshot.put(cid, chunk)
                     known.add(cid)
@@ -235,14 +259,14 @@ def _open(path: Path) -> Snapshot | None:
     return None
 
 
-def _chunks(parts: Iterable[bytes | Path]) -> Iterator[bytes]:
+def _chunks(parts: Iterable[bytes | Path], length: int) -> Iterator[bytes]:
     """The contents of `parts` in chunks, as if they were one."""
     held = b""
     for part in parts:
         with io.BytesIO(part) if isinstance(part, bytes) else part.open("rb") as file:
-            while data := file.read(CHUNK_BYTES - len(held)):
+            while data := file.read(length - len(held)):
                 held += data
-                if len(held) == CHUNK_BYTES:
+                if len(held) == length:
                     yield held
                     held = b""
     if held:

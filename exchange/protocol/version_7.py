@@ -8,6 +8,7 @@ from outcry.features.credentials.rules import Credentials, Restrictions
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
 from outcry.features.moderation.rules import LeaseDeclines, Moderation
+from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
@@ -17,6 +18,7 @@ RULES: Final = Rules(
     "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
     "conversions over several markets; groups can trade, and take flash loans; "
     "operators admit tokens and list perpetual markets by resolution; "
+    "the shielded pool uses its whole tree; "
     "a marketplace with escrow, arbiters, reviews and moderation; credentials; paid services",
     (
         Amm,
@@ -24,6 +26,7 @@ RULES: Final = Rules(
         Groups,
         Tokens,
         PerpetualListings,
+        LongLog,
         Pricing,
         Credentials,
         Restrictions,

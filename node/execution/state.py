@@ -8,13 +8,16 @@ There is a record for each part that remembers anything (`primitives.sections`).
 executed the same blocks write the same bytes.
 """
 
+from collections.abc import Iterator
 from dataclasses import dataclass
+from io import BytesIO
+from typing import BinaryIO
 
 from outcry.consensus import Committee
 from outcry.consensus.upgrades import FIRST_VERSION, UPGRADES, Upgrades, first_record, notice_epochs
 from outcry.exchange import Exchange
 from outcry.exchange import first_release as stored_exchange
-from outcry.exchange.snapshots import restored, sections_of
+from outcry.exchange.snapshots import attachments_of, restored, sections_of
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.upgrading import KNOWN
@@ -24,6 +27,8 @@ from outcry.node.validators.first_release import read_first_release
 from outcry.node.validators.participation import Participation
 from outcry.node.validators.remembered import PARTICIPATION
 from outcry.primitives import first_release, sections
+from outcry.primitives.attachments import attach, detach
+from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.runtime.collector import quiet_collector
 from outcry.primitives.sections import Section, Unreadable
 
@@ -43,11 +48,17 @@ class State:
     batch: bytes | None = None
 
     @classmethod
-    def first(cls, genesis: NetworkGenesis) -> "State":
+    def first(cls, genesis: NetworkGenesis, new_buffer: NewBuffer = bytearray) -> "State":
         """That of a network that begins."""
         committee = agreement(genesis).committee
         return cls(
-            Exchange(genesis.exchange, genesis.network_id(), genesis.validators, genesis.vault),
+            Exchange(
+                genesis.exchange,
+                genesis.network_id(),
+                genesis.validators,
+                genesis.vault,
+                new_buffer,
+            ),
             Participation.of(genesis, committee),
             first_upgrades(genesis, committee),
         )
@@ -64,24 +75,34 @@ def first_upgrades(
 
 def write_state(state: State) -> bytes:
     """Everything that the next block depends on, which is all but `batch`."""
+    return b"".join(state_pieces(state))
+
+
+def state_pieces(state: State) -> Iterator[bytes]:
+    """The bytes of `write_state`, without holding the attachments in memory."""
     with quiet_collector():
         kept = [*sections_of(state.exchange), UPGRADES.pack(state.upgrades.record())]
         if state.participation is not None:
             kept.append(PARTICIPATION.pack(state.participation.record()))
-        return sections.write(kept)
+        return attach(attachments_of(state.exchange), sections.write(kept))
 
 
-def read_state(data: bytes | memoryview, genesis: NetworkGenesis) -> State:
+def read_state(
+    data: bytes | BinaryIO, genesis: NetworkGenesis, new_buffer: NewBuffer = bytearray
+) -> State:
     """The state that `data` was written of, by this release or an earlier one. `genesis` is that of
     the network.
 
     Errors: `SnapshotInvalid` for anything else.
     """
-    network = genesis.network_id()
+    origin = genesis.exchange, genesis.network_id(), genesis.validators, genesis.vault
     try:
+        attachments, records = detach(
+            BytesIO(data) if isinstance(data, bytes) else data, new_buffer
+        )
         with quiet_collector():
-            kept = _read(data)
-            exchange = restored(kept, genesis.exchange, network, genesis.validators, genesis.vault)
+            kept = _read(records)
+            exchange = restored(kept, *origin, attachments, new_buffer)
         committee = agreement(genesis).committee
         record, announced = PARTICIPATION.unpack(kept), UPGRADES.unpack(kept)
         participation = None

@@ -22,6 +22,7 @@ from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, is_due
 from outcry.node.sync.snapshots.signing import Signatures, is_signed
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import SnapshotFolder
+from outcry.storage.file_buffer import DESCRIPTORS
 from outcry.storage.view import QUERY_READERS
 from tests.node.api.api_world import open_world
 from tests.node.snapshot_world import committee, live, start_of
@@ -98,7 +99,7 @@ async def test_who_keeps_the_index_busy_costs_a_snapshot_and_not_the_node(world,
 
 def test_a_child_keeps_none_of_the_files_that_the_node_has_open(tmp_path):
     def open_files():
-        return b" ".join(sorted(name.encode() for name in os.listdir("/proc/self/fd")))
+        return [b"%d " % one for one in set(map(int, os.listdir("/proc/self/fd"))) - DESCRIPTORS]
 
     with (tmp_path / "open").open("wb"):
         child = write_in_child(tmp_path / "found", open_files)
@@ -128,10 +129,11 @@ time.sleep(60)
 def test_the_larger_the_state_the_more_epochs_go_by():
     def epochs(records):
         held = SimpleNamespace(accounts=0, open_orders=records, waiting_orders=0)
-        state = SimpleNamespace(exchange=SimpleNamespace(statistics=lambda: held))
+        state = SimpleNamespace(exchange=SimpleNamespace(features=[pool], statistics=lambda: held))
         return [epoch for epoch in range(1, 13) if is_due(state, epoch)]
 
     assert epochs(0) == list(range(1, 13))
+    assert epochs(0, attached=3 * 10**9) == [4, 8, 12]
     assert epochs(2 * RECORDS_PER_EPOCH) == [3, 6, 9, 12]
 
 

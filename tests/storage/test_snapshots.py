@@ -137,3 +137,11 @@ def test_who_is_killed_while_writing_has_the_one_before_or_the_new_one(tmp_path)
     assert every_crash(work, 25, check) > 20
     assert [item.manifest.height for item in SnapshotFolder(tmp_path)] == [8, 7]
     assert SnapshotFolder(tmp_path).get(old) is not None
+
+
+def test_a_very_long_value_has_longer_chunks(tmp_path, monkeypatch):
+    monkeypatch.setattr("outcry.storage.snapshots.CHUNKS_ITEMS_MAX", 2)
+    long = b"seven b" * (5 * CHUNK_BYTES // 7)
+    SnapshotFolder(tmp_path).write(1, None, [long])
+    [snapshot] = SnapshotFolder(tmp_path)
+    assert (len(snapshot.manifest.links), snapshot.read()) == (2, long)

@@ -12,6 +12,7 @@ from typing import Self
 from outcry.features.loans.lib.positions import Positions
 from outcry.features.loans.lib.sealing import first_leaf
 from outcry.primitives.bn254.field import from_word
+from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.notes.entries import Exposed, Opened, decode_entry, leaves_of
 from outcry.primitives.notes.operations import Opening
 from outcry.primitives.notes.tree import NoteTree
@@ -25,9 +26,9 @@ class Watcher:
     """A reader of the pool's log: the `positions` whose secrets it knows, after the first
     `entries`. `unread` counts the others; `exposed` are the public secrets."""
 
-    def __init__(self, secret_of: SecretOf) -> None:
+    def __init__(self, secret_of: SecretOf, new_buffer: NewBuffer = bytearray) -> None:
         self._secret_of = secret_of
-        self._tree = NoteTree()
+        self._tree = NoteTree(new_buffer=new_buffer)
         self.entries = self.unread = 0
         self.positions = Positions()
         self.exposed: set[int] = set()

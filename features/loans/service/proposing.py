@@ -49,7 +49,7 @@ class Proposer:
         self._loans = loans
         self._keeper = keeper
         self._account = account
-        self.watcher = Watcher(keeper.secret_of)
+        self.watcher = Watcher(keeper.secret_of, exchange.context.new_buffer)
         self.discovery = Discovery(self.watcher.positions)
         self.provers: Provers | None = None
         self.overdue: list[bytes] = []

@@ -17,6 +17,7 @@ limits follow from the log and from the blocks.
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
@@ -28,7 +29,8 @@ from outcry.exchange.types.faults import ActionFault, StateCorrupt, UnknownRecip
 from outcry.exchange.types.genesis import ExchangeGenesis, PoolTerms
 from outcry.exchange.views import PoolView
 from outcry.features.notes.rules.limits import Day, Rate, exempt
-from outcry.features.notes.rules.log import Log, LogRecord
+from outcry.features.notes.rules.log import Log, LogRecord, Roots
+from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.notes.rules.proofs import Check
 from outcry.features.notes.rules.publishing import Publisher
 from outcry.features.notes.rules.verifying import Case, Verifier
@@ -46,12 +48,21 @@ from outcry.features.notes.types.errors import (
     TreeFull,
 )
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
-from outcry.primitives.bn254.field import is_scalar
+from outcry.primitives.bn254.field import SCALAR_BYTES, is_scalar
+from outcry.primitives.buffers import Buffer, BytesList, pieces
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.evm.pool_commitment import PoolCommitment
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, NO_NOTES, NO_RECIPIENT, Shielding
+from outcry.primitives.notes.entries import (
+    KEPT_LEAVES_MAX,
+    LONG_LEAVES_MAX,
+    NO_NOTES,
+    NO_RECIPIENT,
+    Shielding,
+)
 from outcry.primitives.sections import Form, Unreadable
+
+_ATTACHMENTS: Final = "notes.entries", "notes.ends", "notes.roots"
 
 
 class NotesRecord(Record):
@@ -61,7 +72,7 @@ class NotesRecord(Record):
     `unsettled` are those that the vault lacked then: the number of each, and its count of entries.
 
     Proofs and shieldings have used up their rates to the block times `proofs_ms` and
-    `shieldings_ms`.
+    `shieldings_ms`. With `LongLog`, entries and roots are attachments, and their lists are empty.
     """
 
     terms: PoolTerms | None
@@ -88,11 +99,11 @@ class Notes(Feature):
         super().__init__(context)
         tokens = len(context.genesis.tokens)
         self.terms: PoolTerms | None = None
-        self.log = Log(tokens)
+        self.log = Log(tokens, context.new_buffer)
         self.verifier = Verifier(context)
         self.publisher = Publisher(context, self.log)
         self._keys_digest = b""
-        self._roots = dict.fromkeys([self.log.root])  # a set that keeps their order
+        self._roots = Roots([self.log.root], context.new_buffer)
         self._day = Day(0, [0] * tokens, [0] * tokens)
         self._shieldings = Rate()
         self._counted = [0] * tokens  # `hidden` when conservation was last checked
@@ -109,7 +120,7 @@ class Notes(Feature):
         return PoolClosed("this network's vault cannot pay private notes; pay in public")
 
     @property
-    def entries(self) -> list[bytes]:
+    def entries(self) -> BytesList:
         """The whole log, which only grows: `primitives.notes.entries`."""
         return self.log.entries
 
@@ -180,7 +191,7 @@ class Notes(Feature):
     def end_block(self) -> None:
         """Let the tree have the block's leaves: from the next one on they can be spent."""
         self.log.grow()
-        self._roots[self.log.root] = None
+        self._roots.add(self.log.root)
 
     def _shield(self, request: ActionContext, shield: Shield) -> None:
         """Turn free units into a note, whose origin is the account.
@@ -332,9 +343,14 @@ class Notes(Feature):
         """The daily limit counts what lenders own, too: else a forger would lend, and borrow."""
         return self.publisher.held()
 
+    @property
+    def leaves_max(self) -> int:
+        """How many leaves the tree takes before only exits go on."""
+        return KEPT_LEAVES_MAX if self.context.get(LongLog) is None else LONG_LEAVES_MAX
+
     def has_room(self, leaves: int) -> bool:
         """Whether the tree has room for this many more leaves."""
-        return self.log.leaves + leaves <= KEPT_LEAVES_MAX
+        return self.log.leaves + leaves <= self.leaves_max
 
     def check_room(self, leaves: int) -> None:
         """Raise `TreeFull` unless the tree has room for this many leaves."""
@@ -360,7 +376,7 @@ class Notes(Feature):
     def audit(self) -> None:
         """Errors: `StateCorrupt` if the entries give another pool, or too much has left today."""
         log = self.log
-        again = Log.replayed(len(log.hidden), log.entries)
+        again = Log.replayed(len(log.hidden), log.entries, self.context.new_buffer)
         kept, found = (
             (one.running, one.root, one.leaves, one.hidden, len(one.nullifiers))
             for one in (log, again)
@@ -377,11 +393,18 @@ class Notes(Feature):
         bound = len(log.entries), log.running, log.root, log.hidden, self._keys_digest
         return (PoolCounters(*bound, self.terms.fee_units),)
 
+    def attachments(self) -> dict[str, Buffer]:
+        if self.context.get(LongLog) is None or not self.entries:
+            return {}
+        buffers = self.entries.data, self.entries.ends, self._roots.words
+        return dict(zip(_ATTACHMENTS, buffers, strict=True))
+
     def record(self) -> NotesRecord:
+        entries, roots = ([], []) if self.attachments() else (list(self.entries), list(self._roots))
         return NotesRecord(
             self.terms,
-            self.log.record(),
-            list(self._roots),
+            self.log.record(entries),
+            roots,
             self._day,
             self.verifier.rate.used_ms,
             self._shieldings.used_ms,
@@ -392,12 +415,17 @@ class Notes(Feature):
         )
 
     def restore(self, record: NotesRecord) -> None:
+        attached, new_buffer = self.context.attachments, self.context.new_buffer
+        data, ends, roots = (attached.pop(name, bytearray()) for name in _ATTACHMENTS)
         try:
-            self.log = Log.restored(len(self._counted), record.log)
+            self.log = Log.restored(
+                len(self._counted), record.log, BytesList(data, ends), new_buffer
+            )
         except RemoteFault as fault:
             raise Unreadable(f"an entry of the pool is damaged: {fault.sentence}") from None
         self._adopt(record.terms)
-        self._roots, self._day = dict.fromkeys(record.roots), record.day
+        self._roots = Roots(record.roots or pieces(roots, SCALAR_BYTES), new_buffer)
+        self._day = record.day
         self.verifier.rate, self._shieldings = Rate(record.proofs_ms), Rate(record.shieldings_ms)
         self.verifier.wrong = record.wrong_proofs
         self.publisher.restore(self.log, record.published, record.unsettled, record.annex)

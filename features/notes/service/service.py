@@ -155,7 +155,7 @@ class Pool(Service):
         ]
         fields = *now, pool.entries, pool.leaves, _hexed(pool.root)
         offer = None if self.relayer is None else self.relayer.offer()
-        return PoolView(True, *fields, tokens, self._keys_view(terms.keys), offer)
+        return PoolView(True, *fields, tokens, self._keys_view(terms.keys), offer, notes.leaves_max)
 
     def _keys_view(self, keys: VerifyingKeys) -> PoolKeysView:
         return PoolKeysView(

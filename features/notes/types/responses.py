@@ -6,6 +6,7 @@ Nothing here names an owner of notes, and no request for it does.
 import msgspec
 
 from outcry.answers.texts import Hex, Hex20, Hex32, Number
+from outcry.primitives.notes.entries import KEPT_LEAVES_MAX
 
 
 class PoolTokenView(msgspec.Struct, frozen=True):
@@ -52,7 +53,8 @@ class PoolView(msgspec.Struct, frozen=True):
     """The shielded pool after the block at `height`, as this node reports it.
 
     The log has `entries`, which have made the `leaves` of the tree with this `root`. `keys` is null
-    while the pool is not open, `carrier` if this node carries nothing at present.
+    while the pool is not open, `carrier` if this node carries nothing at present. With
+    `leaves_max` leaves the tree is full.
     """
 
     is_open: bool
@@ -64,6 +66,7 @@ class PoolView(msgspec.Struct, frozen=True):
     tokens: list[PoolTokenView]
     keys: PoolKeysView | None
     carrier: CarrierView | None
+    leaves_max: Number = KEPT_LEAVES_MAX
 
 
 class PoolPage(msgspec.Struct, frozen=True):

@@ -11,6 +11,7 @@ the newest withdrawals (`node.sync.snapshots.history`), then the state (`node.ex
 
 from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -35,6 +36,7 @@ from outcry.primitives.codec import Malformed, Oversized
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.ipfs.dagcbor import Link
 from outcry.primitives.runtime.collector import quiet_collector
+from outcry.storage.file_buffer import FileBuffer
 
 log = structlog.get_logger(__name__)
 
@@ -71,17 +73,17 @@ def read_head(snapshot: storage.Snapshot, network: bytes) -> EpochStart:
 def load(snapshot: storage.Snapshot, genesis: NetworkGenesis) -> tuple[State, History]:
     """The state, and what belongs to it. Takes seconds where there are a million orders.
 
-    Errors: `SnapshotInvalid`.
+    Errors: `SnapshotInvalid`; `DiskFull`, `StorageUnusable`.
     """
     network = genesis.network_id()
     start = read_head(snapshot, network)
     try:
-        value = memoryview(snapshot.read())
-        end = _LENGTH_BYTES + int.from_bytes(value[:_LENGTH_BYTES], "big")
-        history = msgspec.msgpack.decode(value[_LENGTH_BYTES:end], type=History)
+        value = snapshot.open()
+        length = min(int.from_bytes(value.read(_LENGTH_BYTES), "big"), snapshot.manifest.size)
+        history = msgspec.msgpack.decode(value.read(length), type=History)
+        state = read_state(value, genesis, partial(FileBuffer, snapshot.path.parent))
     except (storage.SnapshotMalformed, *codec.UNDECODABLE) as error:
         raise SnapshotInvalid(f"it is damaged: {error}") from None
-    state = read_state(value[end:], genesis)
     if (state.exchange.height, state.exchange.network) != (start.height, network):
         raise SnapshotInvalid("its state belongs to another height")
     return state, history
@@ -191,4 +193,4 @@ def newest_state(
             f"{folder.directory} is intact; restore that folder from a backup, or let the node "
             "join the network again as docs/operations/storage.md describes"
         )
-    return State.first(genesis)
+    return State.first(genesis, partial(FileBuffer, folder.directory))

@@ -8,7 +8,7 @@ A child process (`node.forking`) writes the state to a file and ends.
 
 import os
 import signal
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -17,14 +17,16 @@ import structlog
 import trio
 
 from outcry.consensus import EpochStart
-from outcry.node.execution.state import State, write_state
+from outcry.node.execution.state import State, state_pieces
 from outcry.node.forking import fork_child
 from outcry.node.sync.snapshots.contents import head, parts
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.storage import Index, Snapshot, SnapshotFolder
 from outcry.storage.faults import QueriesBusy, QueryTooSlow
 
-TAKE_S_MAX: Final = 300  # a child that takes longer is ended, and there is no snapshot
+TAKE_S_MAX: Final = (
+    300  # a child that writes nothing for so long is ended, and there is no snapshot
+)
 NICENESS: Final = 10  # of the child: the node comes first
 _LOOK_MS = 20  # between two looks at the child
 
@@ -68,7 +70,7 @@ class SnapshotMaker:
             return
         began_s = trio.current_time()
         try:
-            child = write_in_child(path, lambda: write_state(state))
+            child = write_in_child(path, lambda: state_pieces(state))
         except OSError as error:
             log.warning("snapshot_not_taken", height=start.height, reason=error.strerror)
             return
@@ -100,7 +102,7 @@ class SnapshotMaker:
         )
 
 
-def write_in_child(path: Path, make: Callable[[], bytes]) -> int:
+def write_in_child(path: Path, make: Callable[[], Iterable[bytes]]) -> int:
     """Begin a process that writes to `path` what `make` gives, with everything as it is now.
 
     Returns its id; it ends with status 0 when all is written. Errors: OSError.
@@ -109,7 +111,10 @@ def write_in_child(path: Path, make: Callable[[], bytes]) -> int:
     def write() -> int:
         signal.alarm(TAKE_S_MAX)
         os.nice(NICENESS)
-        path.write_bytes(make())
+        with path.open("wb") as file:
+            for piece in make():
+                file.write(piece)
+                signal.alarm(TAKE_S_MAX)
         return 0
 
     return fork_child(write)

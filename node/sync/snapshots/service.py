@@ -10,6 +10,7 @@ import trio
 
 from outcry.consensus import Block, Committee, EpochStart
 from outcry.consensus.faults import WrongEpoch
+from outcry.exchange.snapshots import attachments_of
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.view import ReplicaView
 from outcry.node.execution.recording import set_mark
@@ -25,6 +26,7 @@ from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX
 from outcry.storage import Index, Snapshot, SnapshotFolder
 
 RECORDS_PER_EPOCH = 100_000  # accounts and orders; with more of them some epochs have no snapshot
+ATTACHED_BYTES_PER_EPOCH = 10**9  # of the pool's log; with more, some epochs have no snapshot
 OFFERS_ITEMS_MAX = 4  # in one answer
 OFFERS_BYTES_MAX = 65_536  # of one answer
 QUESTION_BYTES_MAX = 64
@@ -57,7 +59,8 @@ def is_due(state: State, epoch: int) -> bool:
     """
     held = state.exchange.statistics()
     records = held.accounts + held.open_orders + held.waiting_orders
-    return epoch % (1 + records // RECORDS_PER_EPOCH) == 0
+    attached = sum(map(len, attachments_of(state.exchange).values()))
+    return epoch % (1 + records // RECORDS_PER_EPOCH + attached // ATTACHED_BYTES_PER_EPOCH) == 0
 
 
 class Snapshots:

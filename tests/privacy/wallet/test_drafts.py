@@ -84,6 +84,9 @@ def test_from_a_full_tree_whole_notes_are_withdrawn_without_new_leaves(log, ann,
     step = Step(0, [0], FEE, Withdrawal(0, 10 - FEE, b"R" * 20))
     assert ann.draft(step).box != NO_NOTES
     monkeypatch.setattr(Wallet, "leaves", KEPT_LEAVES_MAX - 2)
+    with monkeypatch.context() as later:
+        later.setattr(ann.wallet, "leaves_max", 2 * KEPT_LEAVES_MAX)
+        assert ann.draft(step).box != NO_NOTES
     action, root = ann.draft(step).spend(NO_PROOF), ann.wallet.root
     log.spend(action)
     assert (action.box, ann.wallet.root, ann.wallet.balances()) == (NO_NOTES, root, {})
