@@ -3,8 +3,6 @@
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-import trio
-
 from outcry.client.transport.http import Nodes
 from outcry.features.loans.client.viewer import round_quote_in
 from outcry.features.loans.lib.discovery import batches_of
@@ -30,7 +28,7 @@ async def liquidate_exposed(
     pool = ProvenLog(trader, nodes, progress)
     await pool.catch_up()
     progress(HASHING, 0, 0)
-    watcher = await trio.to_thread.run_sync(Watcher.of_exposed, pool.entries)
+    watcher = await pool.read(lambda: Watcher.of_exposed(pool.entries))
     prover, done = Prover(nodes, pool, keys, progress), set[bytes]()
     if watcher.exposed:
         await prover.ready()

@@ -26,6 +26,13 @@ class FileCache:
         except OSError:
             return b""
 
+    def has(self, name: str) -> bool:
+        """Whether a file is cached and not empty, without reading it."""
+        try:
+            return (self._folder / name).stat().st_size > 0
+        except OSError:
+            return False
+
     def put(self, name: str, data: bytes) -> None:
         """Keep it, if the disk allows."""
         put_file(self._folder / name, data)

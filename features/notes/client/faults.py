@@ -16,6 +16,7 @@ ClientFault
   NotCovered        E192  the collateral would not cover the debt
   NotOpened         E193  validators have not taken a new position
   AmountUnfit       E194  a position or a lender does not have so much, or it is too little
+  CacheDamaged      E885  a cached page of the log is not as it was written
 """
 
 from outcry.client.faults import ClientFault
@@ -42,6 +43,12 @@ class LogUnproven(ClientFault, code="E182"):
             f"{shown(endpoint)} does not prove the pool's log ({reason}); use another node, or try "
             "again in a minute"
         )
+
+
+class CacheDamaged(ClientFault, code="E885"):
+    """A cached page of the pool's log is missing or damaged. Nothing is lost."""
+
+    advice = "try again, which fetches the page anew"
 
 
 class OnlyViewing(ClientFault, code="E183"):

@@ -8,11 +8,12 @@ import trio
 
 from outcry.features.notes.client.log import PAGE_ENTRIES, ProvenLog
 from outcry.features.notes.client.progress import HASHING, SCANNING, Stages
+from outcry.features.notes.lib.clues import Trail
 from outcry.features.notes.lib.faults import WalletUnreadable
 from outcry.features.notes.lib.keys import ViewingKey
 from outcry.features.notes.lib.wallet import Wallet
 from outcry.features.notes.types.responses import PoolView
-from outcry.primitives.notes.entries import KEPT_LEAVES_MAX
+from outcry.primitives.notes.entries import KEPT_LEAVES_MAX, decode_entry
 
 
 class Holdings:
@@ -31,6 +32,7 @@ class Holdings:
         self._wallet: Wallet | None = None
         self._reading = trio.Lock()
         self._caught_up_at = -inf
+        self._trail, self._trail_entries = Trail(), 0
 
     @asynccontextmanager
     async def newest(self, age_s: float = 0) -> AsyncIterator[Wallet]:
@@ -58,11 +60,25 @@ class Holdings:
             self._progress(HASHING, 0, 0)
             await trio.to_thread.run_sync(lambda: wallet.root)
 
+    async def trail(self) -> Trail:
+        """What an observer has learnt from the log; reads each entry once. Use it in `newest`."""
+        while self._trail_entries < len(self.pool.entries):
+            await self.pool.read(self._extend_trail)
+        return self._trail
+
+    def _extend_trail(self) -> None:
+        for wire in self._page_from(self._trail_entries):
+            self._trail.read(decode_entry(wire))
+            self._trail_entries += 1
+
+    def _page_from(self, first: int) -> list[bytes]:
+        return self.pool.entries[first : (first // PAGE_ENTRIES + 1) * PAGE_ENTRIES]
+
     async def _scan(self, wallet: Wallet) -> None:
-        entries, first = self.pool.entries, wallet.entries
-        for start in range(first, len(entries), PAGE_ENTRIES):
-            self._progress(SCANNING, start - first, len(entries) - first)
-            await trio.to_thread.run_sync(wallet.read, entries[start : start + PAGE_ENTRIES])
+        first = wallet.entries
+        while wallet.entries < (total := len(self.pool.entries)):
+            self._progress(SCANNING, wallet.entries - first, total - first)
+            await self.pool.read(lambda: wallet.read(self._page_from(wallet.entries)))
         if wallet.entries > first:
             await trio.to_thread.run_sync(self._save, wallet)
 

@@ -1,15 +1,16 @@
 """The pool's log, as far as validators have signed it.
 
     await pool.catch_up()
-    pool.entries
+    await pool.read(lambda: pool.entries[first:])
 
 A node can keep the newest entries back; it cannot add, drop or change one. It is asked for all of
 them, in order, so it does not learn which ones matter to the asker.
 """
 
+from collections.abc import Callable
+from contextlib import suppress
 from functools import reduce
-from itertools import count
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, TypeVar
 
 import msgspec
 import trio
@@ -23,11 +24,12 @@ from outcry.client.faults import (
 )
 from outcry.client.transport.http import Nodes
 from outcry.features.notes.client.cache import FileCache
-from outcry.features.notes.client.faults import LogUnproven, NoPool, NoSuchEntry
+from outcry.features.notes.client.faults import CacheDamaged, LogUnproven, NoPool, NoSuchEntry
 from outcry.features.notes.client.progress import FETCHING, SIGNING, Stages
 from outcry.features.notes.types.actions import PoolCounters
 from outcry.features.notes.types.responses import PoolPage, PoolView
 from outcry.primitives import codec
+from outcry.primitives.buffers import LazyList
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     ENTRY_BYTES_MAX,
@@ -48,6 +50,8 @@ _KEYS_FILE: Final = "verifying-keys"
 _DIGEST_BYTES: Final = 32
 _UNPROVEN: Final = (ValueError, codec.Malformed, *codec.UNDECODABLE)
 
+T = TypeVar("T")
+
 
 class _Page(codec.Record):
     """Entries in a file, and the log's hash after the last of them."""
@@ -56,10 +60,31 @@ class _Page(codec.Record):
     running: bytes
 
 
+class _Entries(LazyList):
+    """A log whose first `pages` are read on demand. The `recent` entries follow them."""
+
+    def __init__(self, read_page: Callable[[int], _Page]) -> None:
+        self._read_page = read_page
+        self.pages = 0
+        self.recent: list[bytes] = []
+
+    def __len__(self) -> int:
+        return self.pages * PAGE_ENTRIES + len(self.recent)
+
+    def _read(self, start: int, stop: int) -> list[bytes]:
+        found: list[bytes] = []
+        while (at := start + len(found)) < stop:
+            number = min(at // PAGE_ENTRIES, self.pages)
+            page = self.recent if number == self.pages else self._read_page(number).entries
+            found += page[at - number * PAGE_ENTRIES : stop - number * PAGE_ENTRIES]
+        return found
+
+
 class ProvenLog:
     """The verified start of the shielded pool's log: its first `entries`, with the hash `running`.
 
-    Only one task uses it at a time.
+    Only one task uses it at a time. Old entries stay in the cache, so using them can raise
+    `CacheDamaged`; the next `catch_up` repairs that.
     """
 
     def __init__(self, viewer: "Viewer", nodes: Nodes, progress: Stages) -> None:
@@ -68,7 +93,9 @@ class ProvenLog:
         self._progress = progress
         self._keys: VerifyingKeys | None = None
         self.cache = FileCache(viewer.network)
-        self.entries: list[bytes] = []
+        self._damaged: set[int] = set()  # pages of the cache
+        self._is_loaded = False
+        self.entries = _Entries(self._cached)
         self.running = EMPTY_LOG
 
     @property
@@ -83,12 +110,20 @@ class ProvenLog:
             raise NoSuchEntry(number, len(self.entries))
         return decode_entry(self.entries[number])
 
+    async def read(self, work: Callable[[], T]) -> T:
+        """Run `work` on the entries in a thread, and again after a repair of the cache."""
+        while True:
+            try:
+                return await trio.to_thread.run_sync(work)
+            except CacheDamaged:
+                await self.catch_up()
+
     async def catch_up(self) -> PoolView:
         """Get what a node has more, and return what else it says of the pool, without proof.
 
         Errors: `NoPool`, `LogUnproven`, `KeysUnproven`, and those of any request.
         """
-        if self._keys is None:
+        if not self._is_loaded:
             await trio.to_thread.run_sync(self._load)
         fault: ClientFault = NoPool()
         for _ in tuple(self._nodes.endpoints):
@@ -141,7 +176,7 @@ class ProvenLog:
         if reduce(continued, new, self.running) != running:
             raise ValueError("the validators signed other entries")
         before, self.running, self._keys = self.running, running, keys
-        self.entries += new
+        self.entries.recent += new
         await trio.to_thread.run_sync(self._save, known, before)
 
     async def _fetch(self, first: int, end: int) -> list[bytes]:
@@ -180,19 +215,39 @@ class ProvenLog:
             first = end
 
     def _load(self) -> None:
-        """Take what was proven earlier, up to the first file that is not as it was written."""
-        self.entries, self.running = [], EMPTY_LOG
-        try:
-            kept = self.cache.get(_KEYS_FILE)
+        """Take what was proven earlier, up to the first missing page. Reads only the last one."""
+        self.entries, self.running = _Entries(self._cached), EMPTY_LOG
+        with suppress(*_UNPROVEN):
+            kept, pages = self.cache.get(_KEYS_FILE), 0
             self._keys = _named_keys(kept[_DIGEST_BYTES:], kept[:_DIGEST_BYTES])
-            for number in count():
-                page = msgspec.msgpack.decode(self.cache.get(_page_file(number)), type=_Page)
-                if reduce(continued, page.entries, self.running) != page.running:
-                    return
-                self.entries += page.entries
-                self.running = page.running
+            while pages not in self._damaged and self.cache.has(_page_file(pages)):
+                pages += 1
+            for number in reversed(range(pages)):
+                if (last := self._intact(number)) is not None:
+                    self.entries.pages, self.entries.recent = number, last.entries
+                    self.running = last.running
+                    break
+        self._is_loaded = True
+
+    def _cached(self, number: int) -> _Page:
+        """A full page of the cache. Errors: `CacheDamaged`."""
+        page = self._intact(number)
+        if page is None or len(page.entries) != PAGE_ENTRIES:
+            self._damaged.add(number)
+            self._is_loaded = False
+            self.cache.put(_page_file(number), b"")
+            raise CacheDamaged(f"page {number} of the pool's log is damaged in the cache")
+        return page
+
+    def _intact(self, number: int) -> _Page | None:
+        """A page of the cache, if its hash continues that of the page before."""
+        decode = msgspec.msgpack.Decoder(_Page).decode
+        try:
+            page = decode(self.cache.get(_page_file(number)))
+            before = decode(self.cache.get(_page_file(number - 1))).running if number else EMPTY_LOG
         except _UNPROVEN:
-            return
+            return None
+        return page if reduce(continued, page.entries, before) == page.running else None
 
 
 def _page_file(number: int) -> str:

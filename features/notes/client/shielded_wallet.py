@@ -22,15 +22,15 @@ from outcry.features.loans.rules.terms import note_tokens
 from outcry.features.notes.client.spender import viewing_key_of as viewing_key_of
 from outcry.features.notes.client.spending import RECENT_S, TransferRequest
 from outcry.features.notes.client.spending import Sent as Sent
+from outcry.features.notes.lib import clues
 from outcry.features.notes.lib.association import Association, AssociationSet, draft_association
 from outcry.features.notes.lib.disclosure import disclose
-from outcry.features.notes.lib.habits import Assessment, assess
+from outcry.features.notes.lib.habits import Assessment, assess_on
 from outcry.features.notes.lib.keys import PrivateAddress
 from outcry.features.notes.lib.planning import Payment, Transfer, Withdrawal, check_transfer
 from outcry.features.notes.lib.records import Kind, Movement
 from outcry.features.notes.types.errors import DayLimitReached
 from outcry.primitives.bn254.field import to_word
-from outcry.primitives.notes.entries import decode_entry
 from outcry.primitives.secp256k1 import ADDRESS_BYTES
 from outcry.privacy.statements import ASSOCIATION
 
@@ -227,11 +227,11 @@ class ShieldedWallet(Lender, Borrower):
 
     async def _assess(self, token: int, units: int, fee: int, to: bytes) -> Assessment:
         async with self._holdings.newest(RECENT_S) as wallet:
-            entries = map(decode_entry, self._pool.entries)
+            trail = await self._holdings.trail()
             # A node that names a later time would take the warnings away.
             now_ms = min(self._holdings.view.time_ms, time.time_ns() // 1_000_000)
-            arguments = wallet.history, token, units, to, now_ms, fee
-            return await trio.to_thread.run_sync(assess, entries, *arguments)
+            planned = clues.Withdrawal(now_ms, token, units + fee, fee, to)
+            return await trio.to_thread.run_sync(assess_on, trail, wallet.history, planned)
 
 
 async def _nothing(_units: int, _fee: int) -> None:

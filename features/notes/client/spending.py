@@ -184,10 +184,12 @@ class Sending(StepRunner[Step]):
     def _settle(self, moved: Movement) -> Sent | None:
         """Note what has spent the notes of a step: the transfer, or something before it."""
         step, since_ms = self._begun.step, self._begun.since_ms
+        # Reading can raise `CacheDamaged`. Without its step, a repeated call would pay again.
+        entry, is_ours = self._holdings.pool.entry(moved.entry), self._is_ours(moved)
         self._begun.end()
-        if step is None or not _fulfils(moved, self._holdings.pool.entry(moved.entry), step):
+        if step is None or not _fulfils(moved, entry, step):
             return None
-        return Sent(moved, self.fees, None if self._is_ours(moved) else since_ms or moved.time_ms)
+        return Sent(moved, self.fees, None if is_ours else since_ms or moved.time_ms)
 
     async def _plan(self, transfer: Transfer, fee: int) -> Plan:
         """For the step that was begun, or else a new one, whose last step is written down."""

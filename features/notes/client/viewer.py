@@ -39,7 +39,7 @@ class NotesViewer(Namespace):
         """
         log = self._log(progress)
         await log.catch_up()
-        return log.entries
+        return await log.read(lambda: log.entries[:])
 
     def wallet(
         self, key: Wallet | str, *, keys: str | Path | None = None, progress: Stages = silent

@@ -459,3 +459,31 @@ async def test_nor_is_its_silence(viewer, payee, saved, monkeypatch) -> None:
     monkeypatch.setattr(NodeRelayer, "carry", fall_silent)
     assert (await viewer.purse(saved()).pay("USD", "1", payee.address)).begun_ms is None
     assert await held(payee) == USD
+
+
+async def test_old_pages_are_read_only_on_demand_and_repaired(net, viewer, monkeypatch, tmp_path):
+    monkeypatch.setattr(log, "PAGE_ENTRIES", 2)
+    wallet = net.owner(*[1] * 7)
+    await viewer.purse(wallet).balances()
+    entries, [oldest] = await viewer.notes.log(), tmp_path.rglob("log-000000")
+    intact = oldest.read_bytes()
+    oldest.write_bytes(b"damaged")
+    assert (await held(viewer.purse(wallet)), oldest.read_bytes()) == (7 * USD, b"damaged")
+    assert (await viewer.notes.log(), oldest.read_bytes()) == (entries, intact)
+    oldest.write_bytes(b"damaged")
+    with pytest.raises(faults.CacheDamaged):
+        await viewer.purse(wallet).show(0)
+    assert (await held(viewer.purse(wallet)), oldest.read_bytes()) == (7 * USD, intact)
+
+
+async def test_a_damaged_cache_makes_nobody_pay_twice(viewer, payee, saved, monkeypatch) -> None:
+    def damaged(_log, _number):
+        raise faults.CacheDamaged("damaged")
+
+    with monkeypatch.context() as patched:
+        patched.setattr(log.ProvenLog, "entry", damaged)
+        for _ in range(2):
+            with pytest.raises(faults.CacheDamaged):
+                await viewer.purse(saved()).pay("USD", "1", payee.address)
+    await viewer.purse(saved()).pay("USD", "1", payee.address)
+    assert await held(payee) == USD
