@@ -127,7 +127,8 @@ time.sleep(60)
 
 
 def test_the_larger_the_state_the_more_epochs_go_by():
-    def epochs(records):
+    def epochs(records, attached=0):
+        pool = SimpleNamespace(attachments=lambda: {"log": range(attached)})
         held = SimpleNamespace(accounts=0, open_orders=records, waiting_orders=0)
         state = SimpleNamespace(exchange=SimpleNamespace(features=[pool], statistics=lambda: held))
         return [epoch for epoch in range(1, 13) if is_due(state, epoch)]

@@ -36,6 +36,8 @@ async def test_a_phrase_finds_and_spends_its_notes_through_a_node_that_has_just_
         cluster.stop_node("g0")
         shutil.rmtree(cluster.layout.node("g0") / "data")
         cluster.start_node("g0")
+        cluster.kill("g0")
+        cluster.start_node("g0")
 
     await trio.to_thread.run_sync(join_anew)
     [joined] = [event for event in events(cluster, "g0") if event["event"] == "joined"]

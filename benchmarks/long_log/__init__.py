@@ -1,0 +1,1 @@
+"""The memory of a node whose shielded pool has a long log."""
