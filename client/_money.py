@@ -27,6 +27,7 @@ from outcry.exchange.admission import check_actions
 from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
 from outcry.exchange.types.actions import Action, Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, OversizedEnvelope, UnknownRecipient
+from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives import codec
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 
@@ -315,13 +316,19 @@ class Money(Withdrawing):
         """
         if self.address != self.wallet.account:
             raise NotMainAccount("the vault takes actions only for the wallet's main account")
-        check_actions(actions)
-        check_receivers(self.genesis, actions)
-        encoded = codec.encode(list(actions))
-        if len(encoded) > ACTIONS_BYTES_MAX:
-            raise OversizedEnvelope(len(encoded), ACTIONS_BYTES_MAX)
+        encoded = encode_for_vault(self.genesis, actions)
         mined = await self.chain.act(encoded)
         return Submission(mined.envelope, 0, None, len(actions), mined.begun_ms)
+
+
+def encode_for_vault(genesis: NetworkGenesis, actions: Sequence[Action]) -> bytes:
+    """Encode actions as a request through the vault. Errors: those of `insist`."""
+    check_actions(actions)
+    check_receivers(genesis, actions)
+    encoded = codec.encode(list(actions))
+    if len(encoded) > ACTIONS_BYTES_MAX:
+        raise OversizedEnvelope(len(encoded), ACTIONS_BYTES_MAX)
+    return encoded
 
 
 def _has_signed_withdrawals(status: Status) -> bool:

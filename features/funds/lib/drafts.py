@@ -24,6 +24,7 @@ from outcry.features.notes.lib.drafts import Draft, Entropy, RelayBinding, draft
 from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Step
 from outcry.features.notes.lib.wallet import Wallet
+from outcry.primitives.notes.claims import payment_context
 from outcry.primitives.notes.formulas import NO_ORIGIN, blank_of
 
 
@@ -51,6 +52,14 @@ class RedemptionDraft(NamedTuple):
 
     fee_token: int
     drafts: Sequence[Draft]
+
+    def bound(self, binding: RelayBinding, fee: int, fee_token: int) -> "RedemptionDraft":
+        """The same for another relayer, height and fee. It keeps its root, and that its age."""
+        (network, relayer, last_valid), [made] = binding, self.drafts
+        payment = payment_context(network, relayer, made.recipient, fee, last_valid, made.box)
+        claim = made.claim._replace(context=redemption_context(payment, fee_token))
+        made = replace(made, claim=claim, fee=fee, last_valid=last_valid)
+        return RedemptionDraft(fee_token, [made])
 
     def action(self, proofs: Sequence[bytes]) -> RedeemShares:
         """The action for the relayer, from a proof for each draft."""
@@ -96,5 +105,4 @@ def draft_redemption(
 ) -> RedemptionDraft:
     """Draft a redemption, whose fee comes out of the proceeds. Errors: `NoteGone`, `NotEnough`."""
     made = draft_public(wallet, key, *shares, binding, entropy)
-    claim = made.claim._replace(context=redemption_context(made.claim.context, fee_token))
-    return RedemptionDraft(fee_token, [replace(made, claim=claim)])
+    return RedemptionDraft(fee_token, [made]).bound(binding, made.fee, fee_token)

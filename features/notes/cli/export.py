@@ -42,10 +42,12 @@ async def _pool_entries(owner: Owner) -> AsyncIterator[Entry]:
 
 def _events(item: entries.PoolEntry, number: int, fees: Sequence[int]) -> Iterator[Event]:
     """The events that came with an entry of the log, if they have postings."""
-    if isinstance(item, entries.Shielding):
+    if isinstance(item, entries.Shielding) and item.token < len(fees):  # else a ticket's shares
         yield Shielded(_SOURCE, 0, item.account, item.token, item.units, fees[item.token], number)
     elif isinstance(item, entries.Spending):
-        token = item.fee_token if isinstance(item, entries.Dealing) else item.token
+        token = (
+            item.fee_token if isinstance(item, entries.Dealing | entries.FundTrade) else item.token
+        )
         yield Unshielded(_SOURCE, 0, item.recipient, token, item.out - item.fee, number)
         yield Carried(_SOURCE, 0, item.carrier, token, item.fee - fees[token], number)
     elif isinstance(item, entries.Purchase):

@@ -44,7 +44,8 @@ association = App(
 def show(options: OwnerOptions, entry: EntryArgument, viewing_key: ViewingKeyOption = "") -> None:
     """Print the proof of one payment that you made or got, such as an accountant wants.
 
-    It shows time, amount, payee and memo, and nothing else of your notes.
+    It shows time, amount, payee and memo, and nothing else of your notes. For a trade with a fund
+    it shows your private address, and the account that the money came from.
     """
     proof = with_wallet(
         options.node, key_of(options.wallet, viewing_key), lambda _, shielded: shielded.show(entry)
@@ -58,19 +59,29 @@ def show(options: OwnerOptions, entry: EntryArgument, viewing_key: ViewingKeyOpt
 
 def check(options: QueryOptions, proof: ProofArgument) -> None:
     """Check the proof of a payment against the pool's log. You need no wallet."""
+    from outcry.primitives.secp256k1 import checksum_address
+
     text = text_of(proof)
 
     async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
         paid = await viewer.notes.check_payment(text, progress=line)
-        result = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
+        result: dict[str, Any] = {"payee": paid.payee, "memo": paid.memo, "by_payer": paid.by_payer}
+        if paid.kind != "payment":
+            result["origin"] = checksum_address(paid.origin) if paid.origin else None
+            result["proceeds"] = [money(viewer, *part) for part in paid.proceeds]
         return _entry_of(viewer, paid) | result
 
     result = with_viewer(options.node, work)
     if options.as_json:
         print_json(result)
         return
+    if result["kind"] != "payment":
+        proceeds = " + ".join(f"{one['amount']} {one['token']}" for one in result["proceeds"])
+        lines = {"proceeds": proceeds, "owner": result["payee"], "origin": result["origin"] or "-"}
+        _print_true(result, lines)
+        return
     lines = {"paid to": result["payee"], "memo": memo_text(result["memo"]) or "-"}
-    _print_true("payment", result, lines)
+    _print_true(result, lines)
     if not result["by_payer"]:
         typer.echo(
             "this is a payee's proof. From a payer it does not show that the payee got the money: "
@@ -112,7 +123,8 @@ def check_origin(options: QueryOptions, proof: ProofArgument, listed: ListArgume
 
     async def work(viewer: "Viewer", line: StatusLine) -> dict[str, Any]:
         taken = await viewer.notes.check_origin(text, accounts, progress=line)
-        result = {"account": checksum_address(taken.account), "listed": len(accounts.accounts)}
+        account = checksum_address(taken.account) if taken.account else None
+        result = {"account": account, "listed": len(accounts.accounts)}
         return _entry_of(viewer, taken) | result
 
     result = with_viewer(options.node, work)
@@ -120,19 +132,20 @@ def check_origin(options: QueryOptions, proof: ProofArgument, listed: ListArgume
         print_json(result)
     else:
         origin = f"an account on the list of {result['listed']}"
-        _print_true("withdrawal", result, {"paid to": result["account"], "origin": origin})
+        _print_true(result, {"paid to": result["account"], "origin": origin})
 
 
 def _entry_of(viewer: "Viewer", shown: "ShownPayment | ShownOrigin") -> dict[str, Any]:
     amount = money(viewer, shown.token, shown.units)
-    return {"entry": shown.entry, "time_ms": shown.time_ms, **amount}
+    return {"entry": shown.entry, "time_ms": shown.time_ms, "kind": shown.kind, **amount}
 
 
-def _print_true(kind: str, result: dict[str, Any], more: dict[str, str]) -> None:
-    typer.echo(f"true: entry {result['entry']} of the pool's log is this {kind}")
+def _print_true(result: dict[str, Any], more: dict[str, str]) -> None:
+    typer.echo(f"true: entry {result['entry']} of the pool's log is this {result['kind']}")
     lines = {"time": instant(result["time_ms"]), "amount": f"{result['amount']} {result['token']}"}
     for name, value in (lines | more).items():
-        typer.echo(f"{name:<9} {value}")
+        if value:
+            typer.echo(f"{name:<9} {value}")
 
 
 def _accounts_in(path: Path) -> "AssociationSet":

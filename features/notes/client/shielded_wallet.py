@@ -1,6 +1,5 @@
 """The private notes of one wallet on one network."""
 
-import time
 from collections import Counter
 from collections.abc import Awaitable, Callable
 from copy import copy
@@ -16,6 +15,9 @@ from outcry.client.faults import InvalidKey
 from outcry.client.genesis import check_receiver, find_token
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
+from outcry.features.funds.client.buying import ShareBuyer
+from outcry.features.funds.client.redeeming import ShareRedeemer
+from outcry.features.funds.lib.disclosure import TradeDisclosure, is_trade
 from outcry.features.loans.client.borrower import Borrower
 from outcry.features.loans.client.lender import Lender
 from outcry.features.notes.client.spender import viewing_key_of as viewing_key_of
@@ -31,6 +33,7 @@ from outcry.features.notes.lib.records import Kind, Movement
 from outcry.features.notes.lib.tokens import note_token
 from outcry.features.notes.types.errors import DayLimitReached
 from outcry.primitives.bn254.field import to_word
+from outcry.primitives.notes.entries import FundTrade, PoolEntry
 from outcry.primitives.secp256k1 import ADDRESS_BYTES
 from outcry.privacy.statements import ASSOCIATION
 
@@ -51,7 +54,7 @@ class PrivateBalance:
     notes: int
 
 
-class ShieldedWallet(Lender, Borrower):
+class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
     """The private notes, shares and positions of one wallet. Made by `viewer.notes.wallet`.
 
     Each call first reads what the pool's log has gained. It raises `NoPool` or `LogUnproven` if no
@@ -174,24 +177,35 @@ class ShieldedWallet(Lender, Borrower):
     # Showing
 
     async def show(self, entry: int) -> str:
-        """The proof of one payment from or to the wallet, for `check_payment`.
+        """The proof of one payment from or to the wallet, or of a trade with a fund, for
+        `check_payment`.
 
         Errors: `NoSuchEntry`, `NothingToShow`.
         """
         async with self._holdings.newest():
-            return disclose(self._viewing, entry, self._pool.entry(entry)).text()
+            entry, found = self._entry_to_show(entry)
+        if is_trade(found):
+            return TradeDisclosure.of(self._viewing, entry, found).text()
+        return disclose(self._viewing, entry, found).text()
 
     async def show_origin(self, entry: int, accounts: AssociationSet) -> str:
-        """The proof that one of these accounts shielded the money of a withdrawal, not which one,
-        for `check_origin`.
+        """The proof that one of these accounts shielded the money of a withdrawal or of a trade
+        with a fund, not which one, for `check_origin`.
 
         Errors: `NoSuchEntry`, `NotAssociated`, `NoProvingKeys`.
         """
         async with self._holdings.newest():
-            withdrawal = self._pool.entry(entry)
+            entry, withdrawal = self._entry_to_show(entry)
         drafted = draft_association(self._viewing, self._viewer.network, withdrawal, accounts)
         proof = await self._prover.prove(ASSOCIATION, *drafted)
         return Association(entry, to_word(accounts.root), proof).text()
+
+    def _entry_to_show(self, number: int) -> tuple[int, PoolEntry]:
+        """An entry with its number; of the two of a purchase, the second."""
+        entry = self._pool.entry(number)
+        if isinstance(entry, FundTrade) and not entry.proceeds:
+            return number + 1, self._pool.entry(number + 1)
+        return number, entry
 
     async def _send(
         self,
@@ -228,9 +242,7 @@ class ShieldedWallet(Lender, Borrower):
     async def _assess(self, token: int, units: int, fee: int, to: bytes) -> Assessment:
         async with self._holdings.newest(RECENT_S) as wallet:
             trail = await self._holdings.trail()
-            # A node that names a later time would take the warnings away.
-            now_ms = min(self._holdings.view.time_ms, time.time_ns() // 1_000_000)
-            planned = clues.Withdrawal(now_ms, token, units + fee, fee, to)
+            planned = clues.Withdrawal(self._now_ms, token, units + fee, fee, to)
             return await trio.to_thread.run_sync(assess_on, trail, wallet.history, planned)
 
 

@@ -14,6 +14,7 @@ import trio
 
 from outcry.client.faults import ClientFault, NodeUnreachable, RefusedByNode
 from outcry.client.transport.polling import poll
+from outcry.features.funds.types.actions import BuyShares
 from outcry.features.notes.client.faults import Unsettled
 from outcry.features.notes.client.holdings import Holdings
 from outcry.features.notes.client.keys import Prover
@@ -25,7 +26,9 @@ from outcry.features.notes.lib.keys import SpendingKey
 from outcry.features.notes.lib.planning import Intent, Payment, Plan, Step, Transfer, plan
 from outcry.features.notes.lib.records import Kind, Movement
 from outcry.features.notes.lib.wallet import Wallet
+from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.errors import NoteSpent
+from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.notes.entries import Dealing, PoolEntry, Spending
 from outcry.privacy.statements import TRANSACTION
@@ -35,6 +38,9 @@ SHOWN_DEADLINE_S: Final = 30.0  # from "executed" until the log shows it; then t
 RECENT_S: Final = 5.0  # an older log is brought up to date before a step
 
 _SPENT_OR_UNDER_WAY: Final = frozenset({NoteSpent.code, "E164"})
+
+Attempt = Callable[[Relayer], Awaitable[Spend | BuyShares | None]]
+"""Proves an action for a relayer; None if a note is spent, or the notes cannot pay its fee."""
 
 
 @dataclass(frozen=True)
@@ -75,7 +81,7 @@ class StepRunner(Generic[T]):
         begun: Begun[T],
     ) -> None:
         self._network = network
-        self._key = key
+        self.key = key
         self._holdings = holdings
         self._prover = prover
         self._progress = progress
@@ -91,7 +97,7 @@ class StepRunner(Generic[T]):
         if planned.proofs > 1:
             self._progress(MERGING, self._merges, self._merges + planned.proofs - 1)
             self._merges += 1
-        moved = await self._carry(planned.step, relayers)
+        moved = await self.carry(planned.step.leaves, relayers, partial(self._spend, planned.step))
         self.fees += moved.fee if self._is_ours(moved) else 0
         return moved
 
@@ -99,55 +105,66 @@ class StepRunner(Generic[T]):
         entry = self._holdings.pool.entry(moved.entry)
         return isinstance(entry, Spending) and entry.leaves[0] in self._leaves
 
-    async def _carry(self, step: Step, relayers: list[Relayer]) -> Movement:
+    async def binding(self, relayer: Relayer) -> RelayBinding:
+        """What a new proof for this relayer is bound to."""
+        return RelayBinding(self._network, relayer.account, await relayer.last_valid())
+
+    async def prove(self, made: Draft) -> bytes:
+        """Prove a draft, and remember it as an attempt of this call."""
+        self._leaves.add(to_word(made.claim.note_0))
+        return await self._prover.prove(TRANSACTION, made.claim, made.secrets)
+
+    async def carry(self, places: list[int], relayers: list[Relayer], prove: Attempt) -> Movement:
+        """Try relayers until the log shows a leaf at one of the `places` as spent; see `take`."""
         await self._prover.ready()
         await self._holdings.hash_tree()
         faults: list[ClientFault] = []
         for relayer in relayers[:RELAYERS_ITEMS_MAX]:
             try:
-                if (made := await self._draft(step, relayer)) is None:
+                if (action := await prove(relayer)) is None:
                     break
-                return await self._attempt(step, made, relayer)
+                return await self._submit(places, action, relayer)
             except ClientFault as fault:
                 faults.append(fault)
-        if moved := await self._shown(step):
+        if moved := await self._shown(places):
             return moved
         if faults and all(isinstance(fault, RefusedByNode | NodeUnreachable) for fault in faults):
             raise faults[0]
         raise self._unsettled()
 
-    async def _draft(self, step: Step, relayer: Relayer) -> Draft | None:
+    async def _spend(self, step: Step, relayer: Relayer) -> Spend | None:
         """A new attempt; None if a note is spent, or the notes cannot pay a dearer relayer."""
         async with self._holdings.newest(RECENT_S) as wallet:
             if _spender(wallet, step) or relayer.fee > max(step.fee, _fee_room(wallet, step)):
                 return None
-            binding = RelayBinding(self._network, relayer.account, await relayer.last_valid())
+            binding = await self.binding(relayer)
             paying = msgspec.structs.replace(step, fee=relayer.fee)
-            return await trio.to_thread.run_sync(draft, wallet, self._key, paying, binding)
+            made = await trio.to_thread.run_sync(draft, wallet, self.key, paying, binding)
+        return made.spend(await self.prove(made))
 
-    async def _attempt(self, step: Step, made: Draft, relayer: Relayer) -> Movement:
-        """Prove a draft, and submit it through a relayer.
+    async def _submit(
+        self, places: list[int], spend: Spend | BuyShares, relayer: Relayer
+    ) -> Movement:
+        """Submit an attempt through a relayer.
 
         Errors: `Unsettled`; those of `Relayer.carry`.
         """
-        spend = made.spend(await self._prover.prove(TRANSACTION, made.claim, made.secrets))
-        self._leaves.add(spend.leaves[0])
         self._progress(CARRYING, 0, 0)
         try:
             await relayer.carry(spend)
         except RefusedByNode as fault:
             if fault.code not in _SPENT_OR_UNDER_WAY:
                 raise
-        if moved := await poll(partial(self._shown, step), SHOWN_DEADLINE_S):
+        if moved := await poll(partial(self._shown, places), SHOWN_DEADLINE_S):
             return moved
         self._holdings.pool.change_node()
         raise self._unsettled()
 
-    async def _shown(self, step: Step) -> Movement | None:
-        """What has spent a note of the step. A failing node is no answer: it may be executed."""
+    async def _shown(self, places: list[int]) -> Movement | None:
+        """What has spent one of these leaves. A failing node is no answer: it may be executed."""
         try:
             async with self._holdings.newest() as wallet:
-                return _spender(wallet, step)
+                return next(filter(None, map(wallet.spender, places)), None)
         except ClientFault:
             return None
 

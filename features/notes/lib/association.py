@@ -6,13 +6,15 @@
     Association(index, to_word(accounts.root), proof).check(network, entry, accounts, keys)
 
 It is shown on request; the exchange does not know of it. Only money that has kept its origin
-has one: not what was received as a payment, or merged with money of another origin.
+has one: not what was received as a payment, or merged with money of another origin. A purchase or
+a redemption of a fund's shares has one like a withdrawal.
 """
 
 import re
 from collections.abc import Iterable
-from typing import Final, Self
+from typing import Final, Self, TypeGuard
 
+from outcry.features.funds.lib.disclosure import is_trade
 from outcry.features.notes.lib import boxes, texts
 from outcry.features.notes.lib.faults import FalseDisclosure, ListUnusable, NotAssociated
 from outcry.features.notes.lib.keys import ViewingKey
@@ -22,7 +24,7 @@ from outcry.primitives.bn254.field import ORDER, from_word, to_word
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
 from outcry.primitives.notes.claims import AssociationClaim, Proof
-from outcry.primitives.notes.entries import NO_RECIPIENT, PoolEntry, Spending
+from outcry.primitives.notes.entries import NO_RECIPIENT, PoolEntry, Shielding, Spending
 from outcry.primitives.notes.formulas import address_of, origin_of
 from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.tree import CHILDREN, NoteTree
@@ -106,9 +108,9 @@ class Association(Record):
         """Errors: `FalseDisclosure` unless it holds for this entry and these accounts."""
         if self.root != to_word(accounts.root):
             raise FalseDisclosure("this proof is for another list of accounts; ask for that list")
-        if not isinstance(entry, Spending) or entry.recipient == NO_RECIPIENT:
+        if not _shows_origin(entry):
             raise FalseDisclosure(f"entry {self.entry} of the pool's log is no withdrawal")
-        claim = AssociationClaim(accounts.root, from_word(entry.blank), _context(network, entry))
+        claim = AssociationClaim(accounts.root, boxes.blank_in(entry), _context(network, entry))
         if not groth16.verify(keys.association, self.proof, claim):
             raise FalseDisclosure(f"this proof does not hold for entry {self.entry}")
 
@@ -117,24 +119,26 @@ def draft_association(
     viewing: ViewingKey, network: bytes, entry: PoolEntry, accounts: AssociationSet
 ) -> tuple[AssociationClaim, AssociationSecrets]:
     """What the proof for one of a wallet's withdrawals is made from. Errors: `NotAssociated`."""
-    if (
-        not isinstance(entry, Spending)
-        or entry.recipient == NO_RECIPIENT
-        or (stub := boxes.open_stub(viewing, entry)) is None
-    ):
+    if not _shows_origin(entry) or (blank := boxes.open_blank(viewing, entry)) is None:
         raise NotAssociated("this is no withdrawal of this wallet; take one from its history")
-    if stub.origin == GIVEN_UP:
+    origin, randomness = blank
+    if origin == GIVEN_UP:
         raise NotAssociated(
             "this money was received as a payment or mixed with other money, and has no origin; "
             "show the payments instead"
         )
-    secrets = accounts.secrets(stub.origin, address_of(viewing.owner, stub.blank_randomness))
+    secrets = accounts.secrets(origin, address_of(viewing.owner, randomness))
     return association_claim(secrets, context=_context(network, entry)), secrets
+
+
+def _shows_origin(entry: PoolEntry) -> TypeGuard[Shielding | Spending]:
+    return is_trade(entry) or (isinstance(entry, Spending) and entry.recipient != NO_RECIPIENT)
 
 
 def _cells(line: str) -> list[str]:
     return [cell for cell in _BETWEEN.split(line.partition("#")[0]) if cell]
 
 
-def _context(network: bytes, entry: Spending) -> int:
-    return from_word(digest(_CONTEXT, network, *entry.nullifiers)) % ORDER
+def _context(network: bytes, entry: PoolEntry) -> int:
+    used = entry.nullifiers if isinstance(entry, Spending) else ()
+    return from_word(digest(_CONTEXT, network, *used)) % ORDER

@@ -161,6 +161,13 @@ def open_stub(viewing: ViewingKey, entry: Spending) -> Stub | None:
     return stub if to_word(note_of(entry.token, change, blank)) == entry.leaves[1] else None
 
 
+def blank_in(entry: Shielding | Spending) -> int:
+    """The public blank of an entry."""
+    if isinstance(entry, Spending):
+        return from_word(entry.blank)
+    return blank_of(origin_of(entry.account), from_word(entry.address))
+
+
 def open_blank(viewing: ViewingKey, entry: Shielding | Spending) -> tuple[bytes, int] | None:
     """The origin and the randomness of an entry's blank; None if it is not this key's.
 

@@ -69,5 +69,6 @@ VIEWING_KEY: Final = Form(2, "outcryview", "a viewing key")
 DISCLOSURE: Final = Form(3, "outcrypaid", "the proof of a payment")
 ASSOCIATION: Final = Form(4, "outcryfrom", "the proof of an origin")
 SPENDING_KEY: Final = Form(5, "outcryspend", "a spending key")
+FUND_TRADE: Final = Form(6, "outcryfund", "the proof of a trade with a fund")
 
-_FORMS: Final = (ADDRESS, VIEWING_KEY, DISCLOSURE, ASSOCIATION, SPENDING_KEY)
+_FORMS: Final = (ADDRESS, VIEWING_KEY, DISCLOSURE, ASSOCIATION, FUND_TRADE, SPENDING_KEY)

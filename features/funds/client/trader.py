@@ -1,0 +1,70 @@
+"""An account's tickets, and the allocations of the treasury's account."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from outcry.client.amounts import Amount
+from outcry.client.envelopes.submission import Submission
+from outcry.client.namespace import TraderNamespace
+from outcry.features.funds.client.viewer import SLIPPAGE_PERCENT, FundsViewer
+from outcry.features.funds.types.actions import CancelTicket
+from outcry.features.funds.types.responses import QueueTicketView
+from outcry.features.notes.client.progress import Stages, silent
+
+if TYPE_CHECKING:
+    from outcry.features.funds.client.joining import JoinedQueue
+    from outcry.features.funds.client.previews import FundApproval
+
+
+class FundsTrader(FundsViewer, TraderNamespace):
+    """`trader.funds`: tickets and allocations."""
+
+    async def join(
+        self,
+        fund: int,
+        amount: Amount,
+        level: int,
+        *,
+        token: str | None = None,
+        slippage_percent: Amount = SLIPPAGE_PERCENT,
+        approve: FundApproval | None = None,
+        progress: Stages = silent,
+    ) -> JoinedQueue:
+        """Take a ticket that buys shares with the account's money, in a batch of at least `level`
+        owners: 10, 50 or 100. The shares become a note of the wallet. The other arguments are those
+        of `buy_shares`. After an interruption, the same call finds the ticket or its shares.
+
+        Errors: `UnknownFund`, `SharesNotStandard`, `FundUnavailable`, `DepositTooSmall`,
+        `TicketRefused`, `ShieldedForOther`; those of `confirm`.
+        """
+        from outcry.features.funds.client.joining import QueueJoiner
+        from outcry.features.funds.client.previews import PurchaseRequest
+
+        trader = self._client
+        request = PurchaseRequest.read(trader, fund, amount, token, slippage_percent)
+        joiner = QueueJoiner(trader, trader._nodes, trader.wallet, None, progress)
+        return await joiner.join(trader, request, level, approve)
+
+    async def tickets(self) -> list[QueueTicketView]:
+        """The account's waiting tickets, oldest first."""
+        return await self.account_tickets(self._client.address)
+
+    async def cancel(self, ticket: int) -> Submission:
+        """Leave a queue, at no cost. Errors: on execution E973."""
+        action = CancelTicket(ticket)
+        self._check(action, "no ticket has this number; see outcry fund tickets")
+        return await self._client.batch([action])
+
+    async def allocate(
+        self, fund: int, shares: Amount, *, stake: Amount = 0, dollars: Amount = 0
+    ) -> Submission:
+        """As the treasury, reserve stake tokens for a queue's fees and dollars for its wait, for an
+        hour. Errors: those of `allocation`; on execution E974.
+        """
+        action = await self.allocation(fund, shares, stake=stake, dollars=dollars)
+        return await self._client.batch([action])
+
+    async def release(self, fund: int, shares: Amount) -> Submission:
+        """As the treasury, free what is left of a queue's allocation."""
+        return await self.allocate(fund, shares)
