@@ -201,7 +201,7 @@ class FundQueues(FundFeature):
         context.the(Fees).collect(fee_token, fee)
         note = *ticket.queue, ticket.terms.address, ticket.terms.box
         entry = self._notes.log.append(Shielding(context.time_ms, ticket.account, *note))
-        fields = ticket.number, *ticket.queue, *base, *quote, fee, entry
+        fields = ticket.number, *ticket.queue, *base, *quote, fee, entry, fund.opening.market
         context.engine.emit(TicketFilled(NO_SOURCE, ticket.account, *fields))
         self._treasury.pay_interest(ticket, (base, quote))
 

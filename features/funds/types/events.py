@@ -58,6 +58,7 @@ class TicketFilled(AccountEvent, tag=243):
     quote: Unsigned
     fee: Unsigned
     entry: Unsigned
+    market: Unsigned
 
     def postings(self, _context: PostingContext, /) -> list[Posting]:
         account = self.account
