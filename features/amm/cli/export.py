@@ -16,6 +16,8 @@ _KINDS = {  # the type of a line if money came, and if it went
     "move": ("pool price move",) * 2,
     "reward_funding": ("reward returned", "reward funded"),
     "cover_funding": ("cover returned", "cover funded"),
+    "shares": ("fund shares bought",) * 2,
+    "ticket_fee": ("ticket fee",) * 2,
 }
 
 

@@ -45,7 +45,7 @@ def _over_time(
             row = rows.pop()
             if row.number and row.units < 0:
                 held.pop(row.number, None)  # it has opened here
-            elif row.kind not in ("forfeit", "move"):  # the fee account has no such position
+            elif row.kind not in ("forfeit", "move", "shares", "ticket_fee"):  # of no own position
                 held[row.number][row.token] += row.units
         total = sum((+amounts for amounts in held.values()), Amounts())
         found.append(None if is_provider and time_ms < known_ms else total)

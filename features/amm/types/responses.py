@@ -163,7 +163,8 @@ class LiquidityEntryView(msgspec.Struct, frozen=True):
 
     `kind` is principal, fees, rewards, cover, move (of the pool's price), reward_funding,
     cover_funding or forfeit. `position` is 0 for a sponsor. If the position has ended with this
-    block, `ended` says why: removed, filled, displaced, closed or withdrawn.
+    block, `ended` says why: removed, filled, displaced, closed or withdrawn. A ticket for a fund
+    pays shares and ticket_fee, without a position.
     """
 
     number: Number

@@ -10,6 +10,7 @@ from outcry.exchange.money.accounts import Accounts
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.funds.rules.tickets import QueueId
+from outcry.features.funds.service.payments import TicketPaymentRecorder
 from outcry.features.funds.types.events import TicketEnded
 from outcry.features.funds.types.terms import LEVELS
 from outcry.node.execution.history import Events
@@ -117,4 +118,4 @@ class ExpiredTicketRecorder(Recorder):
         return replace(record, expired_tickets=rows) if rows else record
 
 
-RECORDERS = [ExpiredTicketRecorder()]
+RECORDERS = [ExpiredTicketRecorder(), TicketPaymentRecorder()]

@@ -24,6 +24,8 @@ const POOL_TYPES: Record<string, [string, string]> = {
   rewards: ["liquidity reward", "liquidity reward"],
   cover: ["cover received", "cover received"],
   move: ["pool price move", "pool price move"],
+  shares: ["fund shares bought", "fund shares bought"],
+  ticket_fee: ["ticket fee", "ticket fee"],
   reward_funding: ["reward returned", "reward funded"],
   cover_funding: ["cover returned", "cover funded"],
 };
