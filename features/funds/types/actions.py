@@ -76,6 +76,11 @@ class BuyShares(Action, tag=142):
         """Those of both proofs."""
         return self.base.nullifiers + self.quote.nullifiers
 
+    @property
+    def last_valid(self) -> int:
+        """The last height at which both proofs hold."""
+        return min(self.base.last_valid, self.quote.last_valid)
+
     def claims(self, network: bytes, relayer: bytes) -> list[TransactionClaim]:
         """What the two proofs must show, if this account brings them."""
         claims = []

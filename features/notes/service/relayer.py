@@ -76,10 +76,6 @@ def open_pool(exchange: Exchange) -> tuple[Notes, PoolTerms]:
     return notes, notes.terms
 
 
-def _parts(spend: Spend | BuyShares) -> tuple[Spend, ...]:
-    return spend.spends if isinstance(spend, BuyShares) else (spend,)
-
-
 class Relayer:
     """The service that relays others' proofs with `account`, for the `fees` in units by token.
 
@@ -142,7 +138,7 @@ class Relayer:
         except RemoteFault as fault:
             self._refused[fault.code] += 1
             raise
-        last_valid = min(sent.last_valid, *(part.last_valid for part in _parts(spend)))
+        last_valid = min(sent.last_valid, spend.last_valid)
         return CarriedView("0x" + sent.name.hex(), queued.position, last_valid)
 
     async def run(self) -> None:
@@ -214,11 +210,11 @@ class Relayer:
         if not notes.verifier.knows(spend):
             raise UnknownFund("this network has no funds; provide liquidity in public")
         case = notes.check(spend, self._account.address, height + 1)
-        for part in _parts(spend):
+        for part in spend.spends if isinstance(spend, BuyShares) else [spend]:
             if part.fee < (fee := self._required_fee(terms, part)):
                 raise faults.CarrierFeeTooLow(part.fee, fee)
-            if part.last_valid < height + HEIGHTS_LEFT_MIN:
-                raise faults.SpendEndsTooSoon(part.last_valid, height + HEIGHTS_LEFT_MIN)
+        if spend.last_valid < height + HEIGHTS_LEFT_MIN:
+            raise faults.SpendEndsTooSoon(spend.last_valid, height + HEIGHTS_LEFT_MIN)
         is_full = len(self._parcels) + self._unchecked >= UNDER_WAY_ITEMS_MAX
         if is_full or self._unchecked >= UNCHECKED_ITEMS_MAX:
             raise faults.CarrierBusy("too many others wait")
