@@ -217,7 +217,7 @@ def test_a_fund_is_never_displaced(world, monkeypatch):
 
 def test_shares_are_redeemed_after_their_market_has_closed(world):
     market = len(world.exchange.markets)
-    world.do(world.alice, OpenMarket("ABC-USD", THIRD, QUOTE, LOT, 1, 1_000, 2_000))
+    world.do(world.alice, OpenMarket("ABC-USD", THIRD, QUOTE, LOT, 1, 0, 0))
     world.wait(DAY_MS)
     world.wait(DAY_MS)
     world.do(world.alice, add(market=market, price=PRICE), world.shield(SHIELDED, THIRD))

@@ -1,0 +1,56 @@
+"""The emergency exit of a wallet's fund shares from the vault, for `outcry exit`."""
+
+from collections import Counter
+from collections.abc import Iterator
+from functools import partial
+from typing import Any
+
+from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
+from outcry.cli.exits.vault import UNSENT, pay
+from outcry.cli.extensions import exit_holdings
+from outcry.settlement.exits import Payment
+from outcry.settlement.fund_exit import FundExit
+
+
+class FundHoldings(Holdings):
+    """A wallet's part of one fund. Its notes give the shares, and this makes tokens of them."""
+
+    def __init__(self, request: ExitRequest, fund: FundExit, in_notes: int) -> None:
+        self._fund, self._recipient, self._account = fund, request.recipient, request.wallet.account
+        self._outcomes = dict.fromkeys(self._collections(in_notes), UNSENT)
+        self._refused = Outcomes()
+
+    def payments(self) -> list[tuple[Payment, dict[str, Any]]]:
+        return list(self._outcomes.items())
+
+    def prepare(self, send: Send) -> None:
+        if self._outcomes and (calls := list(self._fund.preparations())):
+            done = send(partial(pay, payments=calls))
+            self._refused = {call: done[call] for call in self._fund.preparations()}
+
+    def take_out(self, send: Send) -> None:
+        if self._outcomes and (owed := self._collections()):
+            self._outcomes = send(partial(pay, payments=owed))
+
+    def offered(self, _ppm: int, /) -> list[Payment]:
+        """Nothing: the sender of the notes prepares the fund, and collects for their owner."""
+        return []
+
+    def for_people(self) -> Iterator[str]:
+        for call, outcome in self._refused.items():
+            yield f"{call.source} is not ready: {outcome['refused']}"
+
+    def _collections(self, coming: int = 0) -> list[Payment]:
+        holders = {self._account: 0, self._recipient: coming}
+        return [one for holder in holders.items() for one in self._fund.collections(*holder)]
+
+
+@exit_holdings.add
+def find_shares(request: ExitRequest) -> Iterator[Holdings]:
+    """The wallet's part of each fund."""
+    in_notes = Counter[int]()
+    for holdings in request.holdings:
+        for payment, _ in holdings.payments():
+            in_notes[payment.token] += payment.units
+    for token, fund in FundExit.all_of(request.pool).items() if request.pool else ():
+        yield FundHoldings(request, fund, in_notes[token])
