@@ -72,7 +72,7 @@ def pool(
         fees, days = _units(genesis, fee or []), _units(genesis, daily or [])
         return OpenPool(pool_terms(keys, genesis.exchange.tokens, fees=fees, daily=days))
 
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
 def _units(genesis: "NetworkGenesis", given: list[str]) -> dict[str, int]:
@@ -120,7 +120,7 @@ def move(
         async with open_viewer(url, new_genesis.network_id()):  # it runs, and is that network's
             return Move(new_genesis.network_id(), new_genesis.vault, url, days)
 
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
 @app.command("terms", epilog="Example: outcry vote terms terms.txt")
@@ -143,7 +143,7 @@ def set_terms(
         raise typer.BadParameter(f"cannot read the terms: {error.strerror}") from None
     except TextUnreadable as error:
         raise typer.BadParameter(f"cannot read the terms: {error}") from None
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
 @app.command("resume", epilog="Example: outcry vote resume 48211")
@@ -168,7 +168,7 @@ def resume(
             raise typer.BadParameter(f"no pause of block {height} waits for a vote; {others}")
         return Resume(height)
 
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
 @app.command("token", epilog="Example: outcry vote token 1 0x... --size 0.001 --payout-fee 0.05")
@@ -204,7 +204,7 @@ def admit_token(
         return await trader.tokens.admission(proposal, address, size=size, payout_fee=payout_fee)
 
     address = parse_address(contract)
-    _vote(motion, options)
+    cast_vote(motion, options)
     say(OLD_KITS)
 
 
@@ -230,7 +230,7 @@ def list_perpetual(
     async def motion(trader: "Trader") -> "Action":
         return trader.tokens.perpetual_listing(asset, price_step=price_step, size_step=size_step)
 
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
 @app.command("issuer", epilog="Example: outcry vote issuer issuer.json")
@@ -250,7 +250,7 @@ def admit_issuer(
         return AdmitIssuer(offer.issuer)
 
     offer = IssuerOffer.load(file)
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
 @app.command("remove-issuer", epilog="Example: outcry vote remove-issuer 1")
@@ -264,7 +264,7 @@ def remove_issuer(
     async def motion(_trader: "Trader") -> "Action":
         return RemoveIssuer(issuer)
 
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
 @app.command("abstain", epilog="Example: outcry vote abstain")
@@ -275,10 +275,10 @@ def abstain(options: OwnerOptions) -> None:
     async def motion(_trader: "Trader") -> "Action":
         return Abstain()
 
-    _vote(motion, options)
+    cast_vote(motion, options)
 
 
-def _vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
+def cast_vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
     """Have the operator's vote executed, and show where things stand then."""
     from outcry.features.staking.cli.shared import allow_staking
 
