@@ -12,6 +12,7 @@ from outcry.client.markets.words import market_symbol
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import NoPerpetuals
 from outcry.devnet.live.bots import Maker, Price, Taker
+from outcry.devnet.live.fund import open_fund
 from outcry.devnet.live.perpetuals import Index, PerpetualMaker, PerpetualTaker, fill_margin
 from outcry.devnet.live.pools import PROVIDER, fill_pools
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated
@@ -31,8 +32,8 @@ class LivePlan:
 
     In a perpetual market the price is its index. With `perpetuals`, bots trade in all of those too.
     `seed` decides the walk and the taker's orders. Unless `sealed`, validators can read orders
-    before their order is fixed. With `pools`, a provider first fills three liquidity pools.
-    With `shop`, a sample shop opens while the bots trade.
+    before their order is fixed. With `pools`, a provider first fills three liquidity pools,
+    and operators open a fund. With `shop`, a sample shop opens while the bots trade.
     """
 
     market: str = "XOM-USD"
@@ -119,6 +120,8 @@ async def trade_live(
                 nursery.start_soon(pair.maker.run)
                 nursery.start_soon(pair.taker.run, plan.seed + number)
             nursery.start_soon(_watch, pairs, began, on_progress)
+            if plan.pools:
+                nursery.start_soon(open_fund, cluster, named[PROVIDER], progress)
             if shop_bots := [named[name] for name in SHOP_BOTS if name in named]:
                 nursery.start_soon(run_shop, shop_bots, progress)
             await ended()

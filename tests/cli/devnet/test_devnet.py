@@ -198,6 +198,7 @@ def test_down_ends_a_network_with_bots_as_it_ends_one_without(tmp_path):
     assert page.startswith("Trading page: http://127.0.0.1:")
     with Viewer.connect(page.split()[-1].rstrip("/")) as viewer:
         assert [pool.positions for pool in viewer.liquidity.pools()] == [3, 3, 3]
+        wait_until(viewer.funds.all)
     vote = shlex.join(OUTCRY[:-1]) + " vote perpetual SOL --price-step 0.001 --size-step 0.1"
     subprocess.run(["sh", "-c", devnet("env", "v0", cwd=tmp_path).stdout + vote], check=True)
     assert devnet("down", cwd=tmp_path).returncode == 0
