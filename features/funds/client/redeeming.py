@@ -33,8 +33,8 @@ from outcry.primitives.notes.entries import NO_RECIPIENT, leaves_of
 PAUSE_S: Final = 600.0  # the longest random pause between two parts, unless the caller names one
 ROOT_DEADLINE_S: Final = 180.0  # then the proof is sent, whatever time a node names
 
-_AGEING: Final = "waiting until the tree of notes is a minute old"
-_PAUSING: Final = "pausing before the next part"
+AGEING: Final = "waiting until the tree of notes is a minute old"
+PAUSING: Final = "pausing before the next part"
 
 
 class _Redemption(Record):
@@ -65,6 +65,8 @@ class ShareRedeemer(Shareholder):
         wanted = None if str(shares).strip().lower() == "all" else read_shares(shares)
         pause_ms = amounts.milliseconds(pause_s)
         async with self._noting(_Redemption, f"redemption {fund} {wanted}") as begun:
+            if wanted is None:  # the notes say what is left of all
+                begun.end()
             entries = await self._redeemed(begun)
             goal, first = begun.step, len(entries)
             if goal is None or first < len(goal.parts):
@@ -160,12 +162,12 @@ class ShareRedeemer(Shareholder):
         age_ms = (await self._viewer.notes.pool()).time_ms - root_ms
         if age_ms >= ROOT_AGE_MS_MIN:
             return True
-        self._progress(_AGEING, max(0, age_ms) // 1_000, ROOT_AGE_MS_MIN // 1_000)
+        self._progress(AGEING, max(0, age_ms) // 1_000, ROOT_AGE_MS_MIN // 1_000)
         return None
 
     async def _pause(self, seconds: float) -> None:
         for done in range(ceil(seconds)):
-            self._progress(_PAUSING, done, ceil(seconds))
+            self._progress(PAUSING, done, ceil(seconds))
             await trio.sleep(min(1, seconds - done))
 
 

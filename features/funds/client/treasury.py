@@ -16,6 +16,7 @@ from outcry.features.amm.client.viewer import SLIPPAGE_PPM_MAX
 from outcry.features.funds.client.faults import NoRebalancing
 from outcry.features.funds.client.sizes import read_standard
 from outcry.features.funds.types.actions import Allocate
+from outcry.features.funds.types.errors import NotTreasury
 from outcry.primitives.liquidity.arithmetic import PPM, ceil_div
 
 if TYPE_CHECKING:
@@ -81,6 +82,8 @@ async def allocation(
         return amounts.units(amount, viewer.known_tokens[token])
 
     held, queue = await viewer.funds.treasury(), (fund, read_standard(shares))
+    if held.address is None:
+        raise NotTreasury("operators have appointed no treasury")
     return Allocate(*queue, units(stake, held.stake_token), units(dollars, held.dollar_token))
 
 

@@ -69,7 +69,7 @@ class FundsViewer(Namespace):
     ) -> Allocate:
         """The treasury's action that replaces a queue's allocation; without amounts it releases it.
 
-        Errors: `UnknownFund`, `SharesNotStandard`, `AmountOffGrid`.
+        Errors: `UnknownFund`, `SharesNotStandard`, `AmountOffGrid`, `NotTreasury`.
         """
         await self.get(fund)
         return await allocation(self._client, fund, shares, stake, dollars)
