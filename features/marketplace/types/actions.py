@@ -31,6 +31,8 @@ LANGUAGES_ITEMS_MAX: Final = 8
 REVIEW_BOXES_ITEMS_MAX: Final = 3
 REVIEW_BOX_BYTES_MAX: Final = 80
 
+_PAYING: Final = Scope.TRANSFER | Scope.WITHDRAW  # of actions by which another account can gain
+
 Language = Annotated[str, Meta(pattern=r"^[a-z]{2,3}\Z", description="a code of ISO 639")]
 ReviewBox = Annotated[bytes, Meta(max_length=REVIEW_BOX_BYTES_MAX)]
 
@@ -108,6 +110,8 @@ class SetProfile(ShopAction, tag=103):
 class SetArbiter(ShopAction, tag=104):
     """Take disputes, with `bond` units of the stake token. A bond can only grow."""
 
+    scope = _PAYING  # the parties get a part of the bond if a ruling is late
+
     bond: Units
     fee_ppm: Annotated[int, Meta(ge=0, le=ARBITER_FEE_PPM_MAX)]
     languages: Annotated[list[Language], Meta(min_length=1, max_length=LANGUAGES_ITEMS_MAX)]
@@ -135,7 +139,7 @@ class BuyItem(ShopAction, tag=106):
     one that it names, or None to have one drawn. `note` has the address, sealed to the seller.
     """
 
-    scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
+    scope = Scope.TRADE | _PAYING
 
     listing: Unsigned
     revision: Unsigned
@@ -190,12 +194,14 @@ class ShipPurchase(PurchaseStep, tag=109):
 class ConfirmPurchase(PurchaseStep, tag=110):
     """Release the money to the seller."""
 
+    scope = _PAYING
     verb, roles, states = "confirm", ("buyer",), OPEN
 
 
 class RefundPurchase(PurchaseStep, tag=111):
     """Give back a part, or with the total all."""
 
+    scope = _PAYING
     verb, roles, states = "refund", ("seller",), OPEN
 
     refund: Units
@@ -205,6 +211,7 @@ class ProposeSplit(PurchaseStep, tag=112):
     """Offer to end the purchase with this refund, until its state changes; None takes the offer
     back. If the other side has offered the same, the purchase ends."""
 
+    scope = _PAYING
     verb, roles, states = "split", SIDES, OPEN
 
     refund: Unsigned | None
@@ -219,6 +226,7 @@ class DisputePurchase(PurchaseStep, tag=113):
 class RuleDispute(PurchaseStep, tag=114):
     """Decide what the buyer gets back. The ruling of a second arbiter is final."""
 
+    scope = _PAYING
     verb, roles, states = "rule", ("arbiter",), ("disputed",)
 
     refund: Unsigned
@@ -227,6 +235,7 @@ class RuleDispute(PurchaseStep, tag=114):
 class AppealRuling(PurchaseStep, tag=115):
     """Ask a drawn arbiter, for a deposit that pays this arbiter if the appeal fails."""
 
+    scope = _PAYING
     verb, roles, states = "appeal", SIDES, ("ruled",)
 
 
