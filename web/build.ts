@@ -4,7 +4,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile } from "esbuild";
-import { ownEncoders, ownStyles } from "./splitting.ts";
+import { ownEncoders, ownStyles, prefetched } from "./splitting.ts";
 import words from "./src/texts.json" with { type: "json" };
 
 const MAIN = "src/main.tsx";
@@ -15,17 +15,19 @@ interface Files {
   style: string;
   script: string;
   first: string[];
-  later: string[];
+  later: { area: string; names: string[] }[];
 }
 
-function filesOf({ outputs }: Metafile): Files {
-  const found = Object.entries(outputs).find(([, output]) => output.entryPoint === MAIN);
+function filesOf(metafile: Metafile): Files {
+  const found = Object.entries(metafile.outputs).find(([, output]) => output.entryPoint === MAIN);
   if (!found) throw new Error(`${MAIN} has made no file`);
   const [script, { cssBundle = "", imports }] = found;
   const first = imports.filter(({ kind }) => kind === "import-statement").map(({ path }) => path);
-  const isLater = (path: string) => !path.endsWith(".css") && ![script, ...first].includes(path);
   const names = (paths: string[]) => paths.map((path) => basename(path));
-  const later = names(Object.keys(outputs).filter(isLater)).sort();
+  const later = prefetched(metafile, [script, ...first]).map(([area, paths]) => ({
+    area,
+    names: names(paths).sort(),
+  }));
   return { style: basename(cssBundle), script: basename(script), first: names(first), later };
 }
 
@@ -35,7 +37,9 @@ function indexOf({ style, script, first, later }: Files): string {
     `<link rel="stylesheet" href="${style}">`,
     `<script type="module" src="${script}"></script>`,
     ...first.map((name) => `<link rel="modulepreload" href="${name}">`),
-    `<meta name="later" content="${later.join(" ")}">`,
+    ...later.map(
+      ({ area, names }) => `<meta name="later" data-area="${area}" content="${names.join(" ")}">`,
+    ),
   ];
   return readFileSync("src/index.html", "utf8").replace("<!-- files -->", head.join("\n"));
 }

@@ -2,9 +2,14 @@
 
 import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { type Plugin, transform } from "esbuild";
+import { type Metafile, type Plugin, transform } from "esbuild";
 
 const ON_DEMAND = /^(src\/(calls|liquidity|loans|network|private|shop)|protocol\/src\/shop)\//;
+/** By their first modules, which call `noteUseOf`: until then, nothing of them is prefetched. */
+const LARGE_AREAS = {
+  rooms: "src/private/PrivateRooms.tsx",
+  shop: "src/shop/ShopPage.tsx",
+};
 const INDEX = "protocol/src/index.ts";
 const COPIED = [INDEX, "protocol/src/views/encoders.ts", "protocol/src/views/queries.ts"];
 const COPY = "?on-demand";
@@ -49,3 +54,22 @@ export const ownEncoders: Plugin = {
     });
   },
 };
+
+/** The files to prefetch after the `loaded` ones: for each large area, and under "" for everybody. */
+export function prefetched({ outputs }: Metafile, loaded: string[]): [string, string[]][] {
+  const filesOf = (module: string) =>
+    Object.keys(outputs).filter((file) => outputs[file]?.entryPoint === module);
+  const reached = (starts: string[], excluded: string[]) => {
+    const found = new Set(starts);
+    for (const file of found)
+      for (const { path, external } of outputs[file]?.imports ?? [])
+        if (!external && !excluded.includes(path)) found.add(path);
+    return [...found];
+  };
+  const common = reached(loaded, Object.values(LARGE_AREAS).flatMap(filesOf));
+  const areas = Object.entries(LARGE_AREAS).map(([area, module]): [string, string[]] => [
+    area,
+    reached(filesOf(module), common),
+  ]);
+  return [["", common.filter((file) => !loaded.includes(file))], ...areas];
+}

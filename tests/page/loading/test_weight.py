@@ -1,13 +1,14 @@
 """The trading view does not grow with the areas that are loaded on demand."""
 
-from tests.page.loading.weight import first_files, weight
+from tests.page.loading.weight import PAGE, first_files, prefetched_files, weight
 
 PLAIN_BYTES_MAX = 734_958
 GZIPPED_BYTES_MAX = 262_387
+WITH_PREFETCH_BYTES_MAX = 1_782_014
 
 
 def test_the_trading_view_keeps_to_its_size():
-    plain, gzipped = weight()
+    plain, gzipped = weight(first_files())
     assert plain <= PLAIN_BYTES_MAX
     assert gzipped <= GZIPPED_BYTES_MAX
 
@@ -17,3 +18,12 @@ def test_the_trading_view_has_no_texts_styles_or_queries_of_other_areas():
     assert b"/v1/perpetuals" in loaded
     foreign = b'"private.members"', b".loans-key", b".call-tile", b"/v1/calls", b"/v1/shop/listings"
     assert [part for part in foreign if part in loaded] == []
+
+
+def test_large_areas_are_prefetched_only_after_their_first_use():
+    loaded = b"".join(first_files() + prefetched_files())
+    assert len(loaded) <= WITH_PREFETCH_BYTES_MAX
+    assert b".loans-key" in loaded
+    assert [part for part in (b".call-tile", b".shop-grid") if part in loaded] == []
+    index = (PAGE / "index.html").read_text()
+    assert [file for file in PAGE.glob("[!.]*-*") if file.name not in index] == []

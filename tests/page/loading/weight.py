@@ -1,4 +1,4 @@
-"""The bytes that a browser loads before it shows the trading view.
+"""The bytes that a browser loads before it shows the trading view, and in the background.
 
 Run `python -m tests.page.loading.weight [FOLDER]` for a built page.
 """
@@ -21,12 +21,21 @@ def first_files(page: Path = PAGE) -> list[bytes]:
     return [(page / name).read_bytes() for name in ("index.html", *names)]
 
 
-def weight(page: Path = PAGE) -> tuple[int, int]:
-    """The size of these files in bytes: plain, and gzipped."""
-    files = first_files(page)
+def prefetched_files(page: Path = PAGE) -> list[bytes]:
+    """The content of the files that follow in the background, if no large area was ever used."""
+    index = (page / "index.html").read_text()
+    [names] = re.findall(r'name="later" (?:data-area="" )?content="(.*?)"', index)
+    return [(page / name).read_bytes() for name in names.split()]
+
+
+def weight(files: list[bytes]) -> tuple[int, int]:
+    """The size of files in bytes: plain, and gzipped."""
     return sum(map(len, files)), sum(len(gzip.compress(file)) for file in files)
 
 
 if __name__ == "__main__":
-    plain, gzipped = weight(*map(Path, sys.argv[1:]))
-    sys.stdout.write(f"{plain:,} bytes, {gzipped:,} gzipped\n")
+    folder = Path(sys.argv[1]) if sys.argv[1:] else PAGE
+    first = first_files(folder)
+    for name, files in ("first view", first), ("with prefetch", first + prefetched_files(folder)):
+        plain, gzipped = weight(files)
+        sys.stdout.write(f"{name}: {plain:,} bytes, {gzipped:,} gzipped\n")

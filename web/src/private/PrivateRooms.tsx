@@ -2,6 +2,7 @@
 
 import { effect, signal } from "@preact/signals";
 import { address, askToConnect } from "../account/session.ts";
+import { noteUseOf } from "../app/later.ts";
 import { Failure } from "../ui/Guarded.tsx";
 import { isDirect } from "./conversation.ts";
 import { claimRooms, rooms } from "./rooms.ts";
@@ -25,6 +26,8 @@ effect(() => {
   choose(account === rooms.value.messenger.account ? null : account);
   talkWith.value = null;
 });
+
+noteUseOf("rooms");
 
 export function PrivateRooms() {
   const now = rooms.value;

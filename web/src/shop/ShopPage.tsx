@@ -4,6 +4,7 @@ import { isRefused, queries, type ShopView } from "@outcry/protocol";
 import { useLayoutEffect } from "preact/hooks";
 import { address } from "../account/session.ts";
 import { api } from "../app/connection.ts";
+import { noteUseOf } from "../app/later.ts";
 import { Guarded } from "../ui/Guarded.tsx";
 import { lazy } from "../ui/lazy.tsx";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
@@ -14,13 +15,15 @@ import { Member } from "./Member.tsx";
 import { PurchaseList } from "./purchases/PurchaseList.tsx";
 import { ROLES, SECTIONS } from "./purchases/roles.ts";
 import { TurnCount } from "./purchases/turns.tsx";
-import { REFRESH } from "./sending.ts";
+import { REFRESH } from "./refreshing.ts";
 import { t } from "./texts.ts";
 import "./shop.css";
 
 const Purchase = lazy(async () => (await import("./purchases/Purchase.tsx")).Purchase);
 const Selling = lazy(async () => (await import("./selling/Selling.tsx")).Selling);
 const NO_MARKETPLACE = ["E393", "E404"]; // the second from a node that is too old to know of one
+
+noteUseOf("shop");
 
 export function ShopPage() {
   const shop = useLoaded(() => queries.marketplace.shop(api), [], REFRESH);

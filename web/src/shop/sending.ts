@@ -5,14 +5,8 @@ import { type FileToLease, storeBundle } from "@outcry/protocol/shop";
 import { trader } from "../account/session.ts";
 import { api } from "../app/connection.ts";
 import { carryOut } from "../orders/sending.ts";
+import { refreshAll } from "./refreshing.ts";
 import { hasText, t } from "./texts.ts";
-
-/** For `useLoaded`: read anew after each action and event of the account, and now and then. */
-export const REFRESH = { everyMs: 10_000, refreshers: new Set<() => Promise<void>>() };
-
-export function refreshAll(): Promise<unknown> {
-  return Promise.all([...REFRESH.refreshers].map((refresh) => refresh()));
-}
 
 /** Upload a bundle, so that an action can name it. */
 export function store(content: Blob): Promise<FileToLease> {

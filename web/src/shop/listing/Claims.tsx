@@ -6,7 +6,7 @@ import { api } from "../../app/connection.ts";
 import { useLoaded } from "../../ui/loading.tsx";
 import { Facts } from "../../ui/Report.tsx";
 import { Written } from "../../ui/Written.tsx";
-import { REFRESH } from "../sending.ts";
+import { REFRESH } from "../refreshing.ts";
 import { t } from "../texts.ts";
 import { countryText } from "../wording.ts";
 

@@ -9,7 +9,7 @@ import { Written } from "../../ui/Written.tsx";
 import { Paged } from "../controls.tsx";
 import { shopLink } from "../links.ts";
 import { Picture } from "../Picture.tsx";
-import { REFRESH } from "../sending.ts";
+import { REFRESH } from "../refreshing.ts";
 import { t } from "../texts.ts";
 import { dayText, deadlineText, priceText } from "../wording.ts";
 import type { Role } from "./roles.ts";

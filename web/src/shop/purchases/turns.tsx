@@ -5,7 +5,7 @@ import { signal } from "@preact/signals";
 import { address, onAccount, wallet } from "../../account/session.ts";
 import { api } from "../../app/connection.ts";
 import { notify, retract } from "../../app/notices.ts";
-import { refreshAll } from "../sending.ts";
+import { refreshAll } from "../refreshing.ts";
 import { hasText, t } from "../texts.ts";
 import { ownRole, type Role } from "./roles.ts";
 

@@ -3,7 +3,7 @@
 import { askToConnect, trader } from "../../account/session.ts";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
 import { place, shopLink } from "../links.ts";
-import { REFRESH } from "../sending.ts";
+import { REFRESH } from "../refreshing.ts";
 import { Arbitrating } from "./Arbitrating.tsx";
 import { EditListing, NewListing } from "./form/ListingForm.tsx";
 import { OwnListings } from "./OwnListings.tsx";

@@ -9,7 +9,7 @@ import { percent } from "../../../ui/format.ts";
 import { Loaded, useLoaded } from "../../../ui/loading.tsx";
 import { Card } from "../../../ui/Report.tsx";
 import { Written } from "../../../ui/Written.tsx";
-import { REFRESH } from "../../sending.ts";
+import { REFRESH } from "../../refreshing.ts";
 import { Check, Entry } from "../controls.tsx";
 import { ARBITERS_MAX, ISSUERS_MAX } from "../limits.ts";
 import { t } from "../texts.ts";
