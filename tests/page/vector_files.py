@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 
 from tests.page import chat_vectors, liquidity_vectors, loan_vectors, private_vectors, vectors
+from tests.page.notes import vectors as note_vectors
 from tests.page.shop import vectors as shop_vectors
 
 FOLDER = Path(__file__).resolve().parents[2] / "web" / "protocol" / "test"
@@ -12,6 +13,7 @@ FILES = {
     "chat/vectors.json": chat_vectors.vectors,
     "liquidity/vectors.json": liquidity_vectors.vectors,
     "loans/vectors.json": loan_vectors.vectors,
+    "notes/vectors.json": note_vectors.vectors,
     "private/vectors.json": private_vectors.vectors,
     "shop/vectors.json": shop_vectors.vectors,
 }

@@ -9,6 +9,7 @@ import { Copy } from "../ui/Copy.tsx";
 import { download } from "../ui/download.ts";
 import { Card } from "../ui/Report.tsx";
 import { Progress } from "./controls.tsx";
+import { Funds } from "./Funds.tsx";
 import { History } from "./History.tsx";
 import { UnderWay } from "./Review.tsx";
 import { lock, reading, sending, unlocked, type Wallet, wallet, whileSending } from "./session.ts";
@@ -52,6 +53,7 @@ export function PrivatePage() {
           <Balances wallet={own} />
           <Transfers wallet={own} />
           <Keys wallet={own} />
+          {own.scan.funds.length > 0 && <Funds wallet={own} />}
           <History history={own.scan.history} />
         </>
       )}

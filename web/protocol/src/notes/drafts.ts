@@ -67,7 +67,7 @@ export async function attemptAt(
   const purpose = step.size ? order : null;
   if (purpose?.kind === "buyShares") return purchase(setting, purpose, step, prove);
   const [part] = step.parts as [Part];
-  const made = draft(setting, purpose, part, part.position ? NO_ORIGIN : commonOrigin(part.notes));
+  const made = draft(setting, purpose, part);
   const [leaf, deed] = [made.claim.leaves[0], deedOf(setting.key, purpose, part)];
   if (purpose?.kind === "redeemShares") {
     const bound = narrowed(made, "outcry/funds/redemption/1", [purpose.feeToken]);
@@ -86,8 +86,8 @@ async function purchase(
   prove: Prove,
 ): Promise<Attempt> {
   const [first, second] = step.parts as [Part, Part];
-  const quote = draft(setting, order, second, commonOrigin(notesOf(step)));
-  const base = draft(setting, order, first, commonOrigin(first.notes), quote.secrets.blank);
+  const quote = draft(setting, order, second, { origin: commonOrigin(notesOf(step)) });
+  const base = draft(setting, order, first, quote.secrets.blank);
   const half = async (own: Draft, other: Draft) => {
     const terms = [order.token, order.size, ...other.claim.nullifiers.map(toWord)];
     return spend(...(await proven(narrowed(own, "outcry/funds/purchase/1", terms), prove)));
@@ -101,13 +101,12 @@ async function purchase(
   return { action, leaf: quote.claim.leaves[0] };
 }
 
-/** A proof as if it were a payment, whose change keeps the `origin`. Without an order it merges. */
+/** A proof as if it were a payment. Without an order it merges. */
 function draft(
   setting: Setting,
   order: Order | null,
   part: Part,
-  origin: bigint,
-  blank?: Blank,
+  blank: Partial<Blank> = {},
 ): Draft {
   const { key, scan, network, relayer, entropy = randomBytes } = setting;
   const {
@@ -116,6 +115,7 @@ function draft(
     size: paid,
   } = order?.kind === "pay" ? order : { payee: key.address, memo: "", size: 0n };
   const recipient = order?.kind === "withdraw" ? order.recipient : NO_RECIPIENT;
+  const origin = part.position ? NO_ORIGIN : commonOrigin(part.notes);
   const [seed, change, fee] = [entropy(SEED_BYTES), changeOf(part), part.fee.units];
   const { box, address } = sealSpending(key, { seed, payee, change, origin }, paid, memo);
   const own = (purpose: string) => ({
@@ -137,7 +137,7 @@ function draft(
       { units: paid, origin: NO_ORIGIN, address },
       { units: change, ...own("change") },
     ],
-    blank: blank ?? own("blank"),
+    blank: { ...own("blank"), ...blank },
     position: positionChange(setting, part) ?? { randomness: deriveScalar(seed, "no position") },
   } as TransactionSecrets;
   const bound = [relayer.account, recipient, fee, relayer.lastValid, box];

@@ -16,5 +16,6 @@ export type { Order } from "./orders.ts";
 export { ALL, type Quote, quote } from "./quoting.ts";
 export type { Movement, Scan } from "./scanning.ts";
 export { send } from "./sending.ts";
+export { offerFor, sharesCost } from "./shares.ts";
 export { lockKey, type Store, unlockKey } from "./storage.ts";
 export { isAccountSecret } from "./texts.ts";

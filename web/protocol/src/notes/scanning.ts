@@ -176,13 +176,13 @@ class Scanner {
     return last?.kind === "buyShares" && last.entry === entries - 1 ? history.pop() : undefined;
   }
 
-  /** Keep the change of a spending, and its proceeds. */
+  /** Keep a spending's change, and the proceeds on its blank, which may have given up the origin. */
   #returns(entry: Entry & Spending, { seed, change, origin }: Stub): Amount[] {
-    const keep = (at: number, amount: Amount, purpose: string) =>
-      this.#keep(entry, at, amount, origin, deriveScalar(seed, purpose));
+    const randomness = deriveScalar(seed, "blank");
+    const kept = blankOf(origin, this.#key.noteAddress(randomness)) === entry.blank ? origin : NO_ORIGIN;
     return [
-      ...keep(1, { token: entry.token, units: change }, "change"),
-      ...entry.proceeds.flatMap((amount, at) => keep(entry.made.length + at, amount, "blank")),
+      ...this.#keep(entry, 1, { token: entry.token, units: change }, origin, deriveScalar(seed, "change")),
+      ...entry.proceeds.flatMap((amount, at) => this.#keep(entry, entry.made.length + at, amount, kept, randomness)),
     ];
   }
 
