@@ -10,7 +10,7 @@ import { concat } from "../codec.ts";
 import { Refused } from "../refused.ts";
 import { Kernel } from "./instance.ts";
 import { kernel } from "./kernel.ts";
-import { type Circuit, keyUnfit, type ProvingKey, readKey } from "./proving-key.ts";
+import { type Circuit, checkIndices, keyUnfit, type ProvingKey, readKey } from "./proving-key.ts";
 import { fromWord, ORDER, packScalars, SCALAR_BYTES, toWord } from "./scalars.ts";
 import { type Group, POINT_BYTES } from "./tasks.ts";
 import { WorkerPool } from "./workers.ts";
@@ -37,6 +37,7 @@ export async function prove(
 ): Promise<Uint8Array> {
   signal?.throwIfAborted();
   const key = readKey(keys);
+  checkIndices(key.circuit);
   const given = givenWires(key.circuit, claim, secrets);
   const workers = Math.min(navigator.hardwareConcurrency || 1, WORKERS_MAX);
   const pool = new WorkerPool(workers);

@@ -3,7 +3,9 @@
 
 import { decode } from "@msgpack/msgpack";
 import { Refused } from "../refused.ts";
+import { SCALAR_BYTES } from "./scalars.ts";
 
+const INDEX_BYTES = 4;
 const FILE_TAG = "outcry/notes/proving-keys/1";
 
 type Bytes = Uint8Array;
@@ -26,6 +28,18 @@ export function readKey(file: Bytes) {
   }
   const message = "this is no file of proving keys, or only a part of one";
   throw new Refused("E140", message, "get it again from a validator");
+}
+
+/** Throw E142 if the rows name a wire, an entry or a coefficient that is not there. */
+export function checkIndices({ wires, a, b, c, coefficients, targets }: Circuit): void {
+  const areBelow = (indices: Bytes, end: number) =>
+    indices.length % INDEX_BYTES === 0 &&
+    new Uint32Array(indices.slice().buffer).every((index) => index < end);
+  const fits = ([starts, columns, factors]: Matrix) =>
+    areBelow(starts, columns.length / INDEX_BYTES + 1) &&
+    areBelow(columns, wires) &&
+    areBelow(factors, coefficients.length / SCALAR_BYTES);
+  if (!areBelow(targets, wires) || ![a, b, c].every(fits)) throw keyUnfit("its rows are malformed");
 }
 
 export function keyUnfit(reason: string): Refused {
