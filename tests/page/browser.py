@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import trio
+from anycorn.utils import LifespanFailureError
 from playwright.sync_api import sync_playwright
 
 from outcry.cli.page import serve
@@ -55,8 +56,11 @@ def served(folder, nodes):
         told.put((url, trio.lowlevel.current_trio_token()))
 
     async def run():
-        with scope:
-            await serve(Page.read(folder), Start(nodes), 0, announce)
+        try:
+            with scope:
+                await serve(Page.read(folder), Start(nodes), 0, announce)
+        except* LifespanFailureError:  # how the server reports that it was cancelled
+            assert scope.cancel_called
 
     thread = threading.Thread(target=trio.run, args=[run])
     thread.start()
