@@ -1,6 +1,7 @@
 """`python -m benchmarks`: every benchmark; one table, and benchmarks/out/latest.json.
 
-`joining` and `chat` run only with `--only`, because each takes up to a quarter of an hour.
+`joining` and `chat` run only with `--only`, because each takes up to a quarter of an hour. So does
+`browser`, which needs Chromium and fetches snarkjs.
 
 The engine and price updates are measured twice, each time in a new process: compiled, as
 `make setup` leaves them, and in pure Python. docs/benchmarks.md explains how to read the table.
@@ -53,13 +54,14 @@ MINUTES = {  # that each part takes on two cores
     "cluster": 6,
     "workers": 2,
     "proofs": 1,
+    "browser": 1,
     "notes": 1,
     "loans": 1,
     "pool": 2,
     "joining": 10,
     "chat": 15,
 }
-ON_REQUEST = ("joining", "chat")
+ON_REQUEST = ("browser", "joining", "chat")
 PURE, COMPILED = "pure Python", "compiled"
 
 
@@ -135,6 +137,7 @@ def main() -> None:
         "cluster": lambda: cluster.measure(arguments.seconds or cluster.SECONDS),
         "workers": workers.measure,
         "proofs": lambda: _measure("proofs"),
+        "browser": lambda: _measure("browser.proofs"),
         "notes": lambda: _measure("notes"),
         "loans": lambda: _measure("loans"),
         "pool": lambda: _measure("pool"),

@@ -90,7 +90,7 @@ class Arkworks:
     def __init__(self, compiled: Compiled, wires: list[int], folder: Path) -> None:
         self._library: Any = import_module(ARKWORKS)
         self._claim, self._witness = wires[1 : 1 + compiled.inputs], folder / "transaction.wtns"
-        self._witness.write_bytes(_wtns_file(wires))
+        self._witness.write_bytes(wtns_file(wires))
         (rows := folder / "transaction.r1cs").write_bytes(_r1cs_file(compiled))
         self._key, verifying = self._library.setup(str(rows))
         self._verifier = self._library.Verifier(verifying)
@@ -102,8 +102,9 @@ class Arkworks:
         assert self._verifier.verify(self._proof, self._claim)
 
 
-def _wtns_file(wires: list[int]) -> bytes:
-    return _sections(b"wtns", 2, _FIELD + pack("<I", len(wires)), pack_scalars(wires))
+def wtns_file(wires: list[int]) -> bytes:
+    """A witness in circom's format."""
+    return circom_file(b"wtns", 2, _FIELD + pack("<I", len(wires)), pack_scalars(wires))
 
 
 def _r1cs_file(compiled: Compiled) -> bytes:
@@ -114,9 +115,10 @@ def _r1cs_file(compiled: Compiled) -> bytes:
     sums = b"".join(pack("<I", len(terms)) + b"".join(terms) for row in rows for terms in row)
     wires = compiled.wires
     sizes = pack("<IIIIQI", wires, 0, compiled.inputs, len(compiled.secrets), wires, compiled.rows)
-    return _sections(b"r1cs", 1, _FIELD + sizes, sums, pack(f"<{wires}Q", *range(wires)))
+    return circom_file(b"r1cs", 1, _FIELD + sizes, sums, pack(f"<{wires}Q", *range(wires)))
 
 
-def _sections(kind: bytes, version: int, *sections: bytes) -> bytes:
+def circom_file(kind: bytes, version: int, *sections: bytes) -> bytes:
+    """A binary file of circom or snarkjs."""
     each = (pack("<IQ", number, len(body)) + body for number, body in enumerate(sections, 1))
     return kind + pack("<II", version, len(sections)) + b"".join(each)

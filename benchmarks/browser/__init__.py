@@ -1,0 +1,1 @@
+"""Benchmarks of what runs in a browser."""
