@@ -11,7 +11,7 @@ from tests.test_tidy import ROOT
 
 
 def constant(path: str, name: str) -> int:
-    found = re.search(rf"\bconst {name} = ([\d_]+);", (ROOT / "web" / path).read_text())
+    found = re.search(rf"\bconst {name} = ([\d_]+)n?;", (ROOT / "web" / path).read_text())
     assert found, f"{path} has no {name}"
     return int(found[1])
 
@@ -35,6 +35,9 @@ FIGURES = [
     f"falls {constant('protocol/src/api.ts', 'BEHIND_MS_MAX') // 1_000} seconds behind",
     f"files of up to {constant('protocol/src/chat/files.ts', 'FILE_BYTES_MAX') // 10**6} MB",
     f"up to {constant('src/chat/room.ts', 'KEPT_MESSAGES_MAX'):,} messages of a room",
+    f"passphrase of {constant('src/notes/Unlocking.tsx', 'PASSPHRASE_CHARACTERS_MIN')} characters",
+    f"price to move by {constant('protocol/src/notes/shares.ts', 'SLIPPAGE_PERCENT')}%",
+    f"at most {constant('protocol/src/notes/quoting.ts', 'USUAL_FEES_MAX')} times the usual fee",
     f"up to {WITHDRAWALS_ITEMS_MAX} withdrawals",
     f"at most {constant('protocol/src/shop/pictures.ts', 'PICTURE_PIXELS_MAX') // 10**6} million",
 ]
