@@ -27,3 +27,9 @@ def test_large_areas_are_prefetched_only_after_their_first_use():
     assert [part for part in (b".call-tile", b".shop-grid") if part in loaded] == []
     index = (PAGE / "index.html").read_text()
     assert [file for file in PAGE.glob("[!.]*-*") if file.name not in index] == []
+
+
+def test_the_trading_view_fetches_nothing_of_the_private_wallet():
+    loaded = b"".join(first_files() + prefetched_files())
+    parts = b"outcryspend", b"poseidon_hash", b"circuit_solve", b"crypto_pwhash", b".notes-"
+    assert [part for part in parts if part in loaded] == []

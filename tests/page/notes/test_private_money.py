@@ -24,7 +24,7 @@ SPENDS = "**/v1/pool/spends?*"
 STORED = """() => new Promise((done) => {
   indexedDB.open("outcry.notes").onsuccess = ({target}) => {
     target.result.transaction("records").objectStore("records").getAll().onsuccess = ({target}) =>
-      done(target.result.map((bytes) => String.fromCharCode(...bytes)) + JSON.stringify(localStorage));
+      done(target.result.map((it) => String.fromCharCode(...it)) + Object.values(localStorage));
   };
 })"""
 

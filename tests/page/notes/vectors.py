@@ -9,6 +9,7 @@ from random import Random
 from msgspec.structs import asdict, replace
 
 from outcry.features.funds.lib.drafts import Outlay, draft_purchase, draft_redemption
+from outcry.features.funds.lib.planning import offer_for
 from outcry.features.funds.types.assets import FundAssets
 from outcry.features.loans.lib.sealing import NOTHING_SEALED
 from outcry.features.notes.lib.changes import Basis
@@ -154,7 +155,7 @@ def choice(source, payee):
 def cost(tick, shares):
     assets = FundAssets(root_at(tick), -600, 600, shares, shares * 7**12, (shares * 3**15, 5**16))
     view = assets._asdict() | {"root": str(assets.root), "liquidity": str(assets.liquidity)}
-    return {"view": view, "cost": assets.cost(10**9)}
+    return {"view": view, "cost": [*assets.cost(10**9), *offer_for(assets, 10**9, 10_000)]}
 
 
 def vectors():

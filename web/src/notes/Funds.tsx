@@ -110,7 +110,7 @@ function redemption(context: Context, size: bigint) {
   const { wallet, fund, view } = context;
   if (!size) throw new Error(t("notes.funds.none"));
   const hasQuote = sharesCost(view, size).quote > 100n * (wallet.signed.fees[fund.quote] ?? 0n);
-  const feeToken = hasQuote || view.tick >= fund.upper ? fund.quote : fund.base;
+  const feeToken = hasQuote || Number(view.tick) >= fund.upper ? fund.quote : fund.base;
   const worth = { name: t("notes.worth"), value: worthText(context, size) };
   return byProof(wallet, { kind: "redeemShares", token: fund.fund, size, feeToken }, [worth]);
 }

@@ -18,9 +18,10 @@ import { t } from "./texts.ts";
 import { amountText, readUnits, TOKENS } from "./wording.ts";
 
 const KINDS = ["shield", "pay", "withdraw"] as const;
+const FIRST_TOKEN = network.genesis.exchange.markets[0]?.quote ?? 0;
 
 export function Transfers({ wallet }: { wallet: Wallet }) {
-  const [kind, chosen] = [useSignal<(typeof KINDS)[number]>("shield"), useSignal(0)];
+  const [kind, chosen] = [useSignal<(typeof KINDS)[number]>("shield"), useSignal(FIRST_TOKEN)];
   const [amount, payee, memo, account] = [
     useSignal(""),
     useSignal(""),

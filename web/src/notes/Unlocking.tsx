@@ -16,7 +16,7 @@ import { deleteRecord, store } from "./store.ts";
 import { t } from "./texts.ts";
 
 const PASSPHRASE_CHARACTERS_MIN = 10;
-const SECRET = { type: "password", inputMode: "text" } as const;
+const SECRET = { isSecret: true, inputMode: "text" } as const;
 
 const isOwnCopy =
   ["127.0.0.1", "localhost", "[::1]"].includes(location.hostname) &&

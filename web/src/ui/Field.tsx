@@ -20,14 +20,14 @@ interface Props {
   problem?: ComponentChildren;
   placeholder?: string;
   inputMode?: "decimal" | "numeric" | "text" | "url" | "search";
-  type?: "password";
+  isSecret?: boolean;
   disabled?: boolean;
   autofocus?: boolean;
   inputRef?: Ref<HTMLInputElement>;
   onKeyDown?: (event: KeyboardEvent) => void;
 }
 
-export function Field({ label, onValue, unit, suffix, problem, inputRef, ...input }: Props) {
+export function Field({ label, onValue, unit, suffix, problem, inputRef, isSecret, ...input }: Props) {
   const id = useId();
   const [small, large] = unit ? meaningsOf(input.value) : [];
   const objection = small && large ? t("ui.number.ambiguous", { small, large }) : problem;
@@ -39,7 +39,7 @@ export function Field({ label, onValue, unit, suffix, problem, inputRef, ...inpu
         <input
           id={id}
           ref={inputRef}
-          type="text"
+          {...(isSecret ? { type: "password" } : { type: "text" })}
           inputMode="decimal"
           autocomplete="off"
           autocapitalize="off"

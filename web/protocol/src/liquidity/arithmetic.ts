@@ -129,7 +129,7 @@ function factors(): bigint[] {
 }
 
 /** Rounded down, by Newton's method from above. */
-function squareRoot(square: bigint): bigint {
+export function squareRoot(square: bigint): bigint {
   let root = 1n << BigInt(2 * square.toString(16).length);
   while (root * root > square) root = (root + square / root) >> 1n;
   return root;

@@ -3,7 +3,7 @@
 import type { Api } from "../api.ts";
 import { encode, hex, unhex, type Value } from "../codec.ts";
 import { Refused } from "../refused.ts";
-import type { CarriedView, EnvelopeView, PoolView } from "../views.ts";
+import type { EnvelopeView, PoolView } from "../views.ts";
 import { pause } from "../waiting.ts";
 
 const LIFETIME_BLOCKS = 1_000; // a proof is executed within so many, or never
@@ -46,7 +46,7 @@ async function offerOf(api: Api, node: string): Promise<Relayer | null> {
 /** Have an action relayed, or throw the relayer's refusal. Only the log proves either outcome. */
 export async function relay(api: Api, { node }: Relayer, action: Value): Promise<void> {
   const body = { spend: hex(encode(action)) };
-  const { envelope, position } = await api.ask<CarriedView>(node, {
+  const { envelope, position } = await api.ask<{ envelope: string; position: number }>(node, {
     path: "/v1/pool/spends",
     body,
   });

@@ -108,8 +108,8 @@ test("a cost counts the standard parts of a loan, and refuses what the notes do 
 
 test("shares cost what they cost in Python", () => {
   for (const { view, cost } of vectors.costs) {
-    const { base, quote } = notes.sharesCost(view as unknown as FundView, 10n ** 9n);
-    assert.deepEqual([base, quote], cost.map(BigInt));
+    const pairs = [notes.sharesCost, notes.offerFor].map((price) => price(view as unknown as FundView, 10n ** 9n));
+    assert.deepEqual(pairs.flatMap(Object.values), cost.map(BigInt));
   }
 });
 
