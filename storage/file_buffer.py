@@ -63,8 +63,11 @@ class FileBuffer:
         while done < len(data):
             number, at = divmod(start + done, PAGE_BYTES)
             part = data[done : done + PAGE_BYTES - at]
-            page = self._changed[number] = self._changed.get(number) or self._load(number)
-            page[at : at + len(part)] = part
+            if number not in self._changed:
+                self._changed[number] = (
+                    self._load(number) if len(part) < PAGE_BYTES else bytearray()
+                )
+            self._changed[number][at : at + len(part)] = part
             done += len(part)
         self._size = max(self._size, start + done)
         if len(self._changed) > CHANGED_PAGES_MAX and os.getpid() == self._owner:

@@ -20,6 +20,7 @@ LOWEST: Final = bytes(32)
 HIGHEST: Final = b"\xff" * 32
 
 _PAGE_BYTES: Final = 4_096
+_CACHED_PAGES_MAX: Final = 1_024  # then the cache begins anew
 _LENGTH_BYTES: Final = 2
 _ROW: Final = struct.Struct(">32sQ")
 _WORDS: Final = [slice(at, at + len(LOWEST)) for at in range(0, _PAGE_BYTES, _ROW.size)]
@@ -33,6 +34,7 @@ class WordIndex:
 
     def __init__(self, pages: Buffer) -> None:
         self._pages = pages
+        self._cached: dict[int, bytes] = {}  # the rows of pages
         self._root = self._write(0, _ROW.pack(LOWEST, 0))
         self._height = self._count = 1
 
@@ -85,10 +87,17 @@ class WordIndex:
             yield from self._below(number, height - 1) if height > 1 else [(word, number)]
 
     def _rows(self, page: int) -> bytes:
-        data = bytes(self._pages[page : page + _PAGE_BYTES])
-        return data[_LENGTH_BYTES : _LENGTH_BYTES + int.from_bytes(data[:_LENGTH_BYTES], "big")]
+        if (rows := self._cached.get(page)) is None:
+            if len(self._cached) >= _CACHED_PAGES_MAX:
+                self._cached = {}
+            data = self._pages[page : page + _PAGE_BYTES]
+            end = _LENGTH_BYTES + int.from_bytes(data[:_LENGTH_BYTES], "big")
+            rows = self._cached[page] = bytes(data[_LENGTH_BYTES:end])
+        return rows
 
     def _write(self, page: int, rows: bytes) -> int:
         data = len(rows).to_bytes(_LENGTH_BYTES, "big") + rows
         self._pages[page : page + _PAGE_BYTES] = data.ljust(_PAGE_BYTES, b"\0")
+        if page in self._cached:
+            self._cached[page] = rows
         return page

@@ -16,6 +16,7 @@ from outcry.primitives.notes.word_index import HIGHEST, LOWEST
 def test_root_and_gaps_are_those_of_a_sorted_list(monkeypatch, page_bytes, arranged):
     monkeypatch.setattr(word_index, "_PAGE_BYTES", page_bytes)
     monkeypatch.setattr(nullifiers, "_BATCH_BYTES", 7 * 32)
+    monkeypatch.setattr(word_index, "_CACHED_PAGES_MAX", 4)
     dice = Random(1)
     words = arranged(dice.randbytes(31) + b"\x00" for _ in range(300))
     above = dict(pairwise([LOWEST, *sorted(words), HIGHEST]))
