@@ -30,7 +30,10 @@ Around: TypeAlias = tuple[bytes, int, bytes]
 
 
 class WordIndex:
-    """Words with their places, which count them in the order of arrival. `LOWEST` has place 0."""
+    """Words with their places, which count them in the order of arrival. `LOWEST` has place 0.
+
+    Only one thread uses it at a time.
+    """
 
     def __init__(self, pages: Buffer) -> None:
         self._pages = pages

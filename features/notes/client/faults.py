@@ -46,7 +46,7 @@ class LogUnproven(ClientFault, code="E182"):
 
 
 class CacheDamaged(ClientFault, code="E885"):
-    """A cached page of the pool's log is missing or damaged. Nothing is lost."""
+    """A cached page of the pool's log is missing or damaged."""
 
     advice = "try again, which fetches the page anew"
 

@@ -10,7 +10,7 @@ from outcry.primitives.ipfs.cid import CID_BYTES
 from outcry.primitives.ipfs.unixfs import UNIXFS_V0, UNIXFS_V1, UNIXFS_V1_2025
 from outcry.primitives.sealing.shamir import KEY_BYTES
 from outcry.storage.ipfs.unixfs import FILE_BYTES_MAX
-from outcry.storage.snapshots import CHUNK_BYTES
+from outcry.storage.snapshots import CHUNK_BYTES, CHUNKS_ITEMS_MAX
 
 _KIB, _MIB, _GIB = 1 << 10, 1 << 20, 1 << 30
 _SPANS = {60_000: "a minute"}
@@ -25,6 +25,7 @@ def _cut(profile: object) -> str:
 
 
 FIGURES = [
+    f"until there are at most {CHUNKS_ITEMS_MAX:,}",
     f"Other software gets blocks up to {FOREIGN_BLOCK_BYTES_MAX // _MIB} MiB, "
     f"and Outcry nodes up to {OWN_BLOCK_BYTES_MAX // _MIB} MiB",
     f"If {WANTS_WAITING_MAX:,} requests of a peer wait",
