@@ -25,7 +25,7 @@ def _cut(profile: object) -> str:
 
 
 FIGURES = [
-    f"until there are at most {CHUNKS_ITEMS_MAX:,}",
+    f"until there are at most {CHUNKS_ITEMS_MAX:,} chunks",
     f"Other software gets blocks up to {FOREIGN_BLOCK_BYTES_MAX // _MIB} MiB, "
     f"and Outcry nodes up to {OWN_BLOCK_BYTES_MAX // _MIB} MiB",
     f"If {WANTS_WAITING_MAX:,} requests of a peer wait",
