@@ -11,9 +11,10 @@ from outcry.node.ipc.encoding import encode
 from outcry.node.sync.wire import NodeKind
 
 
-@pytest.mark.usefixtures("mock_clock")
 @pytest.mark.parametrize(("size", "count"), [(60_000, 100), (0, 10_000)])
-async def test_a_flood_of_one_validator_does_not_fill_the_socket_to_execution(size, count):
+async def test_a_flood_of_one_validator_does_not_fill_the_socket_to_execution(
+    size, count, mock_clock
+):
     crossed = []
     execution = SimpleNamespace(received=lambda *message: crossed.append(message))
     frames, driver = Frames(None, None, None, execution), SimpleNamespace(step=lambda: None)
