@@ -174,7 +174,8 @@ def add_marks(items: list[pytest.Item]) -> None:
     begun, files = set(), {False: {}, True: {}}
     for item in items:
         function = item.nodeid.partition("[")[0]
-        if item.get_closest_marker("exhaustive") and function in begun:
+        is_further_case = item.get_closest_marker("exhaustive") and function in begun
+        if is_further_case or item.get_closest_marker("full"):
             item.add_marker(pytest.mark.long)
         begun.add(function)
         is_long = item.get_closest_marker("long") is not None
