@@ -211,6 +211,15 @@ def pytest_collection_finish() -> None:
     gc.freeze()
 
 
+@pytest.fixture(autouse=True, scope="session")
+def _collected_tests_stay_frozen() -> Iterator[None]:
+    """Benchmarks and loads unfreeze all objects; each later collection would take a second."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(gc, "freeze", lambda: None)
+        patch.setattr(gc, "unfreeze", lambda: None)
+        yield
+
+
 @pytest.fixture(scope="session")
 def anvil_binary() -> Path:
     """The anvil binary; a test that asks for it carries the mark `extras("anvil")`."""

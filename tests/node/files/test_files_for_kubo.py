@@ -12,7 +12,6 @@ from outcry.storage import SnapshotFolder
 from tests.kubo import open_kubo
 from tests.node.api.api_world import Trader, open_world
 
-CONTENT = b"".join(b"%7d" % number for number in range(2_000_000))  # 54 chunks
 BYTES = {"content-type": "application/octet-stream"}
 WAIT_S = 60
 
@@ -20,7 +19,8 @@ WAIT_S = 60
 @pytest.mark.process
 async def test_files_go_to_and_come_from_a_kubo(tmp_path):
     alice = Trader(1)
-    (tmp_path / "other").write_bytes(CONTENT[::-1])
+    content = b"".join(b"%7d" % number for number in range(2_000_000))  # 54 chunks
+    (tmp_path / "other").write_bytes(content[::-1])
     async with (
         open_world(tmp_path) as world,
         open_network(NetworkConfig(world.network, b"\x07" * 32)) as network,
@@ -33,11 +33,11 @@ async def test_files_go_to_and_come_from_a_kubo(tmp_path):
         url = await nursery.start(serve_api, world.node, "127.0.0.1", 0)
         await kubo.connect(network.address)
         async with httpx.AsyncClient(base_url=url, trust_env=False, timeout=WAIT_S) as client:
-            request = alice.keep(world.network, CONTENT, "numbers")
-            put = await client.post(f"/v1/files?request={request}", content=CONTENT, headers=BYTES)
+            request = alice.keep(world.network, content, "numbers")
+            put = await client.post(f"/v1/files?request={request}", content=content, headers=BYTES)
             await kubo.download(put.json()["cid"], tmp_path / "got")
-            assert (tmp_path / "got").read_bytes() == CONTENT
+            assert (tmp_path / "got").read_bytes() == content
 
             added = await kubo.add(tmp_path / "other")
-            assert (await client.get(f"/v1/files/{added}")).content == CONTENT[::-1]
+            assert (await client.get(f"/v1/files/{added}")).content == content[::-1]
         nursery.cancel_scope.cancel()
