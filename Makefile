@@ -10,10 +10,12 @@ BUILDS := build-compile build-kernel build-generate build-page
 # Processes that share the tests. Many tests wait, so two cores need more than two.
 TEST_WORKERS ?= 4
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
+CLUSTER_TESTS := (cluster or process) and not long
+LONG_TESTS := (long or hypothesis) $(if $(OUTCRY_TEST_FULL),,and not full)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long mutants contract-mutants setup-extras model lint bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow page-testing mutants contract-mutants setup-extras model lint bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
@@ -46,12 +48,17 @@ devnet: setup-run ## a network on this machine, with bots and the trading page, 
 test: setup ## what runs quickly in one process, and one order from deposit to withdrawal on real validators
 	@$(PYTEST) -m "not (cluster or process or long or lint)" $(ARGS)
 
-test-cluster: setup ## real processes: validators, programs, browsers, Kubo and anvil
-	@.venv/bin/python scripts/page testing || echo "the tests of the page will try that again"
-	@$(PYTEST) -m "(cluster or process) and not long" $(ARGS)
+test-cluster: page-testing ## real processes: validators, programs, browsers, Kubo and anvil
+	@$(PYTEST) -m "$(CLUSTER_TESTS)" $(ARGS)
 
 test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, slow tests; OUTCRY_TEST_FULL=1 for full sizes
-	@$(PYTEST) --hypothesis-profile=long -m "(long or hypothesis) $(if $(OUTCRY_TEST_FULL),,and not full)" $(ARGS)
+	@$(PYTEST) --hypothesis-profile=long -m "$(LONG_TESTS)" $(ARGS)
+
+test-slow: page-testing ## test-cluster and test-long in one run, which takes less time than two
+	@$(PYTEST) --hypothesis-profile=long -m "($(CLUSTER_TESTS)) or ($(LONG_TESTS))" $(ARGS)
+
+page-testing: setup
+	@.venv/bin/python scripts/page testing || echo "the tests of the page will try that again"
 
 mutants: tools ## plant every known mistake; a table of what caught it (--json F, --only NAME, --list)
 	@.venv/bin/python -m tests.mutants $(ARGS)

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 SCRIPT = Path(__file__).resolve().parents[2] / ".ci" / "run"
-TARGETS = ("lint", "test", "test-cluster", "test-long")
+TARGETS = ("lint", "test", "test-slow")
 COUNTS = "5 passed in 3.10s (0:00:03)"
 MAKE = f"""#!/bin/bash
 [[ $1 == lint ]] || echo "=== {COUNTS} ==="
@@ -19,7 +19,7 @@ exit "${{!name:-0}}"
 
 @pytest.mark.parametrize(
     ("failing", "status"),
-    [({}, 0), ({"lint": 1}, 1), ({"test_cluster": 3}, 3), ({"test": 2, "test_long": 3}, 2)],
+    [({}, 0), ({"lint": 1}, 1), ({"test_slow": 3}, 3), ({"test": 2, "test_slow": 3}, 2)],
 )
 def test_the_last_line_says_how_each_part_ended(tmp_path, failing, status):
     for folder in (".ci", "bin"):
