@@ -57,7 +57,7 @@ MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually 
 # A property is tried on as many examples as the profile says, unless each takes long. Only the long
 # run outside CI draws new ones.
 settings.register_profile("quick", deadline=None, derandomize=True, max_examples=12)
-settings.register_profile("long", deadline=None, print_blob=True, max_examples=sized(50, 500))
+settings.register_profile("long", deadline=None, print_blob=True, max_examples=sized(30, 500))
 settings.load_profile("quick")
 
 

@@ -20,6 +20,7 @@ from outcry.consensus.replica import links
 from outcry.primitives import codec
 from tests.consensus.test_agreement import contradictions, votes_after_timeouts
 from tests.consensus.world import NETWORK, World
+from tests.sizes import sized
 
 BRISK = Timing(idle_interval_ms=25)
 EAGER = Timing(block_interval_ms=5, idle_interval_ms=5)
@@ -248,7 +249,7 @@ def test_a_validator_whose_journal_is_ahead_of_its_blocks_repeats_its_timeout(be
 # Networks
 
 
-@pytest.mark.parametrize("count", [4, 5])
+@pytest.mark.parametrize("count", sized([4], [4, 5]))
 @pytest.mark.parametrize("delay_ms", [(1, 8), (4, 5), (20, 40), (20, 80)])
 @pytest.mark.long
 def test_a_certificate_that_is_faster_than_its_block_costs_no_round(count, delay_ms):

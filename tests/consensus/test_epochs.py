@@ -12,6 +12,7 @@ from outcry.consensus.handover import Handover, check_handover, decode_handover
 from outcry.primitives import codec
 from tests.consensus.test_bad_messages import give, quorum
 from tests.consensus.world import NETWORK, World
+from tests.sizes import sized
 
 EPOCH_MS = 3_000
 
@@ -237,7 +238,7 @@ def inner(replica):
     )
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(sized(2, 4)))
 @pytest.mark.long
 def test_beginning_at_an_epochs_start_gives_what_the_whole_history_gives(seed):
     world = World(4, seed=50 + seed, epoch_ms=EPOCH_MS)

@@ -19,6 +19,7 @@ from outcry.consensus.leaders import (
 )
 from tests.consensus.sets import SetWorld, member_of
 from tests.consensus.world import NETWORK, World
+from tests.sizes import sized
 
 KEYS = [bytes([number]) * 32 for number in range(1, 5)]
 powers = st.lists(st.integers(1, 50), min_size=1, max_size=12)
@@ -140,7 +141,7 @@ def test_a_dead_validator_is_soon_passed_over_and_costs_no_time_after_that():
     world.assert_agreement()
 
 
-@pytest.mark.parametrize("count", [4, 7])
+@pytest.mark.parametrize("count", sized([4], [4, 7]))
 @pytest.mark.long
 def test_one_that_comes_back_leads_again(count):
     world = World(count, seed=42)

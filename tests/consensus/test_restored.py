@@ -10,6 +10,7 @@ from outcry.consensus.evidence import Said, Slot
 from outcry.consensus.marks import Mark
 from tests.consensus.test_watch import sent_by
 from tests.consensus.world import World
+from tests.sizes import sized
 
 EPOCH_MS = 12_000
 
@@ -34,7 +35,7 @@ def restore(world, index, copied):
     member.journal, member.stored, member.batches, member.envelopes = copied
 
 
-@pytest.mark.parametrize("seed", range(12))
+@pytest.mark.parametrize("seed", range(sized(6, 12)))
 @pytest.mark.long
 def test_a_restored_backup_never_contradicts_what_was_signed_since(seed):
     chance = random.Random(seed)

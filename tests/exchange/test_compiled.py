@@ -19,6 +19,7 @@ COMPILE = ROOT / "scripts" / "compile"
 SEEDS = range(12)
 BLOCKS = 60
 ENGINE = "outcry.exchange.matching.engine"
+COMPILED_PARTS = ("matching", "money", "perpetuals", "test_everything_invariants.py")
 HISTORIES = """
 from outcry.exchange.matching import engine
 from tests.exchange.test_compiled import histories
@@ -131,7 +132,7 @@ def test_compiled_modules_pass_the_tests_of_the_exchange():
             *("-m", "pytest", "-q", "-p", "no:cacheprovider"),
             *sized(["-m", "not long or hypothesis"], []),
             "--ignore=tests/exchange/test_compiled.py",  # it chooses for itself what is compiled
-            "tests/exchange",
+            *sized([f"tests/exchange/{part}" for part in COMPILED_PARTS], ["tests/exchange"]),
         ],
     ):
         done = subprocess.run(

@@ -12,6 +12,7 @@ from outcry.consensus.participation.duties import Facts, OpenDuty, StoreDuty
 from outcry.primitives import codec
 from tests.consensus.sets import SetWorld, member_of
 from tests.consensus.world import NETWORK, World
+from tests.sizes import sized
 
 EPOCH_MS = 4_000
 LATE_ROUNDS = 10
@@ -80,7 +81,7 @@ def counted_plainly(chain, epoch, members):
     return votes, reports
 
 
-@pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.parametrize("seed", sized([1], [1, 2, 3]))
 @pytest.mark.long
 def test_the_witness_counts_what_a_plain_count_gives(seed):
     world = SetWorld(5, five, seed=seed, epoch_ms=EPOCH_MS)

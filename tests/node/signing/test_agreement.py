@@ -14,6 +14,7 @@ from outcry.primitives.signer import SignerAway
 from outcry.primitives.statement import statement
 from tests.consensus.world import NETWORK, World
 from tests.node.signing.house import Vault, vote
+from tests.sizes import sized
 
 EPOCH_MS = 12_000
 
@@ -166,7 +167,7 @@ def test_an_order_that_was_to_be_reported_while_the_signer_was_away_is_reported_
     world.run_until(lambda: all(name in sequence for sequence in world.sequences()))
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", range(sized(3, 6)))
 @pytest.mark.long
 def test_validators_killed_before_they_had_a_signature_go_on_in_the_same_epoch(guarded, seed):
     chance = random.Random(seed)

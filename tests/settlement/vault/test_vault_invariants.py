@@ -275,7 +275,7 @@ def test_the_vault_owes_what_it_holds_until_the_end(bench, vault_artifact):
 
 @pytest.mark.long
 def test_the_vault_owes_what_it_holds_in_long_histories(bench, vault_artifact):
-    check(bench, vault_artifact, examples=sized(6, 25), steps=40)
+    check(bench, vault_artifact, examples=sized(3, 25), steps=40)
 
 
 @pytest.fixture
@@ -294,4 +294,4 @@ def anvil(anvil_binary, free_port, tmp_path):
 def test_the_same_holds_on_another_chain(anvil, vault_artifact):
     bench = Bench(anvil, (1, 1, 1, 1))
     bench.fund()
-    check(bench, vault_artifact, examples=sized(8, 50), steps=40)
+    check(bench, vault_artifact, examples=sized(3, 50), steps=40)

@@ -18,12 +18,13 @@ from outcry.devnet.faults import DaskMissing, DaskStalled, DaskUnreachable, Dask
 from outcry.devnet.lab.simulation import run_range
 from outcry.devnet.lab.simulation.outcome import Outcome
 from outcry.devnet.processes import reserve_port
+from tests.sizes import sized
 
 pytestmark = pytest.mark.xdist_group("dask")  # no validators: they may run beside a network
 
 READY_S_MAX = 60
 REFUSAL_S_MAX = 60  # far above the deadline of connecting, for a busy machine
-SEEDS = 12
+SEEDS = sized(4, 12)
 SAME = ("scenarios", "passed", "virtual_ms", "blocks", "envelopes", "crashes", "messages", "lost")
 
 

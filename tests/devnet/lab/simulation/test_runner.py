@@ -22,8 +22,9 @@ from outcry.devnet.lab.simulation import (
 )
 from outcry.devnet.lab.simulation.failure import Failure
 from outcry.devnet.lab.simulation.outcome import Outcome
+from tests.sizes import sized
 
-SEEDS = 6
+SEEDS = sized(2, 6)
 
 
 def failed_world() -> World:

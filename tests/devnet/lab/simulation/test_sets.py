@@ -127,7 +127,9 @@ def test_who_computes_a_set_late_takes_the_one_that_was_agreed_on() -> None:
     assert places(world, 2) == [0, 1, 2, 3, 4]
 
 
-@pytest.mark.parametrize("point", ["now", "effects", "lost", "torn", "behind"])
+@pytest.mark.parametrize(
+    "point", sized(["effects", "torn"], ["now", "effects", "lost", "torn", "behind"])
+)
 def test_blackouts_around_the_end_of_an_epoch_are_survived(point: str) -> None:
     everybody = tuple(range(6))
     blackouts = [

@@ -9,6 +9,7 @@ from outcry.devnet.lab.simulation.full.audit import imbalance
 from outcry.devnet.lab.simulation.full.fleet import STAKE_MIN_UNITS, STAKE_STEP_UNITS, FullFleet
 from outcry.devnet.lab.simulation.full.node import FullNode
 from outcry.devnet.lab.simulation.scenario import EAGER, FAULTY_PERCENT_MAX, Scenario
+from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
@@ -80,7 +81,7 @@ def test_one_that_never_starts_is_jailed_as_idle_and_the_others_go_on() -> None:
     assert world.run().violation is None
 
 
-@pytest.mark.parametrize("point", ["now", "lost", "torn", "behind"])
+@pytest.mark.parametrize("point", sized(["lost", "behind"], ["now", "lost", "torn", "behind"]))
 def test_a_restart_computes_the_same_scores_and_sets_again(point: str) -> None:
     crashes = [
         Disturbance("crash", at, at + 120, (at // 400 % 5,), 400, point)

@@ -10,7 +10,7 @@ from itertools import count
 
 from tests.sizes import sized
 
-LONG_MINUTES = sized(1, 18)
+LONG_MINUTES = sized(0.5, 18)
 SEARCHES = 7  # seeds of two kinds of node, Twins of three sizes, crash points, all features
 
 
