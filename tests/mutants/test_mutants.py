@@ -34,6 +34,7 @@ from tests.mutants.engines import Directed, Seeded, Twins, scenario
 from tests.mutants.orders import brackets, commitments, halts, open_orders, parents, triggers
 from tests.mutants.registry import Mutant, all_mutants, judge, patched, read_places
 from tests.mutants.treasury import Treasury
+from tests.sizes import sized
 
 OTHER_CHECKS = {"fees", "catches-up", "contradiction", "set-certificate"} | {
     "all-placed",
@@ -81,6 +82,21 @@ INVARIANTS = "".join(
     )
 )
 MUTANTS = {mutant.name: mutant for mutant in all_mutants()}
+# These take half of the time of all, and are planted only at full size.
+SLOWEST = {
+    "entrant-reports-nothing-old",
+    "envelopes-journaled-after-report",
+    "envelopes-not-journaled",
+    "envelopes-not-waited-for",
+    "late-votes-counted-twice",
+    "late-votes-for-longer",
+    "late-votes-not-checked",
+    "late-votes-not-counted",
+    "passed-over-excused",
+    "reports-in-a-short-window",
+    "set-in-force-late",
+    "set-without-certificate",
+}
 
 
 class Noisy(Directed):
@@ -99,9 +115,14 @@ def harmless(**changes) -> Mutant:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("name", sorted(MUTANTS))
+@pytest.mark.parametrize("name", sorted(sized(MUTANTS.keys() - SLOWEST, MUTANTS)))
 def test_a_mutant_is_caught_by_its_check(name):
     assert judge(MUTANTS[name]).problem == ""
+
+
+def test_the_check_of_a_slow_mutant_also_has_a_quick_one():
+    checks = {MUTANTS[name].check for name in MUTANTS.keys() - SLOWEST}
+    assert {MUTANTS[name].check for name in SLOWEST} <= checks
 
 
 @pytest.mark.long
