@@ -63,6 +63,7 @@ def test_other_processes_give_the_same_outcomes():
 @pytest.mark.long
 @pytest.mark.process
 @pytest.mark.xdist_group("dask")
+@pytest.mark.full
 def test_a_dask_cluster_gives_the_same_outcomes(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHONPATH", str(ROOT))
     cluster, outcomes = DaskCluster(tmp_path), []

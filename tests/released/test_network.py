@@ -26,6 +26,7 @@ from tests.released.stored_network import (
     newest_version,
     unpack,
 )
+from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 180
@@ -108,7 +109,7 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
 
 
 @pytest.mark.cluster
-@pytest.mark.parametrize("release", OLDER)
+@pytest.mark.parametrize("release", sized([FIRST_RELEASE], OLDER))
 def test_an_older_network_goes_on_and_starts_again_with_its_converted_files(
     release: str, tmp_path: Path
 ) -> None:

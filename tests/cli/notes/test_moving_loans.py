@@ -35,6 +35,7 @@ def networks(tmp_path_factory):
             yield old, new
 
 
+@pytest.mark.full
 def test_a_move_names_the_commands_that_free_shares_and_pledges(networks, outcry, monkeypatch):
     def run(words):
         done = outcry(*words.split())

@@ -248,6 +248,7 @@ async def everybody_leaves(cluster, owed):
         assert [await chain.token_balance(token, vault) for token in range(4)] == [0] * 4
 
 
+@pytest.mark.full
 async def test_the_examples_hold_and_the_vault_pays_all_if_the_network_dies(outcry_clusters):
     cluster = outcry_clusters(
         validators=5, traders=2, funding_ms=NEVER_MS, insurance_usd=0, silence_s=SILENCE_S

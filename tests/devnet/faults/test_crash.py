@@ -106,6 +106,7 @@ def test_a_price_that_is_set_becomes_the_index(outcry_cluster):
 
 @pytest.mark.cluster
 @pytest.mark.long
+@pytest.mark.full
 async def test_a_network_without_markets_or_simulated_prices_gets_a_next_step(outcry_clusters):
     cluster = outcry_clusters(validators=1, traders=2, version=2, epoch_ms=3_600_000)
     said = await says(cluster, "crash", code=1)
