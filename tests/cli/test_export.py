@@ -122,6 +122,7 @@ def test_a_file_for_decimal_commas_has_semicolons_between_columns(
     assert ";30000;0,0005;BTC;15;USD;0,000001;BTC;" in row
 
 
+@pytest.mark.long
 def test_a_node_that_has_forgotten_trades_is_named_as_such(outcry: Outcry) -> None:
     done, _ = exported(outcry, answers(400, first=300))
     assert "warning: this node has no trades of BTC-USD before 2026-01-13T12:00:00" in done.err

@@ -171,6 +171,7 @@ async def test_liars_cost_a_moment_and_not_the_join(world):
     assert state.exchange.height == world.taken.block.height - 1
 
 
+@pytest.mark.long
 async def test_who_offers_what_it_does_not_give_keeps_nobody_from_asking_others(world):
     wires = Wires()
     serve(world, wires, "boaster", world.directory / "old", world.signers)
@@ -225,6 +226,7 @@ async def test_a_validator_that_starts_again_signs_what_it_has_however_old(world
     assert found.root == world.snapshot.root
 
 
+@pytest.mark.long
 async def test_a_long_way_to_the_present_set_is_gone_in_several_tries(world, monkeypatch):
     def by_the_set_before(certificate, known, _network):
         return certificate.epoch == max(2, known.epoch)  # none was agreed on for epoch 2
@@ -276,6 +278,7 @@ async def test_a_peer_that_is_away_for_a_while_brings_the_rest_afterwards(world,
     assert state is not None
 
 
+@pytest.mark.long
 async def test_who_gives_a_part_and_never_comes_back_is_not_waited_for_for_ever(world, monkeypatch):
     monkeypatch.setattr("outcry.node.sync.snapshots.joining.RETURN_MS_MAX", PATIENCE_MS)
     wires, *_ = leaving_soon(world, monkeypatch)
@@ -299,6 +302,7 @@ async def test_another_batch_than_the_newest_is_refused(world):
     assert index.blocks.has(newest.batch)
 
 
+@pytest.mark.long
 async def test_without_chunks_the_index_stays_empty(world):
     wires = Wires()
     serve(world, wires, "a", world.directory / "old", world.signers)
@@ -312,6 +316,7 @@ async def test_without_chunks_the_index_stays_empty(world):
     assert (state, index.newest(), list(folder)) == (None, None, [])
 
 
+@pytest.mark.long
 async def test_where_nobody_has_the_beginning_any_more_a_node_asks_until_there_is_a_snapshot(world):
     wires, height = Wires(), world.taken.block.height - 1
     serve(world, wires, "a", world.directory / "old", [])

@@ -155,6 +155,7 @@ async def test_thousands_of_wants_wait_unread(make_config, stock_host, make_seed
                 nursery.cancel_scope.cancel()
 
 
+@pytest.mark.long
 async def test_a_peer_gets_no_more_a_second_than_the_limits_say(open_mesh):
     limits = Limits(block_bytes_per_peer=400_000.0)
     large = {cid_of(data, RAW): data for data in (bytes([n]) * 100_000 for n in range(12))}
@@ -170,6 +171,7 @@ async def test_a_peer_gets_no_more_a_second_than_the_limits_say(open_mesh):
         assert trio.current_time() - started_s > 1.5  # three seconds' worth, one of them at once
 
 
+@pytest.mark.long
 async def test_a_reader_that_fails_is_contained(open_mesh):
     async def failing(_cid):
         raise ZeroDivisionError

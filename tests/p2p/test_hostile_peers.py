@@ -160,6 +160,7 @@ async def test_a_peer_that_ignores_flow_control_is_disconnected(make_config, sto
         await until(lambda: network.statistics().peers_connected == 0)
 
 
+@pytest.mark.long
 async def test_a_peer_that_is_gone_without_a_word_is_disconnected(
     make_config, stock_host, make_seed, monkeypatch
 ):

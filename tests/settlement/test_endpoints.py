@@ -129,6 +129,7 @@ def test_gas_money_that_is_sent_again_replaces_what_is_stuck(served, monkeypatch
     assert [fields["value"] for fields in manners.waiting.values()] == [2]
 
 
+@pytest.mark.long
 def test_fees_stop_rising_if_a_chain_mines_nothing_at_any_price(congested):
     sender, _ = congested
     fees = []
@@ -168,6 +169,7 @@ def test_a_transaction_that_was_given_up_and_mined_is_not_outbid(shared):
     assert following.fields["maxPriorityFeePerGas"] == late.fields["maxPriorityFeePerGas"]
 
 
+@pytest.mark.long
 async def test_another_transaction_with_the_same_nonce_ends_the_waiting(
     evm, served, open_chain, monkeypatch
 ):
@@ -186,6 +188,7 @@ async def test_another_transaction_with_the_same_nonce_ends_the_waiting(
         await open_chain(evm.url).send_wei(bytes(20), 2)
 
 
+@pytest.mark.long
 async def test_an_endpoint_that_tells_nothing_of_transactions_does_not_end_the_waiting(
     served, open_chain, monkeypatch
 ):

@@ -267,6 +267,7 @@ def test_logs_that_an_endpoint_leaves_out_are_asked_for_again(paid, alone, serve
     assert shown(alone(served(HidesLogs()), vault, owner)) == wanted
 
 
+@pytest.mark.long
 def test_an_endpoint_is_asked_again_when_it_wants_to_be(paid, alone, served):
     vault, owner, wanted = paid
     begun = time.monotonic()

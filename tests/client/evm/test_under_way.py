@@ -241,6 +241,7 @@ async def test_a_repeated_deposit_finds_the_one_under_way(bank, funded, deposite
 
 
 @pytest.mark.usefixtures("impatient")
+@pytest.mark.long
 async def test_an_endpoint_that_tells_nothing_of_a_deposit_does_not_say_that_it_was_replaced(
     bank, funded, deposited, monkeypatch
 ):

@@ -181,6 +181,7 @@ async def test_ordinary_posts_get_the_same_answers_the_short_way(world, both_way
     assert short == len(ORDINARY)
 
 
+@pytest.mark.long
 async def test_odd_requests_go_the_general_way(world, both_ways):
     general, own, short = await both_ways(world, *([request] for request in ODD.values()))
     assert dict(zip(ODD, own[0], strict=True)) == dict(zip(ODD, general[0], strict=True))
@@ -215,6 +216,7 @@ async def test_a_body_that_takes_its_time_goes_the_general_way(world, both_ways,
     assert short == 0
 
 
+@pytest.mark.long
 async def test_a_body_that_never_ends_is_refused_the_same_way(world, both_ways, monkeypatch):
     monkeypatch.setattr("outcry.node.api.middleware.BODY_TIMEOUT_S", 0.2)
     general, own, short = await both_ways(world, [post(BAD, length=100)])

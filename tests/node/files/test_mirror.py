@@ -90,6 +90,7 @@ async def test_snapshots_come_and_go(house, snapshots):
 
 
 @pytest.mark.parametrize("failure", ["refuse", "page", "half", "other"])
+@pytest.mark.long
 async def test_after_any_failure_nothing_is_missing(house, index, daemon, failure):
     await house.is_even()
     for number in range(6):
@@ -159,6 +160,7 @@ async def test_another_daemon_is_given_everything(index, snapshots, daemon):
     assert len(other.pins) == 3
 
 
+@pytest.mark.long
 async def test_a_damaged_block_is_passed_over_until_it_is_mended(house, index, daemon):
     await house.is_even()
     cid, data = block("precious")
