@@ -82,19 +82,19 @@ def with_rounds_apart():
 
 @pytest.mark.parametrize("count", [2, 8])
 @pytest.mark.parametrize("behind", [with_journal_ahead, with_rounds_apart])
-async def test_a_validator_catches_up_by_short_answers(behind, count, autojump_clock):
+async def test_a_validator_catches_up_by_short_answers(behind, count, autojump_clock):  # noqa: ARG001
     world = behind()
     await catch_up(world, lambda above: answer_of(world.members[0].stored, above, count))
     assert world.members[LATE].replica.height > 16
 
 
-async def test_a_peer_that_promises_more_and_repeats_itself_is_given_up(autojump_clock):
+async def test_a_peer_that_promises_more_and_repeats_itself_is_given_up(autojump_clock):  # noqa: ARG001
     world = with_rounds_apart()
     asked = await catch_up(world, lambda _above: answer_of(world.members[0].stored, 0, 4))
     assert asked == [0, 4] * requests.CHAIN_MISSES_MAX
 
 
-async def test_a_peer_without_blocks_does_not_undo_what_the_others_have_sent(autojump_clock):
+async def test_a_peer_without_blocks_does_not_undo_what_the_others_have_sent(autojump_clock):  # noqa: ARG001
     world = with_rounds_apart()
     honest = partial(answer_of, world.members[0].stored, count=2)
     empty = ChainAnswer([], honest(0).high_qc, more=False)
@@ -102,14 +102,14 @@ async def test_a_peer_without_blocks_does_not_undo_what_the_others_have_sent(aut
     assert world.members[LATE].replica.height > 16
 
 
-async def test_a_peer_that_sends_few_blocks_slowly_loses_its_turn(autojump_clock):
+async def test_a_peer_that_sends_few_blocks_slowly_loses_its_turn(autojump_clock):  # noqa: ARG001
     world = with_journal_ahead()
     answer = partial(answer_of, world.members[0].stored, count=2)
     await catch_up(world, answer, answer, answer, first_ms=4_000, ms=20_000)
     assert world.members[LATE].replica.height > 16
 
 
-async def test_a_slow_peer_goes_on_where_its_last_turn_ended(autojump_clock):
+async def test_a_slow_peer_goes_on_where_its_last_turn_ended(autojump_clock):  # noqa: ARG001
     world = with_journal_ahead()
     answer = partial(answer_of, world.members[0].stored, count=2)
     await catch_up(world, answer, first_ms=4_000, ms=60_000)

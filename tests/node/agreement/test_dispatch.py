@@ -13,7 +13,9 @@ from outcry.node.sync.wire import NodeKind
 
 @pytest.mark.parametrize(("size", "count"), [(60_000, 100), (0, 10_000)])
 async def test_a_flood_of_one_validator_does_not_fill_the_socket_to_execution(
-    size, count, mock_clock
+    size,
+    count,
+    mock_clock,  # noqa: ARG001
 ):
     crossed = []
     execution = SimpleNamespace(received=lambda *message: crossed.append(message))
