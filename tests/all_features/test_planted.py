@@ -13,7 +13,15 @@ from tests.all_features.scenario import scenario_of
 from tests.sizes import sized
 
 HISTORIES_MAX = 200  # usually it takes fewer than twenty
-KNOWN_SEEDS = sized({planted.negative_child: [1523]}, {})  # tried first: the search for it is long
+# Tried first: the search for them is long.
+KNOWN_SEEDS = sized(
+    {
+        planted.negative_child: [1523],
+        planted.exit_in_closed_market: [201],
+        planted.endless_market_end: [44],
+    },
+    {},
+)
 
 
 def has_parent_orders(scenario):

@@ -33,7 +33,7 @@ from tests.privacy.proving import prove
 from tests.sizes import sized
 
 USD_TOKEN, ETH_TOKEN = 1, 2
-LOANS = sized(10, 20)
+LOANS = sized(5, 20)
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long]
 

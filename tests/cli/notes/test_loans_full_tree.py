@@ -45,6 +45,7 @@ def quote_once_without_surcharge(monkeypatch):
     monkeypatch.setattr(Viewer, "loans", outdated)
 
 
+@pytest.mark.full
 def test_a_surcharge_is_shown_and_paid_up_to_what_the_borrower_allows(cluster, run, monkeypatch):
     for words in "private shield ETH 3", "private shield USD 200", "lend 100", "loan open":
         run(words)

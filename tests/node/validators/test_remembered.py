@@ -29,7 +29,7 @@ FIELDS = {
 }
 
 
-@pytest.fixture(scope="module", params=[3, 4])
+@pytest.fixture(scope="module", params=sized([3], [3, 4]))
 def history(request):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(participation, "REPORTS_KEPT_ITEMS_MAX", REPORTS_KEPT)
