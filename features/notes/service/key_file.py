@@ -37,6 +37,16 @@ class KeyFile:
                 f"cannot read {path}: {error.strerror}; correct keys under [pool] in node.toml"
             ) from None
 
+    @classmethod
+    def development(cls) -> "KeyFile | None":
+        """The development keys in the user's cache, if it can be written; may take seconds."""
+        from outcry.privacy.keys import ProvingKeys, kept_at  # slow to import
+
+        try:
+            return cls.read(kept_at(ProvingKeys.development().verifying))
+        except ConfigInvalid:
+            return None
+
     def check(self, keys: VerifyingKeys) -> None:
         """Raise `ConfigInvalid` unless the file has the proving keys for `keys`."""
         if self.sha256 != keys.proving:

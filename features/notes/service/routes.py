@@ -77,6 +77,7 @@ async def read_keys(call: Call[Nothing, Nothing]) -> Response:
 
     Errors: `PoolClosed`, `NotFound`, `TooManyRequests`, `NotReady`.
     """
+    await call.node.service(Pool).derive_keys()
     file = call.node.service(Pool).key_file()
     with ExitStack() as held:
         held.enter_context(call.services.files.take(call.client))

@@ -37,6 +37,7 @@ from outcry.primitives import codec
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import Malformed
+from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKeys
 from outcry.primitives.notes.tree import EMPTY_ROOT
 
@@ -108,6 +109,7 @@ class Pool(Service):
         self.proofs = Proofs()
         node.ledger.verify = self.proofs.of_block
         self._key_file: KeyFile | None = None
+        self._deriving = trio.Lock()
         self.relayer: Relayer | None = None
         self._settings = settings = node.config.section(PoolSection)
         self._why_not = _KEY_ELSEWHERE if settings.carry else _SWITCHED_OFF
@@ -162,7 +164,7 @@ class Pool(Service):
             verifying=_hexed(codec.encode(keys)),
             proving=_hexed(keys.proving),
             ceremony=None if keys.ceremony == NO_CEREMONY else _hexed(keys.ceremony),
-            is_served=self._serves(keys),
+            is_served=self._serves(keys) or keys == development_keys(),
         )
 
     def page(self, first: int, limit: int) -> PoolPage:
@@ -175,6 +177,12 @@ class Pool(Service):
         if self.relayer is None:
             raise NotCarrying(self._why_not)
         return await self.relayer.carry(spend)
+
+    async def derive_keys(self) -> None:
+        """Get the file of the development keys, if the pool has those: no browser derives them."""
+        async with self._deriving:
+            if self._key_file is None and open_pool(self._exchange)[1].keys == development_keys():
+                self._key_file = await trio.to_thread.run_sync(KeyFile.development)
 
     def key_file(self) -> KeyFile:
         """The file of proving keys that this node serves. Errors: `PoolClosed`, `NotFound`."""

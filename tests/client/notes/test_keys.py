@@ -4,6 +4,7 @@ import pytest
 
 from outcry.features.notes.client import faults, keys
 from outcry.features.notes.client.progress import PROVING
+from outcry.features.notes.service import service
 from outcry.features.notes.service.key_file import KeyFile
 from outcry.privacy import keys as proving_keys
 from outcry.privacy.keys import ProvingKeys, kept_at
@@ -14,7 +15,7 @@ KEPT_KEYS = keys.kept_keys
 
 
 def as_after_a_ceremony(monkeypatch):
-    for module in (keys, proving_keys):
+    for module in (keys, proving_keys, service):
         monkeypatch.setattr(module, "development_keys", lambda: None)
 
 

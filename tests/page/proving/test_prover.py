@@ -169,3 +169,10 @@ def test_keys_that_differ_from_the_terms_are_refused(page):
     terms = replace(keys.verifying, transaction=tiny_key().verifying)
     assert fetch(page, terms, keys.to_bytes()).startswith("E141")
     assert "signed other keys" in fetch(page, keys.verifying, keys.to_bytes(), signed=terms)
+
+
+def test_a_node_of_a_development_network_gives_its_keys(page, cluster):
+    script = """async ([nodes, ...named]) =>
+        (await provingKeys({ nodes }, namedKeys(...named.map(unhex)))).length === keys.length"""
+    named = codec.encode(development_keys()).hex(), development_keys().digest().hex()
+    assert page.evaluate(script, [[cluster.state.nodes[0].api], *named])
