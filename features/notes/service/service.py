@@ -15,6 +15,7 @@ from msgspec.structs import replace
 
 from outcry.answers.node import PoolStatus, Status
 from outcry.exchange.types.genesis import ExchangeGenesis, Token
+from outcry.features.funds.types.actions import BuyShares
 from outcry.features.notes.service.account import CarryingAccount
 from outcry.features.notes.service.faults import NotCarrying
 from outcry.features.notes.service.key_file import KeyFile
@@ -157,7 +158,7 @@ class Pool(Service):
         ]
         fields = *now, pool.entries, pool.leaves, _hexed(pool.root)
         offer = None if self.relayer is None else self.relayer.offer()
-        return PoolView(True, *fields, tokens, self._keys_view(terms.keys), offer)
+        return PoolView(True, *fields, tokens, self._keys_view(terms.keys), offer, notes.leaves_max)
 
     def _keys_view(self, keys: VerifyingKeys) -> PoolKeysView:
         return PoolKeysView(
@@ -172,7 +173,7 @@ class Pool(Service):
         entries = open_pool(self._exchange)[0].entries
         return PoolPage(first, len(entries), entries[first : first + limit])
 
-    async def carry(self, spend: Spend) -> CarriedView:
+    async def carry(self, spend: Spend | BuyShares) -> CarriedView:
         """See `Relayer.carry`."""
         if self.relayer is None:
             raise NotCarrying(self._why_not)
