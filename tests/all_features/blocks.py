@@ -27,13 +27,13 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
 from tests.all_features.generators.credential_actions import showing_reports
+from tests.all_features.generators.moderation_actions import declines
 from tests.all_features.generators.shop_actions import review_keys
 from tests.all_features.generators.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within
 from tests.exchange.staking.staking_world import VAULT
 from tests.exchange.world import DOMAIN
-from tests.features.moderation.generators import declines
 
 QUIET_BLOCKS = 15  # after a flood nobody sends anything, so that its lasting cost shows
 

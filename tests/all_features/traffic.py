@@ -32,6 +32,7 @@ from outcry.primitives.sealing import BadSeal, Sealed
 from tests.all_features.actions import ACTIONS, Row
 from tests.all_features.generators import (  # noqa: F401
     credential_actions,
+    moderation_actions,
     service_actions,
     shop_actions,
     token_actions,
@@ -40,7 +41,6 @@ from tests.all_features.generators.pool_actions import rest_of_group
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM
 from tests.all_features.values import SUBACCOUNTS, Draw
 from tests.exchange.world import DOMAIN, NETWORK, InboxChain
-from tests.features.moderation import generators  # noqa: F401
 
 FLOOD_BYTES_MAX = 8_000  # of one envelope's actions
 FLOOD_SUBACCOUNTS = (2, 3)
