@@ -51,6 +51,7 @@ class ExchangeContext:
         self.network = network
         self.validators = validators
         self.vault = vault
+        self.version = 0
         self.height = 0
         self.time_ms = 0
         self.before_ms = 0

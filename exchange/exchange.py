@@ -137,7 +137,7 @@ class Exchange(Queries):
             for kind in rules.features:
                 if kind.is_in(self.genesis):
                     context.add(kind)
-        self.version = version
+        self.version = self.context.version = version
         self.features = tuple(context.features.values())
         self.pauses = context.the(Pauses)
         self._hooks = Hooks(self.features, self.pauses)

@@ -133,8 +133,6 @@ class Leases(StakedFeature):
         """All up to this number have their keys."""
         self.ends_ms: dict[int, int] = {}
         """When the timed leases end, by their numbers."""
-        self.serves_marketplace = False
-        """Set by protocol version 7, which challenges keepers in another way."""
         self.by_number: dict[int, LeasedFile] = {}
         self._by_cid: SortedList[tuple[bytes, bytes, int]] = SortedList()  # account, number
         self._decliners: dict[int, dict[bytes, int]] = {}

@@ -35,6 +35,7 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.pieces import PIECE_BYTES, count_pieces, is_piece
+from outcry.primitives.protocol_versions import HELD_FILES_VERSION
 
 _PICK: Final = "outcry/storage-challenge/1"
 
@@ -140,7 +141,7 @@ class Challenges:
             self._epoch, self.questions, self.shown = block.epoch, (), None
         if not self.questions or block.time_ms < self._closes_ms:
             return None
-        if leases is not None and leases.serves_marketplace:
+        if leases is not None and leases.context.version >= HELD_FILES_VERSION:
             self._answered = {  # without answers a file has no majority
                 one for one in self._answered if self.questions[one].lease in leases.by_number
             }
@@ -167,7 +168,7 @@ class Challenges:
         if not len(leases) or before is None:
             return
         copies, found = leases.rules.copies, []
-        is_by_size = leases.serves_marketplace
+        is_by_size = leases.context.version >= HELD_FILES_VERSION
         ends = list(accumulate(one.size for one in leases.all())) if is_by_size else []
         for turn in range(-(-len(in_force.members) // copies)):
             picked = digest(_PICK, self._network, beacon, turn.to_bytes(2, "big"))

@@ -47,7 +47,6 @@ class LeaseDeclines(StakedFeature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self._leases, self._inbox = context.the(Leases), context.the(Inbox)
-        self._leases.serves_marketplace = True
         self._by_operator: defaultdict[bytes, dict[int, Decline]] = defaultdict(dict)
         self._bytes: Counter[bytes] = Counter()
 

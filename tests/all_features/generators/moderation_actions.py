@@ -28,7 +28,7 @@ def _set_terms(draw: Draw) -> Action:
 def declines(draw: Draw, places: list[int]) -> tuple[tuple[int, types.DeclineReport], ...]:
     """Now and then a report that declines some leases, and withdraws from others."""
     leases = draw.exchange.leases
-    if not leases or not leases.serves_marketplace or not places or not draw.chance(0.1):
+    if not leases or not leases.context.get(Moderation) or not places or not draw.chance(0.1):
         return ()
     declined, withdrawn = (draw.sample([0, *sorted(leases.by_number)], 2) for _ in range(2))
     return ((draw.one(*places), types.DeclineReport(declined, withdrawn)),)
