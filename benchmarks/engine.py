@@ -19,15 +19,13 @@ The time for one order is measured for each message separately, with its own non
 """
 
 import gc
-import sys
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from pathlib import Path
 from statistics import median
 from time import perf_counter, process_time
 from typing import Any
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.peers import PEERS
 from benchmarks.support.workload import (
     ACCOUNTS,
@@ -269,12 +267,5 @@ def _public(address: bytes) -> bytes:
     return address.ljust(32, b"\x01")
 
 
-def main() -> None:
-    """Measure, print, write: to the file named on the command line, or where all rows go."""
-    rows = measure()
-    show(rows, title="Matching engines", notes=NOTES)
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Matching engines", notes=NOTES)

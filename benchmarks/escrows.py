@@ -5,12 +5,10 @@ are left out.
 """
 
 import gc
-import sys
 from functools import partial
-from pathlib import Path
 from time import process_time
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.turns import compared, in_turns
 from outcry.exchange import BlockInput, Exchange
 from outcry.exchange.money.accounts import Account
@@ -110,12 +108,5 @@ def measure(
     ]
 
 
-def main() -> None:
-    """Measure, print, write: to the file named on the command line, or where all rows go."""
-    rows = measure()
-    show(rows, title="Escrows")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Escrows")

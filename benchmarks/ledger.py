@@ -8,7 +8,6 @@ one by one    a block comes when the one before is done, as while a network trad
 behind        all blocks wait, as after a restart
 """
 
-import sys
 import tempfile
 from collections.abc import Iterable, Sequence
 from itertools import islice
@@ -22,7 +21,7 @@ import trio
 from msgspec.structs import replace
 
 from benchmarks.engine import SEED, action_of
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.logs import quiet_logs
 from benchmarks.support.workload import ACCOUNTS, FUNDS_UNITS, MARKET, generate
 from outcry.consensus import Executed, Finalized
@@ -221,12 +220,5 @@ def measure(sizes: Sequence[int] = ORDERS) -> list[Row]:
         return trio.run(_measure, Path(folder), sizes)
 
 
-def main() -> None:
-    """Measure, print, write."""
-    rows = measure()
-    show(rows, title="A block, from its place in the chain to the index and the streams")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="A block, from its place in the chain to the index and the streams")

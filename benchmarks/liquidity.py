@@ -5,14 +5,12 @@ account of its own. All measurements take turns, and count processor time.
 """
 
 import gc
-import sys
 from collections.abc import Sequence
 from functools import partial
-from pathlib import Path
 from statistics import median
 from time import process_time
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.routes import MARKETS, Markets
 from benchmarks.support.turns import compared, in_turns
 from outcry.exchange import BlockInput, Exchange
@@ -125,12 +123,5 @@ def measure(
     ]
 
 
-def main() -> None:
-    """Measure, print, write: to the file named on the command line, or where all rows go."""
-    rows = measure()
-    show(rows, title="Liquidity pools")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Liquidity pools")

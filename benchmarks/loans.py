@@ -5,17 +5,15 @@ check; and the look through 100,000 positions that a new price brings, beside Nu
 which is not exact. A hundredth of the positions is weak.
 """
 
-import sys
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from pathlib import Path
 from random import Random
 from statistics import median
 
 import numpy as np
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.provers import Zksnake
 from outcry.features.loans.lib import proving
 from outcry.features.loans.lib.discovery import Discovery
@@ -94,12 +92,5 @@ def _ms(work: Callable[[], object]) -> float:
     return (time.process_time() - begun) * _MS
 
 
-def main() -> None:
-    """Measure, print, write."""
-    rows = measure()
-    show(rows, title="Liquidations")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Liquidations")

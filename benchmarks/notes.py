@@ -5,18 +5,16 @@ payment makes two notes, a shielding one; one entry in a hundred is the wallet's
 tries as many of libsodium's sealed boxes. The tree is hashed once, before the wallet first spends.
 """
 
-import sys
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from pathlib import Path
 from random import Random
 from statistics import median
 
 from nacl.exceptions import CryptoError
 from nacl.public import PrivateKey, SealedBox
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from outcry.features.notes.lib import boxes
 from outcry.features.notes.lib.drafts import shield
 from outcry.features.notes.lib.keys import SpendingKey
@@ -97,12 +95,5 @@ def _seconds(work: Callable[..., object], *arguments: object) -> float:
     return time.process_time() - begun
 
 
-def main() -> None:
-    """Measure, print, write."""
-    rows = measure()
-    show(rows, title="Private notes")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Private notes")

@@ -7,14 +7,12 @@ close to their liquidation. Times are processor time for a whole block, state ro
 """
 
 import gc
-import sys
 from collections.abc import Callable
-from pathlib import Path
 from random import Random
 from statistics import median
 from time import process_time
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from outcry.exchange import BlockInput, Exchange, Reported
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
@@ -128,12 +126,5 @@ def measure(accounts: int = ACCOUNTS, repetitions: int = REPETITIONS) -> list[Ro
     ]
 
 
-def main() -> None:
-    """Measure, print, write: to the file named on the command line, or where all rows go."""
-    rows = measure()
-    show(rows, title="Perpetual futures")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Perpetual futures")

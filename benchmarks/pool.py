@@ -10,7 +10,6 @@ their proofs, executes them and records the block. Five real validators are offe
 rules allow, through their routes: so each proof is also checked by its carrier.
 """
 
-import sys
 import tempfile
 import time
 from collections.abc import Iterator
@@ -24,7 +23,7 @@ import msgspec
 import psutil
 import trio
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.logs import quiet_logs
 from outcry.client import Viewer
 from outcry.devnet.cluster import Cluster
@@ -183,12 +182,5 @@ def measure() -> list[Row]:
             return [*rows, *trio.run(five_validators, cluster)]
 
 
-def main() -> None:
-    """Measure, print, write."""
-    rows = measure()
-    show(rows, title="Private payments in nodes")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Private payments in nodes")

@@ -4,7 +4,6 @@ All provers get the rows of a transaction, use all cores, and take turns. ark-gr
 after `pip install groth16py`. With OUTCRY_KERNEL=plain in the environment, Outcry runs in plain C.
 """
 
-import sys
 import time
 from collections import defaultdict
 from collections.abc import Callable
@@ -13,7 +12,7 @@ from pathlib import Path
 from statistics import median
 from tempfile import TemporaryDirectory
 
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.provers import ARKWORKS, Arkworks, Peer, Zksnake
 from outcry.primitives import groth16
 from outcry.primitives.bn254 import kernel
@@ -94,12 +93,5 @@ def _timed(work: Callable[[], object]) -> tuple[float, float]:
     return (time.perf_counter() - began) * _MS, (time.process_time() - used) * _MS
 
 
-def main() -> None:
-    """Measure, print, write."""
-    rows = measure()
-    show(rows, title=f"Proofs of a transaction, with the {kernel.flavour().name} kernel")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title=f"Proofs of a transaction, with the {kernel.flavour().name} kernel")

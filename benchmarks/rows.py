@@ -1,5 +1,6 @@
 """One line of the benchmark table, the table, and `benchmarks/out/latest.json`."""
 
+import sys
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -54,6 +55,12 @@ def write(rows: Sequence[Row], path: Path = OUT_PATH) -> None:
     """Write the rows as a JSON list, replacing what was there."""
     path.parent.mkdir(parents=True, exist_ok=True)
     path.write_bytes(msgspec.json.format(msgspec.json.encode(rows), indent=2) + b"\n")
+
+
+def report(rows: Sequence[Row], *, title: str, notes: Sequence[str] = ()) -> None:
+    """Show the rows, and write them to the file named on the command line, or where all rows go."""
+    show(rows, title=title, notes=notes)
+    write(rows, *map(Path, sys.argv[1:2]))
 
 
 _FILE_COLUMNS = 110  # in a file; a terminal has its own width

@@ -5,7 +5,6 @@ own, in blocks of 500, without the network, threads and waiting between them. To
 a method of `Orders`; rows are in the order of the methods.
 """
 
-import sys
 import tempfile
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -17,7 +16,7 @@ from nacl.bindings import crypto_scalarmult_base
 
 from benchmarks.disk import Chain
 from benchmarks.engine import BLOCK_MESSAGES, SEED, OurExchange
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.workload import generate
 from outcry.consensus import final_order
 from outcry.consensus.committee import Committee, Validator
@@ -169,12 +168,5 @@ def _costs(orders: Orders) -> Iterator[tuple[str, float]]:
             yield stage, 1e6 * (process_time() - begun) / orders.total
 
 
-def main() -> None:
-    """Measure, print, write."""
-    rows = measure()
-    show(rows, title="Processor time of one validator for one order")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(measure(), title="Processor time of one validator for one order")

@@ -5,7 +5,6 @@ usual query of SQLite's FTS5, joined with a table and ranked by BM25. Both count
 """
 
 import gc
-import sys
 from contextlib import closing
 from itertools import accumulate
 from pathlib import Path
@@ -19,7 +18,7 @@ import apsw
 import trio
 
 from benchmarks.escrows import PRICE, Stocked
-from benchmarks.rows import Row, show, write
+from benchmarks.rows import Row, report
 from benchmarks.support.turns import compared
 from outcry.features.leases.types import FileToLease
 from outcry.features.marketplace.lib.bundles import document_cid, document_line
@@ -147,12 +146,5 @@ async def measure(listings: int = LISTINGS, repetitions: int = REPETITIONS) -> l
     return rows
 
 
-def main() -> None:
-    """Measure, print, write."""
-    rows = trio.run(measure)
-    show(rows, title="The marketplace's catalog")
-    write(rows, *map(Path, sys.argv[1:2]))
-
-
 if __name__ == "__main__":
-    main()
+    report(trio.run(measure), title="The marketplace's catalog")
