@@ -9,7 +9,6 @@ from outcry.primitives.text.wording import near_names, quoted
 
 SUGGESTED_ITEMS_MAX = 5  # further commands that may be meant are left out
 HELP_WORDS = ("help", "-h", "--help")
-_LAST_GROUP = "shop"  # its words, such as "buy" and "sell", more often mean trading
 _SLOW_GROUP = "devnet"  # takes seconds to import, so it is searched only from inside
 OTHER_NAMES = {
     "order place": ("buy", "sell", "long", "short", "trade", "swap", "limit", "new", "create"),
@@ -71,15 +70,19 @@ class Group(TyperGroup):
 
 
 def meant(context: Any, word: str) -> list[str]:
-    """The commands that a word may stand for: those of this group, if there are any."""
+    """The commands that a word may stand for: those of this group, if there are any.
+
+    Shorter ones come first, and otherwise they have the order of the help.
+    """
     here = "".join(f"{name} " for name in context.command_path.split()[1:])
     paths = [*_paths(context.command, context, here), *_paths(context.find_root().command, context)]
-    named = [(path.split()[-1], path) for path in sorted(paths, key=lambda path: path.count(" "))]
+    paths.sort(key=lambda path: path.count(" "))
+    named = [(path.split()[-1], path) for path in paths]
     named += [(name, path) for path, names in OTHER_NAMES.items() for name in names]
     inside = [(name, path) for name, path in named if path.startswith(here)]
     exact = [[path for name, path in some if name == word.lower()] for some in (inside, named)]
     found = exact[0] or exact[1] or _near(word, inside) or _near(word, named)
-    return sorted(dict.fromkeys(found), key=lambda path: path.split()[0] == _LAST_GROUP)
+    return [path for path in dict.fromkeys([*paths, *found]) if path in found]
 
 
 def _near(word: str, named: list[tuple[str, str]]) -> list[str]:
