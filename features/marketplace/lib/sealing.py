@@ -11,17 +11,16 @@ from collections.abc import Iterable, Iterator
 from itertools import chain
 from typing import Final
 
-from nacl.exceptions import CryptoError
-from nacl.public import PrivateKey, PublicKey, SealedBox
+from nacl.public import PrivateKey
 
 from outcry.features.marketplace.lib.bundles import Document, read_document
 from outcry.features.marketplace.lib.faults import BundleUnreadable
 from outcry.primitives.encrypted_files import open_file, seal_file
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.hashing import digest
+from outcry.primitives.key_boxes import BOX_BYTES, open_box, seal_box
 from outcry.primitives.secp256k1 import EvmKey
 
-BOX_BYTES: Final = 80
 _UNLOCK: Final = "Unlock my Outcry shop key, which reads addresses and deliveries.\nNetwork: 0x"
 
 
@@ -44,18 +43,9 @@ def public_key(secret: bytes) -> bytes:
 
 def seal_key(key: bytes, public: bytes) -> bytes:
     """A sealed box with a key of 32 bytes. Errors: `BundleUnreadable` if `public` is no key."""
-    try:
-        return bytes(SealedBox(PublicKey(public)).encrypt(key))
-    except CryptoError:
-        raise BundleUnreadable("the other side has named no key that can be sealed to") from None
-
-
-def open_key(box: bytes, secret: bytes) -> bytes | None:
-    """The key in a box; None if it is sealed to another secret."""
-    try:
-        return SealedBox(PrivateKey(secret)).decrypt(box) if len(box) == BOX_BYTES else None
-    except CryptoError:
-        return None
+    if box := seal_box(key, public):
+        return box
+    raise BundleUnreadable("the other side has named no key that can be sealed to")
 
 
 def seal_bundle(parts: Iterable[bytes], public: bytes) -> Iterator[bytes]:
@@ -71,7 +61,7 @@ def open_bundle(sealed: Iterable[bytes], secret: bytes) -> Iterator[bytes]:
     """
     parts = iter(sealed)
     first = next(parts, b"")
-    key = open_key(first[:BOX_BYTES], secret)
+    key = open_box(first[:BOX_BYTES], PrivateKey(secret))
     if key is None:
         raise BundleUnreadable("the file is not sealed to this wallet")
     try:

@@ -7,13 +7,7 @@ from outcry.features.marketplace.rules.state import Review, ShopPurchase
 from outcry.features.marketplace.types.actions import AnswerReview, OpenReview, SealReview
 from outcry.features.marketplace.types.errors import ReviewRefused
 from outcry.features.marketplace.types.events import ReviewChanged
-from outcry.features.marketplace.types.terms import (
-    NOTE_BYTES_MAX,
-    SIDES,
-    STARS_MAX,
-    Role,
-    review_commitment,
-)
+from outcry.features.marketplace.types.terms import NOTE_BYTES_MAX, SIDES, Role
 
 
 class Reviews:
@@ -62,22 +56,13 @@ class Reviews:
         if purchase is None:
             return False
         for review in purchase.due_reviews():
-            if stars := self._stars(purchase, review, key):
+            if stars := purchase.stars_of(review, self._context.network, key):
                 with self._purchases.changing(purchase, source):
                     review.stars, review.key = stars, key
                 self._purchases.members.count_review(purchase, review.role, stars)
                 self._announce(purchase, review.role, "published", source)
                 return True
         return False
-
-    def _stars(self, purchase: ShopPurchase, review: Review, key: bytes) -> int:
-        """The stars that a review has committed to; 0 for a wrong key."""
-        author = purchase.buyer if review.role == "buyer" else purchase.seller
-        for stars in range(1, STARS_MAX + 1):
-            found = review_commitment(self._context.network, purchase.number, author, stars, key)
-            if found == review.sealed.commitment:
-                return stars
-        return 0
 
     def answer(self, request: ActionContext, action: AnswerReview) -> None:
         """Take a seller's answer. Errors: `ListingRefused` for a long text, those of `_check`."""

@@ -9,11 +9,13 @@ from outcry.features.marketplace.types.actions import ListingTerms, SealReview
 from outcry.features.marketplace.types.terms import (
     ARBITER_FEE_PPM_MAX,
     OPEN,
+    STARS_MAX,
     UNSHIPPED,
     ListingKind,
     ListingState,
     PurchaseState,
     Role,
+    review_commitment,
 )
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.liquidity.arithmetic import PPM
@@ -174,6 +176,18 @@ class ShopPurchase(MutableRecord):
     def review_by(self, role: Role) -> Review | None:
         """The review that a side has written."""
         return next((review for review in self.reviews if review.role == role), None)
+
+    def author_of(self, review: Review) -> bytes:
+        """The address of a review's author."""
+        return self.buyer if review.role == "buyer" else self.seller
+
+    def stars_of(self, review: Review, network: bytes, key: bytes) -> int:
+        """The stars that a review has committed to; 0 for a wrong key."""
+        for stars in range(1, STARS_MAX + 1):
+            found = review_commitment(network, self.number, self.author_of(review), stars, key)
+            if found == review.sealed.commitment:
+                return stars
+        return 0
 
     def due_reviews(self) -> list[Review]:
         """The sealed reviews that the other side can no longer react to."""

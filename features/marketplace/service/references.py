@@ -61,7 +61,7 @@ def of_review(purchase: ShopPurchase, review: Review) -> tuple[Reference | None,
     """The bundles of a review's text and of its answer."""
     text, kind = review.sealed.text, ReviewDocument if review.key else None
     return (
-        Reference(text, author_of(purchase, review), kind, key=review.key) if text else None,
+        Reference(text, purchase.author_of(review), kind, key=review.key) if text else None,
         Reference(review.answer, purchase.seller, ReviewDocument) if review.answer else None,
     )
 
@@ -82,11 +82,6 @@ def of_profile(market: Marketplace, address: bytes) -> list[Reference]:
     """The bundle of an owner's profile, if it has one."""
     profile = market.members.profile(address)
     return [Reference(profile, address, ProfileDocument)] if profile else []
-
-
-def author_of(purchase: ShopPurchase, review: Review) -> bytes:
-    """The address of a review's author."""
-    return purchase.buyer if review.role == "buyer" else purchase.seller
 
 
 class References:

@@ -1,19 +1,18 @@
 """A validator's part in reviews: it publishes the keys that authors have sealed to it."""
 
 from collections.abc import Iterator
-from itertools import islice, product
+from itertools import islice
 from typing import Final
 
 import trio
+from nacl.public import PrivateKey
 
-from outcry.features.marketplace.lib.sealing import open_key
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.state import Review, ShopPurchase
-from outcry.features.marketplace.service.references import author_of
 from outcry.features.marketplace.types.reports import ReviewKeyReport
-from outcry.features.marketplace.types.terms import STARS_MAX, review_commitment
 from outcry.node.node import Node
 from outcry.node.validators.reports import SENT_ITEMS_MAX
+from outcry.primitives.key_boxes import open_box
 
 LOOK_S: Final = 1  # between two looks, while keys are on their way
 PENDING_ITEMS_MAX: Final = SENT_ITEMS_MAX // 4  # purchases at one look; others report too
@@ -49,11 +48,10 @@ class ReviewOpener:
 
     def _open(self, purchase: ShopPurchase) -> Iterator[tuple[Review, bytes]]:
         """The keys that fit their commitments. Nothing else that a box holds may become public."""
+        reader = PrivateKey(self._node.keys.sealing)
         for review in purchase.due_reviews():
-            fields = self._node.network, purchase.number, author_of(purchase, review)
-            keys = {open_key(box, self._node.keys.sealing) for box in review.sealed.boxes}
-            for key, stars in product(filter(None, keys), range(1, STARS_MAX + 1)):
-                if review_commitment(*fields, stars, key) == review.sealed.commitment:
+            for key in {open_box(box, reader) for box in review.sealed.boxes}:
+                if key and purchase.stars_of(review, self._node.network, key):
                     yield review, key
 
     def _report(self) -> None:

@@ -132,7 +132,7 @@ class ShopViews:
         )
 
     def review(self, purchase: ShopPurchase, review: Review) -> responses.ReviewView:
-        author = references.author_of(purchase, review)
+        author = purchase.author_of(review)
         text, answer = map(self._remark, references.of_review(purchase, review))
         return responses.ReviewView(
             purchase=purchase.number,
