@@ -47,14 +47,14 @@ from outcry.chat.message import AdmittedMessage as AdmittedMessage
 from outcry.chat.message import Message as Message
 from outcry.chat.message import admit_message as admit_message
 from outcry.chat.message import sign_message as sign_message
+from outcry.chat.results import Absorbed as Absorbed
+from outcry.chat.results import Accepted as Accepted
+from outcry.chat.results import ChatStatistics as ChatStatistics
 from outcry.chat.room import PAGE_MESSAGES_MAX as PAGE_MESSAGES_MAX
 from outcry.chat.room import Room as Room
 from outcry.chat.room import RoomStatistics as RoomStatistics
 from outcry.chat.rooms import CLOCK_SKEW_MS_MAX as CLOCK_SKEW_MS_MAX
-from outcry.chat.rooms import Absorbed as Absorbed
-from outcry.chat.rooms import Accepted as Accepted
 from outcry.chat.rooms import ChatService as ChatService
-from outcry.chat.rooms import ChatStatistics as ChatStatistics
 from outcry.chat.sealed import LANES as LANES
 from outcry.chat.sealed import SEALED_BYTES_MAX as SEALED_BYTES_MAX
 from outcry.chat.sealed import AdmittedSealed as AdmittedSealed

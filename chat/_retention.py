@@ -8,6 +8,8 @@ nodes learn of messages, or whether they hear again of one that has left.
 """
 
 from bisect import bisect_left, insort
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final, NamedTuple
 
 from outcry.chat.sealed import LANES
@@ -65,13 +67,17 @@ class Retention:
         # From the innermost outwards: one removal heals all.
         for kept, items_max in zip(groups, self.bounds, strict=True):
             if kept is not None and len(kept) >= items_max:
-                leaving = min(kept[0], key)
+                leaving = self._displaced(author, key) if kept is self.keys else min(kept[0], key)
                 break
         if leaving != key:
             insort(self.keys, key)
             insort(self._authors.setdefault(author, []), key)
             insort(self._minutes.setdefault((author, key[0] // MINUTE_MS), []), key)
         return leaving
+
+    def _displaced(self, _author: bytes, key: Key, /) -> Key:
+        """The key that leaves a full room for a new one."""
+        return min(self.keys[0], key)
 
     def remove(self, author: bytes, key: Key) -> None:
         """Forget a key that is kept."""
@@ -92,6 +98,38 @@ class Retention:
     def in_minute(self, author: bytes, time_ms: int) -> int:
         """How many messages of the author lie in the minute of `time_ms`."""
         return len(self._minutes.get((author, time_ms // MINUTE_MS), ()))
+
+
+class FairRetention(Retention):
+    """A retention in which a full room loses the oldest message of the author who has most.
+
+    A message's place among its author's only gets worse, so here too the order does not matter.
+    """
+
+    def __init__(self, bounds: Bounds) -> None:
+        super().__init__(bounds)
+        self._ranks: list[tuple[int, Key]] = []  # each author's negative count and oldest key
+
+    def offer(self, author: bytes, key: Key) -> Key | None:
+        with self._ranking(author):
+            return super().offer(author, key)
+
+    def remove(self, author: bytes, key: Key) -> None:
+        with self._ranking(author):
+            super().remove(author, key)
+
+    def _displaced(self, author: bytes, key: Key, /) -> Key:
+        own = self._authors.get(author, [])
+        return min([(-len(own) - 1, min([key, *own[:1]])), *self._ranks[:1]])[1]
+
+    @contextmanager
+    def _ranking(self, author: bytes) -> Iterator[None]:
+        """Take an author out of the ranks while its keys change."""
+        if own := self._authors.get(author):
+            del self._ranks[bisect_left(self._ranks, (-len(own), own[0]))]
+        yield
+        if own := self._authors.get(author):
+            insort(self._ranks, (-len(own), own[0]))
 
 
 def _remove(keys: list[Key], key: Key) -> None:

@@ -3,7 +3,10 @@
 from dataclasses import dataclass
 from typing import Protocol
 
+from outcry.chat import faults
+from outcry.chat.admission import Spoken
 from outcry.chat.discussions import DiscussionState
+from outcry.chat.entry import Entry, Kind
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,6 +38,9 @@ class Authority(Protocol):
     def discussion_state(self, room: str) -> DiscussionState:
         """The state of the discussion with this name; "unknown" for any other room."""
 
+    def hides(self, message: Spoken) -> bool:
+        """Whether this node keeps a message of a discussion from its readers. Nodes may differ."""
+
     def may_speak(self, account: bytes, key: bytes, time_ms: int) -> bool:
         """Whether the account's owner had given the key the scope to chat at that time."""
 
@@ -50,3 +56,25 @@ class Authority(Protocol):
     def allowance(self, account: bytes) -> tuple[bytes, int]:
         """The owner of an account, and how many messages a minute all accounts of this owner may
         send in the long run; 0 if there is no such account."""
+
+
+def check_authority(authority: Authority, room: str, entry: Entry) -> None:
+    """Check that an entry's author may write it in this room.
+
+    Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`, `RoomRestricted`.
+    """
+    if entry.is_private:
+        return
+    if not authority.may_speak(entry.author, entry.key, entry.time_ms):
+        raise faults.KeyNotAuthorized(
+            "the account's owner has not allowed this key to chat; run: outcry wallet authorize"
+        )
+    decides = entry.kind is Kind.DECISION
+    if decides and not authority.may_decide(room, entry.author, entry.time_ms):
+        raise faults.NotModerator(room)
+    if entry.time_ms < authority.rules(room).opened_ms:
+        raise faults.TooOld("the message is older than the room")
+    place = room, entry.author, entry.time_ms
+    missing = authority.missing_claim(*place)
+    if missing and entry.kind is not Kind.RETRACT and not authority.may_decide(*place):
+        raise faults.RoomRestricted(f"{room} requires {missing}")

@@ -1,8 +1,8 @@
 """Discussions: small public rooms without moderators, of which there may be very many.
 
 A node keeps and synchronises all of them as one lane, so an empty one costs nothing. They share
-the lane's bounds and have none of their own: flooding one discussion pushes out the oldest
-messages of the lane, not those of that discussion. Messages are ordered by their time alone.
+the lane's bounds and have none of their own: a flood pushes out the messages of the accounts that
+have most, not those of one discussion. Messages are ordered by their time alone.
 """
 
 from bisect import bisect_left, insort
@@ -14,7 +14,7 @@ from typing import Final, Literal
 
 import msgspec
 
-from outcry.chat._retention import Bounds, Key
+from outcry.chat._retention import Bounds, FairRetention, Key
 from outcry.chat.admission import Admitted
 from outcry.chat.entry import Entry
 from outcry.chat.faults import PageInvalid, UnknownCursor
@@ -22,6 +22,7 @@ from outcry.chat.room import PAGE_MESSAGES_MAX, Change, Room
 
 DISCUSSIONS_LANE: Final = "~discussions"
 DISCUSSION_BOUNDS: Final = Bounds(30, 500, 50_000)
+HIDDEN_ITEMS_MAX: Final = 500  # more hidden messages in a page make it shorter
 SWEEP_ROOMS_MAX: Final = 256  # are checked for their end at once; the others have the next turns
 
 DiscussionState = Literal["unknown", "open", "ended"]
@@ -44,11 +45,15 @@ class DiscussionLane(Room):
     """The messages of all discussions, with an index by room."""
 
     def __init__(self) -> None:
-        super().__init__(DISCUSSIONS_LANE, DISCUSSION_BOUNDS)
+        super().__init__(DISCUSSIONS_LANE)
+        self._messages = FairRetention(DISCUSSION_BOUNDS)
         self._by_room: OrderedDict[str, list[Key]] = OrderedDict()
 
     def page_in(self, room: str, limit: int, before: bytes | None) -> list[bytes]:
-        """Like `page`, for one discussion. Errors: `PageInvalid`, `UnknownCursor`."""
+        """Like `page`, for one discussion, with earlier messages to replace hidden ones.
+
+        Errors: `PageInvalid`, `UnknownCursor`.
+        """
         if not 1 <= limit <= PAGE_MESSAGES_MAX:
             raise PageInvalid(limit, PAGE_MESSAGES_MAX)
         if before is not None and before not in self:
@@ -57,7 +62,7 @@ class DiscussionLane(Room):
             )
         keys = self._by_room.get(room, [])
         end = len(keys) if before is None else bisect_left(keys, self._place(before)[1])
-        return [cid for _, cid in keys[max(0, end - limit) : end]]
+        return [cid for _, cid in keys[max(0, end - limit - HIDDEN_ITEMS_MAX) : end]]
 
     def sweep(self, state_of: Callable[[str], DiscussionState]) -> Change:
         """Drop the messages of ended discussions, among the rooms whose turn it is."""

@@ -15,7 +15,6 @@ offered again.
 from collections import Counter, OrderedDict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
 from threading import RLock
 from typing import Final
 
@@ -24,12 +23,13 @@ from outcry.chat._rates import PostRates
 from outcry.chat._retention import MINUTE_MS
 from outcry.chat._store import Changes, KeptMessage, MessageStore
 from outcry.chat.admission import Admitted, admit, cid_of_wire, is_sealed, wire_of
-from outcry.chat.authority import Authority
+from outcry.chat.authority import Authority, check_authority
 from outcry.chat.bodies import Passing
 from outcry.chat.discussions import DISCUSSIONS_LANE, DiscussionLane, in_lane
 from outcry.chat.entry import Entry, Kind
 from outcry.chat.message import block_of, decode_message
-from outcry.chat.room import Change, Room, RoomStatistics
+from outcry.chat.results import Absorbed, Accepted, ChatStatistics
+from outcry.chat.room import Change, Room
 from outcry.chat.sealed import lane_of
 from outcry.chat.synchronisation import (
     Cursor,
@@ -51,52 +51,6 @@ from outcry.storage import Index
 CLOCK_SKEW_MS_MAX: Final = 60_000  # a post further from this node's clock: ClockSkew
 ROOMS_ITEMS_MAX: Final = 512  # more rooms: ValueError when one is opened
 PASSED_ITEMS_MAX: Final = 4_096  # messages that are not kept, remembered; older ones count as new
-
-
-@dataclass(frozen=True, slots=True)
-class Accepted:
-    """The result of `accept` for one chat message.
-
-    `is_new` is False for one that was here already: do not pass it on again. `shown` are the
-    messages that the history gained, in causal order: none while this one waits for what it
-    follows, several when others waited for it.
-    """
-
-    cid: bytes
-    is_new: bool
-    shown: tuple[KeptMessage, ...]
-
-
-@dataclass(frozen=True, slots=True)
-class Absorbed:
-    """The result of taking in one page of a room's synchronisation.
-
-    `kept` are the CIDs that were new, `shown` what the history gained, `refused` counts by the
-    code of the fault. `next_request` goes to the same peer, at most SYNC_PAGES_MAX times.
-    """
-
-    kept: tuple[bytes, ...]
-    shown: tuple[KeptMessage, ...]
-    refused: Mapping[str, int]
-    next_request: bytes | None
-
-
-@dataclass(frozen=True, slots=True)
-class ChatStatistics:
-    """The rooms of the chat.
-
-    rooms       messages by room
-    accepted    messages that were accepted from clients and peers, since start
-    absorbed    messages that came when rooms were compared with other nodes, since start
-    refused     messages refused since start, by code: docs/errors.md lists them
-    accounts    accounts that have written lately
-    """
-
-    rooms: Mapping[str, RoomStatistics]
-    accepted: int
-    absorbed: int
-    refused: Mapping[str, int]
-    accounts: int
 
 
 class ChatService:
@@ -212,7 +166,7 @@ class ChatService:
             return False, Change()
         if abs(entry.time_ms - now_ms) > CLOCK_SKEW_MS_MAX:
             raise faults.ClockSkew(entry.time_ms, now_ms, CLOCK_SKEW_MS_MAX)
-        self._check_authority(room, entry)
+        check_authority(self._authority, room.name, entry)
         if room.is_gone(entry, now_ms):
             raise faults.MessageGone("the author took this message back, or its time is over")
         self._check_rate(room, entry, now_ms)
@@ -259,7 +213,11 @@ class ChatService:
                 cids = lane.page_in(room, limit, before)
             else:
                 cids = self._room(room).page(limit, before)
-        return list(self._store.read(cids))
+        found: list[KeptMessage] = []
+        while cids and (count := limit - len(found)):
+            cids, kept = cids[:-count], self._store.read(cids[-count:])
+            found[:0] = (one for one in kept if not self._authority.hides(one.message))
+        return found
 
     def decisions(self, room: str) -> list[KeptMessage]:
         """All that moderators decided, by time: what a reader has to know of a room to hide what
@@ -389,7 +347,7 @@ class ChatService:
             raise faults.MalformedSync("a message does not belong to the room")
         if entry.time_ms > now_ms + CLOCK_SKEW_MS_MAX:
             raise faults.ClockSkew(entry.time_ms, now_ms, CLOCK_SKEW_MS_MAX)
-        self._check_authority(room, entry)
+        check_authority(self._authority, room.name, entry)
         changes.admitted[cid] = admitted
         changes.add(room, room.add(entry, now_ms))
         room.offer(cid)
@@ -458,27 +416,6 @@ class ChatService:
             )
 
     # ---- helpers -------------------------------------------------------------------------------
-
-    def _check_authority(self, room: Room, entry: Entry) -> None:
-        """Check that an entry's author may write it in this room.
-
-        Errors: `KeyNotAuthorized`, `NotModerator`, `TooOld`, `RoomRestricted`.
-        """
-        if entry.is_private:
-            return
-        if not self._authority.may_speak(entry.author, entry.key, entry.time_ms):
-            raise faults.KeyNotAuthorized(
-                "the account's owner has not allowed this key to chat; run: outcry wallet authorize"
-            )
-        decides = entry.kind is Kind.DECISION
-        if decides and not self._authority.may_decide(room.name, entry.author, entry.time_ms):
-            raise faults.NotModerator(room.name)
-        if entry.time_ms < self._authority.rules(room.name).opened_ms:
-            raise faults.TooOld("the message is older than the room")
-        place = room.name, entry.author, entry.time_ms
-        missing = self._authority.missing_claim(*place)
-        if missing and entry.kind is not Kind.RETRACT and not self._authority.may_decide(*place):
-            raise faults.RoomRestricted(f"{room.name} requires {missing}")
 
     def _placed(self, admitted: Admitted) -> Admitted:
         """A message with the room that keeps it. Errors: `UnknownRoom`."""

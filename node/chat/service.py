@@ -309,7 +309,8 @@ class ChatNode:
     def _publish(self, shown: Sequence[chat.KeptMessage]) -> None:
         if shown:
             self._quiet_rounds = 0
-            self._feed.publish(ChatUpdate(tuple(shown)))
+            visible = (kept for kept in shown if not self.speakers.hides(kept.message))
+            self._feed.publish(ChatUpdate(tuple(visible)))
 
     async def _tick(self) -> None:
         while True:

@@ -5,7 +5,8 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import Final
 
-from outcry.chat import LANES, RoomRules
+from outcry.chat import LANES, Message, RoomRules
+from outcry.chat.admission import Spoken
 from outcry.chat.discussions import DISCUSSIONS_LANE, DiscussionState
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
@@ -45,6 +46,8 @@ class Speakers:
         self._newest: OrderedDict[tuple[bytes, bytes], KeyRow] = OrderedDict()
         self.restriction: Callable[[str, bytes, int], str] | None = None
         """Answers `missing_claim`; set by the feature that restricts rooms."""
+        self.screen: Callable[[Message], bool] = lambda _message: False
+        """Answers `hides`; set by the feature that has discussions."""
         self._discussions: Callable[[str], DiscussionState] | None = None
 
     @property
@@ -75,6 +78,10 @@ class Speakers:
     def discussion_state(self, room: str) -> DiscussionState:
         """See `Authority.discussion_state`."""
         return "unknown" if self._discussions is None else self._discussions(room)
+
+    def hides(self, message: Spoken) -> bool:
+        """See `Authority.hides`."""
+        return isinstance(message, Message) and self.screen(message)
 
     def rules(self, room: str) -> RoomRules:
         """See `Authority.rules`."""

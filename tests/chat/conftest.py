@@ -51,6 +51,7 @@ class Chain:
     def __init__(self) -> None:
         self.may_speak: Callable[[bytes, bytes, int], bool] = lambda *_: True
         self.missing_claim: Callable[[str, bytes, int], str] = lambda *_: ""
+        self.hides = lambda _message: False
         self.moderators: set[bytes] = set()
         self.rooms: dict[str, RoomRules] = {}
         self.discussions: dict[str, str] = {}

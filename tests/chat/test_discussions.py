@@ -1,11 +1,13 @@
 """Discussions: many small rooms in one lane."""
 
+from random import Random
+
 import pytest
 
 from outcry.chat import discussions, faults
 from outcry.chat._retention import Bounds
 from outcry.chat.bodies import Hide, Retract
-from outcry.chat.discussions import DISCUSSIONS_LANE
+from outcry.chat.discussions import DISCUSSIONS_LANE, DiscussionEntry, DiscussionLane
 from tests.chat.conftest import NOW_MS
 
 
@@ -66,16 +68,6 @@ def test_only_its_author_removes_a_message(host, authors):
     assert cid not in [kept.cid for kept in node.chat.history("mug", 10)]
 
 
-def test_a_flood_pushes_out_its_authors_messages_then_the_oldest_of_all(host, authors, monkeypatch):
-    monkeypatch.setattr(discussions, "DISCUSSION_BOUNDS", Bounds(30, 2, 4))
-    node, (critic, seller, friend) = host(), authors(3)
-    node.post(critic.wire("old", NOW_MS - 2, room="lamp"))
-    node.post(critic.wire("it leaks", NOW_MS - 1, room="mug"))
-    for number, author in enumerate([seller, seller, seller, seller, friend]):
-        node.post(author.wire(str(number), NOW_MS + number, room="mug"))
-    assert (node.texts("mug"), node.texts("lamp")) == (["it leaks", "2", "3", "4"], [])
-
-
 def test_an_ended_discussion_is_deleted_for_good_but_no_unknown_one(host, author, monkeypatch):
     monkeypatch.setattr(discussions, "SWEEP_ROOMS_MAX", 1)
     node, behind = host(), host()
@@ -87,3 +79,24 @@ def test_an_ended_discussion_is_deleted_for_good_but_no_unknown_one(host, author
         node.chat.tick(NOW_MS)
     node.pull(behind)
     assert [row.cid for row in node.index.chat(DISCUSSIONS_LANE)] == [kept]
+
+
+def test_a_flood_by_several_accounts_spares_those_who_wrote_less(host, authors, monkeypatch):
+    monkeypatch.setattr(discussions, "DISCUSSION_BOUNDS", Bounds(30, 3, 6))
+    node, (critic, *flooders) = host(), authors(4)
+    node.post(critic.wire("it leaks", NOW_MS - 1, room="mug"))
+    for number, author in enumerate(flooders * 3):
+        node.post(author.wire(str(number), NOW_MS + number, room="mug"))
+    assert node.texts("mug") == ["it leaks", "4", "5", "6", "7", "8"]
+
+
+def test_the_lane_keeps_the_same_messages_in_any_order_of_arrival(monkeypatch):
+    monkeypatch.setattr(discussions, "DISCUSSION_BOUNDS", Bounds(2, 4, 9))
+    for rng in map(Random, range(20)):
+        written = [(bytes([rng.randrange(5)]), b"", rng.randrange(200_000)) for _ in range(30)]
+        entries = [DiscussionEntry(bytes([at]), *one, 0, []) for at, one in enumerate(written)]
+        lanes = DiscussionLane(), DiscussionLane()
+        for lane, times in zip(lanes, (1, 2), strict=True):
+            for entry in rng.sample(entries * times, len(entries) * times):
+                lane.add(entry, 0)
+        assert lanes[0].shown_keys() == lanes[1].shown_keys()

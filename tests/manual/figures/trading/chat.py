@@ -32,7 +32,7 @@ def _row(body: type) -> str:
 
 
 FIGURES = [
-    f"the newest {DISCUSSION_BOUNDS.in_room:,} messages, and at most "
+    f"keep {DISCUSSION_BOUNDS.in_room:,} messages, and at most "
     f"{DISCUSSION_BOUNDS.per_author} of one account",
     *(f"`{name}" for name in COMMANDS),
     *(_row(body) for body in bodies.Body.__args__),
