@@ -1,9 +1,11 @@
 """Applies the deny list to the marketplace's bundles, and to the files that accounts have stored.
 
 A bundle is denied with its author, its words or one of its files. Anybody can name any CID in a
-listing, so that holds only if the bundle really has such a document, and nobody else may show it.
+listing, so that holds only if the bundle really has such a document. An author takes no bundle
+along that another may show.
 """
 
+from collections.abc import Iterable
 from contextlib import suppress
 from typing import Final
 
@@ -13,7 +15,13 @@ import trio
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.service.catalog import Catalog, slices
 from outcry.features.marketplace.service.faults import CatalogBehind
+from outcry.features.marketplace.service.references import Reference
 from outcry.features.marketplace.service.service import CatalogService
+from outcry.features.marketplace.types.documents import (
+    ProfileDocument,
+    ReviewDocument,
+    ShopDocument,
+)
 from outcry.node.files.deny_list import DenyList
 from outcry.node.files.uploads import FILE_PINS
 from outcry.node.node import Node
@@ -28,7 +36,6 @@ from outcry.storage.faults import PinUnknown
 VERDICTS_NAME: Final = "denied.cids"  # in the data directory: a restart must not serve them again
 LOOK_S: Final = 0.5  # between two looks at the deny list and the catalog
 LOOK_BUNDLES_MAX: Final = 2_000  # more wait for the next look
-USES_MAX: Final = 16  # of one bundle; later ones do not count
 
 log = structlog.get_logger(__name__)
 
@@ -80,13 +87,25 @@ class ListingScreen(Service):
             return set()
         rules_alone = DenyList()
         rules_alone.rules = self._deny_list.rules
-        uses = [one for cid in cids for one in catalog.references.to(cid)[:USES_MAX]]
+        uses = [one for cid in cids for one in self._uses(catalog, cid)]
         judged = await catalog.documents(uses, rules_alone)
         shown = {one.file.cid for one in uses if judged[one].document}
         refused = await catalog.documents(
             [one for one in uses if judged[one].is_denied], DenyList()
         )
-        return {one.file.cid for one, found in refused.items() if found.document} - shown
+        return {
+            one.file.cid
+            for one, found in refused.items()
+            if _has_content(found.document)
+            and not (one.file.cid in shown and self._deny_list.denies_seller(one.author))
+        }
+
+    def _uses(self, catalog: Catalog, cid: bytes) -> Iterable[Reference]:
+        """One use of a bundle for each way to read it, by an allowed author if there is one."""
+        reviews = [one for one in catalog.references.to(cid) if one.kind is ReviewDocument]
+        uses = catalog.public(cid) + reviews
+        uses.sort(key=lambda one: not self._deny_list.denies_seller(one.author))
+        return {(one.kind, one.file.size, one.key): one for one in uses}.values()
 
     def _save(self) -> None:
         try:
@@ -104,3 +123,8 @@ class ListingScreen(Service):
                     self._node.pruning.request()
                     log.info("denied_file_deleted", name=pin.name)
             await trio.lowlevel.checkpoint()
+
+
+def _has_content(document: ShopDocument | None) -> bool:
+    """Whether a file is a bundle at all: any object of JSON reads as an empty profile."""
+    return document is not None and document != ProfileDocument(version=document.version)

@@ -13,6 +13,7 @@ from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
 from outcry.features.leases.types import FileToLease
 from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
+from outcry.features.marketplace.types.actions import SetProfile
 from outcry.features.moderation.service import routes, screening
 from outcry.node.faults import Denied
 from outcry.node.files import deny_list
@@ -32,7 +33,7 @@ def shop(tmp_path_factory):
         patch.setattr(deny_list, "RELOAD_S", 0.02)
         patch.setattr(screening, "LOOK_S", 0.02)
         node = stack.enter_context(local_node(folder))
-        wallets = [node.wallet(XOM=1_000), node.wallet(XOM=1_000), *operators(folder)]
+        wallets = [node.wallet(XOM=10_000), node.wallet(XOM=10_000), *operators(folder)]
         traders = [stack.enter_context(Trader.connect(node.url, one)) for one in wallets]
         for trader in traders:
             trader.confirm(trader.authorize(Scope.TRANSFER | Scope.CHAT))
@@ -83,6 +84,32 @@ def test_a_denied_word_denies_the_bundle_until_it_is_allowed(shop, run):
 
 
 @pytest.mark.long
+def test_naming_a_listing_as_a_profile_does_not_save_it(shop, run):
+    seller = shop.traders[0]
+    horn = seller.marketplace.upload(seller.marketplace.plan(draft("Rhino horn")))
+    seller.confirm(seller.batch([horn, SetProfile(horn.terms.bundle)]))
+    run("shop", "deny", "--word", "rhino")
+    wait_denied(shop, to_text(horn.terms.bundle.cid))
+
+
+@pytest.mark.long
+def test_a_discussion_hides_denied_words_and_goes_with_its_listing(shop, run):
+    seller = shop.traders[0]
+    number, bundle = publish(shop, seller, "Bowl")
+    room = f"listing-{number}"
+    seller.say(room, "ask me")
+    seller.say(room, "I have tortoiseshell, too")
+    run("shop", "deny", "--word", "tortoiseshell")
+    wait_until(lambda: [one.text for one in seller.history(room, limit=1)] == ["ask me"])
+    with seller.listen(room) as messages:
+        seller.say(room, "more tortoiseshell")
+        seller.say(room, "or wood")
+        assert next(one.text for one in messages if one.text != "ask me") == "or wood"
+    run("shop", "deny", "--cid", bundle)
+    wait_until(lambda: not seller.history(room))
+
+
+@pytest.mark.long
 def test_a_denied_file_is_deleted_refused_and_denies_the_bundle_that_has_it(shop, run, tmp_path):
     seller, path = shop.traders[0], tmp_path / "manual.txt"
     path.write_text("copied")
@@ -99,10 +126,11 @@ def test_a_denied_file_is_deleted_refused_and_denies_the_bundle_that_has_it(shop
 @pytest.mark.long
 def test_a_denied_seller_takes_no_file_of_others_along(shop, run, tmp_path):
     (honest, denied, _), path = shop.traders, tmp_path / "notes"
-    path.write_text("notes")
+    path.write_text("{  }\n")
     notes = FileToLease(from_text(honest.put_file(path).cid), 5, bytes(32))
     lamp = honest.marketplace.upload(honest.marketplace.plan(draft("Lamp")))
     denied.confirm(denied.batch([lamp, replace(lamp, terms=replace(lamp.terms, bundle=notes))]))
+    denied.confirm(denied.batch([lamp] * 20 + [SetProfile(notes)]))
     honest.confirm(honest.batch([lamp]))
     _, own = publish(shop, denied, "Chair")
     run("shop", "deny", "--seller", "0x" + denied.address.hex())
