@@ -23,11 +23,13 @@ def clean_picture(source: Path | bytes, side: int = PICTURE_PIXELS) -> bytes:
     file = source.open("rb") if isinstance(source, Path) else BytesIO(source)
     try:
         with file, warnings.catch_warnings(action="ignore"):
-            found = Image.open(file, formats=FORMATS)
+            found: Image.Image = Image.open(file, formats=FORMATS)
             if found.width * found.height > PIXELS_ITEMS_MAX:
                 raise Image.DecompressionBombError
             found.draft("RGB", (side, side))  # JPEGs are decoded small
             ImageOps.exif_transpose(found, in_place=True)
+            if found.mode == "I;16":  # a conversion would clip it to white
+                found = found.point(lambda grey: grey / 256)
             upright = found.convert("RGBA")
     except Image.DecompressionBombError:
         raise PictureInvalid(f"{name} has more than {PIXELS_ITEMS_MAX:,} pixels") from None

@@ -95,3 +95,8 @@ def test_a_hundred_million_pixels_are_refused_before_decoding(side, monkeypatch)
 def test_a_drawing_with_a_script_is_no_picture():
     with pytest.raises(PictureInvalid):
         clean_picture(b"<svg><script>alert(1)</script></svg>")
+
+
+def test_a_scan_with_16_bits_keeps_its_grey():
+    Image.new("I;16", (8, 8), 0x8000).save(file := BytesIO(), "PNG")
+    assert Image.open(BytesIO(clean_picture(file.getvalue()))).getpixel((0, 0)) == (128,) * 3
