@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from outcry.client.files import Progress, no_progress
 from outcry.features.marketplace.client.drafts import units_or_zero
 from outcry.features.marketplace.client.listing import ListingMethods, ListingPlan
+from outcry.features.marketplace.client.paging import purchase_pages
 from outcry.features.marketplace.client.sheets.faults import RowsRefused, SheetUnreadable
 from outcry.features.marketplace.client.sheets.pictures import DOWNLOAD_DEADLINE_S, PictureFolder
 from outcry.features.marketplace.client.sheets.plans import (
@@ -30,13 +31,12 @@ from outcry.features.marketplace.client.sheets.products import (
 )
 from outcry.features.marketplace.client.sheets.sales import SalesTable
 from outcry.features.marketplace.lib.faults import BundleUnreadable, DraftInvalid, PictureInvalid
-from outcry.features.marketplace.types import queries, terms
+from outcry.features.marketplace.types import terms
 from outcry.features.marketplace.types.responses import ListingCard
 from outcry.primitives.text.tables import CODE_PAGE, LineRefused
 from outcry.primitives.text.text_files import TextUnreadable, read_text
 
 SHEET_BYTES_MAX: Final = 32 * 2**20  # a longer file: E385
-SALES_PAGES_MAX: Final = 10_000  # more than a network stores
 _PUBLISHING: Final = ("new", "update")
 
 
@@ -97,16 +97,9 @@ class SheetMethods(ListingMethods):
 
     async def sales(self) -> SalesTable:
         """Your sales as a table with `rows()` and `csv()`. It may lack `forgotten` ones."""
-        found, before = [], None
-        for _ in range(SALES_PAGES_MAX):
-            page = await self.purchases_of(
-                self._client.address, role="seller", before=before, limit=queries.PAGE_ITEMS_MAX
-            )
-            found += page.purchases
-            if (before := page.next) is None:
-                break
-        tokens = {symbol: await self._token(symbol) for symbol in {sale.token for sale in found}}
-        return SalesTable(found, page.forgotten, tokens)
+        found = await purchase_pages(self._client, self._client.address, role="seller")
+        tokens = {sale.token: await self._token(sale.token) for sale in found.purchases}
+        return SalesTable(found.purchases, found.forgotten, tokens)
 
     async def _read_table(self, path: Path, options: ImportOptions) -> Products:
         token, least = await self._token(options.token), (await self.overview()).prices_min

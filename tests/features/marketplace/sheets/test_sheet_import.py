@@ -11,6 +11,7 @@ from PIL import Image
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
 from outcry.features.marketplace.client import ImportOptions, MarketplaceTrader
+from outcry.features.marketplace.client.sheets import methods
 from outcry.features.marketplace.client.sheets.faults import RowsRefused, SheetUnreadable
 from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
@@ -124,12 +125,12 @@ def test_the_commands_preview_import_and_export(node, seller, command, monkeypat
     buy(node, product["listing"])
     assert "warning" not in command("export", "--output", "sales.csv", "--decimal-comma").err
     assert ";'=Café[2J;;1;;USD;19,5;" in Path("sales.csv").read_text("utf-8-sig")
-    stored = MarketplaceTrader.purchases_of
+    stored = methods.purchase_pages
 
     async def forgetful(*given, **filters):
         return replace(await stored(*given, **filters), forgotten=3)
 
-    monkeypatch.setattr(MarketplaceTrader, "purchases_of", forgetful)
+    monkeypatch.setattr(methods, "purchase_pages", forgetful)
     done = command("export", "--json")
     assert json.loads(done.out)["forgotten"] == 3
     assert "no longer stores 3" in done.err
