@@ -11,12 +11,11 @@ from outcry.cli.extensions import export_histories
 from outcry.client import RefusedByNode, Viewer, text
 from outcry.features.marketplace.client.paging import purchase_pages
 from outcry.features.marketplace.types.responses import PurchaseView
-from outcry.features.marketplace.types.terms import OPEN
 
 
 @export_histories.add
 def escrow_histories(owner: Owner) -> Iterator[History]:
-    """Each account's purchases, refunds, sales and fees as an arbiter."""
+    """Each account's purchases, refunds and sales."""
     for address, account in owner.accounts.items():
         yield History(_entries(owner.viewer, address, account))
 
@@ -49,9 +48,6 @@ def _rows(viewer: Viewer, purchase: PurchaseView, me: str, account: str) -> Iter
         if purchase.refunded:
             yield income("shop refund", purchase.refunded)
         yield row(purchase.paid_ms, "shop purchase", sent=amount(purchase.total), sent_token=token)
-    elif me == purchase.seller.address.lower():
-        if purchase.proceeds:
-            sale = income("shop sale", purchase.proceeds + purchase.commission)
-            yield replace(sale, fee=amount(purchase.commission), fee_token=token)
-    elif purchase.arbiter_fee and purchase.state not in OPEN and not purchase.is_last_hearing:
-        yield income("arbiter fee", purchase.arbiter_fee)
+    elif me == purchase.seller.address.lower() and purchase.proceeds:
+        sale = income("shop sale", purchase.proceeds + purchase.commission)
+        yield replace(sale, fee=amount(purchase.commission), fee_token=token)

@@ -64,8 +64,7 @@ class ListingMethods(ShopSender):
     async def _fee_max(self, action: SetListing, paid_days: int) -> int:
         """The bound for a listing's storage, and for premium beyond the days that are paid."""
         table = self._client.pricing.table
-        stored_ms = max(action.days, terms.STORAGE_DAYS_MIN) * DAY_MS
-        cost = table.storage_cost(action.terms.bundle.size, stored_ms)
+        cost = await self._storage_cost(action.terms.bundle, action.days)
         if action.is_premium:
             days = max(0, action.days + 1 - paid_days) if paid_days else terms.PREMIUM_DAYS_MAX
             cost += ceil_div(table.premium_listing * days, terms.PREMIUM_DAYS_MAX)

@@ -23,7 +23,13 @@ from outcry.features.marketplace.types.actions import ShopAction
 from outcry.features.marketplace.types.documents import ShopDocument
 from outcry.features.marketplace.types.errors import StepRefused
 from outcry.features.marketplace.types.responses import PurchaseView
-from outcry.features.marketplace.types.terms import NOTE_BYTES_MAX, Role
+from outcry.features.marketplace.types.terms import (
+    DAY_MS,
+    NOTE_BYTES_MAX,
+    STORAGE_DAYS_MIN,
+    Role,
+    billed_bytes,
+)
 from outcry.primitives.ipfs.cid import to_text
 
 SHOWN_DEADLINE_S: Final = 20.0  # for a node to show what it has executed; then E377
@@ -87,6 +93,11 @@ class ShopSender(MarketplaceViewer, TraderNamespace):
             name = UPLOAD_PREFIX + to_text(file.cid)
             await self._client.put_file(path, name=name, progress=progress)
         return file
+
+    async def _storage_cost(self, file: FileToLease, days: int = 0) -> int:
+        """What a new bundle costs now, in millionths of a dollar."""
+        size = billed_bytes(file.size, (await self.overview()).storage_factor)
+        return self._client.pricing.table.storage_cost(size, max(days, STORAGE_DAYS_MIN) * DAY_MS)
 
     async def _upload_note(self, note: ShopDocument, public: bytes) -> FileToLease:
         """Upload a short document that is sealed to a key."""

@@ -112,6 +112,8 @@ class Arbiters:
         self._set_bond(arbiter, arbiter.bond - 2 * half, source)
         for side in purchase.buyer, purchase.seller:
             custody.pay(arbiter.address, side, custody.stake_token, half, source)
+            custody.note(side, "bond_received", custody.stake_token, half, source)
+        custody.note(arbiter.address, "bond_lost", custody.stake_token, 2 * half, source)
         if 2 * arbiter.bond < custody.arbiter_bond_min:
             self.retire(arbiter, source)
 

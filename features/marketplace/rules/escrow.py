@@ -93,8 +93,7 @@ class Escrows:
                 deposit = purchase.appeal_deposit
                 self._context.money.check_free(request.account, token, deposit, "the appeal")
             case actions.ShipPurchase(delivery=file) if file and file.size > terms.NOTE_BYTES_MAX:
-                self._custody.leases.check_hold(file)
-                cost = pricing.table.storage_cost(file.size, terms.STORAGE_DAYS_MIN * DAY_MS)
+                cost = self._custody.storage_cost(file, terms.STORAGE_DAYS_MIN * DAY_MS)
                 pricing.charge(request, {"storage": cost}, step.fee_max)
 
     def _apply(self, request: ActionContext, purchase: ShopPurchase, role: Role) -> None:
@@ -126,11 +125,7 @@ class Escrows:
             case actions.RuleDispute():
                 self._rule(purchase, max(step.refund, purchase.refunded), source)
             case actions.AppealRuling():
-                dispute.ruling = max(dispute.ruling or 0, purchase.refunded)
-                dispute.appellant = request.account.address
-                dispute.deposit = purchase.appeal_deposit
-                self._custody.pay_in(purchase, dispute.appellant, dispute.deposit, source)
-                self._pass_on(purchase)
+                self._appeal(purchase, request.account.address, source)
 
     def _enter(self, purchase: ShopPurchase, state: PurchaseState) -> None:
         purchase.state, purchase.changed_ms = state, self._context.time_ms
@@ -146,7 +141,7 @@ class Escrows:
         change = ruling - (dispute.ruling or 0)
         gain = change if dispute.appellant == purchase.buyer else -change
         if dispute.appellant and gain <= 0:
-            self._custody.pay_out(purchase, dispute.arbiter, fee, source)
+            self._pay(purchase, dispute.arbiter, "arbiter_fee", fee, source)
             dispute.deposit -= fee
             dispute.fee = 0 if change else dispute.fee
         else:
@@ -157,6 +152,14 @@ class Escrows:
             self._enforce(purchase, source)
         else:
             self._enter(purchase, "ruled")
+
+    def _appeal(self, purchase: ShopPurchase, appellant: bytes, source: bytes) -> None:
+        dispute = purchase.dispute
+        dispute.ruling = max(dispute.ruling or 0, purchase.refunded)
+        dispute.appellant, dispute.deposit = appellant, purchase.appeal_deposit
+        self._custody.pay_in(purchase, appellant, dispute.deposit, source)
+        self._custody.note(appellant, "appeal_deposit", purchase.token, dispute.deposit, source)
+        self._pass_on(purchase)
 
     def _pass_on(self, purchase: ShopPurchase) -> None:
         """Let a case wait for its second arbiter."""
@@ -222,6 +225,12 @@ class Escrows:
 
     # ---- payments -----------------------------------------------------------------------------
 
+    def _pay(
+        self, purchase: ShopPurchase, payee: bytes, reason: str, units: int, source: bytes
+    ) -> None:
+        self._custody.pay_out(purchase, payee, units, source)
+        self._custody.note(payee, reason, purchase.token, units, source)
+
     def _refund(self, purchase: ShopPurchase, units: int, source: bytes) -> None:
         purchase.refunded += units
         self._custody.pay_out(purchase, purchase.buyer, units, source)
@@ -236,8 +245,8 @@ class Escrows:
         purchase.proceeds = to_seller - purchase.commission
         self._refund(purchase, to_buyer, source)
         custody.pay_out(purchase, purchase.seller, purchase.proceeds, source)
-        custody.pay_out(purchase, dispute.ruled_by, dispute.fee, source)
-        custody.pay_out(purchase, dispute.appellant, dispute.deposit, source)
+        self._pay(purchase, dispute.ruled_by, "arbiter_fee", dispute.fee, source)
+        self._pay(purchase, dispute.appellant, "appeal_deposit_returned", dispute.deposit, source)
         dispute.deposit = 0
         self._collect_commission(purchase, source)
         if dispute.ruling is not None and (lead := 2 * dispute.ruling - purchase.total):

@@ -71,8 +71,8 @@ class ShopListings:
 
         Checks: its limits and arbiters; no sale came in between; room; the bond and the fee.
         Effects: those of the fee; `ListingSet`.
-        Errors: `UnknownListing`, `ListingChanged`, `MarketplaceFull`, those of `_check_terms` and
-            of `Pricing.charge`.
+        Errors: `UnknownListing`, `ListingChanged`, `MarketplaceFull`, `LeasesFull`, those of
+            `_check_terms` and of `Pricing.charge`.
         """
         custody, seller, terms = self._custody, request.account, action.terms
         listing = self._revised(seller, action) if action.listing else self._new(seller, action)
@@ -114,7 +114,7 @@ class ShopListings:
     def _check_terms(self, seller: Account, action: SetListing) -> None:
         """Check a revision by itself.
 
-        Errors: `UnknownToken`, `ListingRefused`, `ArbiterRefused`, `LeasesFull`.
+        Errors: `UnknownToken`, `ListingRefused`, `ArbiterRefused`.
         """
         terms = action.terms
         self._context.check_token(terms.token)
@@ -135,7 +135,6 @@ class ShopListings:
             raise ListingRefused("you cannot arbitrate your own sales; name another arbiter")
         for address in terms.arbiters:
             self._arbiters.find(address)
-        self._custody.leases.check_hold(terms.bundle)
 
     def price_min(self, token: int) -> int:
         """The least units that a variant can cost."""
@@ -153,7 +152,7 @@ class ShopListings:
         paid_ms, added_ms = max(now_ms, listing.premium_until_ms), 0
         if action.is_premium:
             added_ms = max(0, expires_ms - paid_ms) if paid_ms > now_ms else PREMIUM_MS
-        storage = pricing.table.storage_cost(bundle.size, stored_ms)
+        storage = self._custody.storage_cost(bundle, stored_ms)
         premium = ceil_div(pricing.table.premium_listing * added_ms, PREMIUM_MS)
         bond = 0 if action.listing else self._custody.listing_bond
         pricing.charge(
@@ -193,6 +192,7 @@ class ShopListings:
         company = self._context.accounts.fees.address
         custody.change_bond(listing.seller, -custody.listing_bond)
         custody.pay(listing.seller, company, custody.stake_token, custody.listing_bond, source)
+        custody.note(listing.seller, "bond_lost", custody.stake_token, custody.listing_bond, source)
         self.end(listing, "delisted", source)
         return True
 

@@ -1,6 +1,7 @@
 """The routes of the marketplace. Errors of all: `NoMarketplace`."""
 
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from copy import copy
 from typing import Final
 
@@ -8,6 +9,7 @@ from outcry.answers.parameters import AccountQuery
 from outcry.answers.queries import Nothing
 from outcry.features.marketplace.rules.purchases import Purchases
 from outcry.features.marketplace.rules.state import Review, ShopPurchase
+from outcry.features.marketplace.service.faults import CatalogBehind
 from outcry.features.marketplace.service.featured import PLACEMENTS_ROUTE
 from outcry.features.marketplace.service.files import FILE_ROUTES
 from outcry.features.marketplace.service.references import of_listing, of_profile, of_purchase
@@ -28,14 +30,18 @@ SCANNED_ITEMS_MAX: Final = 5_000  # purchases for one page; then it is short, an
 
 
 async def read_shop(call: Call[Nothing, Nothing]) -> responses.ShopView:
-    """Return the categories and bonds. Errors: `CatalogBehind`."""
+    """Return the categories, bonds and prices. Shipping needs these, also without a catalog."""
     market, tokens = marketplace_of(call.node), call.node.exchange.context.tokens
+    counts: dict[str, int] = {}
+    with suppress(CatalogBehind):
+        counts = (await call.node.service(CatalogService).catalog()).table.counts()
     return responses.ShopView(
-        listings=(await call.node.service(CatalogService).catalog()).table.counts(),
+        listings=counts,
         listing_bond=market.custody.listing_bond,
         arbiter_bond_min=market.custody.arbiter_bond_min,
         commission_ppm=COMMISSION_PPM,
         prices_min={tokens[token].symbol: market.listings.price_min(token) for token in tokens},
+        storage_factor=market.custody.storage_factor,
     )
 
 

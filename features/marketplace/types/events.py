@@ -1,7 +1,17 @@
 """The events of the marketplace. Money moves into and out of escrow by `Transferred`."""
 
+from typing import Final
+
 from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.primitives.codec import Unsigned
+
+SIDE_PAYMENT_SIGNS: Final = {  # by reason: 1 if the account receives, -1 if it pays
+    "arbiter_fee": 1,
+    "appeal_deposit": -1,
+    "appeal_deposit_returned": 1,
+    "bond_lost": -1,
+    "bond_received": 1,
+}
 
 
 class ListingSet(AccountEvent, tag=180):
@@ -65,3 +75,11 @@ class ReviewChanged(AccountEvent, tag=187):
     purchase: Unsigned
     role: str
     change: str
+
+
+class SidePaymentMade(AccountEvent, tag=188):
+    """The `units` that were just transferred are an arbiter's fee, a deposit or a lost bond."""
+
+    reason: str
+    token: Unsigned
+    units: Unsigned

@@ -10,13 +10,17 @@ from outcry.features.marketplace.types.terms import ListingKind, ListingState, P
 
 
 class ShopView(Struct, frozen=True):
-    """The marketplace's open `listings` by category, and its bonds in the stake token."""
+    """The marketplace's open `listings` by category, and its bonds in the stake token.
+
+    A file above 32 KiB pays for `storage_factor` times its size, up to 1 GiB.
+    """
 
     listings: dict[str, Number]
     listing_bond: Number
     arbiter_bond_min: Number
     commission_ppm: Number
     prices_min: dict[str, Number]
+    storage_factor: Number
 
 
 class ReputationView(Struct, frozen=True):

@@ -2,6 +2,7 @@
 
 from typing import Final, Literal
 
+from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.primitives.hashing import digest
 
 DAY_MS: Final = 86_400_000
@@ -20,6 +21,7 @@ PREMIUM_PICTURES_ITEMS_MAX: Final = 48
 PREMIUM_BUNDLE_BYTES_MAX: Final = 64 * 2**20
 NOTE_BYTES_MAX: Final = 8_192  # of an order note, a review or an answer; more: E362
 PROFILE_BYTES_MAX: Final = 32_768  # with its picture; more: E362
+SMALL_FILE_BYTES_MAX: Final = 32_768  # a larger one costs more if storage is scarce
 STORAGE_DAYS_MIN: Final = 60  # are paid for a new bundle, and for a delivery larger than a note
 
 ACCEPT_MS: Final = 3 * DAY_MS
@@ -57,6 +59,11 @@ Role = Literal["buyer", "seller", "arbiter"]
 UNSHIPPED: Final[tuple[PurchaseState, ...]] = ("paid", "accepted")
 OPEN: Final[tuple[PurchaseState, ...]] = (*UNSHIPPED, "shipped", "drawing", "disputed", "ruled")
 SIDES: Final[tuple[Role, ...]] = ("buyer", "seller")
+
+
+def billed_bytes(size: int, storage_factor: int) -> int:
+    """The bytes for which a file pays: never more than those of the largest file."""
+    return size if size <= SMALL_FILE_BYTES_MAX else min(size * storage_factor, LEASE_BYTES_MAX)
 
 
 def escrow_address(network: bytes) -> bytes:

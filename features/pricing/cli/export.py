@@ -1,4 +1,4 @@
-"""The rows of `outcry export` for paid services."""
+"""The rows of `outcry export` for paid services, arbitration and lost bonds."""
 
 from collections.abc import AsyncIterator, Iterator
 from dataclasses import replace
@@ -6,6 +6,7 @@ from dataclasses import replace
 from outcry.cli.export.ledger import PAGE_ROWS, Entry, History, Owner
 from outcry.cli.extensions import export_histories
 from outcry.client import Viewer, text
+from outcry.features.marketplace.types.events import SIDE_PAYMENT_SIGNS
 
 
 @export_histories.add
@@ -21,9 +22,14 @@ async def _entries(viewer: Viewer, address: bytes, account: str) -> AsyncIterato
         for item in page:
             token = viewer.known_tokens[item.token]
             amount, symbol = text(item.units, token), token.symbol
-            reference = f"{item.service.replace('_', ' ')} in block {item.height}"
+            name, sign = item.service.replace("_", " "), SIDE_PAYMENT_SIGNS.get(item.service, 0)
+            reference = f"{name} in block {item.height}"
             row = Entry(item.time_ms, "service fee", account, reference=reference)
-            if item.service == "downloads_sold":
+            if sign > 0:
+                yield replace(row, kind=name, received=amount, received_token=symbol)
+            elif sign < 0:
+                yield replace(row, kind=name, sent=amount, sent_token=symbol)
+            elif item.service == "downloads_sold":
                 yield replace(row, kind="service income", received=amount, received_token=symbol)
             elif item.service != "commission":  # that is the fee in the row of its sale
                 yield replace(row, sent=amount, sent_token=symbol, fee=amount, fee_token=symbol)

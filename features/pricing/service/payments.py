@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from outcry.answers.queries import Nothing
 from outcry.exchange import Event
-from outcry.features.marketplace.types.events import CommissionPaid
+from outcry.features.marketplace.types.events import CommissionPaid, SidePaymentMade
 from outcry.features.pricing.types.events import DownloadsBought, ServicePaid
 from outcry.features.pricing.types.queries import (
     ServicePayments,
@@ -35,6 +35,8 @@ def _payments(by_type: Events) -> Iterator[tuple[bytes, str, int, int]]:
         yield paid.account, paid.service, paid.token, paid.units
     for sale in by_type[CommissionPaid]:
         yield sale.account, "commission", sale.token, sale.units
+    for made in by_type[SidePaymentMade]:
+        yield made.account, made.reason, made.token, made.units
     for bought in by_type[DownloadsBought]:
         yield bought.account, "downloads", bought.token, bought.units
         yield bought.recipient, "downloads_sold", bought.token, bought.units

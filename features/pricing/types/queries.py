@@ -48,7 +48,9 @@ class DownloadCreditView(msgspec.Struct, frozen=True):
 
 
 class ServicePaymentView(msgspec.Struct, frozen=True):
-    """`units` that an account has paid for a service, or has received for `downloads_sold`."""
+    """`units` that an account has paid for a service, as `appeal_deposit` or as `bond_lost`. It has
+    received those of `downloads_sold`, `arbiter_fee`, `appeal_deposit_returned`, `bond_received`.
+    """
 
     number: Number
     height: Number

@@ -84,7 +84,7 @@ def test_a_dispute_shows_in_balances_and_in_the_tax_export(run, seller, buyer, c
         return [
             (row["type"], row["received"], row["sent"], row["fee"])
             for row in rows
-            if "listing 1" in (row["reference"] or "")
+            if (row["type"] or "").startswith(("shop", "appeal", "arbiter"))
         ]
 
     arbiter = connect()
@@ -99,7 +99,12 @@ def test_a_dispute_shows_in_balances_and_in_the_tax_export(run, seller, buyer, c
     assert "would end it with a refund of 12.5 USD" in run(buyer, "split 1 12.5")
     take(seller, "split", 1, "12.5")
     assert exported(buyer) == [("shop refund", "12", "", ""), ("shop purchase", "", "25", "")]
-    assert exported(seller) == [("shop sale", "12", "", "0.24")]
+    assert sorted(exported(seller)) == [
+        ("appeal deposit", "", "1.25", ""),
+        ("appeal deposit returned", "1.25", "", ""),
+        ("shop sale", "12", "", "0.24"),
+    ]
+    assert exported(arbiter) == [("arbiter fee", "1", "", "")]
 
 
 @pytest.mark.long

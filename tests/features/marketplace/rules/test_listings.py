@@ -114,5 +114,5 @@ def test_listings_have_room_beside_other_leases_and_a_full_store_stops_no_purcha
     assert world.refused(world.seller, EndLease(file("lamp").cid)) == UnknownLease.code
     world.do(world.buyer, Lease(file("own").cid, 100, bytes(32), 5))
     world.exchange.leases.rules = replace(world.exchange.leases.rules, bytes_max=250)
-    assert world.refused(world.seller, world.offer(bundle=file("third"))) == LeasesFull.code
+    assert world.refused(world.seller, world.offer(bundle=file("third", 2**16))) == LeasesFull.code
     world.do(world.buyer, order(world.listing()))

@@ -1,11 +1,14 @@
 """Limits in docs/internals/marketplace.md."""
 
 from outcry.features.marketplace.rules import arbiters, deadlines, listings, members, purchases
+from outcry.features.marketplace.rules.custody import ROOM_PARTS
 from outcry.features.marketplace.rules.feature import GRACE_MS
 from outcry.features.marketplace.types import terms
 from outcry.features.marketplace.types.terms import DAY_MS
 
 FIGURES = [
+    f"Bundles above {terms.SMALL_FILE_BYTES_MAX // 1024} KiB",
+    f"each further {ROOM_PARTS}nd",
     f"after {terms.ACCEPT_MS // DAY_MS} days: refunded",
     f"handling time and {terms.SHIP_MS // DAY_MS} days",
     f"after {terms.CONFIRM_MS // DAY_MS} days (digital: {terms.CONFIRM_DIGITAL_MS // DAY_MS})",
