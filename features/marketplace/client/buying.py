@@ -195,6 +195,8 @@ def _place(what: str, wanted: str | None, names: list[str]) -> int:
     """The place of a choice; it needs no name if it is the only one. Errors: `PurchaseRefused`."""
     if wanted is None and len(names) <= 1:
         return 0
+    if wanted in names:
+        return names.index(wanted)
     for keys in map(same_words, names), map(str, range(1, len(names) + 1)):
         for place, key in enumerate(keys):
             if wanted is not None and key == same_words(str(wanted)):

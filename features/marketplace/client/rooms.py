@@ -48,14 +48,22 @@ class PurchaseRoom:
         return await self._private.say(self.name, what)
 
     async def history(self) -> list[ChatView]:
-        """The messages of all its groups, oldest first."""
-        found = [one for it in self._groups() for one in await self._private.search(it.room, "")]
+        """All its messages, oldest first; of a former arbiter's group, those of the parties."""
+        found = [
+            message
+            for group in self._private.groups
+            if self._is_named(group.room)
+            for message in await self._private.search(group.room, "")
+            if self._parties & {group.owner, message.account.lower()}
+        ]
         return sorted(found, key=lambda message: message.time_ms)
 
     def _groups(self) -> list[GroupView]:
         return [one for one in self._private.groups if self._is_part(one.room, one.owner)]
 
     def _is_part(self, room: str, founder: str) -> bool:
-        """Whether a group belongs to it. A device numbers groups that have the same name."""
-        is_named = re.fullmatch(re.escape(self._title) + r"(-\d+)?", room) is not None
-        return is_named and founder in self._parties
+        return self._is_named(room) and founder in self._parties
+
+    def _is_named(self, room: str) -> bool:
+        """Whether a group has its name. A device numbers groups that have the same name."""
+        return re.fullmatch(re.escape(self._title) + r"(-\d+)?", room) is not None

@@ -18,7 +18,7 @@ from outcry.features.marketplace.lib.faults import DraftInvalid
 from outcry.features.marketplace.types import actions
 from outcry.features.marketplace.types.documents import DeliveryNote, OrderNote
 from outcry.features.marketplace.types.errors import StepRefused
-from outcry.features.marketplace.types.terms import DAY_MS, NOTE_BYTES_MAX, STORAGE_DAYS_MIN
+from outcry.features.marketplace.types.terms import NOTE_BYTES_MAX
 from outcry.primitives.text.human_text import composed, harmless
 
 
@@ -68,8 +68,7 @@ class StepMethods(ShopSender):
             key = bytes.fromhex((await self.order_note(purchase)).buyer_key[2:])
             parts = sealing.seal_bundle(_delivery(message, list(map(Path, files))), key)
             delivery = await self._upload(parts, progress=progress)
-            cost = pricing.table.storage_cost(delivery.size, STORAGE_DAYS_MIN * DAY_MS)
-            fee_max = await pricing.fee_max(cost)
+            fee_max = await pricing.fee_max(await self._storage_cost(delivery))
         first = [actions.AcceptPurchase(purchase)] if view.state == "paid" else []
         return await self._send(*first, actions.ShipPurchase(purchase, delivery, fee_max))
 
@@ -152,5 +151,10 @@ def _delivery(message: str, paths: list[Path]) -> Iterator[bytes]:
         raise DraftInvalid("only plain files can be delivered; pack a folder into an archive")
     goods = [bundles.describe(composed(harmless(one.name)), file_parts(one)) for one in paths]
     yield bundles.document_line(DeliveryNote(message, goods))
-    for path in paths:
-        yield from file_parts(path)
+    for path, file in zip(paths, goods, strict=True):
+        size = 0
+        for part in file_parts(path):
+            size += len(part)
+            yield part
+        if size != file.size:
+            raise DraftInvalid(f"{path} has changed while it was read; ship it when it is complete")

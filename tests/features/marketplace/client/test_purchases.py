@@ -11,11 +11,18 @@ from outcry.client import RefusedByNode, Wallet
 from outcry.client.envelopes.submission import Submitter
 from outcry.client.faults import NodeMisbehaved, OutcomeUnknown
 from outcry.client.synchronous import Trader
-from outcry.features.marketplace.client import DraftVariant, MarketplaceViewer, buying, sending
+from outcry.features.marketplace.client import (
+    DraftVariant,
+    MarketplaceViewer,
+    buying,
+    sending,
+    steps,
+)
 from outcry.features.marketplace.client.faults import NotShownYet, NotTheOwner, PurchaseRepeated
 from outcry.features.marketplace.client.listing import ListingPlan
 from outcry.features.marketplace.lib import bundles
 from outcry.features.marketplace.lib.faults import DraftInvalid
+from outcry.features.marketplace.rules.custody import ShopCustody
 from outcry.features.marketplace.types.errors import OutOfStock, PurchaseRefused, StepRefused
 from tests.features.amm.traders import USD, convert, free, provide
 from tests.features.marketplace.shoppers import ADDRESS, DAY_S, LAMP, buy, photo, sell, take
@@ -181,18 +188,23 @@ def test_a_text_that_is_not_the_listings_is_refused(seller, monkeypatch):
         seller.marketplace.listing(view.number)
 
 
-@pytest.mark.long
-@pytest.mark.outcry(realtime=True)
-@pytest.mark.usefixtures("_cheap_stamps")
-def test_a_room_reaches_the_arbiter_without_its_founder_and_admits_no_strangers_group(
-    seller, buyer, connect, tmp_path
-):
+@pytest.fixture
+def talk(tmp_path):
     def talk(trader, *texts):
         with trader.marketplace.room(1, tmp_path / trader.wallet.address) as room:
             for text in texts:
                 room.say(text)
             return [message.text for message in room.history()]
 
+    return talk
+
+
+@pytest.mark.long
+@pytest.mark.outcry(realtime=True)
+@pytest.mark.usefixtures("_cheap_stamps")
+def test_a_room_reaches_the_arbiter_without_its_founder_and_admits_no_strangers_group(
+    seller, buyer, connect, talk, tmp_path
+):
     arbiter, stranger = connect(), connect()
     take(arbiter, "register_arbiter", 10_000, 2, ["en"])
     buy(buyer, sell(seller, arbiters=[arbiter.address]), arbiter=arbiter.address)
@@ -206,3 +218,42 @@ def test_a_room_reaches_the_arbiter_without_its_founder_and_admits_no_strangers_
     assert talk(seller, "it was delivered") == ["hello", "it was delivered"]
     assert talk(arbiter) == ["it was delivered"]
     assert talk(buyer) == ["hello", "it was delivered"]
+
+
+@pytest.mark.long
+@pytest.mark.outcry(realtime=True)
+@pytest.mark.usefixtures("_cheap_stamps")
+def test_the_talk_in_an_arbiters_group_outlasts_an_appeal(seller, buyer, connect, talk):
+    take(arbiter := connect(), "register_arbiter", 10_000, 2, ["en"])
+    buy(buyer, sell(seller, arbiters=[arbiter.address]), arbiter=arbiter.address)
+    take(seller, "ship", 1)
+    take(buyer, "dispute", 1)
+    for party in arbiter, buyer, seller, arbiter:
+        talk(party)
+    assert talk(seller, "it was delivered") == ["it was delivered"]
+    take(arbiter, "rule", 1, "all")
+    take(seller, "appeal", 1)
+    assert talk(seller) == ["it was delivered"]
+
+
+def test_a_variant_is_chosen_by_its_exact_name_first(seller, buyer):
+    listing = sell(seller, variants=[DraftVariant("8 Gb", 9), DraftVariant("8 GB", 20)])
+    assert buyer.marketplace.quote(listing, variant="8 GB").variant == 1
+
+
+@pytest.mark.long
+def test_a_seller_pays_the_price_of_scarce_storage(seller, buyer, monkeypatch, tmp_path):
+    monkeypatch.setattr(ShopCustody, "storage_factor", 64)
+    (manual := tmp_path / "manual").write_bytes(bytes(50_000))
+    take(seller, "ship", buy(buyer, sell(seller, attachments=[manual])), "", [manual])
+
+
+@pytest.mark.long
+def test_a_file_that_changes_while_it_is_read_is_not_delivered(
+    seller, buyer, monkeypatch, tmp_path
+):
+    (film := tmp_path / "film").touch()
+    readings = iter([b"half", b"half of a film"])
+    monkeypatch.setattr(steps, "file_parts", lambda _: [next(readings)])
+    with pytest.raises(DraftInvalid, match="changed"):
+        seller.marketplace.ship(buy(buyer, sell(seller)), files=[film])
