@@ -32,7 +32,7 @@ export async function deliveryFee(goods: readonly File[]) {
   if (goods.length === 0) return { units: 0n, text: "" };
   const tariff = await readTariff();
   const bytes = goods.reduce((sum, { size }) => sum + size, DOCUMENT_BYTES_MAX);
-  const units = feeMax(tariff, (Number(tariff.table.storage) * STORED_MONTHS * bytes) / GB);
+  const units = feeMax(tariff, (tariff.storage * STORED_MONTHS * bytes) / GB);
   return { units, text: moneyNeeded(units, tariff.stake) };
 }
 

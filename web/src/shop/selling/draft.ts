@@ -103,7 +103,7 @@ export function costOf(draft: Draft, tariff: Tariff) {
   const paidMs = Number(draft.origin?.view.premium_until_ms ?? 0) - tariff.nowMs;
   const years = paidMs > 0 ? (days + 1 - paidMs / limits.DAY_MS) / year : 1;
   return {
-    storage: feeMax(tariff, Number(tariff.table.storage) * stored),
+    storage: feeMax(tariff, tariff.storage * stored),
     premium: draft.isPremium ? feeMax(tariff, Number(tariff.table.premium_listing) * years) : 0n,
     bond: draft.origin ? 0n : BigInt(tariff.listing_bond),
   };

@@ -16,7 +16,9 @@ export async function readTariff() {
     queries.pricing.prices(api),
     api.get<Status>("/v1/status"),
   ]);
-  return { ...shop, ...prices, stake: tokenOf(Number(prices.token)), nowMs: status.time_ms };
+  const storage = Number(prices.table.storage) * Number(shop.storage_factor);
+  const stake = tokenOf(Number(prices.token));
+  return { ...shop, ...prices, storage, stake, nowMs: status.time_ms };
 }
 
 /** The units of the stake token to allow for a cost in millionths of a dollar. */
