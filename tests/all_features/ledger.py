@@ -48,6 +48,7 @@ from outcry.features.pricing.types.events import ServicePaid
 from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.features.tokens.types.events import TokenAdmitted
 from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features.budget_ledger import BudgetLedger
 from tests.all_features.findings import Violation, require
 from tests.all_features.mandates import ANY, Mandates
 from tests.all_features.pool_ledger import PoolLedger
@@ -97,6 +98,7 @@ class Ledger:
         self.supply = [0] * len(genesis.tokens)
         self.liquidity = PoolLedger(exchange, self.mandates)
         self.shop = ShopLedger(exchange, self.mandates)
+        self.budgets = BudgetLedger(exchange)
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
         self.funding: Counter[tuple[bytes, int]] = Counter()
@@ -322,7 +324,9 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     if owner_of(event.recipient) == owner_of(event.account):
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
-    if not ledger.shop.allows(event) and (event.source != NO_SOURCE or not returns):
+    if not ledger.shop.allows(event) and (
+        event.source != NO_SOURCE or not (returns or ledger.budgets.allows(event))
+    ):
         ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.move(event.account, event.recipient, event.token, event.units)
 

@@ -10,9 +10,12 @@ from dataclasses import dataclass
 from random import Random
 from unittest.mock import patch
 
+from msgspec.structs import replace
+
 from outcry.exchange import Exchange
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import (
+    Budget,
     ExchangeGenesis,
     FeeRules,
     FeeTier,
@@ -113,7 +116,7 @@ def scenario_of(seed: int) -> Scenario:
     rng, main = Random(f"scenario {seed}"), TOPICS[seed % len(TOPICS)]
     others = rng.sample(TOPICS, rng.choice([0, 1, 3, len(TOPICS)]))
     topics = (main, main, *COMPANIONS.get(main, ()), *others)
-    genesis = _genesis(rng, main)
+    genesis = _with_budgets(_genesis(rng, main), Random(f"budgets {seed}"))
     usual = tuple(10 ** (token.decimals + 6) for token in genesis.tokens)
     focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
     focus["liquidity"] = focus["shop"] = "spot"
@@ -184,6 +187,16 @@ def _genesis(rng: Random, topic: str) -> ExchangeGenesis:
         vault_version=1 if is_bare else 2,
         pool=None if is_bare or topic == "resolutions" else pool_terms(rng),
     )
+
+
+def _with_budgets(genesis: ExchangeGenesis, rng: Random) -> ExchangeGenesis:
+    """Each share may have a budget for a part of it or for all, also in a trader's account."""
+    budgets = [
+        Budget(share, share, rng.choice([b"b" * 20, OWNERS[-2]]), ppm // rng.choice([1, 3]))
+        for share in ("company", "fund")
+        if (ppm := genesis.share(share)[1]) and rng.random() < 0.4
+    ]
+    return replace(genesis, budgets=budgets or None)
 
 
 def pool_terms(rng: Random) -> PoolTerms:

@@ -15,6 +15,7 @@ from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import Market
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
+from outcry.features.pricing.rules import Budgets
 from outcry.features.staking.rules.stakes import Staking
 from outcry.node.api.channels import account_events
 from outcry.node.execution import recording
@@ -22,6 +23,7 @@ from tests.all_features.findings import Violation
 from tests.all_features.history import run_history
 from tests.all_features.ledger import Ledger
 from tests.all_features.scenario import TOPICS, scenario_of
+from tests.all_features.search import run_seed
 from tests.all_features.values import Draw
 from tests.all_features.work import counting_steps, measured
 from tests.exchange.world import BASE, FEES, QUOTE, World, buy, sell
@@ -142,3 +144,11 @@ def test_extreme_values_reach_both_ends_of_what_the_wire_allows():
     for field, ends in (("market", (0, 4_095)), ("price", (0, 2**40)), ("size", (1, 2**40))):
         values = [getattr(order, field) for order in orders]
         assert (min(values), max(values)) == ends
+
+
+@pytest.mark.long
+def test_a_budget_that_gets_more_than_its_part_is_found(monkeypatch):
+    earned = Budgets._earned
+    monkeypatch.setattr(Budgets, "_earned", lambda self: earned(self) + earned(self))
+    seeds = (seed for seed in range(30) if scenario_of(seed).genesis.budgets)
+    assert "Transferred" in next(filter(None, (run_seed(seed).finding for seed in seeds))).line

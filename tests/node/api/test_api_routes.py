@@ -27,6 +27,7 @@ from outcry.primitives.ipfs.cid import from_text, matches, to_text
 from outcry.primitives.merkle import verify as verify_merkle
 from outcry.primitives.text import document
 from outcry.storage import ArchiveReader
+from tests.features.marketplace.catalog.stall import SHOP_PATHS
 from tests.node.api.api_perpetual_world import PATHS
 from tests.node.api.api_promise import LIQUIDITY_PATHS, LOAN_PATHS, breaches
 from tests.node.api.api_served import served
@@ -128,11 +129,8 @@ def examples(api):
 ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDITY_PATHS}
 """They need a later version: `test_api_perpetuals`, `pool/test_routes`, `test_market_data` and
 `tests.cli.notes.test_loans` ask them."""
-ELSEWHERE |= {route.path for route in shop.ROUTES}  # `test_shop_routes` asks them
-ELSEWHERE |= {"/v1/fees/services", "/v1/shop/placements"}  # see tests/features/pricing
-# Only version 7 has these; tests/features/moderation asks them.
-ELSEWHERE |= {"/v1/shop/reports", "/v1/shop/terms", "/v1/shop/terms/proposals"}
-ELSEWHERE |= {"/v1/downloads", "/v1/accounts/{address}/download-credit"}
+ELSEWHERE |= {route.path for route in shop.ROUTES} | {*SHOP_PATHS}  # `test_shop_routes` asks them
+ELSEWHERE.add("/v1/downloads")  # sends a file: tests/features/pricing asks it
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
 

@@ -19,6 +19,14 @@ from tests.node.api.api_perpetual_world import route_of
 from tests.node.api.api_promise import breaches
 
 PRICE = 20 * 10**6
+SHOP_PATHS = (  # of moderation and paid services, which need version 7
+    "/v1/shop/reports",
+    "/v1/shop/terms",
+    "/v1/shop/terms/proposals",
+    "/v1/shop/placements",
+    "/v1/fees/services",
+    "/v1/accounts/{address}/download-credit",
+)
 
 
 def line(**fields):
@@ -60,9 +68,12 @@ class Stall:
         trader.confirm(trader.batch(steps))
 
     def get(self, path, **query):
-        response = self.http.get(f"/v1/shop{path}", params=query)
+        return self.read(f"/v1/shop{path}", **query)
+
+    def read(self, path, **query):
+        response = self.http.get(path, params=query)
         assert response.is_success, response.text
-        told = DOCUMENT["paths"][route_of(f"/v1/shop{path}")]["get"]["responses"]["200"]
+        told = DOCUMENT["paths"][route_of(path)]["get"]["responses"]["200"]
         shapes = DOCUMENT["components"]["schemas"]
         assert not [*breaches(told["content"][JSON]["schema"], response.json(), shapes)]
         return response.json()

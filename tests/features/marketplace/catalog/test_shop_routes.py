@@ -11,7 +11,14 @@ from outcry.features.marketplace.lib import bundles
 from outcry.features.marketplace.service import fetching, routes
 from outcry.features.marketplace.types import actions
 from outcry.testing import local_node
-from tests.features.marketplace.catalog.stall import bundle, cid, line, open_stall, picture
+from tests.features.marketplace.catalog.stall import (
+    SHOP_PATHS,
+    bundle,
+    cid,
+    line,
+    open_stall,
+    picture,
+)
 from tests.waiting import wait_until
 
 
@@ -55,6 +62,12 @@ def test_a_bundle_that_comes_late_is_found(stall, monkeypatch):
     assert stall.get(f"/listings/{number}")["text"] is None
     stall.upload(data)
     assert wait_until(lambda: stall.find("latecomer")) == [number]
+
+
+def test_the_routes_of_moderation_and_services_have_their_declared_shapes(stall):
+    stall.buyer.confirm(stall.buyer.moderation.report(stall.publish(bundle("Fake")), "fraud"))
+    reports, *_ = (stall.read(path.format(address=stall.address)) for path in SHOP_PATHS)
+    assert reports["listings"]
 
 
 def test_wrong_requests_are_refused(stall):
