@@ -49,6 +49,7 @@ from outcry.features.pricing.types.events import ServicePaid
 from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.features.tokens.types.events import TokenAdmitted
 from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features.budget_ledger import BudgetLedger
 from tests.all_features.findings import Violation, require
 from tests.all_features.fund_ledger import FundLedger
 from tests.all_features.mandates import ANY, Mandates
@@ -100,6 +101,7 @@ class Ledger:
         self.liquidity = PoolLedger(exchange, self.mandates)
         self.shop = ShopLedger(exchange, self.mandates)
         self.funds = FundLedger(exchange, self.mandates, self.liquidity)
+        self.budgets = BudgetLedger(exchange)
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
         self.funding: Counter[tuple[bytes, int]] = Counter()
@@ -327,7 +329,7 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
     is_rule = ledger.shop.allows(event) or ledger.funds.allows(event)
-    if not is_rule and (event.source != NO_SOURCE or not returns):
+    if not is_rule and (event.source != NO_SOURCE or not (returns or ledger.budgets.allows(event))):
         ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.move(event.account, event.recipient, event.token, event.units)
 
