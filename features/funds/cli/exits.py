@@ -9,7 +9,7 @@ from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
 from outcry.cli.exits.vault import UNSENT, pay
 from outcry.cli.extensions import exit_holdings
 from outcry.settlement.exits import Payment
-from outcry.settlement.fund_exit import FundExit
+from outcry.settlement.funds.exit import FundExit
 
 
 class FundHoldings(Holdings):
