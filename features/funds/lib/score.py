@@ -179,7 +179,7 @@ class Scorer:
         """The score of a withdrawal; None if no fund has paid this token to the wallet."""
         if not self._payouts[outflow.token]:
             return None
-        return self._score(self._withdrawers(outflow, recipient, now_ms), Remedy.WAIT)
+        return self._score(self._withdrawers(outflow, recipient, now_ms), Remedy.MORE_BUYERS)
 
     def _score(self, crowd: _Crowd, if_small: Remedy) -> PrivacyScore:
         owners = self._size(crowd)

@@ -6,15 +6,16 @@ It is the same for all wallets. web/protocol/src/funds/trail.ts must give the sa
 from bisect import bisect_left, insort
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Sequence
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
 from outcry.features.funds.types.queries import OWNERS, OWNERS_PAGE_ITEMS_MAX
 from outcry.features.funds.types.responses import ShieldingOwners
 from outcry.features.notes.lib.clues import TokenTrail, Withdrawal, similar_to, withdrawal_in
-from outcry.primitives.merkle import LEAVES_ITEMS_MAX
 from outcry.primitives.notes.entries import FundOpening, FundTrade, PoolEntry, Shielding
+
+OWNERS_ITEMS_MAX: Final = 1_000_000  # further subaccounts count as owners
 
 
 class Outflow(NamedTuple):
@@ -45,7 +46,7 @@ class AccountOwners:
 
     async def update(self, query: Callable[..., Awaitable[ShieldingOwners]]) -> None:
         """Fetch what is new with `Viewer.query`, after fetching entries and before reading them."""
-        for offset in range(len(self.subaccounts), LEAVES_ITEMS_MAX, OWNERS_PAGE_ITEMS_MAX):
+        for offset in range(len(self.subaccounts), OWNERS_ITEMS_MAX, OWNERS_PAGE_ITEMS_MAX):
             page = await query(OWNERS, offset=offset)
             self.treasury = None if page.treasury is None else bytes.fromhex(page.treasury[2:])
             for account, owner in page.subaccounts[:OWNERS_PAGE_ITEMS_MAX]:

@@ -20,6 +20,7 @@ const VIEWS = {
   trade: TradePage,
   swap: lazy(async () => (await import("../liquidity/SwapPage.tsx")).SwapPage),
   liquidity: lazy(async () => (await import("../liquidity/LiquidityPage.tsx")).LiquidityPage),
+  funds: lazy(async () => (await import("../funds/Monitor.tsx")).Monitor),
   portfolio: lazy(async () => (await import("../portfolio/PortfolioPage.tsx")).PortfolioPage),
   private: lazy(async () => (await import("../notes/PrivatePage.tsx")).PrivatePage),
   loans: lazy(async () => (await import("../loans/LoansPage.tsx")).LoansPage),

@@ -11,6 +11,7 @@ export const PAGES = [
   "trade",
   "swap",
   "liquidity",
+  "funds",
   "portfolio",
   "private",
   "loans",
