@@ -93,10 +93,10 @@ def _exponent(trader: "Trader", market: str, middle: str) -> int:
     """That of the standard range around a price. Errors: `AmountOffGrid`, `FundRefused`."""
     from outcry.features.amm.client.prices import bound_of
     from outcry.features.funds.types.errors import FundRefused
-    from outcry.features.funds.types.terms import RANGE_EXPONENT_MAX
+    from outcry.features.funds.types.terms import RANGE_DOUBLINGS_MAX
 
     exponent = round(bound_of(trader.grid(market), middle, 1) * log2(1.0001)) - 1
-    if abs(exponent) > RANGE_EXPONENT_MAX:
+    if abs(exponent) > RANGE_DOUBLINGS_MAX:
         raise FundRefused("no standard range is around this price; give one near the market's")
     return exponent
 

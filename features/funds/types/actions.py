@@ -5,10 +5,11 @@ from typing import Annotated, Final
 
 import msgspec
 
-from outcry.exchange.types.actions import Action, GenesisTokenId, MarketId, Units
+from outcry.exchange.types.actions import Action, GenesisTokenId, MarketId
+from outcry.exchange.types.genesis import Units
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.tokens import FIRST_FUND_ID
-from outcry.features.funds.types.terms import FUNDS_MAX, RANGE_EXPONENT_MAX, PrivacyLevel
+from outcry.features.funds.types.terms import FUNDS_MAX, RANGE_DOUBLINGS_MAX, PrivacyLevel
 from outcry.features.notes.types.actions import Spend
 from outcry.features.staking.types.resolutions import Motion
 from outcry.primitives import codec
@@ -33,7 +34,7 @@ class OpenFund(Motion, tag=140):
 
     fund: FundId
     market: MarketId
-    exponent: Annotated[int, msgspec.Meta(ge=-RANGE_EXPONENT_MAX, le=RANGE_EXPONENT_MAX)] | None
+    exponent: Annotated[int, msgspec.Meta(ge=-RANGE_DOUBLINGS_MAX, le=RANGE_DOUBLINGS_MAX)] | None
     factory: Bytes20
 
     def text(self) -> str:

@@ -11,7 +11,7 @@ PrivacyLevel: TypeAlias = Literal[10, 50, 100]
 
 LEVELS: Final[tuple[PrivacyLevel, ...]] = get_args(PrivacyLevel)
 FUNDS_MAX: Final = 64  # one more: E966
-RANGE_EXPONENT_MAX: Final = 60  # to either side; more: E101
+RANGE_DOUBLINGS_MAX: Final = 60  # from the price 1 to a range, either way; more: E101
 ROOT_AGE_MS_MIN: Final = 60_000  # of a redemption's proof; a younger root: E970
 REINVESTMENT_TICKS_MAX: Final = 99  # 1% between the price and its mean; more: earnings stay idle
 TICKETS_MAX: Final = 10_000  # of a network; a larger one ends the smallest
@@ -39,7 +39,7 @@ def standard_range(exponent: int | None, spacing: int) -> tuple[int, int]:
     if exponent is None:
         widest = POOL_TICKS_MAX // spacing * spacing
         return -widest, widest
-    quote, base = 1 << (RANGE_EXPONENT_MAX + exponent), 1 << RANGE_EXPONENT_MAX
+    quote, base = 1 << (RANGE_DOUBLINGS_MAX + exponent), 1 << RANGE_DOUBLINGS_MAX
     lower, upper = (tick_at(root_of(times * quote, base)) // spacing * spacing for times in (1, 4))
     return lower, upper
 
