@@ -7,6 +7,7 @@ from outcry.features.marketplace.types import terms
 from outcry.features.marketplace.types.terms import DAY_MS
 
 FIGURES = [
+    f"deliveries of up to {terms.SMALL_FILE_BYTES_MAX // 1024} KiB",
     f"Bundles above {terms.SMALL_FILE_BYTES_MAX // 1024} KiB",
     f"each further {ROOM_PARTS}nd",
     f"after {terms.ACCEPT_MS // DAY_MS} days: refunded",
