@@ -7,12 +7,12 @@ height of the last row of the page before; None starts at the newest.
 from collections.abc import Sequence
 from typing import Any, Final
 
-from outcry.storage._candle_queries import CandleQueries
-from outcry.storage._chat_queries import ChatQueries
-from outcry.storage._margin_queries import MarginQueries
 from outcry.storage._reading import INTEGER_MAX, Row, cursor, integer, rows_at_most
 from outcry.storage._reading import QUERY_ROWS_MAX as QUERY_ROWS_MAX
 from outcry.storage.candles import DAY_MS
+from outcry.storage.queries._candle_queries import CandleQueries
+from outcry.storage.queries._chat_queries import ChatQueries
+from outcry.storage.queries._margin_queries import MarginQueries
 from outcry.storage.rows import (
     BlockRow,
     ExpiredTicketRow,
