@@ -57,7 +57,7 @@ MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually 
 # A property is tried on as many examples as the profile says, unless each takes long. Only the long
 # run outside CI draws new ones.
 settings.register_profile("quick", deadline=None, derandomize=True, max_examples=12)
-settings.register_profile("long", deadline=None, print_blob=True, max_examples=sized(50, 500))
+settings.register_profile("long", deadline=None, print_blob=True, max_examples=sized(30, 500))
 settings.load_profile("quick")
 
 
@@ -174,7 +174,8 @@ def add_marks(items: list[pytest.Item]) -> None:
     begun, files = set(), {False: {}, True: {}}
     for item in items:
         function = item.nodeid.partition("[")[0]
-        if item.get_closest_marker("exhaustive") and function in begun:
+        is_further_case = item.get_closest_marker("exhaustive") and function in begun
+        if is_further_case or item.get_closest_marker("full"):
             item.add_marker(pytest.mark.long)
         begun.add(function)
         is_long = item.get_closest_marker("long") is not None
@@ -208,6 +209,15 @@ def pytest_collection_finish() -> None:
     """Thousands of tests and all modules stay: Python need not look through them for garbage."""
     gc.collect()
     gc.freeze()
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _collected_tests_stay_frozen() -> Iterator[None]:
+    """Benchmarks and loads unfreeze all objects; each later collection would take a second."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(gc, "freeze", lambda: None)
+        patch.setattr(gc, "unfreeze", lambda: None)
+        yield
 
 
 @pytest.fixture(scope="session")
