@@ -4,7 +4,8 @@ import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { type Metafile, type Plugin, transform } from "esbuild";
 
-const ON_DEMAND = /^(src\/(calls|funds|liquidity|loans|network|notes|private|shop)|protocol\/src\/(funds|notes|shop))\//;
+const ON_DEMAND =
+  /^(src\/(calls|funds|liquidity|loans|network|notes|private|shop)|protocol\/src\/(funds|notes|shop))\//;
 /** By their first modules, which call `noteUseOf`: until then, nothing of them is prefetched. */
 const LARGE_AREAS = {
   notes: "src/notes/PrivatePage.tsx", // never calls it

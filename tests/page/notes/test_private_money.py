@@ -203,18 +203,28 @@ def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
     press(page, "Open your private wallet")
     plan = card(import_key(page, ann), "Lend or borrow")
 
-    def do(deed, **fields):
+    def propose(deed, **fields):
         plan.get_by_label("What you want to do").select_option(deed)
         fill(plan, **fields)
         expect(plan.get_by_role("alert")).to_be_hidden()
         press(plan, "Review")
+
+    def do(deed, **fields):
+        propose(deed, **fields)
         confirm(page)
 
     do("Lend", amount="5000")
     do("Open a position")
     expect(card(page, "Position 1")).to_be_visible()
     do("Add collateral", amount="0.5")
-    do("Borrow", amount="300")
+    propose("Borrow", amount="300")
+    fates = iter(["continue_", "abort"])  # of its two parts
+    page.route(SPENDS, lambda route: getattr(route, next(fates))(), times=2)
+    press(page, "Confirm")
+    page.get_by_role("button", name="Back").click(timeout=3 * WAIT_MS)
+    expect(fact(card(page, "Open transaction"), "Executed")).to_have_text("67%")
+    press(page, "Finish")
+    expect(page.get_by_text("Your notes have the loan")).to_be_visible()
     expect(fact(card(page, "Position 1"), "Debt")).to_contain_text("300.0")
     assert len(moved(shielded, Kind.BORROWED)) == 2
     assert is_usable(page)
@@ -228,6 +238,7 @@ def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
 def test_shares_are_bought_from_notes_and_redeemed(node, visit, ann):
     page, shielded = import_key(visit(path=PATH), ann), ann.notes.wallet(ann.wallet)
     expect(fact(review(page, "Buy", "Private liquidity"), "Proofs")).to_have_text("2")
+    expect(page.get_by_role("dialog")).to_contain_text("Privacy score")
     assert is_usable(page)
     confirm(page)
     expect(card(page, "Balances")).to_contain_text("shares of fund 192")
@@ -238,6 +249,8 @@ def test_shares_are_bought_from_notes_and_redeemed(node, visit, ann):
     node.advance(60, step=20)
     expect(dialog).to_be_hidden()
     assert moved(shielded, Kind.BOUGHT) == moved(shielded, Kind.REDEEMED) != []
+    review(page, "Withdraw", amount="5", to=ann.wallet.address)
+    expect(dialog).to_contain_text("Privacy score 1.")
 
 
 @pytest.mark.full
@@ -246,17 +259,18 @@ def test_a_ticket_is_cancelled_and_another_becomes_shares(node, sign_in, ann):
     tickets = rows(page, "Your tickets")
     dialog = review(page, "Queue", "Private liquidity")
     expect(fact(dialog, "Owners still missing")).to_have_text("9")
+    expect(dialog).to_contain_text("Privacy score 10.")
     shares = int(re.sub(r"\D", "", fact(dialog, "Amount").inner_text().split(" shares")[0]))
     confirm(page)
     expect(tickets).to_have_count(1)
     assert is_usable(page)
     press(tickets, "Cancel")
-    expect(card(page, "Your tickets")).to_contain_text("waits in no queue")
+    expect(card(page, "Your tickets")).to_contain_text("show here while they wait")
     review(page, "Queue", "Private liquidity")
     confirm(page)
     for _ in range(9):
         with Trader.connect(node.url, node.wallet(USD=1_000, XOM=1_000)) as other:
             other.confirm(other.authorize())
-            ticket = JoinQueue(FUND, shares, 10, 2 * shares, 2 * shares, bytes(32), bytes(64))
+            ticket = JoinQueue(FUND, shares, 10, 20 * shares, shares, bytes(32), bytes(64))
             other.confirm(other.batch([ticket]))
     expect(card(page, "Balances")).to_contain_text("shares of fund 192")

@@ -4,13 +4,22 @@
 
 import { encoders, type FundQueueView, type FundView, queries } from "@outcry/protocol";
 import { type Pair, valueIn } from "@outcry/protocol/liquidity";
-import { ALL, type Amount, type Fund, offerFor, sealShielding, sharesCost } from "@outcry/protocol/notes";
+import {
+  ALL,
+  type Amount,
+  type Fund,
+  offerFor,
+  scorerOf,
+  sealShielding,
+  sharesCost,
+} from "@outcry/protocol/notes";
 import { useSignal } from "@preact/signals";
 import { wallet as accountWallet, askToConnect } from "../account/session.ts";
 import { api, network } from "../app/connection.ts";
+import { explain } from "../app/notices.ts";
 import { rangeText, sumText } from "../liquidity/wording.ts";
 import { Choice } from "../ui/Choice.tsx";
-import { grouped, span } from "../ui/format.ts";
+import { span } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card, Facts, type Figure } from "../ui/Report.tsx";
 import { bound, Select } from "./controls.tsx";
@@ -24,9 +33,16 @@ import { factsOf } from "./wording.ts";
 const REFRESH_MS = 5_000;
 const KINDS = ["buyShares", "ticket", "redeemShares"] as const;
 const LEVELS = [10, 50, 100] as const;
-const SIZES = Array.from({ length: 19 }, (_, power) => 10n ** BigInt(power)).flatMap((one) => [one, 2n * one, 5n * one]);
+const SIZES = Array.from({ length: 19 }, (_, power) => 10n ** BigInt(power)).flatMap((one) => [
+  one,
+  2n * one,
+  5n * one,
+]);
 const OFFERED_SIZES_MAX = 18;
 const OFFERED_FEES_MIN = 1_000n; // a size that is worth fewer fees is not offered
+const QUOTE_FEES_MIN = 100n; // if shares bring fewer fees in the quote token, the base token pays
+
+type Level = (typeof LEVELS)[number];
 
 /** The `fund` is from the signed log, and the `view` of its assets is the node's word. */
 interface Context {
@@ -37,13 +53,21 @@ interface Context {
 
 export function Funds({ wallet }: { wallet: Wallet }) {
   const chosen = useSignal(0);
-  const views = useLoaded(() => Promise.all([queries.funds.funds(api), queries.funds.queues(api)]), [], { everyMs: REFRESH_MS });
+  const views = useLoaded(
+    () => Promise.all([queries.funds.funds(api), queries.funds.queues(api)]),
+    [],
+    { everyMs: REFRESH_MS },
+  );
   const fund = wallet.scan.funds[chosen.value] as Fund;
   const isChosen = (view: FundView | FundQueueView) => view.fund === fund.fund;
   return (
     <>
       <Card title={t("notes.funds")}>
-        <Select label={t("notes.funds.fund")} options={wallet.scan.funds.map((one, value) => ({ value, label: nameOf(one) }))} {...bound(chosen)} />
+        <Select
+          label={t("notes.funds.fund")}
+          options={wallet.scan.funds.map((one, value) => ({ value, label: nameOf(one) }))}
+          {...bound(chosen)}
+        />
         <Loaded from={views}>
           {([{ funds }, { queues }]) => {
             const view = funds.find(isChosen);
@@ -58,13 +82,18 @@ export function Funds({ wallet }: { wallet: Wallet }) {
 }
 
 function Shares({ context, queues }: { context: Context; queues: FundQueueView[] }) {
-  const [kind, level, chosen] = [useSignal<(typeof KINDS)[number]>("buyShares"), useSignal<Level>(10), useSignal(ALL)];
+  const [kind, level, chosen] = [
+    useSignal<(typeof KINDS)[number]>("buyShares"),
+    useSignal<Level>(10),
+    useSignal(ALL),
+  ];
   const held = heldUnits(context.wallet, context.fund.fund);
   const offered = sizesOf(context);
-  const sizes = kind.value === "redeemShares" ? [ALL, ...offered.filter((one) => one <= held)] : offered;
+  const sizes =
+    kind.value === "redeemShares" ? [ALL, ...offered.filter((one) => one <= held)] : offered;
   const size = sizes.includes(chosen.value) ? chosen.value : (sizes[0] ?? 0n);
   const label = (shares: bigint) =>
-    shares === ALL ? t("notes.funds.all") : t("notes.funds.sized", { count: grouped(String(shares)), sum: worthText(context, shares) });
+    shares === ALL ? t("notes.funds.all") : worthText(context, shares);
   const queue = queues.find(({ shares }) => BigInt(shares) === size);
   const facts = {
     buyShares: [{ name: t("notes.funds.purchases"), value: queue?.purchases ?? 0 }],
@@ -73,43 +102,81 @@ function Shares({ context, queues }: { context: Context; queues: FundQueueView[]
   }[kind.value];
   const propose = {
     buyShares: () => byProof(context.wallet, purchase(context, size)),
-    ticket: async () => (accountWallet.value ? ticket(context, size, level.value, facts) : void askToConnect()),
+    ticket: async () =>
+      accountWallet.value ? ticket(context, size, level.value, facts) : void askToConnect(),
     redeemShares: () => redemption(context, size === ALL ? held : size),
   }[kind.value];
   return (
     <>
-      <Choice label={t("notes.funds.how")} options={KINDS.map((value) => ({ value, label: t(`notes.funds.${value}`) }))} {...bound(kind)} />
+      <Choice
+        label={t("notes.funds.how")}
+        options={KINDS.map((value) => ({ value, label: t(`notes.funds.${value}`) }))}
+        {...bound(kind)}
+      />
       <ReviewedForm key={kind.value} propose={propose}>
         <p class="muted">{t(`notes.${kind.value}.about`)}</p>
-        <Select label={t("notes.funds.size")} options={sizes.map((value) => ({ value, label: label(value) }))} {...bound(chosen)} value={size} />
+        <Select
+          label={t("notes.funds.size")}
+          options={sizes.map((value) => ({ value, label: label(value) }))}
+          {...bound(chosen)}
+          value={size}
+        />
         {kind.value === "ticket" && (
-          <Choice label={t("notes.funds.level")} options={LEVELS.map((value) => ({ value, label: t("notes.funds.level.option", { level: value }) }))} {...bound(level)} />
+          <Choice
+            label={t("notes.funds.level")}
+            options={LEVELS.map((value) => ({
+              value,
+              label: t("notes.funds.level.option", { level: value }),
+            }))}
+            {...bound(level)}
+          />
         )}
-        <Facts facts={[...facts, { name: t("notes.funds.held"), value: worthText(context, held) }]} />
+        <Facts
+          facts={[...facts, { name: t("notes.funds.held"), value: worthText(context, held) }]}
+        />
       </ReviewedForm>
     </>
   );
 }
 
-type Level = (typeof LEVELS)[number];
-
 function purchase({ fund, view }: Context, size: bigint) {
-  return { kind: "buyShares", token: fund.fund, size, most: amountsOf(fund, offerFor(view, size)) } as const;
+  return {
+    kind: "buyShares",
+    token: fund.fund,
+    size,
+    most: amountsOf(fund, offerFor(view, size)),
+  } as const;
 }
 
-function ticket(context: Context, size: bigint, level: Level, wait: Figure[]) {
+async function ticket(context: Context, size: bigint, level: Level, wait: Figure[]) {
   const [{ wallet }, order] = [context, purchase(context, size)];
   const [base, quote] = order.most;
-  const action = encoders.joinQueue(order.token, size, level, base.units, quote.units, ...sealShielding(wallet.holdings.key));
+  const action = encoders.joinQueue(
+    order.token,
+    size,
+    level,
+    base.units,
+    quote.units,
+    ...sealShielding(wallet.holdings.key),
+  );
   const owners = { name: t("notes.funds.level"), value: t("notes.funds.level.option", { level }) };
-  return byAccount(wallet, action, order.most, { kind: "ticket", facts: [...factsOf(order), owners, ...wait] });
+  const score = await scorerOf(wallet.holdings).then(
+    (scorer) => scorer.ticket(order.token, size, level),
+    explain,
+  );
+  return byAccount(wallet, action, order.most, {
+    kind: "ticket",
+    score,
+    facts: [...factsOf(order), owners, ...wait],
+  });
 }
 
 /** The fee is in the quote token, unless the shares bring too little of that. */
 function redemption(context: Context, size: bigint) {
   const { wallet, fund, view } = context;
   if (!size) throw new Error(t("notes.funds.none"));
-  const hasQuote = sharesCost(view, size).quote > 100n * (wallet.signed.fees[fund.quote] ?? 0n);
+  const hasQuote =
+    sharesCost(view, size).quote > QUOTE_FEES_MIN * (wallet.signed.fees[fund.quote] ?? 0n);
   const feeToken = hasQuote || Number(view.tick) >= fund.upper ? fund.quote : fund.base;
   const worth = { name: t("notes.worth"), value: worthText(context, size) };
   return byProof(wallet, { kind: "redeemShares", token: fund.fund, size, feeToken }, [worth]);
@@ -122,10 +189,14 @@ function sizesOf({ wallet, fund, view }: Context): bigint[] {
 }
 
 function waitFacts(queue: FundQueueView | undefined, level: Level): Figure[] {
-  const { missing = level - 1, wait_ms = null } = queue?.levels.find((one) => one.level === level) ?? {};
+  const { missing = level - 1, wait_ms = null } =
+    queue?.levels.find((one) => one.level === level) ?? {};
   return [
     { name: t("notes.funds.missing"), value: missing },
-    { name: t("notes.funds.wait"), value: wait_ms === null ? t("notes.funds.wait.long") : span(Number(wait_ms)) },
+    {
+      name: t("notes.funds.wait"),
+      value: wait_ms === null ? t("notes.funds.wait.long") : span(Number(wait_ms)),
+    },
   ];
 }
 
@@ -136,9 +207,14 @@ function nameOf(fund: Fund): string {
 }
 
 function amountsOf(fund: Fund, { base, quote }: Pair): [Amount, Amount] {
-  return [{ token: fund.base, units: base }, { token: fund.quote, units: quote }];
+  return [
+    { token: fund.base, units: base },
+    { token: fund.quote, units: quote },
+  ];
 }
 
 function worthText({ fund, view }: Context, shares: bigint): string {
-  return sumText(amountsOf(fund, sharesCost(view, shares)).map(({ token, units }) => [token, units]));
+  return sumText(
+    amountsOf(fund, sharesCost(view, shares)).map(({ token, units }) => [token, units]),
+  );
 }

@@ -5,6 +5,7 @@ import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { Problem, useAttempt } from "../account/attempt.tsx";
 import { notify } from "../app/notices.ts";
+import { Score } from "../funds/score/Score.tsx";
 import { Dialog } from "../ui/Dialog.tsx";
 import { percent } from "../ui/format.ts";
 import { Facts, ppmOf } from "../ui/Report.tsx";
@@ -53,7 +54,7 @@ function Review({
   onClose: () => void;
   onSent?: () => void;
 }) {
-  const { kind, facts, warning } = proposal;
+  const { kind, facts, warning, score } = proposal;
   const { problem, isBusy, run } = useAttempt();
   const confirm = async () => {
     await whileSending(proposal.run);
@@ -67,6 +68,11 @@ function Review({
         <Facts facts={facts} />
       </div>
       <p class="muted">{t(`notes.${kind}.public`)}</p>
+      {typeof score === "string" ? (
+        <Problem text={t("notes.unscored", { reason: score })} />
+      ) : (
+        score && <Score score={score} />
+      )}
       {warning && <p class="warning">{warning}</p>}
       {sending.value && <Progress stage={sending.value} />}
       <Problem text={problem} />

@@ -1,8 +1,10 @@
 // What the wallet shows before it sends anything, and the two ways to send: by proof or by account.
 
 import { type Action, Refused, SCOPE, type Token } from "@outcry/protocol";
-import { type Amount, type Order, quote, send, sums } from "@outcry/protocol/notes";
+import { type Amount, type Order, quote, scoreOf, send, sums } from "@outcry/protocol/notes";
+import type { PrivacyScore } from "@outcry/protocol/score";
 import { presentOwner, withdrawingTrader } from "../account/owner.ts";
+import { explain } from "../app/notices.ts";
 import { drawing, spendableUnits } from "../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../orders/sending.ts";
 import type { Figure } from "../ui/Report.tsx";
@@ -14,6 +16,8 @@ export interface Proposal {
   kind: Order["kind"] | "shield" | "ticket";
   facts: Figure[];
   warning?: string;
+  /** Or why it could not be computed, which must not keep an owner from spending. */
+  score?: PrivacyScore | string | null;
   run: Parameters<typeof whileSending>[0];
 }
 
@@ -33,6 +37,7 @@ export async function byProof(
     kind: order.kind,
     facts: [...factsOf(order), ...more, ...costs],
     warning: mixesOrigins && !("position" in order) ? t("notes.mixesOrigins") : "",
+    score: await scoreOf(holdings, quoted.pending).catch(explain),
     run: (onStage) => send(holdings, quoted, onStage),
   };
 }

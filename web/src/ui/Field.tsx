@@ -27,7 +27,16 @@ interface Props {
   onKeyDown?: (event: KeyboardEvent) => void;
 }
 
-export function Field({ label, onValue, unit, suffix, problem, inputRef, isSecret, ...input }: Props) {
+export function Field({
+  label,
+  onValue,
+  unit,
+  suffix,
+  problem,
+  inputRef,
+  isSecret,
+  ...input
+}: Props) {
   const id = useId();
   const [small, large] = unit ? meaningsOf(input.value) : [];
   const objection = small && large ? t("ui.number.ambiguous", { small, large }) : problem;

@@ -15,6 +15,7 @@ export { addressText, readAddress, SpendingKey } from "./keys.ts";
 export type { Order } from "./orders.ts";
 export { ALL, type Quote, quote } from "./quoting.ts";
 export type { Movement, Scan } from "./scanning.ts";
+export { scoreOf, scorerOf } from "./scoring.ts";
 export { send } from "./sending.ts";
 export { offerFor, sharesCost } from "./shares.ts";
 export { lockKey, type Store, unlockKey } from "./storage.ts";

@@ -1,7 +1,7 @@
 // What an order would cost, for its owner to accept. No node learns the order from this.
 
 import { Refused } from "../refused.ts";
-import type { LoansView } from "../views.ts";
+import type { LoansView, PoolView } from "../views.ts";
 import { memoBytes } from "./boxes.ts";
 import type { Amount } from "./entries.ts";
 import type { Holdings } from "./holdings.ts";
@@ -21,7 +21,7 @@ export interface Quote {
   journal: Journal;
 }
 
-/** Plan an order. Throws E171, E184, E185, E186, E190, E191, E194. */
+/** Plan an order. Throws E126, E171, E184, E185, E186, E190, E191, E194. */
 export async function quote(holdings: Holdings, wanted: Order): Promise<Quote> {
   if (wanted.kind === "pay") memoBytes(wanted.memo);
   const journal = await readJournal(holdings);
@@ -35,7 +35,17 @@ export async function quote(holdings: Holdings, wanted: Order): Promise<Quote> {
   const means = { ...scan, fees, loans };
   const order = wanted.size === ALL ? { ...wanted, size: wholeSize(wanted, means) } : wanted;
   const pending = { order, fees, entries: scan.entries, attempts: [] };
-  return { pending, cost: costOf(order, means), journal };
+  const cost = costOf(order, means);
+  if (order.kind === "withdraw") await checkDay(holdings, order);
+  return { pending, cost, journal };
+}
+
+/** Throws E126 before notes are merged for nothing. */
+async function checkDay({ api }: Holdings, { token, size }: Order): Promise<void> {
+  const { tokens } = await api.get<PoolView>("/v1/pool");
+  if (size <= BigInt(tokens[token]?.may_leave ?? 0)) return;
+  const next = "withdraw less, or wait until midnight UTC";
+  throw new Refused("E126", "this is more than may still leave the pool today", next);
 }
 
 /** The node's view of the loans, if planning the order needs it. */

@@ -179,10 +179,19 @@ class Scanner {
   /** Keep a spending's change, and the proceeds on its blank, which may have given up the origin. */
   #returns(entry: Entry & Spending, { seed, change, origin }: Stub): Amount[] {
     const randomness = deriveScalar(seed, "blank");
-    const kept = blankOf(origin, this.#key.noteAddress(randomness)) === entry.blank ? origin : NO_ORIGIN;
+    const kept =
+      blankOf(origin, this.#key.noteAddress(randomness)) === entry.blank ? origin : NO_ORIGIN;
     return [
-      ...this.#keep(entry, 1, { token: entry.token, units: change }, origin, deriveScalar(seed, "change")),
-      ...entry.proceeds.flatMap((amount, at) => this.#keep(entry, entry.made.length + at, amount, kept, randomness)),
+      ...this.#keep(
+        entry,
+        1,
+        { token: entry.token, units: change },
+        origin,
+        deriveScalar(seed, "change"),
+      ),
+      ...entry.proceeds.flatMap((amount, at) =>
+        this.#keep(entry, entry.made.length + at, amount, kept, randomness),
+      ),
     ];
   }
 

@@ -25,7 +25,10 @@ const WHOLE = await scanned(KEY, NO_SCAN, WIRES);
 const [index, ...prices] = vectors.quote;
 const TERMS = {
   fees: [0, 1].map((token) => ({ token, units: 2n })),
-  loans: { lenders: { index, value: 1, supply: 1 }, pledges: prices.map((price) => ({ price, is_good: true })) } as LoansView,
+  loans: {
+    lenders: { index, value: 1, supply: 1 },
+    pledges: prices.map((price) => ({ price, is_good: true })),
+  } as LoansView,
 };
 
 function revived(order: object): notes.Order {
@@ -37,12 +40,21 @@ function revived(order: object): notes.Order {
 }
 
 test("a key has Python's texts, and shields as Python does", () => {
-  assert.deepEqual([KEY.text(), KEY.viewingText(), notes.addressText(KEY.address)], [SPENDING, VIEWING, ADDRESS]);
-  assert.equal(hex(encode(shield(0, 5, ...notes.sealShielding(KEY, new Uint8Array(16))))), vectors.shield);
+  assert.deepEqual(
+    [KEY.text(), KEY.viewingText(), notes.addressText(KEY.address)],
+    [SPENDING, VIEWING, ADDRESS],
+  );
+  assert.equal(
+    hex(encode(shield(0, 5, ...notes.sealShielding(KEY, new Uint8Array(16))))),
+    vectors.shield,
+  );
 });
 
 test("a text may be broken or among remarks, and a wrong one is not repeated", () => {
-  for (const text of [`Mine: ${ADDRESS}. Thanks`, `"${ADDRESS.slice(0, 40)}\n> ${ADDRESS.slice(40)}"`]) {
+  for (const text of [
+    `Mine: ${ADDRESS}. Thanks`,
+    `"${ADDRESS.slice(0, 40)}\n> ${ADDRESS.slice(40)}"`,
+  ]) {
     assert.equal(notes.addressText(notes.readAddress(text)), ADDRESS);
   }
   const nobody = notes.addressText([KEY.address[0], new Uint8Array(32)]);
@@ -52,7 +64,12 @@ test("a text may be broken or among remarks, and a wrong one is not repeated", (
 });
 
 test("phrases and EVM keys are told from spending keys", () => {
-  const texts = ["zoo ".repeat(12), `outcry ${" 1 abandon  ".repeat(24)}`, "ab".repeat(32), SPENDING];
+  const texts = [
+    "zoo ".repeat(12),
+    `outcry ${" 1 abandon  ".repeat(24)}`,
+    "ab".repeat(32),
+    SPENDING,
+  ];
   assert.deepEqual(texts.map(notes.isAccountSecret), [true, true, true, false]);
 });
 
@@ -65,9 +82,17 @@ test("each step has Python's action, from a scan that was stored in between", as
     scan = decrypt(KEY.reading, encrypt(KEY.reading, scan)) as notes.Scan;
     const [order, entropy] = [revived(step.order), () => unhex(step.seeds.pop() ?? "")];
     const setting = { key: KEY, scan, network: new Uint8Array(32).fill(78), relayer, entropy };
-    const { action, leaf } = await attemptAt(setting, order, nextStep(order, order.size, { ...scan, ...TERMS }), prove);
+    const { action, leaf } = await attemptAt(
+      setting,
+      order,
+      nextStep(order, order.size, { ...scan, ...TERMS }),
+      prove,
+    );
     assert.equal(hex(encode(action)), step.action, order.kind);
-    assert.match(WHOLE.history.find((moved) => moved.leaf === leaf)?.kind ?? "", RegExp(`^(${order.kind}|merge)$`));
+    assert.match(
+      WHOLE.history.find((moved) => moved.leaf === leaf)?.kind ?? "",
+      RegExp(`^(${order.kind}|merge)$`),
+    );
   }
 });
 
@@ -75,21 +100,43 @@ test("a scan of one entry at a time has Python's notes and paths", async () => {
   let scan = NO_SCAN;
   for (const wire of WIRES) scan = await scanned(KEY, scan, [wire]);
   const found = scan.notes.map(({ place, token, units, origin, nullifier }) => {
-    const path = witness(scan.tree, place).path.flat().reduce((sum, node) => sum + node);
-    return [place, token, `${units}n`, hex(bigEndian(origin, 20)), hex(toWord(nullifier)), `${path}n`];
+    const path = witness(scan.tree, place)
+      .path.flat()
+      .reduce((sum, node) => sum + node);
+    return [
+      place,
+      token,
+      `${units}n`,
+      hex(bigEndian(origin, 20)),
+      hex(toWord(nullifier)),
+      `${path}n`,
+    ];
   });
   assert.deepEqual(found, vectors.notes);
 });
 
 test("the history adds up to the balances, and has payee and memos", () => {
-  assert.deepEqual(notes.sums(WHOLE.history.flatMap(({ changes }) => changes)), notes.sums(WHOLE.notes));
-  const told = WHOLE.history.filter(({ memo }) => memo).map(({ kind, party, memo }) => [kind, party, memo]);
-  assert.deepEqual(told, [["pay", BOB, "für dich"], ["receive", undefined, "back"]]);
+  assert.deepEqual(
+    notes.sums(WHOLE.history.flatMap(({ changes }) => changes)),
+    notes.sums(WHOLE.notes),
+  );
+  const told = WHOLE.history
+    .filter(({ memo }) => memo)
+    .map(({ kind, party, memo }) => [kind, party, memo]);
+  assert.deepEqual(told, [
+    ["pay", BOB, "für dich"],
+    ["receive", undefined, "back"],
+  ]);
 });
 
 test("notes are chosen as in Python", () => {
   for (const { held, units, plans, most: limit } of vectors.choices) {
-    const coins = held.map(([size = 0, origin = 0], place) => ({ place, token: 0, units: BigInt(size), origin: BigInt(origin) }));
+    const coins = held.map(([size = 0, origin = 0], place) => ({
+      place,
+      token: 0,
+      units: BigInt(size),
+      origin: BigInt(origin),
+    }));
     const sorted = largestFirst(coins, 0);
     const found = [forPayment, forWithdrawal].map((choose) => {
       const places = choose(sorted, BigInt(units), 2n)?.map(({ place }) => place);
@@ -108,7 +155,9 @@ test("a cost counts the standard parts of a loan, and refuses what the notes do 
 
 test("shares cost what they cost in Python", () => {
   for (const { view, cost } of vectors.costs) {
-    const pairs = [notes.sharesCost, notes.offerFor].map((price) => price(view as unknown as FundView, 10n ** 9n));
+    const pairs = [notes.sharesCost, notes.offerFor].map((price) =>
+      price(view as unknown as FundView, 10n ** 9n),
+    );
     assert.deepEqual(pairs.flatMap(Object.values), cost.map(BigInt));
   }
 });
@@ -117,11 +166,17 @@ test("tabs that store overlapping parts of the log leave all of it", async () =>
   const records = new Map<string, Uint8Array>();
   const store: Omit<notes.Store, "put"> = {
     get: async (name) => records.get(name),
-    swap: async (name, expected, value) => records.get(name) === expected && !!records.set(name, value),
+    swap: async (name, expected, value) =>
+      records.get(name) === expected && !!records.set(name, value),
   };
   const holdings = { store, network: { id: "" } } as notes.Holdings;
   const times = Array.from({ length: 1_200 }, (_, at) => at);
-  const keep = (first: number, end: number) => archive(holdings, first, times.slice(first, end).map((time) => encode([8, time])));
+  const keep = (first: number, end: number) =>
+    archive(
+      holdings,
+      first,
+      times.slice(first, end).map((time) => encode([8, time])),
+    );
   await Promise.all([keep(0, 700), keep(0, 3)]);
   await Promise.all([keep(3, 600), keep(700, 1_200)]);
   const found = [];
