@@ -106,7 +106,11 @@ MISTAKES = [  # the topic of the histories, the mistake, and the beginning of it
     ("orders", changed(Expiries, "act", trades_more), "ledger: Filled"),
     ("margin", changed(Clearinghouse, "fill", charges_more), "ledger: positions"),
     ("staking", changed(Staking, "_slash", lambda do, *a: do(*a[:2], 7**7)), "ledger: Slashed"),
-    ("offers", changed(Money, "release", lambda *_: None), "reservations"),
+    (
+        "offers",
+        changed(Money, "release", lambda do, *a: do(*a[:3], max(0, a[3] - 1))),
+        "reservations",
+    ),
     ("money", changed(Rollups, "_leaf", publishes_for_nobody), "rollup"),
     ("orders", changed(Expiries, "restore", lambda *_: None), "twin"),
     ("orders", changed(recording, "_trade", fails), "recorder"),
