@@ -19,7 +19,7 @@ from outcry.features.marketplace.service.service import CatalogService, marketpl
 from outcry.features.marketplace.service.table import lowest_price
 from outcry.features.marketplace.types import responses
 from outcry.features.marketplace.types.documents import ReviewDocument
-from outcry.features.marketplace.types.terms import Category, Role
+from outcry.features.marketplace.types.terms import OPEN, Category, Role
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.texts import hexed
 from outcry.primitives.ipfs.cid import to_text
@@ -177,7 +177,7 @@ class ShopViews:
             refunded=purchase.refunded,
             proceeds=purchase.proceeds,
             commission=purchase.commission,
-            arbiter_fee=dispute.fee,
+            arbiter_fee=0 if purchase.state in OPEN else dispute.fee,
             ruling=dispute.ruling,
             appeal_deposit=purchase.appeal_deposit,
             note=to_text(purchase.note.cid) if purchase.is_open else None,

@@ -41,6 +41,7 @@ async def test_the_bots_list_once_then_deliver_and_rule(outcry_node, tmp_path):
         await take_turns(bots)
         ruled = await shop.purchase(number)
         assert (ruled.state, 2 * ruled.ruling) == ("ruled", ruled.total)
+        assert ruled.arbiter_fee == 0 < ruled.arbiter_fee_ppm
 
 
 async def test_a_listing_has_an_unlisted_discussion_while_it_is_open(outcry_node):
