@@ -67,10 +67,14 @@ export async function enableTrading(): Promise<void> {
   await grant(owner, await keyHolder(owner.account), scope, KEY_DAYS);
 }
 
-/** A trader that can withdraw, and what `further` allows: for a purchase, or a withdrawal before
+/** A trader that can withdraw, and what `further` allows: for the shop, or a withdrawal before
  * version 6 of the protocol. It costs a signature. Its key is never stored, and soon expires. */
-export async function withdrawingTrader(owner: Owner, further = 0): Promise<Trader> {
-  const runner = await traderOf(owner.account, newSecret());
+export async function withdrawingTrader(
+  owner: Owner,
+  further = 0,
+  secret = newSecret(),
+): Promise<Trader> {
+  const runner = await traderOf(owner.account, secret);
   await grant(owner, runner, SCOPE.withdraw | further, WITHDRAWING_DAYS);
   return runner;
 }

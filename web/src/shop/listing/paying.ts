@@ -1,4 +1,4 @@
-// Pays for an item. That can move money to anybody, so the wallet authorizes a key for it alone.
+// Pays for an item. That can move money to anybody, so the wallet authorizes a key for it.
 
 import {
   type Action,
@@ -6,18 +6,18 @@ import {
   type Conversion,
   encoders,
   Refused,
-  SCOPE,
   type Trader,
   type Units,
 } from "@outcry/protocol";
 import { cidBytes } from "@outcry/protocol/chat";
 import { type FileToLease, packBundle, sealBundle } from "@outcry/protocol/shop";
-import { presentOwner, withdrawingTrader } from "../../account/owner.ts";
+import { presentOwner } from "../../account/owner.ts";
 import { notify } from "../../app/notices.ts";
 import type { Spending } from "../../liquidity/sending.ts";
 import { drawing } from "../../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../../orders/sending.ts";
 import { unlockShopKey } from "../key.ts";
+import { executeAs, withPayer } from "../payer.ts";
 import { refreshAll } from "../refreshing.ts";
 import { failInOwnWords, store } from "../sending.ts";
 import { t } from "../texts.ts";
@@ -43,11 +43,11 @@ export async function pay(order: Order, spending: Spending): Promise<void> {
   const owner = presentOwner();
   const { content } = packBundle({ buyer_key: (await unlockShopKey()).public, address, message });
   const note = await store(await sealBundle(content, document.seller_key));
-  const payer = await withdrawingTrader(owner, SCOPE.trade | SCOPE.transfer);
-  await inTurn(() => {
+  const submit = (payer: Trader) => {
     const funding = spending.flatMap(([token, units]) => drawing(token, units));
     return carryOutAll(funding, () => submitOnce(payer, actionOf(order, note), view.number, after));
-  })
+  };
+  await withPayer(owner, (payer) => inTurn(() => submit(payer)))
     .catch(failInOwnWords)
     .finally(refreshAll);
   const purchase = await newestPurchase(owner.account, view.number, after);
@@ -88,11 +88,7 @@ async function submitOnce(payer: Trader, action: Action, listing: Units, after: 
   };
   remember("");
   try {
-    const { code, rejections, message, next } = await payer.outcome(
-      await payer.submit([action], remember),
-    );
-    const refusal = code || rejections[0]?.[1];
-    if (refusal) throw new Refused(refusal, message, next);
+    await executeAs(payer, [action], remember);
   } catch (error) {
     if (!(error instanceof Refused) || error.isInDoubt) throw new Error(t("shop.pay.pending"));
     pending.value = null;

@@ -16,7 +16,7 @@ import { Loaded, useLoaded } from "../../ui/loading.tsx";
 import { Facts } from "../../ui/Report.tsx";
 import { ActionForm, bound, RemarkField } from "../controls.tsx";
 import { STARS } from "../Reputation.tsx";
-import { send } from "../sending.ts";
+import { send, sendPaying } from "../sending.ts";
 import { t } from "../texts.ts";
 import { priceText, tokenOf } from "../wording.ts";
 import { deliveryFee, shipping } from "./delivering.ts";
@@ -45,6 +45,8 @@ interface Props {
 
 type Compose = (purchase: number) => Action | Promise<Action>;
 
+const PAYING: readonly StepName[] = ["confirm", "refund", "split", "rule", "appeal"];
+
 /** In the order of their buttons. */
 export const FORMS: Record<StepName, (props: Props) => ComponentChildren> = {
   accept: (props) => <StepForm {...props} compose={encoders.acceptPurchase} />,
@@ -66,7 +68,8 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
   const { number, total, refunded, appeal_deposit, token, state } = purchase;
   const held = priceText(BigInt(total) - BigInt(refunded), token);
   const isUnshipped = state === "paid" || state === "accepted";
-  const work = async () => send([await compose(Number(number))]);
+  const pays = PAYING.includes(step);
+  const work = async () => (pays ? sendPaying : send)([await compose(Number(number))]);
   return (
     <ActionForm
       verb={t(step === "review" ? "shop.review.send" : `shop.step.${step}`)}
@@ -83,6 +86,7 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
         <p class="warning">{t("shop.step.rule.final")}</p>
       )}
       {children}
+      {pays && <p class="report-note">{t("shop.step.sign")}</p>}
     </ActionForm>
   );
 }
@@ -121,7 +125,8 @@ function SplitForm(props: Props) {
   const refund = other.offer ?? ruling;
   const suggested = refund === null ? "" : formatUnits(refund, tokenOf(token).decimals);
   const { problem, run } = useAttempt();
-  const retract = () => send([encoders.proposeSplit(Number(number), null)]).then(props.onDone);
+  const retract = () =>
+    sendPaying([encoders.proposeSplit(Number(number), null)]).then(props.onDone);
   return (
     <>
       <RefundForm {...props} encode={encoders.proposeSplit} suggested={suggested} />

@@ -16,7 +16,7 @@ import { percent } from "../../ui/format.ts";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
 import { Card } from "../../ui/Report.tsx";
 import { REFRESH } from "../refreshing.ts";
-import { send } from "../sending.ts";
+import { send, sendPaying } from "../sending.ts";
 import { Entry, Shortfall } from "./controls.tsx";
 import { itemsOf } from "./sheets/products.ts";
 import { money, type Tariff } from "./tariff.ts";
@@ -70,8 +70,8 @@ function Form({ own, tariff }: { own?: ArbiterView; tariff: Tariff }) {
     hint: hints[name],
     problem: isWrong[name] && hints[name],
   });
-  const carryOut = (action: Action) =>
-    run(() => send([action]).then(() => notify(t("selling.saved"))));
+  const carryOut = (sender: typeof send, action: Action) =>
+    run(() => sender([action]).then(() => notify(t("selling.saved"))));
   const { cases = 0, rulings = 0, missed = 0, is_active } = own ?? {};
   return (
     <fieldset class="stack" disabled={isBusy}>
@@ -90,12 +90,12 @@ function Form({ own, tariff }: { own?: ArbiterView; tariff: Tariff }) {
           type="button"
           class="primary"
           disabled={Object.values(isWrong).includes(true)}
-          onClick={() => carryOut(encoders.setArbiter(units, ppm, languages))}
+          onClick={() => carryOut(sendPaying, encoders.setArbiter(units, ppm, languages))}
         >
           {t(is_active ? "selling.save" : "selling.arbiter.register")}
         </button>
         {is_active && (
-          <button type="button" onClick={() => carryOut(encoders.retireArbiter())}>
+          <button type="button" onClick={() => carryOut(send, encoders.retireArbiter())}>
             {t("selling.arbiter.retire")}
           </button>
         )}

@@ -1,0 +1,30 @@
+// The key that can pay other accounts. It is never stored, and the wallet signs for each use.
+
+import { type Action, newSecret, Refused, SCOPE, type Trader } from "@outcry/protocol";
+import { type Owner, withdrawingTrader } from "../account/owner.ts";
+import { wallet } from "../account/session.ts";
+
+/** By account. An account has 32 keys at most, so a tab has the same one authorized again. */
+const idleSecrets = new Map<string, Uint8Array>();
+
+wallet.subscribe(() => idleSecrets.clear());
+
+/** Do work with the key. A failure drops it: renewing it could revive an envelope that was lost. */
+export async function withPayer(owner: Owner, work: (payer: Trader) => Promise<void>) {
+  const secret = idleSecrets.get(owner.account) ?? newSecret();
+  idleSecrets.delete(owner.account);
+  await work(await withdrawingTrader(owner, SCOPE.trade | SCOPE.transfer, secret));
+  idleSecrets.set(owner.account, secret);
+}
+
+/** Have actions executed with the key. Throws the first refusal. */
+export async function executeAs(
+  payer: Trader,
+  actions: readonly Action[],
+  onSigned?: (envelope: string) => void,
+): Promise<void> {
+  const receipt = await payer.submit(actions, onSigned);
+  const { code, rejections, message, next } = await payer.outcome(receipt);
+  const refusal = code || rejections[0]?.[1];
+  if (refusal) throw new Refused(refusal, message, next);
+}
