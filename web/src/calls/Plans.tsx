@@ -2,18 +2,12 @@
 
 import type { PriceList } from "@outcry/protocol";
 import { useState } from "preact/hooks";
-import { network } from "../app/connection.ts";
+import { feeMax } from "../app/pricing.ts";
+import { tokenOf } from "../app/tokens.ts";
 import { failureText } from "../orders/wording.ts";
 import { amount, moment } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
-import {
-  buyMonth,
-  feeMax,
-  loadPrices,
-  loadSubscriptions,
-  PLANS,
-  type Plan,
-} from "./subscriptions.ts";
+import { buyMonth, loadPrices, loadSubscriptions, PLANS, type Plan } from "./subscriptions.ts";
 import { t } from "./texts.ts";
 
 const DOLLAR_DECIMALS = 6;
@@ -70,7 +64,8 @@ interface RowProps {
 }
 
 function PlanRow({ plan, prices, untilMs, onBuy }: RowProps) {
-  const { decimals = 0, symbol = "" } = network.token(Number(prices.token)) ?? {};
+  const { decimals, symbol } = tokenOf(Number(prices.token));
+  const fee = amount(feeMax(prices, Number(prices.table[plan])), decimals);
   const dollars = amount(prices.table[plan], DOLLAR_DECIMALS, 2);
   return (
     <tr>
@@ -83,7 +78,7 @@ function PlanRow({ plan, prices, untilMs, onBuy }: RowProps) {
           t("calls.plan.until", { time: moment(untilMs) })
         ) : (
           <button type="button" disabled={!onBuy} onClick={onBuy}>
-            {t("calls.plan.buy", { fee: amount(feeMax(prices, plan), decimals), symbol })}
+            {t("calls.plan.buy", { fee, symbol })}
           </button>
         )}
       </td>

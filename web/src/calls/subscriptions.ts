@@ -1,13 +1,13 @@
 // The subscriptions that calls of more than two people need. Only this page enforces them.
 
 import { encoders, isRefused, type PriceList, queries } from "@outcry/protocol";
-import { api, network } from "../app/connection.ts";
+import { api } from "../app/connection.ts";
+import { feeMax } from "../app/pricing.ts";
 import { carryOut } from "../orders/sending.ts";
 import { FREE_PEOPLE_MAX, PEOPLE_MAX } from "./roster.ts";
 
 export const PLANS = ["premium_chat", "group_video"] as const;
 const NOT_SOLD = ["E341", "E404"]; // by this network, or by the node's release
-const SLIPPAGE_PERCENT = 2n; // so far the token's price may fall until a payment is executed
 
 export type Plan = (typeof PLANS)[number];
 
@@ -32,13 +32,9 @@ export async function peopleMaxOf(starter: string, isVideo: boolean): Promise<nu
   return isPaid ? PEOPLE_MAX : FREE_PEOPLE_MAX;
 }
 
-/** The most units of the price list's token that a month of a plan takes, rounded up. */
-export function feeMax({ table, token, token_price }: PriceList, plan: Plan): bigint {
-  const whole = 10n ** BigInt(network.token(Number(token))?.decimals ?? 0);
-  const divisor = BigInt(token_price) * 100n;
-  return (BigInt(table[plan]) * whole * (100n + SLIPPAGE_PERCENT) + divisor - 1n) / divisor;
-}
-
 export function buyMonth(account: string, prices: PriceList, plan: Plan): Promise<void> {
-  return carryOut([encoders.buySubscription(plan, 1, feeMax(prices, plan))], account);
+  return carryOut(
+    [encoders.buySubscription(plan, 1, feeMax(prices, Number(prices.table[plan])))],
+    account,
+  );
 }

@@ -1,7 +1,7 @@
 // Prices, days, countries and members in a shop's words.
 
-import type { Token, Units } from "@outcry/protocol";
-import { network } from "../app/connection.ts";
+import type { Units } from "@outcry/protocol";
+import { tokenOf } from "../app/tokens.ts";
 import { amount, shortened } from "../ui/format.ts";
 import { tamed } from "../ui/Written.tsx";
 import { hasText, t } from "./texts.ts";
@@ -10,12 +10,6 @@ const PLACES_MIN = 2;
 const REGIONS = new Intl.DisplayNames("en", { type: "region" });
 const LETTERS = [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"];
 const NO_COUNTRIES = ["EU", "EZ", "QO", "UN", "XA", "XB", "ZZ"];
-
-export function tokenOf(symbol: string | number): Token {
-  const token = network.token(symbol);
-  if (!token) throw new Error(t("shop.newToken"));
-  return token;
-}
 
 /** An exact amount, such as "12.50 USD". */
 export function priceText(units: Units | bigint, symbol: string): string {

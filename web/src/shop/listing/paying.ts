@@ -13,6 +13,7 @@ import { cidBytes } from "@outcry/protocol/chat";
 import { type FileToLease, packBundle, sealBundle } from "@outcry/protocol/shop";
 import { presentOwner } from "../../account/owner.ts";
 import { notify } from "../../app/notices.ts";
+import { tokenOf } from "../../app/tokens.ts";
 import type { Spending } from "../../liquidity/sending.ts";
 import { drawing } from "../../orders/margin/backing.ts";
 import { carryOutAll, inTurn } from "../../orders/sending.ts";
@@ -21,7 +22,6 @@ import { executeAs, withPayer } from "../payer.ts";
 import { refreshAll } from "../refreshing.ts";
 import { failInOwnWords, store } from "../sending.ts";
 import { t } from "../texts.ts";
-import { tokenOf } from "../wording.ts";
 import type { Item } from "./Offer.tsx";
 import { newestPurchase, pendingPayment, showPaid } from "./pending.ts";
 

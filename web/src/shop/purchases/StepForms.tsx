@@ -10,6 +10,7 @@ import {
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { Problem, useAttempt } from "../../account/attempt.tsx";
+import { tokenOf } from "../../app/tokens.ts";
 import { Choice } from "../../ui/Choice.tsx";
 import { Field } from "../../ui/Field.tsx";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
@@ -18,7 +19,7 @@ import { ActionForm, bound, RemarkField } from "../controls.tsx";
 import { STARS } from "../Reputation.tsx";
 import { send, sendPaying } from "../sending.ts";
 import { t } from "../texts.ts";
-import { priceText, tokenOf } from "../wording.ts";
+import { priceText } from "../wording.ts";
 import { deliveryFee, shipping } from "./delivering.ts";
 import { answering, opening, reviewing } from "./reviewing.ts";
 import { ownRole } from "./roles.ts";

@@ -13,9 +13,10 @@ import {
   unpackBundle,
 } from "@outcry/protocol/shop";
 import { api } from "../../app/connection.ts";
+import { feeMax } from "../../app/pricing.ts";
 import { moneyNeeded } from "../../orders/wording.ts";
 import { unlockShopKey } from "../key.ts";
-import { feeMax, readTariff } from "../selling/tariff.ts";
+import { readTariff } from "../selling/tariff.ts";
 import { store } from "../sending.ts";
 import { t } from "../texts.ts";
 

@@ -13,6 +13,7 @@ import { useState } from "preact/hooks";
 import { Problem, useAttempt } from "../../account/attempt.tsx";
 import { api } from "../../app/connection.ts";
 import { notify } from "../../app/notices.ts";
+import { feeMax } from "../../app/pricing.ts";
 import { Dialog } from "../../ui/Dialog.tsx";
 import { moment } from "../../ui/format.ts";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
@@ -22,7 +23,7 @@ import { REFRESH } from "../refreshing.ts";
 import { send } from "../sending.ts";
 import { Entry, Shortfall } from "./controls.tsx";
 import type { Draft } from "./draft.ts";
-import { feeMax, money, type Tariff } from "./tariff.ts";
+import { money, type Tariff } from "./tariff.ts";
 import { t } from "./texts.ts";
 
 const PLACES = 8; // in each category

@@ -3,10 +3,11 @@
 import { parseUnits, type ShopListingView } from "@outcry/protocol";
 import type { BundledFile, ListingDocument } from "@outcry/protocol/shop";
 import { network } from "../../app/connection.ts";
-import { tokenOf } from "../wording.ts";
+import { feeMax } from "../../app/pricing.ts";
+import { tokenOf } from "../../app/tokens.ts";
 import * as limits from "./limits.ts";
 import { itemsOf } from "./sheets/products.ts";
-import { feeMax, money, type Tariff } from "./tariff.ts";
+import { money, type Tariff } from "./tariff.ts";
 import { t } from "./texts.ts";
 
 const STORAGE_DAYS_MIN = 60; // are paid for a new bundle

@@ -4,9 +4,9 @@ import { addressBytes, encoders, formatUnits, parseUnits, queries } from "@outcr
 import { cidText, getFile } from "@outcry/protocol/chat";
 import * as shop from "@outcry/protocol/shop";
 import { api } from "../../app/connection.ts";
+import { tokenOf } from "../../app/tokens.ts";
 import { unlockShopKey } from "../key.ts";
 import { presentTrader, send, store } from "../sending.ts";
-import { tokenOf } from "../wording.ts";
 import { costOf, countOf, countriesOf, type Draft, type Origin, tagsOf } from "./draft.ts";
 import { allowance, DAY_MS, STOCK_MAX } from "./limits.ts";
 import { cleanPicture } from "./pictures.ts";

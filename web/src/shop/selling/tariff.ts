@@ -2,11 +2,8 @@
 
 import { queries, type Status, type Token, type Units } from "@outcry/protocol";
 import { api } from "../../app/connection.ts";
+import { tokenOf } from "../../app/tokens.ts";
 import { amount } from "../../ui/format.ts";
-import { tokenOf } from "../wording.ts";
-
-const SLIPPAGE_PERCENT = 2n; // if a fee rises by more before it is paid: E340
-const FEE_DIGITS = 3; // a bound is rounded up to so many, for people to read
 
 export type Tariff = Awaited<ReturnType<typeof readTariff>>;
 
@@ -17,15 +14,6 @@ export async function readTariff() {
     api.get<Status>("/v1/status"),
   ]);
   return { ...shop, ...prices, stake: tokenOf(Number(prices.token)), nowMs: status.time_ms };
-}
-
-/** The units of the stake token to allow for a cost in millionths of a dollar. */
-export function feeMax({ stake, token_price }: Tariff, cost: number): bigint {
-  if (cost <= 0) return 0n;
-  const worth = BigInt(Math.ceil(cost)) * 10n ** BigInt(stake.decimals) * (100n + SLIPPAGE_PERCENT);
-  const below = (worth - 1n) / (100n * BigInt(token_price));
-  const step = 10n ** BigInt(Math.max(0, String(below).length - FEE_DIGITS));
-  return (below / step + 1n) * step;
 }
 
 export function money(units: Units | bigint, { decimals, symbol }: Token): string {

@@ -2,7 +2,7 @@
 
 import { formatUnits, type ListingCard, queries } from "@outcry/protocol";
 import { api } from "../../../app/connection.ts";
-import { tokenOf } from "../../wording.ts";
+import { tokenOf } from "../../../app/tokens.ts";
 import { type Draft, emptyDraft, NEW_VARIANT, problemsOf } from "../draft.ts";
 import { allowance } from "../limits.ts";
 import { cleanPicture } from "../pictures.ts";
