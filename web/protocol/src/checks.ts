@@ -22,6 +22,13 @@ const TRADING: readonly unknown[] = [
   ...[KIND.offer, KIND.accept, KIND.backstop, KIND.leveraged, KIND.isolateBracket],
   ...[KIND.convert, KIND.convertAndPay, KIND.addLiquidity],
 ];
+/** Actions whose first field is another action. */
+const WRAPPING: readonly unknown[] = [
+  ...[KIND.placeUntil, KIND.offer, KIND.reveal, KIND.conditional, KIND.twap, KIND.participate],
+  ...[KIND.allOrNone, KIND.bracket, KIND.iceberg, KIND.isolate, KIND.backstop, KIND.leveraged],
+  ...[KIND.isolateBracket, KIND.openMarketWithPoolFee],
+  ...[KIND.openRestrictedMarket, KIND.openRestrictedRoom],
+];
 const NOBODY = hex(new Uint8Array(20));
 
 /** Throws E101 for the mistakes that come from what people type, and E426 for lost money. */
@@ -70,12 +77,12 @@ function check(action: Action, network: Network): void {
   } else if (kind === KIND.proposeToken) {
     need(SYMBOL.test(String(first)), "a symbol of up to 10 capitals and digits");
     need(isSteps(third, 0) && Number(third) <= DECIMALS_MAX, `0 to ${DECIMALS_MAX} decimals`);
-  } else if (Array.isArray(first) && kind !== KIND.showCredential && kind !== KIND.buyLease) {
+  } else if (WRAPPING.includes(kind)) {
     if (kind === KIND.conditional) need(isSteps(third, 1), "a trigger above 0");
     const hasExits = kind === KIND.bracket || kind === KIND.isolateBracket;
     const exits = hasExits ? (action.at(-1) as Action[]) : [];
     if (hasExits) need(exits.length === 1 || exits.length === 2, "one or two exits");
-    for (const inner of [first, ...exits]) check(inner, network);
+    for (const inner of [first as Action, ...exits]) check(inner, network);
   }
 }
 
