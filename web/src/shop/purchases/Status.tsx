@@ -11,6 +11,7 @@ import { ownRole } from "./roles.ts";
 import { FORMS, type StepName } from "./StepForms.tsx";
 
 const USUAL_COURSE = ["paid", "accepted", "shipped", "released"] as const;
+const IN_DISPUTE = ["drawing", "disputed", "ruled"];
 const LEADING: readonly StepName[] = ["accept", "ship", "rule", "review"];
 
 export function Status({ purchase }: { purchase: PurchaseView }) {
@@ -65,7 +66,10 @@ function Course({ state }: Pick<PurchaseView, "state">) {
 
 function StepButtons({ purchase, offered }: { purchase: PurchaseView; offered: string[] }) {
   const [begun, begin] = useState<StepName | null>(null);
-  const steps = (Object.keys(FORMS) as StepName[]).filter((step) => offered.includes(step));
+  // In a dispute, "Release payment" would read as accepting the ruling.
+  const release = IN_DISPUTE.includes(purchase.state) ? "concede" : "confirm";
+  const names = offered.map((step) => (step === "confirm" ? release : step));
+  const steps = (Object.keys(FORMS) as StepName[]).filter((step) => names.includes(step));
   const leads = (step: StepName) =>
     step === "confirm" ? purchase.state === "shipped" : LEADING.includes(step);
   // A form can end after its step has closed it, and the next was opened.

@@ -34,6 +34,7 @@ export type StepName =
   | "dispute"
   | "refund"
   | "split"
+  | "concede"
   | "review"
   | "open_review"
   | "answer";
@@ -46,7 +47,7 @@ interface Props {
 
 type Compose = (purchase: number) => Action | Promise<Action>;
 
-const PAYING: readonly StepName[] = ["confirm", "refund", "split", "rule", "appeal"];
+const PAYING: readonly StepName[] = ["confirm", "concede", "refund", "split", "rule", "appeal"];
 
 /** In the order of their buttons. */
 export const FORMS: Record<StepName, (props: Props) => ComponentChildren> = {
@@ -59,6 +60,7 @@ export const FORMS: Record<StepName, (props: Props) => ComponentChildren> = {
   refund: (props) => <RefundForm {...props} encode={encoders.refundPurchase} />,
   split: SplitForm,
   dispute: (props) => <StepForm {...props} compose={encoders.disputePurchase} />,
+  concede: (props) => <StepForm {...props} compose={encoders.confirmPurchase} />,
   review: ReviewForm,
   open_review: (props) => <StepForm {...props} compose={opening} />,
   answer: AnswerForm,
@@ -68,7 +70,6 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
   const { purchase, step, onDone, compose, children } = props;
   const { number, total, refunded, appeal_deposit, token, state } = purchase;
   const held = priceText(BigInt(total) - BigInt(refunded), token);
-  const isUnshipped = state === "paid" || state === "accepted";
   const pays = PAYING.includes(step);
   const work = async () => (pays ? sendPaying : send)([await compose(Number(number))]);
   return (
@@ -79,9 +80,7 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
     >
       <p>{t(`shop.step.${step}.about`, { held, deposit: priceText(appeal_deposit, token) })}</p>
       {step === "confirm" && state !== "shipped" && (
-        <p class="warning">
-          {t(isUnshipped ? "shop.step.confirm.early" : "shop.step.confirm.disputed")}
-        </p>
+        <p class="warning">{t("shop.step.confirm.early")}</p>
       )}
       {step === "rule" && purchase.is_last_hearing && (
         <p class="warning">{t("shop.step.rule.final")}</p>
