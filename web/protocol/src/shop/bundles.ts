@@ -2,15 +2,21 @@
 
 import type { Api } from "../api.ts";
 import { cidBytes, cidOf, cidText, RAW } from "../chat/cid.ts";
-import { putFile } from "../chat/files.ts";
+import { getFile, putFile } from "../chat/files.ts";
 import { fileCid } from "../chat/unixfs.ts";
 import type { Signer } from "../envelope.ts";
 import { misbehaved } from "../refused.ts";
 import type { ShopListingView } from "../views.ts";
-import { type BundledFile, type ListingDocument, readListing } from "./documents.ts";
+import {
+  type BundledFile,
+  filesOfListing,
+  type ListingDocument,
+  readListing,
+} from "./documents.ts";
 import { piecesRoot } from "./pieces.ts";
 
 export const DOCUMENT_BYTES_MAX = 65_536; // a longer line is no document
+const SINGLE_BYTES_MAX = 2 << 20; // a larger file could outgrow the time or size of an answer
 const NEWLINE = 10;
 
 export type FileToLease = readonly [cid: Uint8Array, size: number, pieces: Uint8Array];
@@ -76,6 +82,22 @@ export async function fetchBundledFile(api: Api, bundle: string, index: number, 
   const file = new Blob([(await api.bytes(`${pathOf(bundle)}/files/${index}`)).slice()]);
   if (cid === undefined || cid === (await fileCid(file))) return file;
   throw misbehaved(api.node, "other bytes than those of the file");
+}
+
+/** An attachment of a listing, checked. A large one comes with its whole bundle. */
+export async function fetchAttachment(
+  api: Api,
+  bundle: string,
+  listing: ListingDocument,
+  file: BundledFile,
+): Promise<Blob> {
+  const files = filesOfListing(listing);
+  const index = files.indexOf(file);
+  if (file.size <= SINGLE_BYTES_MAX) return fetchBundledFile(api, bundle, index, file.cid);
+  const { body } = await unpackBundle(await getFile(api, bundle));
+  const found = splitFiles(body, files)[index];
+  if (found && file.cid === (await fileCid(found))) return found;
+  throw new Error("the listing does not have the file that it names; ask its seller");
 }
 
 function pathOf(bundle: string): string {

@@ -1,11 +1,6 @@
 // The pictures, words and files of one revision of a listing.
 
-import {
-  type BundledFile,
-  fetchBundledFile,
-  filesOfListing,
-  type ListingDocument,
-} from "@outcry/protocol/shop";
+import { fetchAttachment, type ListingDocument } from "@outcry/protocol/shop";
 import { useSignal } from "@preact/signals";
 import { api } from "../../app/connection.ts";
 import { Written } from "../../ui/Written.tsx";
@@ -53,8 +48,6 @@ export function Gallery({ bundle, document }: Props) {
 
 export function Description({ bundle, document }: Props) {
   const stated = (["condition", "returns"] as const).filter((name) => document[name]);
-  const read = (file: BundledFile) =>
-    fetchBundledFile(api, bundle, filesOfListing(document).indexOf(file), file.cid);
   return (
     <>
       <p class="shop-description">
@@ -67,7 +60,11 @@ export function Description({ bundle, document }: Props) {
         </div>
       ))}
       {document.attachments.map((file) => (
-        <Download key={file.cid} file={file} read={() => read(file)} />
+        <Download
+          key={file.cid}
+          file={file}
+          read={() => fetchAttachment(api, bundle, document, file)}
+        />
       ))}
       <p class="row shop-tags">
         {document.tags.map(

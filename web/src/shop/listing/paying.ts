@@ -40,6 +40,7 @@ export interface Order extends Item {
 /** Pay once, show the purchase, and open its room. */
 export async function pay(order: Order, spending: Spending): Promise<void> {
   const { view, document, address, message, after } = order;
+  if (view.kind === "goods" && !address) throw new RangeError(t("shop.address.missing"));
   const owner = presentOwner();
   const { content } = packBundle({ buyer_key: (await unlockShopKey()).public, address, message });
   const note = await store(await sealBundle(content, document.seller_key));

@@ -1,5 +1,6 @@
 // What the two sides have sealed to each other: the buyer's address, and the seller's delivery.
 
+import type { Units } from "@outcry/protocol";
 import { readDeliveryNote, readOrderNote, splitFiles } from "@outcry/protocol/shop";
 import type { ComponentChildren } from "preact";
 import { Copy } from "../../ui/Copy.tsx";
@@ -10,7 +11,7 @@ import { ActionForm } from "../controls.tsx";
 import { Download } from "../Download.tsx";
 import { shopKey, unlockShopKey } from "../key.ts";
 import { t } from "../texts.ts";
-import { fetchSealed } from "./delivering.ts";
+import { fetchDelivery, fetchSealed } from "./delivering.ts";
 
 export function OrderAddress({ cid }: { cid: string }) {
   return (
@@ -36,9 +37,9 @@ export function OrderAddress({ cid }: { cid: string }) {
   );
 }
 
-export function Delivery({ cid }: { cid: string }) {
+export function Delivery({ number, cid }: { number: Units; cid: string }) {
   return (
-    <Sealed title={t("shop.delivery")} cid={cid}>
+    <Sealed title={t("shop.delivery")} cid={cid} read={fetchDelivery.bind(null, number)}>
       {({ document, body }) => {
         const { message, goods } = readDeliveryNote(document);
         return (
@@ -58,12 +59,13 @@ export function Delivery({ cid }: { cid: string }) {
 interface SealedProps {
   title: string;
   cid: string;
+  read?: typeof fetchSealed;
   children: (opened: { document: unknown; body: Blob }) => ComponentChildren;
 }
 
-function Sealed({ title, cid, children }: SealedProps) {
+function Sealed({ title, cid, read = fetchSealed, children }: SealedProps) {
   const key = shopKey.value;
-  const opened = useLoaded(async () => key && fetchSealed(cid, key), [cid, key]);
+  const opened = useLoaded(async () => key && read(cid, key), [cid, key]);
   return (
     <Card title={title}>
       {key ? (

@@ -46,7 +46,7 @@ function Details({ purchase }: { purchase: PurchaseView }) {
         <div class="stack">
           <Status purchase={purchase} />
           {role === "seller" && note && <OrderAddress cid={note} />}
-          {role === "buyer" && delivery && <Delivery cid={delivery} />}
+          {role === "buyer" && delivery && <Delivery number={number} cid={delivery} />}
           {reviews.length > 0 && (
             <Card title={t("shop.reviews")}>
               {reviews.map((review) => (
