@@ -177,6 +177,10 @@ class Files:
             raise faults.BadRequest("a subaccount has no files of its own; use the main account")
         row = self._index.key_at(request.account, request.key, now_ms)
         if row is None or not row.scope & Scope.CHAT or now_ms > row.expires_ms:
+            if account is None:
+                raise KeyNotAuthorized(
+                    "this account has had no deposit; make one with: outcry wallet deposit"
+                )
             raise KeyNotAuthorized(
                 "this key may not store files: its owner has not given it the scope to chat; "
                 "authorize it with: outcry wallet authorize"
