@@ -176,8 +176,8 @@ class _Packer:
         if len(draft.pictures) > most:
             raise DraftInvalid(f"the listing has {len(draft.pictures)} pictures; choose {most}")
         for option in draft.shipping:
-            if not all(re.fullmatch("[A-Z]{2}", country) for country in option.countries):
-                raise DraftInvalid("a destination is no country's code; write it like DE")
+            if not all(re.fullmatch("(?!UK|EU)[A-Z]{2}", code) for code in option.countries):
+                raise DraftInvalid("a destination is no country's code; write it like DE or GB")
         pictures = [self._picture(place, one) for place, one in enumerate(draft.pictures, 1)]
         document = ListingDocument(
             **{name: getattr(draft, name) for name in _TEXTS},

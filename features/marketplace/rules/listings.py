@@ -119,15 +119,7 @@ class ShopListings:
         terms = action.terms
         self._context.check_token(terms.token)
         check_size(terms.bundle, limits.PREMIUM_BUNDLE_BYTES_MAX, "the listing with its files")
-        for amount, most, what in (
-            (action.days, limits.LISTING_DAYS_MAX, "days"),
-            (len(terms.variants), limits.VARIANTS_ITEMS_MAX, "variants"),
-            (terms.bundle.size, limits.BUNDLE_BYTES_MAX, "bytes"),
-        ):
-            if amount > most and not action.is_premium:
-                raise ListingRefused(f"the listing has {amount} {what}; take {most}, or premium")
-        if len({variant.id for variant in terms.variants}) < len(terms.variants):
-            raise ListingRefused("two variants are the same; give each a name of its own")
+        action.check_limits()
         least = self.price_min(terms.token)
         if min(variant.price for variant in terms.variants) < least:
             raise ListingRefused(f"a price is too low; ask {least} units of token {terms.token}")

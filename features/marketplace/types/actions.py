@@ -10,12 +10,16 @@ from outcry.exchange.types.scopes import Scope
 from outcry.features.amm.types.actions import Route
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.leases.types import BinaryCid, FileToLease
+from outcry.features.marketplace.types.errors import ListingRefused
 from outcry.features.marketplace.types.terms import (
     ARBITER_FEE_PPM_MAX,
+    BUNDLE_BYTES_MAX,
+    LISTING_DAYS_MAX,
     OPEN,
     PREMIUM_DAYS_MAX,
     PREMIUM_VARIANTS_ITEMS_MAX,
     SIDES,
+    VARIANTS_ITEMS_MAX,
     Category,
     ListingKind,
     PurchaseState,
@@ -85,6 +89,19 @@ class SetListing(ShopAction, tag=100):
     days: Annotated[int, Meta(ge=1, le=PREMIUM_DAYS_MAX)]
     is_premium: bool
     fee_max: Unsigned
+
+    def check_limits(self) -> None:
+        """Check what needs no state. Errors: `ListingRefused`."""
+        variants = self.terms.variants
+        for amount, most, what in (
+            (self.days, LISTING_DAYS_MAX, "days"),
+            (len(variants), VARIANTS_ITEMS_MAX, "variants"),
+            (self.terms.bundle.size, BUNDLE_BYTES_MAX, "bytes"),
+        ):
+            if amount > most and not self.is_premium:
+                raise ListingRefused(f"the listing has {amount} {what}; take {most}, or premium")
+        if len({variant.id for variant in variants}) < len(variants):
+            raise ListingRefused("two variants are the same; give each a name of its own")
 
 
 class CloseListing(ShopAction, tag=101):
