@@ -8,12 +8,13 @@ import typer
 from outcry.cli._connect import as_trader, ask, finish, sending_may_end, whose
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._options import JsonOption, passphrase
-from outcry.cli._output import confirm, instant, print_json, print_table, progress
+from outcry.cli._output import confirm, instant, print_json, print_table, progress, say
 from outcry.features.credentials.cli.options import check_new
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer
+    from outcry.features.credentials.lib.holder import HeldCredential
     from outcry.features.credentials.types.queries import OwnerClaimsView
 
 app = App(
@@ -88,6 +89,10 @@ def show(
         return viewer.stake_text(await viewer.pricing.fee_max(viewer.pricing.table.showing))
 
     async def work(trader: "Trader") -> "OwnerClaimsView":
+        found = await trader.credentials.claims_of(trader.address)
+        if await _has_claim(trader, found, held, age, held.country if country else None):
+            say("you have this claim already, so nothing is paid")
+            return found
         sent = await trader.credentials.show(held, age=age, country=country)
         await finish(trader, sent, wait=True)
         with progress("validators are checking the proof"):
@@ -100,6 +105,23 @@ def show(
         confirm(f"Pay about {ask(options.node, fee)}, and publish for good: {words}?")
     with sending_may_end("Before you repeat it, check: outcry credential claims"):
         _print_claims(as_trader(options, work), options)
+
+
+async def _has_claim(
+    viewer: "Viewer",
+    found: "OwnerClaimsView",
+    held: "HeldCredential",
+    age: int,
+    country: str | None,
+) -> bool:
+    """Whether showing this today would give a claim that the owner has, with the same end."""
+    from outcry.exchange.money.conservation import DAY_MS
+    from outcry.features.credentials.types.actions import Claim
+
+    numbers = {one.fingerprint: one.number for one in await viewer.credentials.issuers()}
+    until_ms = Claim(0, age, country, found.time_ms // DAY_MS).until_ms
+    wanted = numbers.get(held.issuer.fingerprint), age, country, until_ms
+    return any((it.issuer, it.age, it.country, it.until_ms) == wanted for it in found.claims)
 
 
 @app.command("claims", epilog="Example: outcry credential claims --json")

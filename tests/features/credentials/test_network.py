@@ -114,6 +114,7 @@ def test_a_credential_opens_a_market_and_a_room_and_leaves_no_personal_data(
 
     (claim,) = run(f"{show} --json")["claims"]
     assert (claim["age"], claim["country"]) == (18, "DE")
+    assert "nothing is paid" in run(show)
     run(order)
     alice.say("#adults", "hello")
 
