@@ -1,5 +1,6 @@
 """The commands that read listings and reviews."""
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal
@@ -46,6 +47,8 @@ def search(
     limit: PageOption = 24,
 ) -> None:
     """Search the titles, descriptions and tags of listings."""
+    if ships_to and not re.fullmatch("(?!UK|EU)[A-Z]{2}", ships_to.upper()):
+        raise typer.BadParameter("--ships-to is no country's code; write it like DE or GB")
 
     async def work(viewer: "Viewer") -> None:
         page = await viewer.marketplace.search(
@@ -56,7 +59,7 @@ def search(
             seller=None if seller is None else await address_of(viewer, seller),
             category=category,
             kind=kind,
-            destination=ships_to and texts.one_line(ships_to),
+            destination=ships_to,
             stars_min=stars,
             order=order,
             offset=offset,

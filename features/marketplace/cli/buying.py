@@ -60,6 +60,8 @@ def buy(options: BuyOptions, number: ListingArgument) -> None:
         raise typer.BadParameter("--max-total needs a token; name it with --pay-with")
 
     async def work(trader: "Trader") -> None:
+        if not (options.another or options.dry_run):
+            await _check_unbought(trader, number)
         quote = await _quote(trader, number, options)
         result: dict[str, Any] = {"total": quote.total, "token": quote.listing.view.token}
         print_lines(options, _quote_lines(trader, quote))
@@ -69,6 +71,9 @@ def buy(options: BuyOptions, number: ListingArgument) -> None:
         if options.dry_run:
             print_result(options, result, [])
             return
+        view = quote.listing.view
+        if view.kind == "goods" and view.shipping and not options.address.strip():
+            raise typer.BadParameter("these goods are shipped; say where to with --address")
         if not options.yes:
             confirm("Buy it?")
         with progress("paying"):
@@ -81,6 +86,19 @@ def buy(options: BuyOptions, number: ListingArgument) -> None:
 
     with sending_may_end("To see whether it is paid: outcry shop purchases"):
         as_trader(options, work)
+
+
+async def _check_unbought(trader: "Trader", number: int) -> None:
+    """Name an open purchase before a quote can fail for the stock that it took.
+
+    Errors: `PurchaseRepeated`.
+    """
+    from outcry.features.marketplace.client.faults import PurchaseRepeated
+
+    page = await trader.marketplace.purchases_of(trader.address, role="buyer", only="open")
+    for one in page.purchases:
+        if one.listing == number:
+            raise PurchaseRepeated(f"you have bought this already, as purchase {one.number}")
 
 
 async def _quote(trader: "Trader", number: int, options: BuyOptions) -> "PurchaseQuote":

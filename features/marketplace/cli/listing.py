@@ -16,6 +16,7 @@ from outcry.features.marketplace.cli.texts import print_lines, print_result, row
 if TYPE_CHECKING:
     from outcry.client import Trader
     from outcry.features.marketplace.client import ListingDraft
+    from outcry.features.marketplace.client.listing import ListingPlan
 
 app = App()
 
@@ -29,15 +30,28 @@ _CHECK_FIRST = "Before you repeat it, check: outcry shop listings"
 @app.command(
     "sell", epilog='Example: outcry shop sell "Desk lamp" --price 25 --token USD --picture lamp.jpg'
 )
-def sell(options: DraftOptions, title: Annotated[str, typer.Argument(help="Title.")]) -> None:
+def sell(
+    options: DraftOptions,
+    title: Annotated[str, typer.Argument(help="Title.")],
+    another: Annotated[
+        bool, typer.Option("--another", help="List it although you have the same listing.")
+    ] = False,
+) -> None:
     """Offer goods, files or a service. The bond and the fee are shown first."""
     from outcry.features.marketplace.client import DraftVariant, ListingDraft
 
     if options.token is None or not (options.price or options.variants):
         raise typer.BadParameter("a listing needs a price; give --token, and --price or --variant")
     draft = ListingDraft(title, options.token, [DraftVariant("", "")])
+
+    async def work(trader: "Trader") -> None:
+        described, plan = await _plan(trader, draft, options)
+        if not another:
+            await _check_unlisted(trader, plan)
+        await _publish(trader, described, plan, options)
+
     with sending_may_end(_CHECK_FIRST):
-        as_trader(options, lambda trader: _publish(trader, draft, options))
+        as_trader(options, work)
 
 
 @app.command("edit", epilog="Example: outcry shop edit 7 --price 22 --stock 5")
@@ -60,17 +74,48 @@ def edit(
     async def work(trader: "Trader") -> None:
         with progress("reading the listing"):
             draft = await trader.marketplace.draft(number)
-        await _publish(trader, replace(draft, **changes), options)
+        draft, plan = await _plan(trader, replace(draft, **changes), options)
+        await _publish(trader, draft, plan, options)
 
     with sending_may_end(_CHECK_FIRST):
         as_trader(options, work)
 
 
-async def _publish(trader: "Trader", draft: "ListingDraft", options: DraftOptions) -> None:
-    shop = trader.marketplace
-    rules, draft = await shop.overview(), await edited(draft, options, trader)
+async def _plan(
+    trader: "Trader", draft: "ListingDraft", options: DraftOptions
+) -> "tuple[ListingDraft, ListingPlan]":
+    """The draft with the given parts, and its plan. Errors: `ListingRefused`, those of `plan`."""
+    from outcry.features.marketplace.types.errors import ListingRefused
+
+    shop, draft = trader.marketplace, await edited(draft, options, trader)
     with progress("preparing the files"):
         plan = await shop.plan(draft)
+    plan.action.check_limits()
+    symbol = trader.known_tokens[plan.action.terms.token].symbol
+    least = (await shop.overview()).prices_min.get(symbol, 0)
+    if any(variant.price < least for variant in plan.action.terms.variants):
+        raise ListingRefused(f"a price is too low; ask {shop.money_text(least, symbol)} or more")
+    return draft, plan
+
+
+async def _check_unlisted(trader: "Trader", plan: "ListingPlan") -> None:
+    """Check that no recent listing has the same texts and files. Errors: `ListingRefused`."""
+    from outcry.features.marketplace.types.errors import ListingRefused
+    from outcry.primitives.ipfs.cid import to_text
+
+    for card in (await trader.marketplace.search(seller=trader.address, order="newest")).listings:
+        if card.bundle == to_text(plan.action.terms.bundle.cid):
+            raise ListingRefused(
+                f"you sell this already, as listing {card.number}; change it with outcry shop "
+                f"edit {card.number}, or add --another"
+            )
+
+
+async def _publish(
+    trader: "Trader", draft: "ListingDraft", plan: "ListingPlan", options: DraftOptions
+) -> None:
+    shop = trader.marketplace
+    rules = await shop.overview()
     bond, fee_max = 0 if draft.origin else rules.listing_bond, plan.action.fee_max
     preview = [
         row("title", draft.title),

@@ -64,9 +64,14 @@ def next_lines(trader: "Trader", purchase: "PurchaseView") -> Iterator[str]:
         steps.insert(1, "ship")
     if role == "buyer" and purchase.delivery:
         steps.insert(0, "download")
+    commands = dict(_COMMANDS)
+    if purchase.kind == "digital":
+        commands["ship"] = "ship {} --file FILE"
+    if purchase.state in ("drawing", "disputed", "ruled"):
+        commands["confirm"] = "confirm {} # gives up the dispute: the seller gets all"
     label = "your turn" if _has_turn(trader, purchase) else "you can"
     for place, step in enumerate(steps):
-        command = _COMMANDS.get(step, step + " {}").format(purchase.number)
+        command = commands.get(step, step + " {}").format(purchase.number)
         yield row("" if place else label, f"outcry shop {command}")
 
 

@@ -83,7 +83,8 @@ def ship(
 @app.command("confirm", epilog="Example: outcry shop confirm 12")
 def confirm(options: AskingOptions, number: PurchaseArgument) -> None:
     """Release the money to the seller, once you have what you bought."""
-    _take(options, number, lambda shop: shop.confirm(number), "Pay the seller? This is final.")
+    question = "Pay the seller all that is in escrow? This is final."
+    _take(options, number, lambda shop: shop.confirm(number), question)
 
 
 @app.command("refund", epilog="Example: outcry shop refund 12 all")

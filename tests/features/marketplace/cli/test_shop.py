@@ -5,10 +5,12 @@ import json
 import shlex
 from contextlib import aclosing
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from outcry.cli.chat.terminal.rooms import device_file
+from outcry.client import Wallet
 from outcry.features.marketplace.client import DraftShipping, DraftVariant, MarketplaceTrader
 from outcry.primitives.text.human_text import harmless
 from tests.features.amm.traders import provide
@@ -50,6 +52,36 @@ def test_a_lamp_is_listed_found_bought_shipped_and_paid_for(run, seller, buyer):
     run(seller, "ship 1 --tracking 'DHL 7'")
     assert "| DHL 7" in run(buyer, "status 1")
     assert "to the seller 24.5 USD" in run(buyer, "confirm 1")
+
+
+@pytest.mark.long
+def test_a_repeated_command_neither_lists_nor_buys_again(run, seller, buyer):
+    offer = "sell Chair --price 9 --token USD --yes"
+    run(seller, offer)
+    assert "as listing 1" in run(seller, offer, code=1)
+    assert "listing 2 is for sale" in run(seller, f"{offer} --another")
+    buy(buyer, 1)
+    assert "E376" in run(buyer, "buy 1 --yes", code=1)
+    assert "E364" in run(buyer, "buy 1 --yes --another", code=1)
+
+
+@pytest.mark.long
+def test_mistakes_are_named_before_any_question(run, seller, buyer):
+    for options, reason in (
+        ("--price 1 --days 100", "100 days"),
+        ("--price 0.01", "0.5 USD"),
+        ("--variant A=1 --variant A=2", "two variants"),
+        ("--price 1 --shipping Post=5:UK", "GB"),
+    ):
+        assert reason in run(seller, f"sell X --token USD --dry-run {options}", code=1)
+    assert "--address" in run(buyer, f"buy {sell(seller)}", code=2)
+    assert "GB" in run(buyer, "search --ships-to Germany", code=2)
+
+
+@pytest.mark.long
+def test_a_wallet_without_an_account_is_told_to_deposit(run):
+    newcomer = SimpleNamespace(wallet=Wallet.from_hex("11" * 32))
+    assert "wallet deposit" in run(newcomer, "sell Lamp --price 9 --token USD --yes", code=1)
 
 
 @pytest.mark.long
@@ -95,6 +127,7 @@ def test_a_dispute_shows_in_balances_and_in_the_tax_export(run, seller, buyer, c
     take(seller, "ship", 1)
     assert "another one is drawn" in run(buyer, "dispute 1")
     assert "a deposit of 1.25 USD" in run(arbiter, "rule 1 12.5")
+    assert "confirm 1 # gives up" in run(buyer, "status 1")
     assert "drawing" in run(seller, "appeal 1")
     assert "would end it with a refund of 12.5 USD" in run(buyer, "split 1 12.5")
     take(seller, "split", 1, "12.5")
