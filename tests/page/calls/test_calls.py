@@ -60,8 +60,8 @@ def browser():
         yield opened
 
 
-def enter(visit, wallet):
-    page = visit(before=lambda page: (install(page, wallet), page.add_init_script(WATCH)))
+def enter(visit, wallet, node=0):
+    page = visit(node, before=lambda page: (install(page, wallet), page.add_init_script(WATCH)))
     connect(page)
     show_direct(page)
     return page
@@ -84,7 +84,7 @@ def sees_and_hears(page, others):
 
 def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):
     wallets = funded_many(cluster.layout, 2, {"USD": 100})
-    ann, bob = (enter(visit, wallet) for wallet in wallets)
+    ann, bob = enter(visit, wallets[0]), enter(visit, wallets[1], node=-1)
     address_to(ann, wallets[1].address)
     say(ann, "shall we talk?")
     press(bob, "Accept")
