@@ -7,6 +7,7 @@ import pytest
 from PIL import Image
 from playwright.sync_api import expect
 
+from outcry.exchange.envelope import Scope
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.marketplace.client import drafts
 from outcry.features.marketplace.client.drafts import DraftShipping, DraftVariant
@@ -93,7 +94,7 @@ def test_a_listing_says_which_claim_it_needs_and_can_be_discussed_and_reported(o
     expect(page.get_by_text("Your report was sent.")).to_be_visible()
 
 
-def test_a_double_click_pays_once_for_what_was_chosen_and_leaves_no_key_that_pays(other, sign_in):
+def test_a_double_click_pays_once_for_what_was_chosen_and_stores_no_key_that_pays(other, sign_in):
     variants = [DraftVariant("S", 10, 9), DraftVariant("L", 12, 9)]
     shirt = draft("Shirt", shipping=[DraftShipping("Post", 0), DraftShipping("Express", 7)])
     listing = other.marketplace.publish(replace(shirt, variants=variants))
@@ -102,7 +103,11 @@ def test_a_double_click_pays_once_for_what_was_chosen_and_leaves_no_key_that_pay
     before = page.evaluate(stored_keys)
     page.get_by_label("Variant").select_option(label="L")
     page.get_by_label("Quantity").fill("2")
-    check_out(page)
+    press(page, "Buy now")
+    page.get_by_label("Name and address").fill(" \n")
+    pay_button(page).click()
+    expect(page.get_by_role("dialog").get_by_role("alert")).to_contain_text("Enter the address")
+    page.get_by_label("Name and address").fill(ADDRESS)
     page.get_by_label("Shipping").select_option(index=1)
     pay_button(page).dblclick()
     assert other.marketplace.order_note(paid_number(page)).address == ADDRESS
@@ -184,6 +189,8 @@ def test_a_seller_on_a_new_device_is_told_and_delivers_refunds_and_splits(
     ).to_be_visible()
     take(page, "Agree on a split")
     expect(fact(page, "Paid to the seller")).to_have_text("14.70 USD")
+    keys = other.account(bytes.fromhex(wallet.address[2:])).keys
+    assert sum(bool(key.scope & Scope.WITHDRAW) for key in keys) == 2  # of the SDK, and of the tab
 
 
 def hostile_listing(shop, monkeypatch, **files):

@@ -5,7 +5,6 @@ import random
 import pytest
 from playwright.sync_api import expect
 
-from outcry.exchange.envelope import Scope
 from outcry.features.marketplace.service.reviews import ReviewOpener
 from tests.page.shop.shopping import (
     card,
@@ -21,6 +20,16 @@ from tests.page.shop.shopping import (
 from tests.page.trading import fact, press
 from tests.page.wallet import funded
 
+pytestmark = [pytest.mark.long, pytest.mark.full]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _short_epochs():
+    """Arbiters are drawn once in an epoch, which is a day on a node in this process."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("outcry.testing._genesis.DAY_S", 10)
+        yield
+
 
 @pytest.fixture(scope="module")
 def seller(cluster):
@@ -28,7 +37,7 @@ def seller(cluster):
         yield trader
 
 
-def test_a_drawn_arbiter_rules_and_all_payments_of_a_tab_take_one_key(seller, sign_in, monkeypatch):
+def test_a_drawn_arbiter_rules_and_an_author_publishes_a_due_review(seller, sign_in, monkeypatch):
     monkeypatch.setattr(ReviewOpener, "note", lambda *_: None)
     shop, arbiter = seller.marketplace, sign_in(path="#/shop/sell/arbiter")
     arbiter.get_by_role("main").locator("fieldset button.primary").click()
@@ -45,8 +54,6 @@ def test_a_drawn_arbiter_rules_and_all_payments_of_a_tab_take_one_key(seller, si
     take(buyer, "Give up the dispute")
     expect(fact(buyer, "Paid to the seller")).to_be_visible()
     assert buyer.wallet.asked() == ["eth_signTypedData_v4"]
-    keys = seller.account(bytes.fromhex(buyer.wallet.address[2:])).keys
-    assert sum(bool(key.scope & Scope.WITHDRAW) for key in keys) == 1
 
     review(buyer, 2, "It ticks.")
     seller.confirm(shop.review(number, 3))
@@ -55,16 +62,6 @@ def test_a_drawn_arbiter_rules_and_all_payments_of_a_tab_take_one_key(seller, si
     expect(buyer.locator("html[data-is-whole='shop rooms']")).to_be_attached()  # both prefetched
 
 
-def test_goods_are_not_paid_for_with_a_blank_address(seller, sign_in):
-    page = sign_in(path=f"#/shop/listing/{seller.marketplace.publish(draft('Rug'))}")
-    press(page, "Buy now")
-    page.get_by_label("Name and address").fill(" \n")
-    pay_button(page).click()
-    expect(page.get_by_role("dialog").get_by_role("alert")).to_contain_text("Enter the address")
-
-
-@pytest.mark.long
-@pytest.mark.full
 def test_an_attachment_above_the_size_of_an_answer_is_saved(seller, visit, tmp_path):
     files = [tmp_path / "first.txt", tmp_path / "manual.pdf"]
     for file, size in zip(files, (9, 17 << 20), strict=True):
@@ -76,8 +73,6 @@ def test_an_attachment_above_the_size_of_an_answer_is_saved(seller, visit, tmp_p
     assert saving.value.path().read_bytes() == files[1].read_bytes()
 
 
-@pytest.mark.long
-@pytest.mark.full
 def test_a_delivery_that_is_too_large_for_a_tab_names_its_command(
     cluster, seller, sign_in, tmp_path
 ):
