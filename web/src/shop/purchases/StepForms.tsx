@@ -10,15 +10,16 @@ import {
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { Problem, useAttempt } from "../../account/attempt.tsx";
+import { tokenOf } from "../../app/tokens.ts";
 import { Choice } from "../../ui/Choice.tsx";
 import { Field } from "../../ui/Field.tsx";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
 import { Facts } from "../../ui/Report.tsx";
 import { ActionForm, bound, RemarkField } from "../controls.tsx";
 import { STARS } from "../Reputation.tsx";
-import { send } from "../sending.ts";
+import { send, sendPaying } from "../sending.ts";
 import { t } from "../texts.ts";
-import { priceText, tokenOf } from "../wording.ts";
+import { priceText } from "../wording.ts";
 import { deliveryFee, shipping } from "./delivering.ts";
 import { answering, opening, reviewing } from "./reviewing.ts";
 import { ownRole } from "./roles.ts";
@@ -33,6 +34,7 @@ export type StepName =
   | "dispute"
   | "refund"
   | "split"
+  | "concede"
   | "review"
   | "open_review"
   | "answer";
@@ -45,6 +47,8 @@ interface Props {
 
 type Compose = (purchase: number) => Action | Promise<Action>;
 
+const PAYING: readonly StepName[] = ["confirm", "concede", "refund", "split", "rule", "appeal"];
+
 /** In the order of their buttons. */
 export const FORMS: Record<StepName, (props: Props) => ComponentChildren> = {
   accept: (props) => <StepForm {...props} compose={encoders.acceptPurchase} />,
@@ -56,6 +60,7 @@ export const FORMS: Record<StepName, (props: Props) => ComponentChildren> = {
   refund: (props) => <RefundForm {...props} encode={encoders.refundPurchase} />,
   split: SplitForm,
   dispute: (props) => <StepForm {...props} compose={encoders.disputePurchase} />,
+  concede: (props) => <StepForm {...props} compose={encoders.confirmPurchase} />,
   review: ReviewForm,
   open_review: (props) => <StepForm {...props} compose={opening} />,
   answer: AnswerForm,
@@ -65,8 +70,8 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
   const { purchase, step, onDone, compose, children } = props;
   const { number, total, refunded, appeal_deposit, token, state } = purchase;
   const held = priceText(BigInt(total) - BigInt(refunded), token);
-  const isUnshipped = state === "paid" || state === "accepted";
-  const work = async () => send([await compose(Number(number))]);
+  const pays = PAYING.includes(step);
+  const work = async () => (pays ? sendPaying : send)([await compose(Number(number))]);
   return (
     <ActionForm
       verb={t(step === "review" ? "shop.review.send" : `shop.step.${step}`)}
@@ -75,14 +80,13 @@ function StepForm(props: Props & { compose: Compose; children?: ComponentChildre
     >
       <p>{t(`shop.step.${step}.about`, { held, deposit: priceText(appeal_deposit, token) })}</p>
       {step === "confirm" && state !== "shipped" && (
-        <p class="warning">
-          {t(isUnshipped ? "shop.step.confirm.early" : "shop.step.confirm.disputed")}
-        </p>
+        <p class="warning">{t("shop.step.confirm.early")}</p>
       )}
       {step === "rule" && purchase.is_last_hearing && (
         <p class="warning">{t("shop.step.rule.final")}</p>
       )}
       {children}
+      {pays && <p class="report-note">{t("shop.step.sign")}</p>}
     </ActionForm>
   );
 }
@@ -121,7 +125,8 @@ function SplitForm(props: Props) {
   const refund = other.offer ?? ruling;
   const suggested = refund === null ? "" : formatUnits(refund, tokenOf(token).decimals);
   const { problem, run } = useAttempt();
-  const retract = () => send([encoders.proposeSplit(Number(number), null)]).then(props.onDone);
+  const retract = () =>
+    sendPaying([encoders.proposeSplit(Number(number), null)]).then(props.onDone);
   return (
     <>
       <RefundForm {...props} encode={encoders.proposeSplit} suggested={suggested} />
