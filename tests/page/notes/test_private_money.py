@@ -235,6 +235,7 @@ def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
     assert (position.debt, position.pledges, shielded.lent().shares) == (0, {}, 0)
 
 
+@pytest.mark.full
 def test_shares_are_bought_from_notes_and_redeemed(node, visit, ann):
     page, shielded = import_key(visit(path=PATH), ann), ann.notes.wallet(ann.wallet)
     expect(fact(review(page, "Buy", "Private liquidity"), "Proofs")).to_have_text("2")

@@ -79,7 +79,7 @@ function Review({
       <button
         type="button"
         class="primary"
-        aria-busy={isBusy}
+        disabled={isBusy}
         onClick={problem ? onClose : () => run(confirm)}
       >
         {t(problem ? "notes.back" : "notes.confirm")}
