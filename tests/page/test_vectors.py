@@ -12,9 +12,11 @@ from eth_account.messages import encode_typed_data
 from outcry.exchange.admission import SINCE
 from outcry.exchange.types.scopes import Scope
 from outcry.features.loans.rules import Loans
-from outcry.features.loans.types.actions import Bid
+from outcry.features.loans.types.actions import Bid, Deal
 from outcry.features.notes.rules import Notes
+from outcry.features.notes.types.actions import Spend
 from tests.page import vector_files, vectors
+from tests.page.notes import vectors as note_vectors
 from tests.page.shop import vectors as shop_vectors
 
 VIEWS = Path(__file__).resolve().parents[2] / "scripts" / "views.py"
@@ -45,7 +47,9 @@ def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vect
         *Notes.actions,
         *Loans.actions,
     }
-    assert set(map(type, [*vectors.ACTIONS.values(), *shop_vectors.ACTIONS])) == wanted | {Bid}
+    private = *note_vectors.ACTIONS, *note_vectors.story().actions
+    found = *vectors.ACTIONS.values(), *shop_vectors.ACTIONS, *private
+    assert set(map(type, found)) == wanted | {Bid, Spend, Deal}
 
 
 def test_the_types_of_answers_are_current():

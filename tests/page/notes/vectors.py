@@ -10,6 +10,7 @@ from msgspec.structs import asdict, replace
 
 from outcry.features.funds.lib.drafts import Outlay, draft_purchase, draft_redemption
 from outcry.features.funds.lib.planning import offer_for
+from outcry.features.funds.types.actions import Allocate, CancelTicket, JoinQueue
 from outcry.features.funds.types.assets import FundAssets
 from outcry.features.loans.lib.sealing import NOTHING_SEALED
 from outcry.features.notes.lib.changes import Basis
@@ -30,6 +31,11 @@ from tests.privacy.wallet.log import CARRIAGE, FEE, Log, Person
 USD, BTC, SHARES, FUND = 0, 1, 4, 192
 BASIS = Basis.of(QUOTE, True)
 ACCOUNT = b"R" * 20
+ACTIONS = [
+    JoinQueue(FUND, 500, 10, 3, 4, bytes(32), bytes(64)),
+    CancelTicket(7),
+    Allocate(FUND, 500, 5, 6),
+]
 
 
 def big(number):
@@ -44,7 +50,7 @@ class Story:
     """A log, and each of Ann's `steps` in it."""
 
     def __init__(self):
-        self.log, self.steps, self.seeds = Log(), [], []
+        self.log, self.steps, self.seeds, self.actions = Log(), [], [], []
         self.ann, self.bob = Person(self.log, b"a" * 32), Person(self.log, b"b" * 32)
 
     def entropy(self, size):
@@ -55,6 +61,7 @@ class Story:
         order = {"kind": kind, "token": token, "size": big(size), **terms}
         step = {"entries": len(self.log.entries), "order": order, "seeds": self.seeds}
         self.steps.append(step | {"action": codec.encode(action)})
+        self.actions.append(action)
         self.seeds = []
 
     def append(self, shape, spend, **fields):
@@ -164,6 +171,7 @@ def vectors():
     found = {
         "texts": [key.text(), key.viewing.text(), key.address.text(), told.bob.address.text()],
         "shield": codec.encode(shield(key.viewing, USD, 5, entropy=bytes)),
+        "queues": list(map(codec.encode, ACTIONS)),
         "entries": told.log.wires,
         "steps": told.steps,
         "quote": [QUOTE.index, *QUOTE.prices[:2]],

@@ -12,7 +12,7 @@ import { NO_SCAN, scanned } from "../../src/notes/scanning.ts";
 import { decrypt, encrypt } from "../../src/notes/storage.ts";
 import { witness } from "../../src/notes/tree.ts";
 import { toWord } from "../../src/proving/index.ts";
-import { shield } from "../../src/views/encoders.ts";
+import { allocate, cancelTicket, joinQueue, shield } from "../../src/views/encoders.ts";
 import type { FundView, LoansView } from "../../src/views.ts";
 import vectors from "./vectors.json" with { type: "json" };
 
@@ -48,6 +48,12 @@ test("a key has Python's texts, and shields as Python does", () => {
     hex(encode(shield(0, 5, ...notes.sealShielding(KEY, new Uint8Array(16))))),
     vectors.shield,
   );
+});
+
+test("the actions of queues have Python's bytes", () => {
+  const ticket = joinQueue(192, 500, 10, 3, 4, new Uint8Array(32), new Uint8Array(64));
+  const actions = [ticket, cancelTicket(7), allocate(192, 500, 5, 6)];
+  assert.deepEqual(actions.map(encode).map(hex), vectors.queues);
 });
 
 test("a text may be broken or among remarks, and a wrong one is not repeated", () => {
