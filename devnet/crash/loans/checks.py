@@ -12,10 +12,12 @@ from outcry.client import LoanPosition, Movement, Viewer
 from outcry.devnet.check import Finding
 from outcry.devnet.crash.loans.people import People, Person, for_each
 from outcry.devnet.lab.linking.rounds import judge, name_owners
+from outcry.features.funds.lib.disclosure import is_trade
 from outcry.features.loans.types.responses import LoansView
 from outcry.features.notes.lib.records import Kind
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import (
+    FundTrade,
     PoolEntry,
     Purchase,
     Reward,
@@ -79,6 +81,8 @@ def conserved(
     """What the people and the lenders' cash have lost is what the log says that others got."""
     accounts, gone = {one.trader.address for one in people.all}, Counter[int]()
     for entry in last.entries[len(first.entries) :]:
+        if is_trade(entry) or isinstance(entry, FundTrade):  # none of the people has shares
+            continue
         if isinstance(entry, Shielding):
             gone[entry.token] += fees[entry.token]
         elif isinstance(entry, Spending):

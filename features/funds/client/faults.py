@@ -10,7 +10,7 @@ from outcry.client.faults import ClientFault
 
 
 class SharesUnfit(ClientFault, code="E975"):
-    """Your notes do not hold so many shares, or a part of them is worth less than its fee."""
+    """You have too few shares, or a part of them is worth less than its fee."""
 
     advice = "choose a round number within outcry fund holdings, or all"
 

@@ -114,7 +114,7 @@ def test_shares_from_two_origins_have_none(node, alice, skip_minute, monkeypatch
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("after", [False, True])
+@pytest.mark.parametrize("after", [True, pytest.param(False, marks=pytest.mark.full)])
 def test_an_interrupted_trade_is_made_once(notes, after):
     for trade, held in (
         (lambda: notes.buy_shares(FUND, SIZE), SIZE),
@@ -153,6 +153,7 @@ def test_a_relayer_checks_the_second_proof_and_its_fee(alice, notes, monkeypatch
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_own_account_brings_a_purchase_but_not_through_the_vault(run, alice, notes):
     assert "privacy score 1:" in run(f"fund buy 192 {SIZE} --through-account --yes")
     assert shares_of(notes) == SIZE
