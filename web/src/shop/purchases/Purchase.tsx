@@ -13,7 +13,8 @@ import { shopLink } from "../links.ts";
 import { Description, Gallery } from "../listing/Description.tsx";
 import { MemberLink } from "../Reputation.tsx";
 import { Review } from "../Reviews.tsx";
-import { failInOwnWords, REFRESH } from "../sending.ts";
+import { REFRESH } from "../refreshing.ts";
+import { failInOwnWords } from "../sending.ts";
 import { t } from "../texts.ts";
 import { priceText } from "../wording.ts";
 import { Delivery, OrderAddress } from "./Notes.tsx";
@@ -45,7 +46,7 @@ function Details({ purchase }: { purchase: PurchaseView }) {
         <div class="stack">
           <Status purchase={purchase} />
           {role === "seller" && note && <OrderAddress cid={note} />}
-          {role === "buyer" && delivery && <Delivery cid={delivery} />}
+          {role === "buyer" && delivery && <Delivery number={number} cid={delivery} />}
           {reviews.length > 0 && (
             <Card title={t("shop.reviews")}>
               {reviews.map((review) => (
