@@ -9,6 +9,7 @@ from outcry.client import RefusedByNode, Trader
 from outcry.client.synchronous import Trader as BlockingTrader
 from outcry.features.funds.client.faults import PurchaseThroughVault, SharesUnfit
 from outcry.features.funds.lib.disclosure import TradeDisclosure
+from outcry.features.funds.types.actions import OpenFund
 from outcry.features.notes.client import keys
 from outcry.features.notes.client.keys import kept_keys
 from outcry.features.notes.client.relayers import NodeRelayer
@@ -19,7 +20,7 @@ from outcry.features.notes.lib.keys import ViewingKey
 from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.features.notes.lib.texts import FUND_TRADE
 from outcry.features.notes.service.faults import ProofRefused
-from tests.features.funds.local_fund import FUND
+from tests.features.funds.local_fund import FUND, resolve
 
 SIZE = 10**9  # 100 of each token
 STRANGER = b"s" * 20
@@ -159,6 +160,15 @@ def test_an_own_account_brings_a_purchase_but_not_through_the_vault(run, alice, 
     assert shares_of(notes) == SIZE
     with pytest.raises(PurchaseThroughVault):
         alice.through_vault().notes.wallet(alice.wallet).through_account().buy_shares(FUND, SIZE)
+
+
+@pytest.mark.long
+@pytest.mark.full
+def test_a_fund_above_the_price_takes_and_pays_only_its_base_token(node, notes):
+    resolve(node, OpenFund(FUND + 1, 0, -5, STRANGER))
+    assert notes.buy_shares(FUND + 1, 250, "USD").movements[1].units == 0
+    _, base, quote = notes.redeem_shares(FUND + 1, "all").movements
+    assert (base.fee > 0, quote.units, quote.fee) == (True, 0, 0)
 
 
 @pytest.mark.long
