@@ -80,6 +80,16 @@ async def reach_the_newest_version(node: dict[str, Any]) -> None:
             await until(viewer.status, lambda found, due=version: found.protocol.version >= due)
 
 
+async def repay_from_a_stored_note(alice: Trader) -> None:
+    """One proof spends a note and changes a loan, both made by the release."""
+    shielded = alice.notes.wallet(alice.wallet)
+    [loan], [dollars, _] = await shielded.positions(), await shielded.balances()
+    [repaid] = (await shielded.repay("2")).movements  # one part, even after years of interest
+    [smaller], [left, _] = await shielded.positions(), await shielded.balances()
+    assert loan.debt - smaller.debt == pytest.approx(repaid.units, rel=0.01)
+    assert dollars.units - left.units == repaid.units + repaid.fee
+
+
 async def trade_and_withdraw(stored: StoredNetwork, node: dict[str, Any]) -> None:
     """Bob sells to Alice's order, which is better than all stored ones."""
     async with connected(stored, "alice", node) as alice, connected(stored, "bob", node) as bob:
@@ -89,7 +99,8 @@ async def trade_and_withdraw(stored: StoredNetwork, node: dict[str, Any]) -> Non
         await bob.confirm(await bob.sell(MARKET, "1", "1.01"))
         (fill,) = await bob.fills(MARKET, limit=1)
         assert (fill.price, fill.size) == (10_100, 100)
-        await together(take_out(alice), take_out(bob))
+        private = [] if stored.release == FIRST_RELEASE else [repay_from_a_stored_note(alice)]
+        await together(take_out(alice), take_out(bob), *private)
 
 
 @pytest.mark.cluster
