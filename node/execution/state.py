@@ -88,7 +88,7 @@ def state_pieces(state: State) -> Iterator[bytes]:
 
 
 def read_state(
-    data: bytes | BinaryIO, genesis: NetworkGenesis, new_buffer: NewBuffer = bytearray
+    data: bytes | memoryview | BinaryIO, genesis: NetworkGenesis, new_buffer: NewBuffer = bytearray
 ) -> State:
     """The state that `data` was written of, by this release or an earlier one. `genesis` is that of
     the network.
@@ -98,7 +98,7 @@ def read_state(
     origin = genesis.exchange, genesis.network_id(), genesis.validators, genesis.vault
     try:
         attachments, records = detach(
-            BytesIO(data) if isinstance(data, bytes) else data, new_buffer
+            BytesIO(data) if isinstance(data, bytes | memoryview) else data, new_buffer
         )
         with quiet_collector():
             kept = _read(records)

@@ -62,10 +62,11 @@ def test_every_validator_writes_the_same_state_and_a_copy_goes_on_as_it_would(st
     assert max(len(written) for written in states.values()) > 3
 
 
-def test_the_state_of_a_network_that_begins_is_its_genesis():
+@pytest.mark.parametrize("kind", [bytes, memoryview])
+def test_the_state_of_a_network_that_begins_is_its_genesis(kind):
     genesis = make_genesis([create_keys()], staked=False)
     state = State.first(genesis)
-    again = read_state(write_state(state), genesis)
+    again = read_state(kind(write_state(state)), genesis)
     assert (again.exchange.root, again.batch) == (state.exchange.root, None)
 
 
