@@ -14,6 +14,7 @@ from outcry.features.funds.service.history import FundHistory
 from outcry.features.funds.service.views import all_funds, treasury_view
 from outcry.features.funds.types.responses import FundAlert
 from outcry.features.notes.rules.feature import Notes
+from outcry.node.reading import read
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives.notes.entries import decode_entry
@@ -86,10 +87,8 @@ class FundMonitor(Service):
         if not all_funds(node.exchange.context):
             return
         async with self._reading:
-            read, yesterday = node.index.expired_tickets, (node.time_ms() - DAY_MS, 0)
-            while rows := await trio.to_thread.run_sync(
-                read, max(yesterday, history.last_expiry), READ_ITEMS_MAX
-            ):
+            expired, yesterday = node.index.expired_tickets, (node.time_ms() - DAY_MS, 0)
+            while rows := await read(expired, max(yesterday, history.last_expiry), READ_ITEMS_MAX):
                 for row in rows:
                     history.expire(row)
             while wires := self._unread():
