@@ -142,7 +142,7 @@ class ShareBuyer(Shareholder):
         public = zip(tokens_of(fund), offer, fees, strict=True)
         outflows = [Outflow(token, units + fee, fee) for token, units, fee in public]
         async with self._holdings.newest(RECENT_S) as wallet:
-            score = (await self._scorer_for(wallet)).purchase(outflows, self._now_ms)
+            score = (await self._scorer_for(wallet, fund)).purchase(outflows, self._now_ms)
         warnings = [*purchase_warnings(fund), *[_NO_ORIGIN] * (origin == GIVEN_UP)]
         cost = fund.assets().cost(shares)
         return FundPreview(

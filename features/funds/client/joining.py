@@ -19,6 +19,7 @@ from outcry.features.funds.types.errors import TicketRefused
 from outcry.features.funds.types.responses import FundView, QueueTicketView
 from outcry.features.funds.types.terms import LEVELS
 from outcry.features.notes.client.faults import ShieldedForOther
+from outcry.features.notes.client.pending import Begun
 from outcry.features.notes.client.progress import CARRYING
 from outcry.features.notes.lib.drafts import shield
 from outcry.primitives.notes.entries import Shielding
@@ -49,11 +50,9 @@ class QueueJoiner(Shareholder):
             raise TicketRefused(f"there is no level {level}; choose 10, 50 or 100")
         subject = f"ticket {request.subject} {level} {trader.address.hex()}"
         async with self._noting(JoinQueue, subject) as begun:
-            if (left := begun.step) is not None:
-                ticket = await _waiting(trader, left)
-                if ticket or await self._is_filled(left):
-                    return JoinedQueue(left.shares, ticket, begun.since_ms)
-            fund = await trader.funds.get(request.fund)
+            if joined := await self._joined(trader, begun):
+                return joined
+            left, fund = begun.step, await trader.funds.get(request.fund)
             shares = request.shares(fund) if left is None else left.shares
             offer = offer_for(fund.assets(), shares, request.slippage_ppm)
             note = left or shield(self._viewing, fund.fund, shares)
@@ -62,11 +61,21 @@ class QueueJoiner(Shareholder):
             await _check(trader, fund, action, fees)
             if approve is not None:
                 approve(await self._preview(fund, action, fees))
+                if joined := await self._joined(trader, begun):  # while the user was deciding
+                    return joined
             async with self._looking():  # which fetches the keys that the note needs for an exit
                 begun.begin(action)
             self._progress(CARRYING, 0, 0)
             await trader.confirm(await trader.batch([action]))
             return JoinedQueue(shares, await _waiting(trader, action), None)
+
+    async def _joined(self, trader: Trader, begun: Begun[JoinQueue]) -> JoinedQueue | None:
+        """The result of an earlier call, if its ticket waits or was filled."""
+        if (left := begun.step) is not None:
+            ticket = await _waiting(trader, left)
+            if ticket or await self._is_filled(left):
+                return JoinedQueue(left.shares, ticket, begun.since_ms)
+        return None
 
     async def _is_filled(self, action: JoinQueue) -> bool:
         async with self._holdings.newest() as wallet:
@@ -78,7 +87,7 @@ class QueueJoiner(Shareholder):
     async def _preview(self, fund: FundView, action: JoinQueue, fees: Pair) -> FundPreview:
         wanted = fund.fund, action.shares, action.level
         async with self._holdings.newest() as wallet:
-            score = (await self._scorer_for(wallet)).ticket(*wanted)
+            score = (await self._scorer_for(wallet, fund)).ticket(*wanted)
         waits = {
             (queue.fund, queue.shares, one.level): one.wait_ms
             for queue in await self._viewer.funds.queues()

@@ -125,7 +125,7 @@ class ShareRedeemer(Shareholder):
     ) -> FundPreview:
         """The preview with the score of the part that hides worst."""
         async with self._holdings.newest(RECENT_S) as wallet:
-            scorer = await self._scorer_for(wallet)
+            scorer = await self._scorer_for(wallet, fund)
             scores = [scorer.redemption(fund.fund, part, self._now_ms) for part in parts]
         score = self._as_sent(min(scores, key=lambda one: one.owners))
         sides = [_fee_side(fund, part, fees) for part in parts]

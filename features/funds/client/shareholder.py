@@ -9,6 +9,7 @@ from typing import TypeAlias
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
+from outcry.client.faults import NodeMisbehaved
 from outcry.features.funds.client.previews import tokens_of
 from outcry.features.funds.lib.score import PrivacyScore, Scorer
 from outcry.features.funds.types.assets import Pair
@@ -63,11 +64,16 @@ class Shareholder(Spender):
     def _scorer(self) -> Scorer:
         return Scorer()
 
-    async def _scorer_for(self, wallet: Wallet) -> Scorer:
-        """The scorer, once it has read all that the wallet has. Use it in `Holdings.newest`."""
+    async def _scorer_for(self, wallet: Wallet, fund: FundView) -> Scorer:
+        """The scorer, once it has read all that the wallet has. Use it in `Holdings.newest`.
+
+        Errors: `NodeMisbehaved` if the log contradicts the `fund`.
+        """
         scorer, own = self._scorer, {moved.entry for moved in wallet.history}
-        await scorer.trail.owners.update(self._viewer.funds._query)
+        await scorer.trail.owners.update(self._viewer.funds._query, wallet.entries)
         await self._pool.read(lambda: scorer.catch_up(self._pool.entries, own))
+        if scorer.trail.pairs.get(fund.fund) != tokens_of(fund):
+            raise NodeMisbehaved(self._nodes.endpoints[0], "a fund with other tokens than the log")
         return scorer
 
     def _as_sent(self, score: PrivacyScore) -> PrivacyScore:

@@ -13,7 +13,6 @@ from msgspec.structs import replace
 from outcry.features.funds.types.queries import OWNERS, OWNERS_PAGE_ITEMS_MAX
 from outcry.features.funds.types.responses import ShieldingOwners
 from outcry.features.notes.lib.clues import TokenTrail, Withdrawal, similar_to, withdrawal_in
-from outcry.primitives.merkle import LEAVES_ITEMS_MAX
 from outcry.primitives.notes.entries import FundOpening, FundTrade, PoolEntry, Shielding
 
 
@@ -43,9 +42,9 @@ class AccountOwners:
         """The main account of an account's owner."""
         return self.subaccounts.get(account, account)
 
-    async def update(self, query: Callable[..., Awaitable[ShieldingOwners]]) -> None:
-        """Fetch what is new with `Viewer.query`, after fetching entries and before reading them."""
-        for offset in range(len(self.subaccounts), LEAVES_ITEMS_MAX, OWNERS_PAGE_ITEMS_MAX):
+    async def update(self, query: Callable[..., Awaitable[ShieldingOwners]], entries: int) -> None:
+        """Fetch what is new with `Viewer.query`, before reading a log of so many `entries`."""
+        for offset in range(len(self.subaccounts), entries + 1, OWNERS_PAGE_ITEMS_MAX):
             page = await query(OWNERS, offset=offset)
             self.treasury = None if page.treasury is None else bytes.fromhex(page.treasury[2:])
             for account, owner in page.subaccounts[:OWNERS_PAGE_ITEMS_MAX]:

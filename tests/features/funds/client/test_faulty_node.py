@@ -1,0 +1,72 @@
+"""Funds on a node that is busy, late, or lies."""
+
+import pytest
+from msgspec.structs import replace
+
+from outcry.client import Trader
+from outcry.client.faults import NodeMisbehaved
+from outcry.client.synchronous import Trader as BlockingTrader
+from outcry.features.funds.client.joining import QueueJoiner
+from outcry.features.funds.lib.score_trail import AccountOwners
+from outcry.features.funds.service import views
+from outcry.features.funds.types.queries import OWNERS_PAGE_ITEMS_MAX
+from outcry.features.funds.types.responses import ShieldingOwners
+from outcry.node import reading
+from outcry.storage import Index
+from outcry.storage.faults import QueriesBusy
+from tests.features.funds.client.test_shares import SIZE, interrupt, shares_of
+from tests.features.funds.local_fund import FUND
+
+
+async def test_a_wallet_asks_for_no_more_owners_than_the_log_has_entries():
+    pages = [ShieldingOwners(10**9, [("0x01", "0x02")] * OWNERS_PAGE_ITEMS_MAX, None)] * 3
+
+    async def query(*_, **__):
+        return pages.pop()
+
+    await AccountOwners().update(query, OWNERS_PAGE_ITEMS_MAX + 1)
+    assert len(pages) == 1
+
+
+@pytest.mark.long
+def test_the_monitor_waits_for_a_busy_index(alice, monkeypatch):
+    faults = [QueriesBusy(1)] * 50
+
+    def busy(*_):
+        if faults:
+            raise faults.pop()
+        return []
+
+    monkeypatch.setattr(reading, "BUSY_PAUSE_MS", 0)
+    monkeypatch.setattr(Index, "expired_tickets", busy)
+    alice.funds.queues()
+    assert faults == []
+
+
+@pytest.mark.long
+def test_no_preview_names_other_tokens_than_the_log(alice, monkeypatch):
+    true = views.fund_view
+    monkeypatch.setattr(
+        views, "fund_view", lambda *given: replace(true(*given), base_token=1, quote_token=0)
+    )
+    with pytest.raises(NodeMisbehaved, match="other tokens"):
+        alice.funds.join(FUND, SIZE // 10, 10, approve=lambda one: pytest.fail(str(one.fund)))
+
+
+@pytest.mark.long
+def test_a_ticket_that_is_filled_during_the_next_preview_is_not_taken_again(
+    node, alice, monkeypatch
+):
+    late = interrupt(lambda: alice.funds.join(FUND, SIZE, 10), Trader, "batch", after=False)
+    for _ in range(9):
+        with BlockingTrader.connect(node.url, node.wallet(XOM=200, USD=200)) as other:
+            other.confirm(other.authorize())
+            other.confirm(other.batch([replace(late[0], address=bytes(32))]))
+
+    async def arrive(self, *_):
+        await self._viewer.confirm(await self._viewer.batch(late))
+        node.advance(3)
+
+    monkeypatch.setattr(QueueJoiner, "_preview", arrive)
+    alice.funds.join(FUND, SIZE, 10, approve=lambda _: None)
+    assert (alice.funds.tickets(), shares_of(alice.notes.wallet(alice.wallet))) == ([], SIZE)
