@@ -70,7 +70,7 @@ class Shareholder(Spender):
         Errors: `NodeMisbehaved` if the log contradicts the `fund`.
         """
         scorer, own = self._scorer, {moved.entry for moved in wallet.history}
-        await scorer.trail.owners.update(self._viewer.funds._query, wallet.entries)
+        await scorer.trail.owners.update(self._viewer.funds._query)
         await self._pool.read(lambda: scorer.catch_up(self._pool.entries, own))
         if scorer.trail.pairs.get(fund.fund) != tokens_of(fund):
             raise NodeMisbehaved(self._nodes.endpoints[0], "a fund with other tokens than the log")

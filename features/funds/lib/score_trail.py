@@ -6,7 +6,7 @@ It is the same for all wallets. web/protocol/src/funds/trail.ts must give the sa
 from bisect import bisect_left, insort
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Sequence
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -14,6 +14,8 @@ from outcry.features.funds.types.queries import OWNERS, OWNERS_PAGE_ITEMS_MAX
 from outcry.features.funds.types.responses import ShieldingOwners
 from outcry.features.notes.lib.clues import TokenTrail, Withdrawal, similar_to, withdrawal_in
 from outcry.primitives.notes.entries import FundOpening, FundTrade, PoolEntry, Shielding
+
+OWNERS_ITEMS_MAX: Final = 1_000_000  # further subaccounts count as owners
 
 
 class Outflow(NamedTuple):
@@ -42,9 +44,9 @@ class AccountOwners:
         """The main account of an account's owner."""
         return self.subaccounts.get(account, account)
 
-    async def update(self, query: Callable[..., Awaitable[ShieldingOwners]], entries: int) -> None:
-        """Fetch what is new with `Viewer.query`, before reading a log of so many `entries`."""
-        for offset in range(len(self.subaccounts), entries + 1, OWNERS_PAGE_ITEMS_MAX):
+    async def update(self, query: Callable[..., Awaitable[ShieldingOwners]]) -> None:
+        """Fetch what is new with `Viewer.query`, after fetching entries and before reading them."""
+        for offset in range(len(self.subaccounts), OWNERS_ITEMS_MAX, OWNERS_PAGE_ITEMS_MAX):
             page = await query(OWNERS, offset=offset)
             self.treasury = None if page.treasury is None else bytes.fromhex(page.treasury[2:])
             for account, owner in page.subaccounts[:OWNERS_PAGE_ITEMS_MAX]:

@@ -7,25 +7,12 @@ from outcry.client import Trader
 from outcry.client.faults import NodeMisbehaved
 from outcry.client.synchronous import Trader as BlockingTrader
 from outcry.features.funds.client.joining import QueueJoiner
-from outcry.features.funds.lib.score_trail import AccountOwners
 from outcry.features.funds.service import views
-from outcry.features.funds.types.queries import OWNERS_PAGE_ITEMS_MAX
-from outcry.features.funds.types.responses import ShieldingOwners
 from outcry.node import reading
 from outcry.storage import Index
 from outcry.storage.faults import QueriesBusy
 from tests.features.funds.client.test_shares import SIZE, interrupt, shares_of
 from tests.features.funds.local_fund import FUND
-
-
-async def test_a_wallet_asks_for_no_more_owners_than_the_log_has_entries():
-    pages = [ShieldingOwners(10**9, [("0x01", "0x02")] * OWNERS_PAGE_ITEMS_MAX, None)] * 3
-
-    async def query(*_, **__):
-        return pages.pop()
-
-    await AccountOwners().update(query, OWNERS_PAGE_ITEMS_MAX + 1)
-    assert len(pages) == 1
 
 
 @pytest.mark.long

@@ -13,15 +13,17 @@ import { useState } from "preact/hooks";
 import { Problem, useAttempt } from "../../account/attempt.tsx";
 import { api } from "../../app/connection.ts";
 import { notify } from "../../app/notices.ts";
+import { feeMax } from "../../app/pricing.ts";
 import { Dialog } from "../../ui/Dialog.tsx";
 import { moment } from "../../ui/format.ts";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
 import { Facts } from "../../ui/Report.tsx";
 import { Written } from "../../ui/Written.tsx";
-import { REFRESH, send } from "../sending.ts";
+import { REFRESH } from "../refreshing.ts";
+import { send } from "../sending.ts";
 import { Entry, Shortfall } from "./controls.tsx";
 import type { Draft } from "./draft.ts";
-import { feeMax, money, type Tariff } from "./tariff.ts";
+import { money, type Tariff } from "./tariff.ts";
 import { t } from "./texts.ts";
 
 const PLACES = 8; // in each category
