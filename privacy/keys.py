@@ -17,7 +17,7 @@ from typing import Final, Self
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.notes.development import development_keys
-from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKeys
+from outcry.primitives.notes.keys import FILE_BYTES_MAX, NO_CEREMONY, VerifyingKeys
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.runtime.locking import try_lock
 from outcry.privacy.cache import cache_folder
@@ -30,7 +30,6 @@ from outcry.privacy.groth16.setup import Trapdoor, derive
 from outcry.privacy.statements import STATEMENTS
 
 LOCK_POLL_S: Final = 0.1  # while another process derives the keys
-FILE_BYTES_MAX: Final = 1 << 26  # longer: refused with E140
 DEVELOPMENT_TRAPDOOR: Final = Trapdoor.from_seed(b"outcry/notes/development/1")
 
 

@@ -9,6 +9,7 @@ from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.hashing import digest
 
 KEY_BYTES_MAX: Final = 4_096  # a longer verifying key is malformed
+FILE_BYTES_MAX: Final = 1 << 26  # a longer file of proving keys: refused with E140
 NO_CEREMONY: Final = bytes(32)
 
 _KEYS: Final = "outcry/notes/keys/1"

@@ -62,7 +62,8 @@ class QueueJoiner(Shareholder):
             await _check(trader, fund, action, fees)
             if approve is not None:
                 approve(await self._preview(fund, action, fees))
-            async with self._looking():  # which fetches the keys that the note needs for an exit
+            async with self._holdings.newest():
+                await self._prover.require()
                 begun.begin(action)
             self._progress(CARRYING, 0, 0)
             await trader.confirm(await trader.batch([action]))

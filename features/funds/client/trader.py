@@ -36,7 +36,7 @@ class FundsTrader(FundsViewer, TraderNamespace):
         of `buy_shares`. After an interruption, the same call finds the ticket or its shares.
 
         Errors: `UnknownFund`, `SharesNotStandard`, `FundUnavailable`, `DepositTooSmall`,
-        `TicketRefused`, `ShieldedForOther`; those of `confirm`.
+        `TicketRefused`, `ShieldedForOther`; those of `notes.keep_keys` and `confirm`.
         """
         from outcry.features.funds.client.joining import QueueJoiner
         from outcry.features.funds.client.previews import PurchaseRequest

@@ -6,20 +6,14 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._all import is_all, left_behind
-from outcry.cli._connect import (
-    after_execution,
-    finish,
-    open_trader,
-    open_wallet,
-    say_done,
-    sending_may_end,
-)
+from outcry.cli._connect import finish, open_trader, open_wallet, say_done, sending_may_end
 from outcry.cli._option_groups import SendOptions
 from outcry.cli._options import AmountArgument, TokenArgument, YesOption
 from outcry.cli._output import confirm, instant, print_json, say
 from outcry.cli._who import check_who, is_name, receiver_of
 from outcry.features.notes.cli.balances import row_of
 from outcry.features.notes.cli.shielded_wallet import (
+    KeysOption,
     SpendOptions,
     StatusLine,
     money,
@@ -45,10 +39,12 @@ def shield(
     token: TokenArgument,
     amount: AmountArgument,
     memo: Annotated[str, typer.Option("--memo", help="A few words that only you read.")] = "",
+    keys: KeysOption = None,
 ) -> None:
     """Turn money of your account into a private note. The network's fee comes on top.
 
-    Everybody sees the account and the amount, but not what becomes of the note.
+    Everybody sees the account and the amount, but not what becomes of the note. Nothing is sent
+    before this machine has the proving keys, which spending the note needs.
     """
     from outcry.cli._run import run
 
@@ -57,11 +53,11 @@ def shield(
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, account=options.account) as trader:
             shielded = await _all_but_the_fee(trader, token) if is_all(amount) else amount
+            with status_line() as line:
+                await trader.notes.keep_keys(keys, progress=line)
             result = await finish(
                 trader, await trader.shield(token, shielded, memo=memo), wait=options.wait
             )
-            with after_execution():
-                await _keep_proving_keys(trader)
             result |= await left_behind(trader, token, amount)
             return result | {"token": token.upper(), "amount": shielded}
 
@@ -72,15 +68,6 @@ def shield(
     else:
         say_done(result, f"{result['amount']} {result['token']} shielded")
         say("only your wallet's key finds notes again; write it down: outcry wallet phrase")
-
-
-async def _keep_proving_keys(trader: "Trader") -> None:
-    """Those of a ceremony, as a shielded wallet does at its first look. The note may need them to
-    leave."""
-    keys = (await trader.notes.pool()).keys
-    if keys is not None and keys.ceremony is not None:
-        with status_line() as line:
-            await trader.notes.wallet(trader.wallet, progress=line).balances()
 
 
 async def _all_but_the_fee(trader: "Trader", token: str) -> str:

@@ -9,6 +9,7 @@ ClientFault
   CarrierTooDear    E185  each relayer asks for more than the payer allows
   Unsettled         E186  a payment was sent, and the log does not show it yet
   NoProvingKeys     E187  no node has the network's proving keys
+  KeysNotSaved      E991  this machine cannot save them
   NoSuchEntry       E188  the log is shorter
   ShieldedForOther  E189  a key that acts for another owner would shield to its own notes
   NotesTooSmall     E190  the notes do not cover an amount and its fees
@@ -94,6 +95,12 @@ class NoProvingKeys(ClientFault, code="E187"):
             f"no node gave this network's proving keys ({reason}); name more nodes in --node, or "
             "get the file from a validator and name it in --keys"
         )
+
+
+class KeysNotSaved(ClientFault, code="E991"):
+    """The proving keys cannot be saved, and no note leaves the vault without them."""
+
+    advice = "make room in the cache, or set XDG_CACHE_HOME to a folder that you can write to"
 
 
 class NoSuchEntry(ClientFault, code="E188"):

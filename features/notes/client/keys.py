@@ -1,7 +1,8 @@
 """The proving keys of a network: found or fetched, and kept.
 
 A wallet needs them most when no node is left, to take its notes out of the vault. So it fetches
-them when it first reads the log: with or without notes, which is not for a node to learn.
+them when it first reads the log: with or without notes, which is not for a node to learn. It
+sends no shielding and no ticket without them.
 
 An attacker who could pass off other keys could make proofs that betray their secrets. So a file is
 used only if its hash is the one that the validators have signed, wherever it comes from.
@@ -18,13 +19,13 @@ import trio
 from outcry.client.faults import ClientFault, NodeMisbehaved
 from outcry.client.transport.http import Nodes
 from outcry.features.notes.client.cache import put_file
-from outcry.features.notes.client.faults import NoProvingKeys
+from outcry.features.notes.client.faults import KeysNotSaved, NoProvingKeys
 from outcry.features.notes.client.log import ProvenLog
 from outcry.features.notes.client.progress import FETCHING_KEYS, LOADING_KEYS, PROVING, Stages
 from outcry.primitives.notes.development import development_keys
-from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.notes.keys import FILE_BYTES_MAX, VerifyingKeys
 from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
-from outcry.privacy.keys import FILE_BYTES_MAX, ProvingKeys, kept_at, kept_keys
+from outcry.privacy.keys import ProvingKeys, kept_at, kept_keys
 
 FETCH_DEADLINE_S: Final = 900.0  # for the file from one node; then the next is asked
 KEEP_DEADLINE_S: Final = 120.0  # for all nodes, if no proof waits; then the next wallet tries again
@@ -48,6 +49,19 @@ class Prover:
             with trio.move_on_after(KEEP_DEADLINE_S), suppress(NoProvingKeys):
                 await self.ready()
         return _is_at_hand(self._pool.keys)
+
+    async def require(self) -> None:
+        """Have the keys on this machine, before money becomes a note.
+
+        Errors: `KeysNotSaved`, and those of `ready` and `ProvenLog.learn_keys`.
+        """
+        await self._pool.learn_keys()
+        if (verifying := self._pool.keys) == development_keys():
+            return
+        await self.ready()
+        if self._file is None and not _is_at_hand(verifying):
+            folder = kept_at(verifying).parent
+            raise KeysNotSaved(f"cannot save the proving keys in {folder}, so nothing was sent")
 
     async def ready(self) -> ProvingKeys:
         """The keys. Errors: `NoProvingKeys`; `KeysUnusable` for a `file` with others."""

@@ -140,6 +140,13 @@ class ProvenLog:
             self.change_node()
         raise fault
 
+    async def learn_keys(self) -> None:
+        """Learn the `keys`, if possible without the log. Errors: those of `catch_up`."""
+        if (terms := self._viewer.genesis.exchange.pool) is not None:
+            self._keys = terms.keys
+        elif self._keys is None:
+            await self.catch_up()
+
     def change_node(self) -> None:
         """Ask another one from now on, if there is one."""
         self._nodes.demote(self._nodes.endpoints[0])

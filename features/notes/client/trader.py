@@ -1,5 +1,7 @@
 """Moving an account's money into the shielded pool."""
 
+from pathlib import Path
+
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
@@ -8,6 +10,7 @@ from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.notes.client.faults import NoPool, ShieldedForOther
+from outcry.features.notes.client.progress import Stages, silent
 from outcry.features.notes.client.viewer import NotesViewer
 from outcry.features.notes.types.actions import Shield
 
@@ -15,12 +18,28 @@ from outcry.features.notes.types.actions import Shield
 class NotesTrader(NotesViewer, TraderNamespace):
     """The SDK's methods with which an account pays into the shielded pool."""
 
+    _has_keys = False
+
+    async def keep_keys(self, keys: str | Path | None = None, *, progress: Stages = silent) -> None:
+        """Save the proving keys on this machine, from a node or from the file `keys`. Without them
+        no note can be spent, so `shield` does this first.
+
+        Errors: `NoPool`, `NoProvingKeys`, `KeysNotSaved`, `KeysUnusable`.
+        """
+        from outcry.features.notes.client.keys import Prover
+
+        if not (await self.pool()).is_open:
+            raise NoPool
+        file = None if keys is None else Path(keys)
+        await Prover(self._client._nodes, self._log(progress), file, progress).require()
+        self._has_keys = True
+
     async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
         """Turn free money into a private note of the wallet (`notes.wallet`). The network's fee
         comes on top. Everybody sees the account and the amount.
 
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
-        another owner's.
+        another owner's; those of `keep_keys`.
         """
         from outcry.features.notes.client.spender import viewing_key_of
         from outcry.features.notes.lib.drafts import shield
@@ -31,6 +50,8 @@ class NotesTrader(NotesViewer, TraderNamespace):
             raise ShieldedForOther
         if not (await self._client.pool()).is_open:
             raise NoPool
+        if not self._has_keys:
+            await self.keep_keys()
         viewing = viewing_key_of(self._client.wallet)
         return await self._client.batch([shield(viewing, number, units, memo)])
 

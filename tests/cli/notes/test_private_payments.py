@@ -18,6 +18,7 @@ from outcry.features.notes.cli.shielded_wallet import status_line
 from outcry.features.notes.client import cache, keys
 from outcry.features.notes.client.relayers import NodeRelayer
 from outcry.primitives.secp256k1 import checksum_address
+from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _shared_pool  # noqa: F401
 
@@ -121,18 +122,14 @@ def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
     assert re.fullmatch(f'received 2 USD in entry {net.entries - 1} at .+, memo "the new one"', got)
 
 
-def test_shielding_fetches_the_keys_of_a_ceremony(net, private, monkeypatch) -> None:
-    asked = []
-
-    def view():
-        told = net.pool.view()
-        return replace(told, keys=replace(told.keys, ceremony="0x" + "c" * 64))
-
-    net.nodes[0].pool.view = view
-    monkeypatch.setattr(keys, "_is_at_hand", lambda _: False)
-    monkeypatch.setattr(keys, "kept_keys", asked.append)
-    assert "1 USD shielded" in private("shield USD 1").out, "also if no node has them"
-    assert asked
+def test_nothing_is_shielded_without_the_proving_keys(net, private, monkeypatch, tmp_path) -> None:
+    file, entries = kept_at(ProvingKeys.development().verifying), net.entries
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    monkeypatch.setattr(keys, "development_keys", lambda: None)
+    monkeypatch.setattr(keys, "kept_keys", lambda _: None)
+    assert "E187" in private("shield USD 1", code=1).err
+    assert net.entries == entries
+    assert "1 USD shielded" in private("shield USD 1 --keys", str(file)).out
 
 
 def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, tmp_path) -> None:

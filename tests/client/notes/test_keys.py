@@ -2,6 +2,8 @@
 
 import pytest
 
+from outcry.client import Scope
+from outcry.client.synchronous import Trader
 from outcry.features.notes.client import faults, keys
 from outcry.features.notes.client.progress import PROVING
 from outcry.features.notes.service import service
@@ -10,6 +12,7 @@ from outcry.privacy import keys as proving_keys
 from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.client.notes.pool_network import USD
 from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401
+from tests.features.funds.local_fund import open_fund
 
 KEPT_KEYS = keys.kept_keys
 
@@ -60,3 +63,25 @@ async def test_keys_are_kept_before_they_are_needed(
     net.nodes[1].pool.key_file = lambda: KeyFile.read(file)
     await viewer.purse(net.newcomer()).balances()
     assert kept.read_bytes() == file.read_bytes()
+
+
+@pytest.mark.long
+def test_no_shielding_and_no_ticket_is_sent_before_the_keys_are_saved(
+    outcry_node, monkeypatch, tmp_path
+) -> None:
+    fund, kept = open_fund(outcry_node), tmp_path / "cache" / "proving.keys"
+    monkeypatch.setattr(keys, "development_keys", lambda: None)
+    monkeypatch.setattr(keys, "kept_keys", lambda _: None)
+    monkeypatch.setattr(keys, "kept_at", lambda _: kept)
+    kept.parent.write_text("a file where the folder should be")
+    with Trader.connect(outcry_node.url, outcry_node.wallet(XOM=2_000, USD=2_000)) as trader:
+        trader.confirm(trader.authorize(~Scope(0)))
+        before = trader.balances()
+        with pytest.raises(faults.KeysNotSaved):
+            trader.notes.shield("USD", 1)
+        with pytest.raises(faults.KeysNotSaved):
+            trader.funds.join(fund, 1_000, 10, token="USD")
+        assert trader.balances() == before
+        kept.parent.unlink()
+        trader.confirm(trader.notes.shield("USD", 1))
+    assert kept.exists()
