@@ -9,6 +9,7 @@ from outcry.features.funds.rules import FundMotions, FundQueues, Funds, FundTrad
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
 from outcry.features.moderation.rules import LeaseDeclines, Moderation
+from outcry.features.notes.rules.key_lease import KeyLease
 from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
 from outcry.features.tokens.rules.admission import Tokens
@@ -19,7 +20,7 @@ RULES: Final = Rules(
     "each continuous spot market has a liquidity pool, with rewards and cover from sponsors; "
     "conversions over several markets; groups can trade, and take flash loans; "
     "operators admit tokens and list perpetual markets by resolution; "
-    "the shielded pool uses its whole tree; "
+    "the shielded pool uses its whole tree, and validators store its proving keys; "
     "a marketplace with escrow, arbiters, reviews and moderation; credentials; paid services; "
     "funds whose shares are private notes, with queues and a treasury",
     (
@@ -29,6 +30,7 @@ RULES: Final = Rules(
         Tokens,
         PerpetualListings,
         LongLog,
+        KeyLease,
         Pricing,
         Credentials,
         Restrictions,

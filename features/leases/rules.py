@@ -146,6 +146,7 @@ class Leases(StakedFeature):
         self._without_key: dict[int, LeasedFile] = {}
         self._held: dict[FileToLease, LeasedFile] = {}
         self._holds: Counter[FileToLease] = Counter()
+        self._permanent: Counter[FileToLease] = Counter()  # among those holds
         self._bytes = self._held_bytes = self._free_files = self._free_bytes = 0
 
     def __len__(self) -> int:
@@ -196,6 +197,11 @@ class Leases(StakedFeature):
         if file not in self._held:
             self._add(account, file, UNENDING, is_free=False)
 
+    def hold_permanently(self, file: FileToLease) -> None:
+        """Hold one of the network's own files, which is never released."""
+        self._permanent[file] += 1
+        self.hold(self.context.accounts.fees, file)
+
     def release(self, file: FileToLease) -> None:
         """End one hold on a file."""
         self._holds[file] -= 1
@@ -205,8 +211,8 @@ class Leases(StakedFeature):
             self._vacate(self._held.pop(file))
 
     def holds(self) -> Counter[FileToLease]:
-        """How often each file is held."""
-        return self._holds.copy()
+        """How often each file is held, without the permanent holds."""
+        return self._holds - self._permanent
 
     # ---- timed leases -------------------------------------------------------------------------
 

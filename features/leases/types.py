@@ -97,7 +97,7 @@ class LeaseView(msgspec.Struct, frozen=True):
     `until_ms`.
 
     `keepers` are the names of these validators. They are drawn within an epoch; until then it is
-    empty. If the marketplace holds the file (`is_held`), the lease has no fixed end, and `last` is
+    empty. If the network holds the file (`is_held`), the lease has no fixed end, and `last` is
     the present epoch.
     """
 

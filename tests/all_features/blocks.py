@@ -27,6 +27,7 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import rollup_digest
 from outcry.primitives.prices import Price
 from tests.all_features.generators.credential_actions import showing_reports
+from tests.all_features.generators.key_reports import key_reports
 from tests.all_features.generators.moderation_actions import declines
 from tests.all_features.generators.shop_actions import review_keys
 from tests.all_features.generators.token_actions import trials
@@ -77,7 +78,7 @@ class Blocks:
             places = list(range(len(powers)))
         reports = self._observations(places), epoch, version, self._prices(places, time_ms)
         found = *trials(draw, places), *showing_reports(draw, places), *review_keys(draw)
-        found += declines(draw, places)
+        found += declines(draw, places) + key_reports(draw, places)
         block = BlockInput(height, time_ms, transactions, *reports, Verdicts(), reports=found)
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))

@@ -105,12 +105,16 @@ class LoansService(Service):
         from outcry.features.loans.service.provers import Provers
 
         settings, (_, terms) = self._settings, open_pool(self._node.exchange)
-        setup = Setup(terms.keys, settings.keys and str(self._node.config.path(settings.keys)))
-        try:
-            proposer.provers = Provers(setup, await trio.to_thread.run_sync(setup.load))
-        except Fault as fault:
-            log.warning("not_liquidating", code=fault.code, reason=fault.sentence)
-            return
+        shared = self._node.service(Pool).keys
+        while proposer.provers is None:
+            file = shared.find(terms.keys)
+            setup = Setup(terms.keys, str(file.path) if file else "")
+            try:
+                proposer.provers = Provers(setup, await trio.to_thread.run_sync(setup.load))
+            except Fault as fault:
+                log.warning("not_liquidating", code=fault.code, reason=fault.sentence)
+                while shared.find(terms.keys) is file:
+                    await self._blocks.next()
         usual = min(usable_processors(), PROVERS_USUAL_ITEMS_MAX)
         await proposer.provers.run(usual if settings.provers is None else settings.provers)
 

@@ -7,6 +7,7 @@ verifying   who may have proofs checked, and what a wrong one costs
 proofs      verdicts on proofs, which a node can have made before a block is executed
 forecast    which proofs are worth that
 publishing  what rollup blocks tell the vault
+key_lease   the permanent lease of the proving keys
 """
 
 from outcry.features.notes.rules.feature import Notes as Notes

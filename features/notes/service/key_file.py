@@ -15,11 +15,12 @@ from outcry.node.faults import ConfigInvalid, NotFound
 from outcry.primitives.notes.keys import VerifyingKeys
 
 PIECE_BYTES: Final = 1 << 18
+KEYS_NAME: Final = "proving.keys"
 
 
 @dataclass(frozen=True)
 class KeyFile:
-    """The proving key file at `path`, as it was when the node started."""
+    """The proving key file at `path`, as it was when the node read it."""
 
     path: Path
     size: int

@@ -14,6 +14,7 @@ from outcry.answers.parameters import GivenHex, GivenNumber
 from outcry.answers.queries import Nothing
 from outcry.features.funds.types.actions import BuyShares, RedeemShares
 from outcry.features.loans.types.actions import Deal
+from outcry.features.notes.service.key_file import KEYS_NAME
 from outcry.features.notes.service.service import Pool
 from outcry.features.notes.types import queries
 from outcry.features.notes.types.actions import Spend
@@ -28,7 +29,6 @@ from outcry.primitives.codec import Malformed
 
 PAGE_ITEMS_MAX: Final = 2_000  # entries in one answer, some 1.2 MB; more: refused with E401
 SPEND_BYTES_MAX: Final = 4_096  # a larger body: refused with E413
-KEYS_NAME: Final = "proving.keys"
 _CARRIED: Final[Any] = Spend | Deal | BuyShares | RedeemShares
 
 

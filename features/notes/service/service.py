@@ -19,6 +19,7 @@ from outcry.features.funds.types.actions import BuyShares
 from outcry.features.notes.service.account import CarryingAccount
 from outcry.features.notes.service.faults import NotCarrying
 from outcry.features.notes.service.key_file import KeyFile
+from outcry.features.notes.service.key_sharing import KeySharing
 from outcry.features.notes.service.proofs import Proofs
 from outcry.features.notes.service.relayer import Relayer, open_pool
 from outcry.features.notes.service.settings import PoolSection
@@ -109,7 +110,7 @@ class Pool(Service):
         self._tokens = node.genesis.exchange.tokens
         self.proofs = Proofs()
         node.ledger.verify = self.proofs.of_block
-        self._key_file: KeyFile | None = None
+        self.keys = KeySharing(node)
         self._deriving = trio.Lock()
         self.relayer: Relayer | None = None
         self._settings = settings = node.config.section(PoolSection)
@@ -123,9 +124,10 @@ class Pool(Service):
                 self.relayer = Relayer(self.account, exchange, self.proofs, fees, node.closed)
 
     async def run(self) -> None:
-        """Check proofs and relay until cancelled."""
+        """Check proofs, relay, and share the proving keys, until cancelled."""
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self.proofs.run, self._settings.workers)
+            nursery.start_soon(self.keys.run)
             if self.relayer is not None:
                 nursery.start_soon(self.relayer.run)
 
@@ -134,9 +136,9 @@ class Pool(Service):
         if not self._settings.keys:
             return
         path = self._node.config.path(self._settings.keys)
-        self._key_file = await trio.to_thread.run_sync(KeyFile.read, path)
+        self.keys.file = await trio.to_thread.run_sync(KeyFile.read, path)
         if self.is_open:
-            self._key_file.check(open_pool(self._exchange)[1].keys)
+            self.keys.file.check(open_pool(self._exchange)[1].keys)
 
     @property
     def is_open(self) -> bool:
@@ -165,7 +167,7 @@ class Pool(Service):
             verifying=_hexed(codec.encode(keys)),
             proving=_hexed(keys.proving),
             ceremony=None if keys.ceremony == NO_CEREMONY else _hexed(keys.ceremony),
-            is_served=self._serves(keys) or keys == development_keys(),
+            is_served=self.keys.find(keys) is not None or keys == development_keys(),
         )
 
     def page(self, first: int, limit: int) -> PoolPage:
@@ -182,18 +184,15 @@ class Pool(Service):
     async def derive_keys(self) -> None:
         """Get the file of the development keys, if the pool has those: no browser derives them."""
         async with self._deriving:
-            if self._key_file is None and open_pool(self._exchange)[1].keys == development_keys():
-                self._key_file = await trio.to_thread.run_sync(KeyFile.development)
+            if self.keys.file is None and open_pool(self._exchange)[1].keys == development_keys():
+                self.keys.file = await trio.to_thread.run_sync(KeyFile.development)
 
     def key_file(self) -> KeyFile:
         """The file of proving keys that this node serves. Errors: `PoolClosed`, `NotFound`."""
         _, terms = open_pool(self._exchange)
-        if self._key_file is None or not self._serves(terms.keys):
+        if (file := self.keys.find(terms.keys)) is None:
             raise NotFound("this node does not have the proving keys; use another one")
-        return self._key_file
-
-    def _serves(self, keys: VerifyingKeys) -> bool:
-        return self._key_file is not None and self._key_file.sha256 == keys.proving
+        return file
 
     def extend_status(self, status: Status) -> Status:
         if not self.is_open:
