@@ -31,13 +31,13 @@ def test_the_keys_outlive_the_validator_that_had_them(tmp_path, monkeypatch):
 
     with Cluster(tmp_path / "state") as cluster:
         cluster.prepare(Plan(validators=4, gateways=1, traders=1, epoch_ms=10_000))
-        with cluster.log("v0").with_name("node.toml").open("a") as settings:
+        with (cluster.layout.node("v0") / "config.toml").open("a") as settings:
             settings.write(f'\n[pool]\nkeys = "{file}"\n')
         cluster.start_nodes()
         cluster.stop_node("g0")
         wait_until(is_stored)
         cluster.kill("v0")
-        (cluster.log("g0").parent / "data" / "proving.keys").unlink(missing_ok=True)
+        (cluster.layout.node("g0") / "data" / "proving.keys").unlink(missing_ok=True)
         cluster.start_node("g0")
         wait_until(lambda: get("g0", "/v1/pool").json()["keys"]["is_served"])
 
