@@ -5,7 +5,14 @@ from typing import Final
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
 from outcry.features.credentials.rules import Credentials, Restrictions
-from outcry.features.funds.rules import FundMotions, FundQueues, Funds, FundTrades, Treasury
+from outcry.features.funds.rules import (
+    FundMotions,
+    FundQueues,
+    Funds,
+    FundTrades,
+    TicketCancellations,
+    Treasury,
+)
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.rules.featured import Placements
 from outcry.features.moderation.rules import LeaseDeclines, Moderation
@@ -45,6 +52,7 @@ RULES: Final = Rules(
         FundTrades,
         Treasury,
         FundQueues,
+        TicketCancellations,
         FundMotions,
     ),
 )

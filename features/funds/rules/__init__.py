@@ -12,5 +12,6 @@ motions   operators' resolutions
 from outcry.features.funds.rules.feature import Funds as Funds
 from outcry.features.funds.rules.motions import FundMotions as FundMotions
 from outcry.features.funds.rules.queues import FundQueues as FundQueues
+from outcry.features.funds.rules.queues import TicketCancellations as TicketCancellations
 from outcry.features.funds.rules.trades import FundTrades as FundTrades
 from outcry.features.funds.rules.treasury import Treasury as Treasury

@@ -6,6 +6,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.amm.rules import Amm
 from outcry.features.funds.rules.feature import FundFeature, Funds
+from outcry.features.funds.rules.queues import FundQueues
 from outcry.features.funds.rules.treasury import Treasury
 from outcry.features.funds.types.actions import AppointTreasury, OpenFund
 from outcry.features.funds.types.errors import FundRefused, NotTreasury
@@ -67,7 +68,9 @@ class FundMotions(FundFeature):
             raise NotTreasury(f"0x{motion.account.hex()} is no main account")
 
     def _appoint(self, source: bytes, motion: AppointTreasury) -> None:
-        self.context.the(Treasury).appoint(motion.account, source)
+        context = self.context
+        context.the(Treasury).appoint(motion.account, source)
+        context.the(FundQueues).end_all(context.accounts.known(motion.account), "cancelled", source)
 
     def record(self) -> FundMotionsRecord:
         votes_for = self.context.the(Resolutions).votes_for

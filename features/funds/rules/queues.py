@@ -49,7 +49,7 @@ class FundQueuesRecord(Record):
 class FundQueues(FundFeature):
     """The feature that keeps the `tickets`, and buys shares for their batches."""
 
-    actions = (JoinQueue, CancelTicket)
+    actions = (JoinQueue,)
     needs = ("notes", "amm", "fund_trades", "treasury")
     form = Form("fund_queues", 1, FundQueuesRecord)
 
@@ -65,15 +65,16 @@ class FundQueues(FundFeature):
     # ---- tickets ------------------------------------------------------------------------------
 
     def act(self, request: ActionContext) -> None:
-        """Open or cancel a ticket. Errors: `UnknownTicket`, and those of `_join`."""
-        action = request.action
-        if isinstance(action, JoinQueue):
-            self._join(request.account, action, request.source)
-        elif isinstance(action, CancelTicket):
-            ticket = self.tickets.by_number.get(action.ticket)
-            if ticket is None or ticket.account != request.account.address:
-                raise UnknownTicket(f"the account has no ticket {action.ticket}")
-            self._end(ticket, "cancelled", request.source)
+        """Open a ticket. Errors: those of `_join`."""
+        assert isinstance(request.action, JoinQueue)
+        self._join(request.account, request.action, request.source)
+
+    def cancel(self, account: Account, number: int, source: bytes) -> None:
+        """End one of an account's tickets. Errors: `UnknownTicket`."""
+        ticket = self.tickets.by_number.get(number)
+        if ticket is None or ticket.account != account.address:
+            raise UnknownTicket(f"the account has no ticket {number}")
+        self._end(ticket, "cancelled", source)
 
     def _join(self, account: Account, action: JoinQueue, source: bytes) -> None:
         """Open a ticket.
@@ -138,9 +139,13 @@ class FundQueues(FundFeature):
         self.context.engine.emit(event)
 
     def leave(self, account: Account, source: bytes) -> None:
+        self.end_all(account, "closed", source)
+
+    def end_all(self, account: Account, reason: str, source: bytes) -> None:
+        """End an account's tickets; for a main account also those of its subaccounts."""
         for ticket in list(self.tickets.by_owner.get(account.owner.address, {}).values()):
             if account.address in (ticket.account, ticket.owner):
-                self._end(ticket, "closed", source)
+                self._end(ticket, reason, source)
 
     # ---- batches ------------------------------------------------------------------------------
 
@@ -218,3 +223,14 @@ class FundQueues(FundFeature):
         self._opened, self._turns = record.opened, OrderedDict(record.turns)
         for ticket in record.tickets:
             self._keep(ticket)
+
+
+class TicketCancellations(FundFeature):
+    """The feature that cancels tickets, so that a pause of the queues locks nobody's money."""
+
+    actions = (CancelTicket,)
+
+    def act(self, request: ActionContext) -> None:
+        """Cancel a ticket. Errors: `UnknownTicket`."""
+        assert isinstance(request.action, CancelTicket)
+        self.context.the(FundQueues).cancel(request.account, request.action.ticket, request.source)

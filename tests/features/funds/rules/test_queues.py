@@ -7,8 +7,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.exchange.types.actions import CloseAccount, Transfer
+from outcry.exchange.types.block import BlockInput
 from outcry.exchange.types.events import Transferred
 from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.pauses import Pause
 from outcry.features.funds.rules.tickets import largest_batch
 from outcry.features.funds.types import errors, terms
 from outcry.features.funds.types.actions import Allocate, AppointTreasury, CancelTicket
@@ -143,3 +145,18 @@ def test_an_allocation_returns_if_it_expires_or_is_released_or_the_treasury_chan
         assert world.free(treasury) == [0, WEALTH - 7]
         end()
         assert world.free(treasury) == [WEALTH, WEALTH]
+
+
+@pytest.mark.parametrize("feature", ["treasury", "fund_queues"])
+def test_a_ticket_can_be_cancelled_while_queues_are_paused(world, feature):
+    world.join([world.bob])
+    now = world.exchange.height + 1, world.exchange.time_ms
+    world.carry_out(BlockInput(*now, (), pauses=(Pause("feature", feature),)))
+    world.do(world.bob, CancelTicket(1))
+    assert world.free(world.bob) == [WEALTH, WEALTH]
+
+
+def test_the_tickets_of_a_new_treasury_end(world):
+    world.join([world.alice, world.bob])
+    world.vote(AppointTreasury(world.bob.address))
+    assert [ticket.owner for ticket in world.tickets.values()] == [world.alice.address]
