@@ -63,7 +63,8 @@ class QueueJoiner(Shareholder):
                 approve(await self._preview(fund, action, fees))
                 if joined := await self._joined(trader, begun):  # while the user was deciding
                     return joined
-            async with self._looking():  # which fetches the keys that the note needs for an exit
+            async with self._holdings.newest():
+                await self._prover.require()
                 begun.begin(action)
             self._progress(CARRYING, 0, 0)
             await trader.confirm(await trader.batch([action]))
