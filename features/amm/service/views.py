@@ -111,8 +111,9 @@ def reward_view(reward: Reward) -> responses.PoolRewardView:
 
 
 def position_view(position: Position) -> responses.LiquidityPositionView:
-    """A position with its earnings up to the newest block."""
+    """A position with its earnings up to the newest block. A fund's has no single deposit."""
     pool, (base, quote) = position.pool, position.principal()
+    deposit = (base, quote) if position.is_fund else position.deposit
     counters = zip(pool.tokens, position.earned(), position.collected, strict=True)
     base_fees, quote_fees, *rewards = (
         responses.EarningView(token, due, min(collected, AMOUNT_MAX))
@@ -130,8 +131,8 @@ def position_view(position: Position) -> responses.LiquidityPositionView:
         since_ms=position.since_ms,
         base=base,
         quote=quote,
-        deposited_base=position.deposit[0],
-        deposited_quote=position.deposit[1],
+        deposited_base=deposit[0],
+        deposited_quote=deposit[1],
         fees=(base_fees, quote_fees),
         rewards=[one for one in rewards if one.due or one.collected],
         cover=position.cover,

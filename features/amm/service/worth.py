@@ -29,22 +29,29 @@ def pool_holdings(exchange: Exchange, address: bytes) -> Holdings | None:
         for token, units in position.holdings():
             held[position.number][token] += units
             held[_SPONSORED][token] -= units
-    return partial(_over_time, address, exchange.height, held)
+    opened_ms = {one.number: one.since_ms for one in amm.custody.positions(account)}
+    return partial(_over_time, address, exchange.height, held, opened_ms)
 
 
 def _over_time(
-    address: bytes, height: int, now: dict[int, Amounts], reading: Reading, times: Sequence[int]
+    address: bytes,
+    height: int,
+    now: dict[int, Amounts],
+    opened_ms: dict[int, int],
+    reading: Reading,
+    times: Sequence[int],
 ) -> list[Amounts | None]:
     rows, known_ms = reading.since(times[0], partial(reading.index.liquidity_entries, address))
     rows = [row for row in reversed(rows) if row.height <= height]
+    opened_ms = {row.number: row.time_ms for row in reversed(rows)} | opened_ms
     held = defaultdict(Amounts, {number: amounts.copy() for number, amounts in now.items()})
     found: list[Amounts | None] = [sum(held.values(), Amounts())]
     is_provider = bool(rows or found[0])
     for time_ms in reversed(times):
         while rows and rows[-1].time_ms >= time_ms:
             row = rows.pop()
-            if row.number and row.units < 0:
-                held.pop(row.number, None)  # it has opened here
+            if row.number and row.units < 0 and row.time_ms <= opened_ms[row.number]:
+                held.pop(row.number, None)  # it has opened here; a fund's also grows later
             elif row.kind not in ("forfeit", "move", "shares", "ticket_fee"):  # of no own position
                 held[row.number][row.token] += row.units
         total = sum((+amounts for amounts in held.values()), Amounts())
