@@ -15,9 +15,11 @@ from outcry.client.faults import InvalidKey
 from outcry.client.genesis import check_receiver, find_token
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
+from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.funds.client.buying import ShareBuyer
 from outcry.features.funds.client.redeeming import ShareRedeemer
 from outcry.features.funds.lib.disclosure import TradeDisclosure, is_trade
+from outcry.features.funds.lib.score_habits import with_proceeds
 from outcry.features.loans.client.borrower import Borrower
 from outcry.features.loans.client.lender import Lender
 from outcry.features.notes.client.spender import viewing_key_of as viewing_key_of
@@ -243,7 +245,10 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
         async with self._holdings.newest(RECENT_S) as wallet:
             trail = await self._holdings.trail()
             planned = clues.Withdrawal(self._now_ms, token, units + fee, fee, to)
-            return await trio.to_thread.run_sync(assess_on, trail, wallet.history, planned)
+            found = await trio.to_thread.run_sync(assess_on, trail, wallet.history, planned)
+            if all(moved.token < FIRST_FUND_ID for moved in wallet.history):
+                return found
+            return with_proceeds(found, await self._scorer_for(wallet), wallet.history, planned)
 
 
 async def _nothing(_units: int, _fee: int) -> None:

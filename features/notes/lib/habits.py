@@ -50,7 +50,7 @@ class Assessment:
     warnings: tuple[Caution, ...]
 
 
-_CAUTIONS: Final = (
+CAUTIONS: Final = (
     Caution(
         Habit.SHIELDING_ACCOUNT,
         "This account has shielded money into your wallet, so everybody will take it for that.",
@@ -108,7 +108,7 @@ def assess_on(trail: Trail, own: Sequence[Movement], withdrawal: Withdrawal) -> 
         owners = min(owners, _payers(able, [clue for clue in clues if clue.sign in signs]))
         if Sign.SIMILAR in signs:
             habits.add(Habit.EQUAL_AMOUNTS)
-    warnings = tuple(each for each in _CAUTIONS if each.habit in habits)
+    warnings = tuple(each for each in CAUTIONS if each.habit in habits)
     return Assessment(min(owners, crowd), crowd, warnings)
 
 
