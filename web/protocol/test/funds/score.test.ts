@@ -7,8 +7,10 @@ import { hex, unhex } from "../../src/codec.ts";
 import { Scorer } from "../../src/funds/score.ts";
 import { outflowOf } from "../../src/funds/trail.ts";
 import { decodeEntry, type Entry } from "../../src/notes/entries.ts";
+import { loadKernel } from "../../src/proving/index.ts";
 import vectors from "./vectors.json" with { type: "json" };
 
+await loadKernel();
 const ENTRIES = vectors.entries.map(unhex).map(decodeEntry);
 const api = { get: async () => vectors.owners } as unknown as Api;
 
