@@ -380,3 +380,43 @@ groups:
           description: >-
             Look for watch_report_refused in the log: the account of the node's EVM key needs a
             deposit. If all validators lack the key, too few of them take part: see docs/trading/loans.md.
+
+  - name: outcry-funds
+    rules:
+      - alert: OutcryTicketsExpire
+        expr: max by (fund) (outcry_funds_expired_tickets) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tickets of fund {{ $labels.fund }} expire without a batch"
+          description: >-
+            No money is lost. outcry fund monitor shows the queue. An allocation of the treasury
+            may attract more owners to it.
+      - alert: OutcryFundSizeRare
+        expr: max by (fund) (outcry_funds_rare_sizes) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A size of fund {{ $labels.fund }} has fewer than 10 purchases"
+          description: >-
+            Its redemptions are easy to link to its purchases. outcry fund monitor shows the size;
+            one batch of its queue ends this alert.
+      - alert: OutcryFundDrains
+        expr: max by (fund) (outcry_funds_outflow_percent) >= 10
+        labels:
+          severity: warning
+        annotations:
+          summary: "A tenth of fund {{ $labels.fund }} was redeemed within an hour"
+          description: >-
+            In a small fund one owner can do that. In a large one somebody may forge proofs:
+            compare the redemptions in /v1/pool/entries with the purchases, and tell the other
+            operators.
+      - alert: OutcryTreasuryEmpty
+        expr: max(outcry_funds_treasury_empty) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "The treasury has run out of a token"
+          description: >-
+            Queues go on, but tickets pay their own fee or get no interest. Look at
+            outcry fund treasury show, and ask its signers to deposit or to rebalance.

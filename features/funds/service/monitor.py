@@ -2,13 +2,14 @@
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, fields
-from typing import TYPE_CHECKING, Final
+from dataclasses import dataclass, replace
+from itertools import starmap
+from typing import TYPE_CHECKING, Any, Final
 
 import trio
 
 from outcry.exchange.money.conservation import DAY_MS
-from outcry.features.funds.rules import FundQueues
+from outcry.features.funds.rules import FundQueues, Treasury
 from outcry.features.funds.rules.tickets import QueueId
 from outcry.features.funds.service.history import FundHistory
 from outcry.features.funds.service.views import all_funds, treasury_view
@@ -38,6 +39,7 @@ class FundStatistics:
     rare_sizes       sizes that were bought, but fewer than 10 times
     outflow_percent  part of the shares that was redeemed in the last hour
     treasury_units   free and allocated units of this token in the treasury
+    treasury_empty   1 if the treasury cannot pay one fee, or has no dollars
     """
 
     shares: dict[int, int]
@@ -47,6 +49,7 @@ class FundStatistics:
     rare_sizes: dict[int, int]
     outflow_percent: dict[int, int]
     treasury_units: dict[str, int]
+    treasury_empty: bool
 
     def alerts(self) -> Iterator[FundAlert]:
         """The alerts that docs/operations/alerts.yml raises for these numbers."""
@@ -57,13 +60,12 @@ class FundStatistics:
                 yield FundAlert("rare_sizes", fund, self.rare_sizes[fund])
             if self.outflow_percent[fund] >= OUTFLOW_PERCENT_MIN:
                 yield FundAlert("outflow", fund, self.outflow_percent[fund])
-        if not all(self.treasury_units.values()):
+        if self.treasury_empty:
             yield FundAlert("treasury_empty", None, 0)
 
 
-FUNDS_SHOWN: Final = Shown(
-    labels={field.name: "fund" for field in fields(FundStatistics)} | {"treasury_units": "token"}
-)
+_BY_FUND: Final = "shares", "tickets", "batches", "expired_tickets", "rare_sizes", "outflow_percent"
+FUNDS_SHOWN: Final = Shown(labels=dict.fromkeys(_BY_FUND, "fund") | {"treasury_units": "token"})
 
 
 class FundMonitor(Service):
@@ -73,11 +75,12 @@ class FundMonitor(Service):
         super().__init__(node)
         self.history = FundHistory()
         self._reading = trio.Lock()
-        self._has_caught_up = False
+        self._is_starting = True
 
     async def run(self) -> None:
         while True:
             await self.refresh()
+            self._is_starting = False
             await trio.sleep(REFRESH_S)
 
     async def refresh(self) -> None:
@@ -97,7 +100,6 @@ class FundMonitor(Service):
                     history.read(decode_entry(wire), node.exchange.accounts)
                 await trio.lowlevel.checkpoint()
             history.advance(node.time_ms())
-            self._has_caught_up = True
 
     def _unread(self) -> list[bytes]:
         first = self.history.entries
@@ -109,7 +111,7 @@ class FundMonitor(Service):
         shares = {fund.id: fund.shares for fund in all_funds(context)}
         waiting = context.the(FundQueues).tickets.by_queue if shares else {}
         rare = {size: 1 for size, count in history.purchases.items() if count < SIZE_PURCHASES_MIN}
-        redeemed = history.redeemed.sums
+        redeemed, treasury = history.redeemed.sums, self._treasury_units()
 
         def by_fund(counts: Mapping[QueueId, int]) -> dict[int, int]:
             sums = dict.fromkeys(shares, 0)
@@ -127,20 +129,33 @@ class FundMonitor(Service):
                 fund: 100 * redeemed[fund] // max(1, left + redeemed[fund])
                 for fund, left in shares.items()
             },
-            treasury_units=self._treasury_units(),
+            treasury_units={context.tokens[token].symbol: treasury[token] for token in treasury},
+            treasury_empty=bool(shares) and any(starmap(self._is_short, treasury.items())),
         )
 
-    def _treasury_units(self) -> dict[str, int]:
+    def _treasury_units(self) -> dict[int, int]:
+        view, units = treasury_view(self._node.exchange.context), Counter[int | None]()
+        units[view.stake_token] += view.stake_units
+        units[view.dollar_token] += view.dollar_units
+        for allocation in view.allocations:
+            units[view.stake_token] += allocation.stake_units
+            units[view.dollar_token] += allocation.dollar_units
+        return {token: units[token] for token in units if token is not None}
+
+    def _is_short(self, token: int, units: int) -> bool:
         context = self._node.exchange.context
-        view, units = treasury_view(context), Counter[int | None]()
-        for part in (view, *view.allocations):
-            units[view.stake_token] += part.stake_units
-            units[view.dollar_token] += part.dollar_units
-        return {context.tokens[token].symbol: units[token] for token in units if token is not None}
+        pays_fees = token == context.the(Treasury).stake_token
+        return units < (context.the(Notes).network_fee(token) if pays_fees else 1)
 
     def metrics(self) -> Iterator[Metric]:
-        if self._has_caught_up and self._node.closed() is None:
-            yield from from_statistics("outcry_funds", self.statistics(), FUNDS_SHOWN)
+        """A metric without any fund or token is 0, so that a dashboard does not show it as lost."""
+        if self._is_starting or self._node.closed() is not None:
+            return
+        found = self.statistics()
+        filled: dict[str, Any] = {
+            name: getattr(found, name) or {"": 0} for name in FUNDS_SHOWN.labels
+        }
+        yield from from_statistics("outcry_funds", replace(found, **filled), FUNDS_SHOWN)
 
 
 SERVICES = [FundMonitor]

@@ -95,6 +95,10 @@ CASES: dict[str, tuple[Values, Values]] = {
     ),
     "OutcryProofsWrong": ({"pool_wrong_proofs": "0+1"}, {"pool_wrong_proofs": "7+0"}),
     "OutcryPoolDrains": ({"pool_hidden_units": "10000-5"}, {"pool_hidden_units": "10000-3"}),
+    "OutcryTicketsExpire": ({"funds_expired_tickets": "1+0"}, {"funds_expired_tickets": "0+0"}),
+    "OutcryFundSizeRare": ({"funds_rare_sizes": "1+0"}, {"funds_rare_sizes": "0+0"}),
+    "OutcryFundDrains": ({"funds_outflow_percent": "10+0"}, {"funds_outflow_percent": "9+0"}),
+    "OutcryTreasuryEmpty": ({"funds_treasury_empty": "1+0"}, {"funds_treasury_empty": "0+0"}),
     "OutcryPositionsLate": ({"watch_late": "1+0"}, {"watch_late": "0+0"}),
     "OutcryWatchKeyMissing": (
         {"watch_lacks_key": "1+0", "consensus_signing": "1+0"},

@@ -10,6 +10,7 @@ from outcry.answers.node import OwnView
 from outcry.consensus import ReplicaStatistics
 from outcry.consensus.participation import SCORE_ONE
 from outcry.consensus.replica.meter import RoundStatistics
+from outcry.features.funds.service.monitor import FUNDS_SHOWN, FundStatistics
 from outcry.features.leases.service.keeping import LeaseStorageStatistics
 from outcry.features.leases.service.service import STORAGE_SHOWN
 from outcry.features.loans.service.service import WATCH_SHOWN, WatchStatistics
@@ -66,6 +67,7 @@ from outcry.storage.faults import QueriesBusy
 SHOWN = {
     **vitals.SHOWN,
     "oracle": ORACLE_SHOWN,
+    "funds": FUNDS_SHOWN,
     "pool": POOL_SHOWN,
     "proofs": PROOFS_SHOWN,
     "carrier": RELAYER_SHOWN,
@@ -90,6 +92,7 @@ PARTS = {
     "gas": (GasAccountStatistics,),
     "signer": (RemoteStatistics,),
     "oracle": (PriceStatistics,),
+    "funds": (FundStatistics,),
     "pool": (PoolStatistics,),
     "proofs": (ProofStatistics,),
     "carrier": (RelayerStatistics,),

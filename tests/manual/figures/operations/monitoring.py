@@ -6,6 +6,7 @@ import yaml
 
 from outcry.consensus.participation.score import SCORE_ONE, SCORE_START
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
+from outcry.features.funds.service.monitor import OUTFLOW_PERCENT_MIN, SIZE_PURCHASES_MIN
 from outcry.features.loans.lib.discovery import LATE_MS
 from outcry.node.node import CATCHING_UP_HEIGHTS
 from outcry.node.opening import JOURNAL_BYTES_MAX
@@ -102,5 +103,16 @@ FIGURES = [
         "a private position has been weak for a minute, and nobody has liquidated it",
     ),
     row("OutcryWatchKeyMissing", "the validator signs, and cannot read private positions"),
+    row("OutcryTicketsExpire", "a ticket of a fund expired in the last hour"),
+    row(
+        "OutcryFundSizeRare",
+        f"a size of a fund was bought, but fewer than {SIZE_PURCHASES_MIN} times",
+    ),
+    row(
+        "OutcryFundDrains",
+        f"{OUTFLOW_PERCENT_MIN}% of a fund's shares were redeemed in the last hour",
+    ),
+    row("OutcryTreasuryEmpty", "the treasury cannot pay one fee, or has no dollars"),
 ]
+assert RULES["OutcryFundDrains"]["expr"].endswith(f">= {OUTFLOW_PERCENT_MIN}")
 assert {found.split("`")[1] for found in FIGURES if found.startswith("| `")} == RULES.keys()

@@ -1,0 +1,138 @@
+"""The routes and the monitor of funds, and a fund's position among those of the pools."""
+
+import json
+
+import httpx
+import pytest
+import trio
+
+from outcry.features.funds.lib.score_trail import AccountOwners
+from outcry.features.funds.service import views
+from outcry.features.funds.service.history import FundHistory
+from outcry.features.funds.service.monitor import FundMonitor
+from outcry.features.funds.types import queries
+from outcry.features.funds.types.actions import AppointTreasury, JoinQueue
+from outcry.features.funds.types.terms import BATCH_DELAY_MS
+from outcry.primitives.notes.entries import SHIELD_BOX_BYTES, decode_entry
+from tests.features.amm.traders import convert
+from tests.features.funds.local_fund import FUND, open_fund, resolve
+from tests.features.funds.rules.world import SHARES, FundWorld
+
+DAY_S = 86_400
+
+
+@pytest.fixture
+def monitors(monkeypatch):
+    """Those that are asked for their metrics."""
+    found, metrics = set(), FundMonitor.metrics
+    monkeypatch.setattr(FundMonitor, "metrics", lambda one: found.add(one) or metrics(one))
+    return found
+
+
+def join(traders, level=10):
+    offer = traders[0].funds.get(FUND).assets().cost(SHARES)
+    ticket = JoinQueue(FUND, SHARES, level, *offer, bytes(32), bytes(SHIELD_BOX_BYTES))
+    for trader in traders:
+        trader.confirm(trader.batch([ticket]))
+
+
+def history_of(world):
+    history = FundHistory()
+    for wire in world.notes.entries:
+        history.read(decode_entry(wire), world.exchange.accounts)
+    history.advance(world.exchange.time_ms)
+    return history
+
+
+def test_a_view_has_the_assets_that_the_exchange_computes_with():
+    world = FundWorld()
+    world.buy()
+    world.trade(100)
+    view = views.fund_view(world.exchange.context, world.fund)
+    assert view.assets() == world.fund.assets()
+    assert any(view.assets().idle)
+
+
+def test_a_wait_is_that_for_the_missing_owners_at_the_pace_of_the_last_day():
+    world = FundWorld()
+    providers = world.providers(20)
+    for _ in range(2):
+        world.join(providers, spare=9)
+        world.batch()
+    world.join(providers[:8], spare=9)
+    [queue] = views.queue_views(world.exchange.context, history_of(world))
+    assert (queue.purchases, queue.batches, queue.tickets) == (40, 2, 8)
+    waits = [(level.missing, level.wait_ms) for level in queue.levels]
+    assert waits == [(1, BATCH_DELAY_MS + 1_800_000), (41, None), (91, None)]
+
+
+def test_a_redemption_counts_for_an_hour_and_a_purchase_for_ever():
+    world = FundWorld()
+    world.buy()
+    world.redeem()
+    assert history_of(world).redeemed.sums[FUND] == SHARES
+    world.wait(3_600_000)
+    later = history_of(world)
+    assert (later.redeemed.sums[FUND], later.purchases) == (0, {(FUND, SHARES): 1})
+
+
+@pytest.mark.long
+@pytest.mark.outcry(version=5)
+def test_a_network_without_funds_answers_with_nothing(connect):
+    trader = connect()
+    assert trader.funds.all() == trader.funds.queues() == trader.funds.tickets() == []
+    assert trader.query(queries.ALERTS).alerts == trader.query(queries.OWNERS).subaccounts == []
+
+
+@pytest.mark.long
+def test_alerts_come_and_go_and_need_nothing_in_memory(monitors, outcry, outcry_node, connect):
+    def monitor(*words):
+        return outcry("fund", "monitor", "--node", outcry_node.url, *words).out
+
+    open_fund(outcry_node)
+    treasury, provider = connect(USD=5), connect()
+    resolve(outcry_node, AppointTreasury(treasury.address))
+    join([provider], level=50)
+    assert "1 at level 50, wait over 1 h" in monitor()
+    outcry_node.advance(3_600, step=3_600)
+    assert "1 of its tickets expired in the last hour\nalert: the treasury has run" in monitor()
+    metrics = httpx.get(f"{outcry_node.url}/metrics", trust_env=False).text
+    assert f'outcry_funds_expired_tickets{{fund="{FUND}"}} 1.0' in metrics
+
+    [service] = monitors
+    service.history = FundHistory()
+    outcry_node.deposit(treasury.address, XOM=100)
+    outcry_node.advance(3_600, step=3_600)
+    later = json.loads(monitor("--json"))
+    assert (later["alerts"], later["queues"][0]["expired"]) == ([], 1)
+
+
+@pytest.mark.long
+def test_a_wallet_learns_whose_subaccount_has_shielded(outcry_node, connect):
+    open_fund(outcry_node)
+    trader, owners = connect(), AccountOwners()
+    second = trader.subaccount(1)
+    trader.confirm(trader.transfer("USD", 100, 1))
+    second.confirm(second.notes.shield("USD", 50))
+
+    async def query(asked, **parameters):
+        return await trio.to_thread.run_sync(lambda: trader.query(asked, **parameters))
+
+    trio.run(owners.update, query)
+    assert owners.subaccounts == {second.address: trader.address}
+
+
+@pytest.mark.long
+def test_a_fund_s_position_grows_without_a_gain_or_a_lost_past(outcry_node, connect):
+    open_fund(outcry_node)
+    traders = [connect() for _ in range(10)]
+    convert(traders[0], 1, "USD", "XOM")
+    for _ in range(2):
+        join(traders)
+        outcry_node.advance(3)
+        outcry_node.advance(DAY_S, step=DAY_S)
+    address = traders[0].funds.get(FUND).address
+    [position] = traders[0].liquidity.account(bytes.fromhex(address[2:])).positions
+    value = httpx.get(f"{outcry_node.url}/v1/owners/{address}/value", trust_env=False).json()
+    first, second, _ = (point["value"] for point in value["points"][-3:])
+    assert (position.deposited_base, 2 * first) == pytest.approx((position.base, second), rel=0.01)
