@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from itertools import starmap
 from typing import TYPE_CHECKING, Any, Final
@@ -18,6 +19,7 @@ from outcry.features.notes.rules.feature import Notes
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives.notes.entries import decode_entry
+from outcry.storage.faults import QueriesBusy, QueryTooSlow
 
 if TYPE_CHECKING:
     from outcry.node.node import Node
@@ -79,12 +81,13 @@ class FundMonitor(Service):
 
     async def run(self) -> None:
         while True:
-            await self.refresh()
-            self._is_starting = False
+            with suppress(QueriesBusy, QueryTooSlow):
+                await self.refresh()
+                self._is_starting = False
             await trio.sleep(REFRESH_S)
 
     async def refresh(self) -> None:
-        """Read what is new in the index and in the log."""
+        """Read what is new in the index and in the log. Errors: `QueriesBusy`, `QueryTooSlow`."""
         node, history = self._node, self.history
         if not all_funds(node.exchange.context):
             return
