@@ -13,7 +13,7 @@ from typing import Final, TypeAlias
 from outcry.primitives.notes import entries
 
 FITTING_WEIGHT: Final = 1_000  # of a clue that fits, against 1
-WHOLE_RATIO_MAX: Final = 1.005  # of money to the amount that spends it whole
+REST_PERCENT_MAX: Final = 0.5  # money of which more is left was not spent whole
 
 Belief: TypeAlias = dict[bytes, float]
 """By owner, a weight for having made a step."""
@@ -95,7 +95,7 @@ class FundObserver:
             units = source.units.get(token, 0)
             if units < out:
                 return 0.0
-            if units <= out * WHOLE_RATIO_MAX:
+            if units <= out * (1 + REST_PERCENT_MAX / 100):
                 weight *= FITTING_WEIGHT ** (2 if units == out else 1)
         return weight * FITTING_WEIGHT if now_ms - source.time_ms in self._delays_ms else weight
 

@@ -50,8 +50,9 @@ def simulate_providers(
     observers = [FundObserver(delays_ms, owners) for delays_ms in (HASTY_MS, PATIENT_MS)]
     scorers = {owner: Scorer(trail) for owner in owners.values()}
     results: defaultdict[object, dict[str, list[list[float]]]] = defaultdict(dict)
-    for reader in (trail, *observers):
-        reader.read(OPENING)
+    trail.read(OPENING)
+    for observer in observers:
+        observer.read(OPENING)
     for entry, who in steps:
         chances = [chance_of_naming(observer.read(entry), who.owner) for observer in observers]
         step, score = score_before(entry, scorers[who.owner])

@@ -9,7 +9,7 @@ from outcry.cli._output import check_target, counted, print_table, write_json
 from outcry.cli.devnet.cluster import JsonFileOption, SeedOption
 
 PEOPLE_DEFAULT = 200
-PEOPLE_MAX = 2_000  # the time grows with the square
+PERSONS_MAX = 2_000  # the time grows with the square
 
 app = App()
 
@@ -18,7 +18,7 @@ app = App()
 def providers(
     people: Annotated[
         int,
-        typer.Option(min=1, max=PEOPLE_MAX, help="Providers from notes, and at each level."),
+        typer.Option(min=1, max=PERSONS_MAX, help="Providers from notes, and at each level."),
     ] = PEOPLE_DEFAULT,
     seed: SeedOption = 1,
     json_file: JsonFileOption = None,

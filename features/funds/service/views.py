@@ -83,9 +83,9 @@ def ticket_view(context: ExchangeContext, ticket: QueueTicket) -> responses.Queu
     """A waiting ticket."""
     terms = ticket.terms
     cost = context.the(Funds).find(terms.fund).assets().cost(terms.shares)
-    offer = terms.level, terms.base, terms.quote, ticket.covers(cost)
+    offer = terms.level, terms.base, terms.quote
     return responses.QueueTicketView(
-        ticket.number, *ticket.queue, *offer, ticket.since_ms, ticket.until_ms
+        ticket.number, *ticket.queue, *offer, ticket.covers(cost), ticket.since_ms, ticket.until_ms
     )
 
 

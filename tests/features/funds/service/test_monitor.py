@@ -78,8 +78,9 @@ def test_a_redemption_counts_for_an_hour_and_a_purchase_for_ever():
 
 @pytest.mark.long
 @pytest.mark.outcry(version=5)
-def test_a_network_without_funds_answers_with_nothing(connect):
-    trader = connect()
+def test_a_network_without_funds_answers_with_nothing(outcry_node, connect):
+    trader, metrics = connect(), httpx.get(f"{outcry_node.url}/metrics", trust_env=False).text
+    assert 'outcry_funds_shares{fund=""} 0.0' in metrics
     assert trader.funds.all() == trader.funds.queues() == trader.funds.tickets() == []
     assert trader.query(queries.ALERTS).alerts == trader.query(queries.OWNERS).subaccounts == []
 
