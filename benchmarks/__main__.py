@@ -126,7 +126,7 @@ def main() -> None:
         "engine": engine_rows,
         "perpetuals": perpetual_rows,
         "escrows": lambda: _measure("escrows"),
-        "batches": lambda: _measure("batches"),
+        "batches": lambda: _measure("funds.batches"),
         "catalog": lambda: _measure("shop.catalog"),
         "liquidity": lambda: _measure("liquidity"),
         "routing": lambda: _measure("routing", OPENBLAS_NUM_THREADS="1"),

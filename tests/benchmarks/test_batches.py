@@ -2,7 +2,7 @@
 
 import pytest
 
-from benchmarks import batches
+from benchmarks.funds import batches
 
 
 @pytest.mark.long

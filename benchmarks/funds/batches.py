@@ -1,4 +1,4 @@
-"""What a batch of tickets costs a block: `python -m benchmarks.batches`.
+"""What a batch of tickets costs a block: `python -m benchmarks.funds.batches`.
 
 It counts processor time, beside a block in which the same accounts shield money.
 """
