@@ -37,6 +37,10 @@ def test_each_optional_feature_refuses_with_its_released_code():
     }
     assert {one.__name__: type(one.refusal()).__name__ for one in optional} == {
         "AtomicOrders": "NotPerpetual",
+        "FundMotions": "UnknownFund",
+        "FundQueues": "UnknownFund",
+        "FundTrades": "UnknownFund",
+        "Treasury": "UnknownFund",
         "Leases": "NoStaking",
         "Credentials": "NoStaking",
         "Restrictions": "NoStaking",

@@ -31,19 +31,25 @@ from outcry.features.funds.types.assets import Pair
 from outcry.features.funds.types.errors import TicketRefused, UnknownTicket
 from outcry.features.funds.types.events import TicketEnded, TicketFilled, TicketOpened
 from outcry.features.notes.rules.feature import Notes, check_scalars
-from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
+from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.notes.entries import Shielding
 from outcry.primitives.sections import Form
 
 EXPIRIES_PER_BLOCK_MAX: Final = 200  # more tickets end with the next blocks
+FILLED_ITEMS_MAX: Final = 10_000  # tickets that are remembered, so that a repetition is refused
 
 
 class FundQueuesRecord(Record):
-    """The stored state of `FundQueues`; `turns` are the queues to be tried, each with its time."""
+    """The stored state of `FundQueues`.
+
+    `turns` are the queues to be tried, each with its time. `filled` are the account and the note's
+    address of the newest tickets that have bought.
+    """
 
     opened: Unsigned
     tickets: list[QueueTicket]
     turns: list[tuple[tuple[Unsigned, Unsigned], Unsigned]]
+    filled: list[tuple[Bytes20, Bytes32]]
 
 
 class FundQueues(FundFeature):
@@ -60,6 +66,7 @@ class FundQueues(FundFeature):
         self._treasury = context.the(Treasury)
         self._opened = 0
         self._turns: OrderedDict[QueueId, int] = OrderedDict()
+        self._filled: OrderedDict[tuple[bytes, bytes], None] = OrderedDict()
         self._bonds: Counter[tuple[Account, int]] = Counter()
 
     # ---- tickets ------------------------------------------------------------------------------
@@ -94,6 +101,7 @@ class FundQueues(FundFeature):
         size = min(size_of(context, *zip(fund.tokens, cost, strict=True)), AMOUNT_MAX)
         holder = account.address, account.owner.address
         ticket = QueueTicket(self._opened + 1, *holder, action, size, context.time_ms)
+        self._check_owner(ticket)
         self._make_room(ticket)
         self._opened += 1
         self._keep(ticket)
@@ -104,12 +112,17 @@ class FundQueues(FundFeature):
         fields = ticket.number, *ticket.queue, action.level, ticket.until_ms
         context.engine.emit(TicketOpened(source, account.address, *fields))
 
-    def _make_room(self, ticket: QueueTicket) -> None:
-        """End the smallest ticket if there are too many. Errors: `TicketRefused`."""
+    def _check_owner(self, ticket: QueueTicket) -> None:
+        """Check that a ticket adds an owner, and repeats no filled one. Errors: `TicketRefused`."""
         if ticket.owner == self._treasury.address:
             raise TicketRefused("the treasury hides nobody; let it provide liquidity in public")
         if other := self.tickets.by_owner.get(ticket.owner, {}).get(ticket.queue):
             raise TicketRefused(f"the owner has ticket {other.number} in this queue")
+        if (ticket.account, ticket.terms.address) in self._filled:
+            raise TicketRefused("this ticket has bought already; look at outcry fund holdings")
+
+    def _make_room(self, ticket: QueueTicket) -> None:
+        """End the smallest ticket if there are too many. Errors: `TicketRefused`."""
         if len(self.tickets.by_number) >= terms.TICKETS_MAX:
             if ticket.size <= (smallest := self.tickets.smallest()).size:
                 raise TicketRefused(f"{terms.TICKETS_MAX} tickets wait, and none is smaller")
@@ -192,6 +205,9 @@ class FundQueues(FundFeature):
             return
         for ticket in batch:
             self._fill(ticket, fund, cost)
+            self._filled[ticket.account, ticket.terms.address] = None
+        while len(self._filled) > FILLED_ITEMS_MAX:
+            self._filled.popitem(last=False)
         fund.issue(shares, len(batch), NO_SOURCE)
 
     def _fill(self, ticket: QueueTicket, fund: Fund, cost: Pair) -> None:
@@ -217,10 +233,13 @@ class FundQueues(FundFeature):
 
     def record(self) -> FundQueuesRecord:
         tickets = list(self.tickets.by_number.values())
-        return FundQueuesRecord(self._opened, tickets, list(self._turns.items()))
+        return FundQueuesRecord(
+            self._opened, tickets, list(self._turns.items()), list(self._filled)
+        )
 
     def restore(self, record: FundQueuesRecord) -> None:
         self._opened, self._turns = record.opened, OrderedDict(record.turns)
+        self._filled = OrderedDict.fromkeys(record.filled)
         for ticket in record.tickets:
             self._keep(ticket)
 

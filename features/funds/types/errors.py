@@ -59,7 +59,7 @@ class FundTradeMalformed(ActionFault, code="E971"):
 
 
 class TicketRefused(ActionFault, code="E972"):
-    """The owner has a ticket in this queue or is the treasury, or all other tickets are larger."""
+    """The ticket repeats one of its owner, is the treasury's, or is the smallest of too many."""
 
     advice = "choose another size, or buy from notes"
 

@@ -160,3 +160,12 @@ def test_the_tickets_of_a_new_treasury_end(world):
     world.join([world.alice, world.bob])
     world.vote(AppointTreasury(world.bob.address))
     assert [ticket.owner for ticket in world.tickets.values()] == [world.alice.address]
+
+
+def test_a_ticket_that_is_sent_again_after_its_batch_buys_nothing(world):
+    ticket = world.ticket(spare=SHARES)
+    world.do(world.alice, ticket)
+    world.join(world.providers(9))
+    world.batch()
+    world.refuses(world.alice, ticket, errors.TicketRefused)
+    world.do(world.bob, ticket)  # else a copy of its address could keep a ticket out
