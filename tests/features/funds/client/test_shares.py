@@ -9,6 +9,7 @@ from outcry.client import RefusedByNode, Trader
 from outcry.client.synchronous import Trader as BlockingTrader
 from outcry.features.funds.client.faults import PurchaseThroughVault, SharesUnfit
 from outcry.features.funds.lib.disclosure import TradeDisclosure
+from outcry.features.funds.types.actions import OpenFund
 from outcry.features.notes.client import keys
 from outcry.features.notes.client.keys import kept_keys
 from outcry.features.notes.client.relayers import NodeRelayer
@@ -19,7 +20,7 @@ from outcry.features.notes.lib.keys import ViewingKey
 from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.features.notes.lib.texts import FUND_TRADE
 from outcry.features.notes.service.faults import ProofRefused
-from tests.features.funds.local_fund import FUND
+from tests.features.funds.local_fund import FUND, resolve
 
 SIZE = 10**9  # 100 of each token
 STRANGER = b"s" * 20
@@ -114,7 +115,7 @@ def test_shares_from_two_origins_have_none(node, alice, skip_minute, monkeypatch
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("after", [False, True])
+@pytest.mark.parametrize("after", [True, pytest.param(False, marks=pytest.mark.full)])
 def test_an_interrupted_trade_is_made_once(notes, after):
     for trade, held in (
         (lambda: notes.buy_shares(FUND, SIZE), SIZE),
@@ -153,11 +154,21 @@ def test_a_relayer_checks_the_second_proof_and_its_fee(alice, notes, monkeypatch
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_an_own_account_brings_a_purchase_but_not_through_the_vault(run, alice, notes):
     assert "privacy score 1:" in run(f"fund buy 192 {SIZE} --through-account --yes")
     assert shares_of(notes) == SIZE
     with pytest.raises(PurchaseThroughVault):
         alice.through_vault().notes.wallet(alice.wallet).through_account().buy_shares(FUND, SIZE)
+
+
+@pytest.mark.long
+@pytest.mark.full
+def test_a_fund_above_the_price_takes_and_pays_only_its_base_token(node, notes):
+    resolve(node, OpenFund(FUND + 1, 0, -5, STRANGER))
+    assert notes.buy_shares(FUND + 1, 250, "USD").movements[1].units == 0
+    _, base, quote = notes.redeem_shares(FUND + 1, "all").movements
+    assert (base.fee > 0, quote.units, quote.fee) == (True, 0, 0)
 
 
 @pytest.mark.long
