@@ -12,6 +12,7 @@ import {
   type Units,
 } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
+import { linkTo } from "../app/route.ts";
 import { rangeText, sumText } from "../liquidity/wording.ts";
 import { Address } from "../ui/Address.tsx";
 import { grouped, moment, PPM, percent, signed, span } from "../ui/format.ts";
@@ -72,6 +73,7 @@ export function Monitor() {
         <p class="warning" aria-live="polite">
           {isStale && t("funds.stale")}
         </p>
+        <a href={linkTo("private")}>{t("funds.buy")}</a>
       </div>
       <Loaded from={state}>
         {(found) =>
