@@ -40,6 +40,7 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "FundMotions": "UnknownFund",
         "FundQueues": "UnknownFund",
         "FundTrades": "UnknownFund",
+        "TicketCancellations": "UnknownFund",
         "Treasury": "UnknownFund",
         "Leases": "NoStaking",
         "Credentials": "NoStaking",

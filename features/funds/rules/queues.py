@@ -23,7 +23,6 @@ from outcry.features.funds.rules.tickets import (
     Tickets,
     largest_batch,
 )
-from outcry.features.funds.rules.trades import FundTrades
 from outcry.features.funds.rules.treasury import Treasury
 from outcry.features.funds.types import terms
 from outcry.features.funds.types.actions import CancelTicket, JoinQueue
@@ -216,7 +215,6 @@ class FundQueues(FundFeature):
         base, quote = zip(fund.tokens, cost, strict=True)
         for token, units in (base, quote):
             context.money.take(account, token, units)
-            context.the(FundTrades).count_investment(token, units)
         fee = 0 if self._treasury.pay_fee(ticket) else self._notes.network_fee(fee_token)
         context.money.take(account, fee_token, fee)
         context.the(Fees).collect(fee_token, fee)

@@ -1,18 +1,16 @@
 """Purchases of shares from notes, and redemptions into notes.
 
-A purchase takes room in the pool's daily limit, and a redemption gives back what that day's
-purchases have brought to funds. If it gave back nothing, one provider could buy and redeem in turns
-until nobody can withdraw.
+For the pool's daily limit a purchase is a withdrawal, and a redemption a shielding. If that made no
+room, one provider could buy and redeem in turns until nobody can withdraw.
 """
 
-from collections import Counter, OrderedDict
+from collections import OrderedDict
 from typing import Final
 
 from msgspec.structs import asdict
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
-from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.features.funds.rules.feature import FundFeature, Funds
 from outcry.features.funds.rules.fund import Fund, check_standard
@@ -24,7 +22,7 @@ from outcry.features.notes.rules.proofs import Check
 from outcry.features.notes.rules.verifying import Case
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.errors import PoolFeeWrong, PoolShort
-from outcry.primitives.codec import AMOUNT_MAX, Bytes32, Record, Unsigned
+from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.notes.entries import NO_NOTES, NO_RECIPIENT, FundTrade
 from outcry.primitives.sections import Form
 
@@ -35,15 +33,12 @@ REDEMPTION_LEAVES: Final = 5
 class FundTradesRecord(Record):
     """The stored state of `FundTrades`.
 
-    newest    the root of the notes when a block ended last
-    young     the roots of the last minute, each with the time from which it is old enough
-    invested  by token, what purchases have brought to funds on `day`, less redemptions
+    newest  the root of the notes when a block ended last
+    young   the roots of the last minute, each with the time from which it is old enough
     """
 
     newest: Bytes32
     young: list[tuple[Bytes32, Unsigned]]
-    day: Unsigned
-    invested: list[tuple[Unsigned, Unsigned]]
 
 
 class FundTrades(FundFeature):
@@ -58,8 +53,6 @@ class FundTrades(FundFeature):
         self._notes, self._funds = context.the(Notes), context.the(Funds)
         self._newest = bytes(32)
         self._young: OrderedDict[bytes, int] = OrderedDict()
-        self._day = 0
-        self._invested: Counter[int] = Counter()
         self._notes.verifier.learn(BuyShares, self._check_purchase)
         self._notes.verifier.learn(RedeemShares, self._check_redemption)
 
@@ -78,10 +71,8 @@ class FundTrades(FundFeature):
             self._redeem(request, action, self._funds.find(action.token))
 
     def _buy(self, request: ActionContext, purchase: BuyShares, fund: Fund) -> None:
-        change, cost = [], fund.assets().cost(purchase.shares)
-        for spend, due in zip(purchase.spends, cost, strict=True):
-            change.append((spend.token, spend.out - spend.fee - due))
-            self.count_investment(spend.token, due)
+        costs = zip(purchase.spends, fund.assets().cost(purchase.shares), strict=True)
+        change = [(spend.token, spend.out - spend.fee - due) for spend, due in costs]
         fund.issue(purchase.shares, 1, request.source)
         base, quote = purchase.spends
         first = self._log(request, fund, base, base.token, [])
@@ -92,12 +83,8 @@ class FundTrades(FundFeature):
     def _redeem(self, request: ActionContext, redemption: RedeemShares, fund: Fund) -> None:
         fee_token = redemption.fee_token
         proceeds = dict(zip(fund.tokens, fund.redeem(redemption.out, request.source), strict=True))
-        paid = proceeds | {fee_token: proceeds[fee_token] - redemption.fee}
-        entry = self._log(request, fund, redemption, fee_token, list(paid.items()))
-        for token, units in proceeds.items():
-            returned = min(units, self._invested[token])
-            self._invested[token] -= returned
-            self._notes.note_trade(token, units - returned)
+        proceeds[fee_token] -= redemption.fee
+        entry = self._log(request, fund, redemption, fee_token, list(proceeds.items()))
         self._notes.pay_fee(request, fee_token, redemption.fee, entry)
 
     def _log(
@@ -111,10 +98,6 @@ class FundTrades(FundFeature):
         spending = asdict(spend.entry(self.context.time_ms, request.account.address))
         entry = FundTrade(**spending, fund=fund.id, fee_token=fee_token, proceeds=proceeds)
         return self._notes.log.append(entry)
-
-    def count_investment(self, token: int, units: int) -> None:
-        """Count units that have bought shares: today's redemptions make as much room."""
-        self._invested[token] = min(self._invested[token] + units, AMOUNT_MAX)
 
     # ---- checks -------------------------------------------------------------------------------
 
@@ -159,7 +142,6 @@ class FundTrades(FundFeature):
                 f"the shares bring {proceeds} units of token {token}, less than the fee; redeem "
                 "more, or pay the fee in the other token"
             )
-        notes.check_leaving(token, fee, fee)
         notes.check_room(REDEMPTION_LEAVES)
         if redemption.root in self._young:
             raise RootTooYoung("the proof is for notes of less than a minute ago")
@@ -178,11 +160,8 @@ class FundTrades(FundFeature):
         return next(iter(self._young.values()), NEVER)
 
     def begin_block(self) -> None:
-        now_ms = self.context.time_ms
-        while self.due_ms() <= now_ms:
+        while self.due_ms() <= self.context.time_ms:
             self._young.popitem(last=False)
-        if self._day != now_ms // DAY_MS:
-            self._day, self._invested = now_ms // DAY_MS, Counter()
 
     def end_block(self) -> None:
         if self._funds.by_id and self._notes.log.root != self._newest:
@@ -190,9 +169,7 @@ class FundTrades(FundFeature):
             self._young[self._newest] = self.context.time_ms + ROOT_AGE_MS_MIN
 
     def record(self) -> FundTradesRecord:
-        young, invested = list(self._young.items()), list(self._invested.items())
-        return FundTradesRecord(self._newest, young, self._day, invested)
+        return FundTradesRecord(self._newest, list(self._young.items()))
 
     def restore(self, record: FundTradesRecord) -> None:
         self._newest, self._young = record.newest, OrderedDict(record.young)
-        self._day, self._invested = record.day, Counter(dict(record.invested))

@@ -252,7 +252,7 @@ class Notes(Feature):
         context.engine.emit(Carried(request.source, request.position, *fields))
 
     def note_trade(self, token: int, units: int) -> None:
-        """Record that the pool got units in a trade, or gave them if below 0."""
+        """Record that the lenders got units from accounts, or gave them if below 0."""
         self._day = self._day.traded(token, units, self._held()[token])
 
     # ---- checks -------------------------------------------------------------------------------

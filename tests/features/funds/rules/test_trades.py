@@ -244,12 +244,13 @@ def test_purchases_count_for_the_daily_limit_and_cannot_use_it_up_in_turns():
     assert 0 <= room - world.notes.view().may_leave[QUOTE] <= 3
 
 
-def test_redeeming_shares_of_an_earlier_day_makes_no_room(world):
+def test_shares_of_an_earlier_day_cannot_use_up_the_daily_limit_either(world):
     world.buy()
     world.wait(DAY_MS)
-    room = world.notes.view().may_leave
+    room = world.notes.view().may_leave[QUOTE]
     world.redeem()
-    assert world.notes.view().may_leave == room
+    world.buy()
+    assert room - world.notes.view().may_leave[QUOTE] <= 2 * FEE + 1
 
 
 def test_a_late_vote_opens_no_second_fund(world):
