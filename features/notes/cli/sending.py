@@ -43,18 +43,22 @@ def shield(
 ) -> None:
     """Turn money of your account into a private note. The network's fee comes on top.
 
-    Everybody sees the account and the amount, but not what becomes of the note. Nothing is sent
-    before this machine has the proving keys, which spending the note needs.
+    Everybody sees the account and the amount, but not what becomes of the note. The command first
+    saves the proving keys, which spending the note needs, and warns if it cannot.
     """
     from outcry.cli._run import run
+    from outcry.features.notes.client.faults import KeysNotSaved, NoProvingKeys
 
     opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, account=options.account) as trader:
             shielded = await _all_but_the_fee(trader, token) if is_all(amount) else amount
-            with status_line() as line:
-                await trader.notes.keep_keys(keys, progress=line)
+            try:
+                with status_line() as line:
+                    await trader.notes.keep_keys(keys, progress=line)
+            except (NoProvingKeys, KeysNotSaved) as fault:
+                say(f"warning: the note cannot be spent without the proving keys: {fault}")
             result = await finish(
                 trader, await trader.shield(token, shielded, memo=memo), wait=options.wait
             )

@@ -2,7 +2,7 @@
 
 A wallet needs them most when no node is left, to take its notes out of the vault. So it fetches
 them when it first reads the log: with or without notes, which is not for a node to learn. It
-sends no shielding and no ticket without them.
+also fetches them before a shielding or a ticket.
 
 An attacker who could pass off other keys could make proofs that betray their secrets. So a file is
 used only if its hash is the one that the validators have signed, wherever it comes from.
@@ -61,7 +61,7 @@ class Prover:
         await self.ready()
         if self._file is None and not _is_at_hand(verifying):
             folder = kept_at(verifying).parent
-            raise KeysNotSaved(f"cannot save the proving keys in {folder}, so nothing was sent")
+            raise KeysNotSaved(f"cannot save the proving keys in {folder}")
 
     async def ready(self) -> ProvingKeys:
         """The keys. Errors: `NoProvingKeys`; `KeysUnusable` for a `file` with others."""

@@ -3,26 +3,34 @@
 from pathlib import Path
 
 from outcry.client import amounts
+from outcry.client._logs import get_logger
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.genesis import find_token
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds
-from outcry.features.notes.client.faults import NoPool, ShieldedForOther
+from outcry.features.notes.client.faults import (
+    KeysNotSaved,
+    NoPool,
+    NoProvingKeys,
+    ShieldedForOther,
+)
 from outcry.features.notes.client.progress import Stages, silent
 from outcry.features.notes.client.viewer import NotesViewer
 from outcry.features.notes.types.actions import Shield
+
+log = get_logger(__name__)
 
 
 class NotesTrader(NotesViewer, TraderNamespace):
     """The SDK's methods with which an account pays into the shielded pool."""
 
-    _has_keys = False
+    _has_sought_keys = False
 
     async def keep_keys(self, keys: str | Path | None = None, *, progress: Stages = silent) -> None:
         """Save the proving keys on this machine, from a node or from the file `keys`. Without them
-        no note can be spent, so `shield` does this first.
+        no note can be spent, so `shield` tries this first, and logs a warning if it fails.
 
         Errors: `NoPool`, `NoProvingKeys`, `KeysNotSaved`, `KeysUnusable`.
         """
@@ -30,16 +38,16 @@ class NotesTrader(NotesViewer, TraderNamespace):
 
         if not (await self.pool()).is_open:
             raise NoPool
+        self._has_sought_keys = True
         file = None if keys is None else Path(keys)
         await Prover(self._client._nodes, self._log(progress), file, progress).require()
-        self._has_keys = True
 
     async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
         """Turn free money into a private note of the wallet (`notes.wallet`). The network's fee
         comes on top. Everybody sees the account and the amount.
 
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
-        another owner's; those of `keep_keys`.
+        another owner's.
         """
         from outcry.features.notes.client.spender import viewing_key_of
         from outcry.features.notes.lib.drafts import shield
@@ -50,8 +58,11 @@ class NotesTrader(NotesViewer, TraderNamespace):
             raise ShieldedForOther
         if not (await self._client.pool()).is_open:
             raise NoPool
-        if not self._has_keys:
-            await self.keep_keys()
+        try:
+            if not self._has_sought_keys:
+                await self.keep_keys()
+        except (NoProvingKeys, KeysNotSaved) as fault:
+            log.warning("shielding_without_proving_keys", reason=str(fault))
         viewing = viewing_key_of(self._client.wallet)
         return await self._client.batch([shield(viewing, number, units, memo)])
 

@@ -122,14 +122,14 @@ def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
     assert re.fullmatch(f'received 2 USD in entry {net.entries - 1} at .+, memo "the new one"', got)
 
 
-def test_nothing_is_shielded_without_the_proving_keys(net, private, monkeypatch, tmp_path) -> None:
+def test_shielding_warns_without_the_proving_keys(net, private, monkeypatch, tmp_path) -> None:
     file, entries = kept_at(ProvingKeys.development().verifying), net.entries
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(keys, "development_keys", lambda: None)
     monkeypatch.setattr(keys, "kept_keys", lambda _: None)
-    assert "E187" in private("shield USD 1", code=1).err
-    assert net.entries == entries
-    assert "1 USD shielded" in private("shield USD 1 --keys", str(file)).out
+    assert "warning" in private("shield USD 1").err
+    assert net.entries == entries + 1, "released scripts shield also if no node has them"
+    assert "warning" not in private("shield USD 1 --keys", str(file)).err
 
 
 def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, tmp_path) -> None:

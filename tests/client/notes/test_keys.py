@@ -66,7 +66,7 @@ async def test_keys_are_kept_before_they_are_needed(
 
 
 @pytest.mark.long
-def test_no_shielding_and_no_ticket_is_sent_before_the_keys_are_saved(
+def test_a_ticket_needs_saved_keys_and_a_shielding_saves_them(
     outcry_node, monkeypatch, tmp_path
 ) -> None:
     fund, kept = open_fund(outcry_node), tmp_path / "cache" / "proving.keys"
@@ -77,8 +77,6 @@ def test_no_shielding_and_no_ticket_is_sent_before_the_keys_are_saved(
     with Trader.connect(outcry_node.url, outcry_node.wallet(XOM=2_000, USD=2_000)) as trader:
         trader.confirm(trader.authorize(~Scope(0)))
         before = trader.balances()
-        with pytest.raises(faults.KeysNotSaved):
-            trader.notes.shield("USD", 1)
         with pytest.raises(faults.KeysNotSaved):
             trader.funds.join(fund, 1_000, 10, token="USD")
         assert trader.balances() == before
