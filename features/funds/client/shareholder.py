@@ -64,7 +64,7 @@ class Shareholder(Spender):
     def _scorer(self) -> Scorer:
         return Scorer()
 
-    async def _scorer_for(self, wallet: Wallet, fund: FundView) -> Scorer:
+    async def _scorer_for(self, wallet: Wallet, fund: FundView | None = None) -> Scorer:
         """The scorer, once it has read all that the wallet has. Use it in `Holdings.newest`.
 
         Errors: `NodeMisbehaved` if the log contradicts the `fund`.
@@ -72,7 +72,7 @@ class Shareholder(Spender):
         scorer, own = self._scorer, {moved.entry for moved in wallet.history}
         await scorer.trail.owners.update(self._viewer.funds._query)
         await self._pool.read(lambda: scorer.catch_up(self._pool.entries, own))
-        if scorer.trail.pairs.get(fund.fund) != tokens_of(fund):
+        if fund and scorer.trail.pairs.get(fund.fund) != tokens_of(fund):
             raise NodeMisbehaved(self._nodes.endpoints[0], "a fund with other tokens than the log")
         return scorer
 

@@ -20,7 +20,7 @@ from outcry.features.notes.client.progress import Stages, silent
 from outcry.features.notes.client.viewer import NotesViewer
 from outcry.features.notes.types.actions import Shield
 
-log = get_logger(__name__)
+log = get_logger("outcry.client.notes")
 
 
 class NotesTrader(NotesViewer, TraderNamespace):
