@@ -11,6 +11,7 @@ from outcry.client.genesis import find_token
 from outcry.client.viewer import Viewer
 from outcry.features.amm.client.viewer import SLIPPAGE_PPM_MAX
 from outcry.features.amm.types.errors import DepositTooSmall
+from outcry.features.amm.types.terms import DEPOSIT_SIZES_MIN
 from outcry.features.funds.client.sizes import read_standard
 from outcry.features.funds.lib.planning import shares_for
 from outcry.features.funds.lib.score import PrivacyScore
@@ -76,11 +77,17 @@ class PurchaseRequest(NamedTuple):
         if not assets.root:
             raise FundUnavailable(f"the pool of fund {fund.fund} has no price")
         if self.token is None:
-            return self.units
-        if self.token not in tokens:
+            shares = self.units
+        elif self.token in tokens:
+            shares = shares_for(assets, self.units, tokens.index(self.token))
+        else:
             raise AmountOffGrid(f"fund {fund.fund} has other tokens; name one of its market")
-        if not (shares := shares_for(assets, self.units, tokens.index(self.token))):
-            raise DepositTooSmall("this amount buys no share")
+        sizes = zip(assets.cost(shares), (fund.base_size_units, fund.quote_size_units), strict=True)
+        if not shares or sum(units // max(1, size) for units, size in sizes) < DEPOSIT_SIZES_MIN:
+            raise DepositTooSmall(
+                f"{shares} shares cost less than the least deposit of a position; "
+                "give a larger amount, followed by its token"
+            )
         return shares
 
 

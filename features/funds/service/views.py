@@ -46,6 +46,8 @@ def fund_view(context: ExchangeContext, fund: Fund) -> responses.FundView:
         root=str(assets.root),
         tick=0 if pool is None else pool.curve.point.tick,
         mean_tick=0 if pool is None else pool.mean_tick,
+        base_size_units=context.size_units(opening.base),
+        quote_size_units=context.size_units(opening.quote),
         factory=hexed(opening.factory),
         address=hexed(fund.account.address),
     )

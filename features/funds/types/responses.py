@@ -14,7 +14,8 @@ class FundView(msgspec.Struct, frozen=True):
 
     They own `liquidity` and `idle` earnings (base, quote), both in 2^-32 units. That is `base` and
     `quote` whole units, of whose value `idle_ppm` is idle. The pool is at `root` and `tick`, and
-    its mean price at `mean_tick`. The `factory` deploys the exit contract at `address`.
+    its mean price at `mean_tick`. The `factory` deploys the exit contract at `address`. A
+    purchase needs 1,000 multiples of `base_size_units` and `quote_size_units` together.
     """
 
     fund: Number
@@ -32,6 +33,8 @@ class FundView(msgspec.Struct, frozen=True):
     root: BigInteger
     tick: int
     mean_tick: int
+    base_size_units: Number
+    quote_size_units: Number
     factory: Hex20
     address: Hex20
 

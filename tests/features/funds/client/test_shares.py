@@ -192,3 +192,8 @@ def test_a_ticket_is_taken_once_filled_proved_and_exported(node, run, alice):
     assert alice.notes.check_origin(notes.show_origin(filled.entry, listed), listed).units == SIZE
     exported = run("export")
     assert (exported.count("fund shares bought"), exported.count("ticket fee")) == (2, 1)
+
+
+def test_less_than_the_least_purchase_is_refused_before_its_preview(run):
+    for words in ("500", "0.01 USD --level 10"):
+        assert "E674" in run(f"fund buy {FUND} {words} --dry-run", code=1)
