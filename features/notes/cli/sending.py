@@ -71,7 +71,10 @@ def shield(
         print_json(result)
     else:
         say_done(result, f"{result['amount']} {result['token']} shielded")
-        say("only your wallet's key finds notes again; write it down: outcry wallet phrase")
+        if opened.spending:
+            say("only the imported spending key finds notes again; keep its file")
+        else:
+            say("only your wallet's key finds notes again; write it down: outcry wallet phrase")
 
 
 async def _all_but_the_fee(trader: "Trader", token: str) -> str:

@@ -179,3 +179,9 @@ def test_a_terminal_shows_the_stage_and_its_progress(monkeypatch, capsys) -> Non
     shown = capsys.readouterr()
     assert all(part in shown.err for part in ("waiting", "proving", "50%"))
     assert shown.out == ""
+
+
+def test_a_shielding_names_the_backup_of_an_imported_key(private) -> None:
+    private.wallet.spending = bytes(31) + b"\7"
+    private.wallet.save("page.json", "secret", light=True)
+    assert "keep its file" in private("shield USD 1 --wallet page.json").err
