@@ -88,6 +88,7 @@ def test_a_new_key_shields_and_pays_python_and_is_paid_back(sign_in, ann):
     with page.expect_download() as saved:
         press(page, "Save the spending key")
     key = SpendingKey.parse(saved.value.path().read_text())
+    assert key.address.text()[-4:] in saved.value.suggested_filename
     assert is_usable(page)
     press(page, "Open the wallet")
     expect(card(page, "Your private address")).to_contain_text(key.address.text())

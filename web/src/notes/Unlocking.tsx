@@ -1,6 +1,12 @@
 // The way to an open wallet: a warning, then a passphrase, or a key that is made or imported.
 
-import { isAccountSecret, loadKernel, SpendingKey, unlockKey } from "@outcry/protocol/notes";
+import {
+  addressText,
+  isAccountSecret,
+  loadKernel,
+  SpendingKey,
+  unlockKey,
+} from "@outcry/protocol/notes";
 import { signal, useSignal } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { api, network } from "../app/connection.ts";
@@ -36,8 +42,10 @@ export function Unlocking() {
   );
 }
 
+/** Each visit to the setup makes another key, so the file's name ends like the key's address. */
 export function saveKey(key: SpendingKey): void {
-  download("outcry-spending-key.txt", `${key.text()} \n\n${t("notes.key.file")}\n`);
+  const name = `outcry-spending-key-${addressText(key.address).slice(-4)}.txt`;
+  download(name, `${key.text()} \n\n${t("notes.key.file")}\n`);
 }
 
 function Warning() {
