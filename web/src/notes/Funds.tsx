@@ -3,12 +3,14 @@
 // The node is asked about all funds and queues at once, so it does not learn which one is meant.
 
 import { encoders, type FundQueueView, type FundView, queries } from "@outcry/protocol";
-import { type Pair, valueIn } from "@outcry/protocol/liquidity";
+import type { Pair } from "@outcry/protocol/liquidity";
 import {
   ALL,
   type Amount,
   type Fund,
+  isAboveMinimum,
   offerFor,
+  purchaseWarnings,
   scorerOf,
   sealShielding,
   sharesCost,
@@ -39,7 +41,6 @@ const SIZES = Array.from({ length: 19 }, (_, power) => 10n ** BigInt(power)).fla
   5n * one,
 ]);
 const OFFERED_SIZES_MAX = 18;
-const OFFERED_FEES_MIN = 1_000n; // a size that is worth fewer fees is not offered
 const QUOTE_FEES_MIN = 100n; // if shares bring fewer fees in the quote token, the base token pays
 
 type Level = (typeof LEVELS)[number];
@@ -88,7 +89,10 @@ function Shares({ context, queues }: { context: Context; queues: FundQueueView[]
     useSignal(ALL),
   ];
   const held = heldUnits(context.wallet, context.fund.fund);
-  const offered = sizesOf(context);
+  const offered = SIZES.filter((one) => isAboveMinimum(context.view, one)).slice(
+    0,
+    OFFERED_SIZES_MAX,
+  );
   const sizes =
     kind.value === "redeemShares" ? [ALL, ...offered.filter((one) => one <= held)] : offered;
   const size = sizes.includes(chosen.value) ? chosen.value : (sizes[0] ?? 0n);
@@ -134,6 +138,12 @@ function Shares({ context, queues }: { context: Context; queues: FundQueueView[]
         <Facts
           facts={[...facts, { name: t("notes.funds.held"), value: worthText(context, held) }]}
         />
+        {kind.value !== "redeemShares" &&
+          purchaseWarnings(context.view).map((name) => (
+            <p key={name} class="warning">
+              {t(`notes.funds.warning.${name}`)}
+            </p>
+          ))}
       </ReviewedForm>
     </>
   );
@@ -180,12 +190,6 @@ function redemption(context: Context, size: bigint) {
   const feeToken = hasQuote || Number(view.tick) >= fund.upper ? fund.quote : fund.base;
   const worth = { name: t("notes.worth"), value: worthText(context, size) };
   return byProof(wallet, { kind: "redeemShares", token: fund.fund, size, feeToken }, [worth]);
-}
-
-function sizesOf({ wallet, fund, view }: Context): bigint[] {
-  const least = OFFERED_FEES_MIN * (wallet.signed.fees[fund.quote] || 1n);
-  const value = (size: bigint) => valueIn("quote", sharesCost(view, size), BigInt(view.root));
-  return SIZES.filter((size) => value(size) >= least).slice(0, OFFERED_SIZES_MAX);
 }
 
 function waitFacts(queue: FundQueueView | undefined, level: Level): Figure[] {

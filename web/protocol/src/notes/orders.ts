@@ -165,16 +165,20 @@ function purchase(amounts: Amount[], means: Means): Part[] {
   return amounts.map((amount) => partFor(amount, forPayment, { ...means, notes }));
 }
 
-/** Shares are never merged: more than two notes take more redemptions. */
+/**
+ * Shares are never merged: more notes take more redemptions. Those of a fund leave from one note
+ * at a time, so origins never mix, and no size shows that its owner has bought twice.
+ */
 function redemption(
   { kind, token, feeToken }: Order & { feeToken: number },
   left: bigint,
   means: Means,
 ): Step {
-  const largest = largestFirst(means.notes, token).slice(0, NOTES_PER_PROOF);
+  const held = largestFirst(means.notes, token);
+  const largest = held.slice(0, kind === "redeem" ? NOTES_PER_PROOF : 1);
   const possible = left < unitsOf(largest) ? left : unitsOf(largest);
   const size = kind === "redeem" ? possible : largestStandard(possible, 1n);
-  const notes = cover(largest, size, 0n);
+  const notes = cover(held, size, 0n);
   if (!notes) throw tooSmall();
   if (kind === "redeem" && !isWorthFee(size, means)) {
     throw new Refused(

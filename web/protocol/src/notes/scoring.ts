@@ -2,12 +2,12 @@
 
 import { hex } from "../codec.ts";
 import { type PrivacyScore, Scorer } from "../funds/score.ts";
-import { largestStandard } from "../loans/cover.ts";
 import type { PoolView } from "../views.ts";
 import { archived } from "./archive.ts";
 import type { Amount } from "./entries.ts";
 import type { Holdings } from "./holdings.ts";
 import type { Pending } from "./journal.ts";
+import { nextStep } from "./orders.ts";
 
 const scorers = new WeakMap<Holdings, Scorer>();
 
@@ -31,7 +31,8 @@ export async function scoreOf(
   { order, fees }: Pending,
 ): Promise<PrivacyScore | null> {
   if (!["buyShares", "redeemShares", "withdraw"].includes(order.kind)) return null;
-  if ((await holdings.newest()).scan.funds.length === 0) return null;
+  const { scan } = await holdings.newest();
+  if (scan.funds.length === 0) return null;
   const [scorer, view] = [await scorerOf(holdings), await holdings.api.get<PoolView>("/v1/pool")];
   const nowMs = Math.min(Number(view.time_ms), Date.now()); // a later time would hide warnings
   const outflow = ({ token, units }: Amount) => {
@@ -42,5 +43,5 @@ export async function scoreOf(
   if (order.kind === "withdraw") {
     return scorer.withdrawal(outflow({ ...order, units: order.size }), hex(order.recipient), nowMs);
   }
-  return scorer.redemption(order.token, largestStandard(order.size, 1n), nowMs);
+  return scorer.redemption(order.token, nextStep(order, order.size, { ...scan, fees }).size, nowMs);
 }

@@ -5,6 +5,9 @@ import type { FundView } from "../views.ts";
 
 const SLIPPAGE_PERCENT = 1n; // by which the price may move until the purchase
 const OFFER_DIGITS = 4; // an offer is public, and a node could mark it by its low digits
+const COST_SIZES_MIN = 1_050n; // the least deposit, and 5% for rounding and a moving price
+const IDLE_PPM_MAX = 100_000; // of a fund's value; more: a warning
+const FROM_MEAN_TICKS_MAX = 488; // 5% between the pool's price and its mean; more: a warning
 
 /** The units that new shares cost now. A redemption brings the same, but for rounding. */
 export function sharesCost(view: FundView, shares: bigint, root = BigInt(view.root)): Pair {
@@ -29,6 +32,24 @@ export function offerFor(view: FundView, shares: bigint): Pair {
     base: roundedUp(costAfter(-SLIPPAGE_PERCENT).base),
     quote: roundedUp(costAfter(SLIPPAGE_PERCENT).quote),
   };
+}
+
+/** Whether these shares cost safely more than the least deposit, below which E674 refuses them. */
+export function isAboveMinimum(view: FundView, shares: bigint): boolean {
+  const { base, quote } = sharesCost(view, shares);
+  const sizes = base / BigInt(view.base_size_units) + quote / BigInt(view.quote_size_units);
+  return sizes >= COST_SIZES_MIN;
+}
+
+/** What makes shares a poor purchase at present, as in `features.funds.client.previews`. */
+export function purchaseWarnings(view: FundView) {
+  const tick = Number(view.tick);
+  const warnings = [
+    Number(view.idle_ppm) > IDLE_PPM_MAX && "idle",
+    (tick < Number(view.lower) || tick >= Number(view.upper)) && "outside",
+    Math.abs(tick - Number(view.mean_tick)) > FROM_MEAN_TICKS_MAX && "moved",
+  ] as const;
+  return warnings.filter((warning) => warning !== false);
 }
 
 function roundedUp(units: bigint): bigint {
