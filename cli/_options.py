@@ -275,10 +275,10 @@ def _warn(what: str) -> None:
     typer.echo(f"warning: {what}", err=True)
 
 
-def wallet_passphrase() -> str:
+def wallet_passphrase(*, confirm: bool = False) -> str:
     """The passphrase of a wallet; it may have a variable of its own. Errors: as `passphrase`."""
     given = given_passphrase(WALLET_PASSPHRASE_VARIABLE, _warn)
-    return passphrase(of="the wallet") if given is None else given
+    return passphrase(confirm=confirm, of="the wallet") if given is None else given
 
 
 def new_passphrase() -> str:

@@ -12,7 +12,7 @@ from outcry.cli._options import (
     LightOption,
     WalletOption,
     YesOption,
-    passphrase,
+    wallet_passphrase,
 )
 from outcry.cli._output import confirm, print_json, progress, say
 from outcry.features.notes.cli.shielded_wallet import TEXT_BYTES_MAX, read_file
@@ -56,7 +56,7 @@ def import_key(
     key = SpendingKey.parse(read_file(file, TEXT_BYTES_MAX))
     if wallet.exists():
         raise typer.BadParameter(f"{wallet} exists; name a new file in --wallet")
-    made, given = Wallet.create(), passphrase(confirm=True)
+    made, given = Wallet.create(), wallet_passphrase(confirm=True)
     made.spending = to_word(key.spending)
     with progress("encrypting the keys"):
         made.save(wallet, given, light=light)

@@ -3,6 +3,7 @@
 import pytest
 
 from outcry.client import Wallet
+from outcry.features.notes.lib.keys import SpendingKey
 
 IMPORT = "private", "import-key", "--light"
 OTHER = "--wallet", "page.json"
@@ -37,3 +38,11 @@ def test_a_refused_import_replaces_no_wallet_and_repeats_no_key(outcry, key, tmp
         assert reason in refusal
         assert key[15:30] not in refusal
     assert not (tmp_path / "page.json").exists()
+
+
+def test_an_imported_wallet_opens_in_the_same_environment(outcry, monkeypatch, tmp_path):
+    key = SpendingKey(7).text()
+    (tmp_path / "saved.txt").write_text(key)
+    monkeypatch.setenv("OUTCRY_WALLET_PASSPHRASE", "that of wallets")
+    assert outcry("private", "import-key", "saved.txt", "--light").code == 0
+    assert outcry("private", "export-key", "--yes").out.strip() == key
