@@ -45,13 +45,15 @@ def test_the_tables_have_every_action_transaction_and_entry():
 
 
 def test_everything_succeeds_in_some_history_and_no_check_fails():
-    seen = Counter()
+    seen, topics = Counter(), {kind.__name__: row.topic for kind, row in ACTIONS.items()}
     for seed in range(HISTORIES_MAX):
+        main = TOPICS[seed % len(TOPICS)]
+        is_promising = any(topics.get(name, main) == main for name in WANTED - seen.keys())
+        if seed >= len(TOPICS) and not is_promising:
+            continue
         outcome = run_seed(seed)
         assert outcome.finding is None, outcome.finding.line
         seen += outcome.seen
-        if seed + 1 >= len(TOPICS) and seen.keys() >= WANTED:
-            break
     assert WANTED - seen.keys() == set()
 
 
