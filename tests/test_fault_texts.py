@@ -32,6 +32,7 @@ from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.types.resolutions import NOTICE_DAYS_MIN
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
+from outcry.primitives.notes.cover import STANDARD_DIGITS
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.test_faults import ERRORS
 
@@ -73,6 +74,7 @@ LIMITS = {
     "E670": [f"its {ENVELOPE_STEPS_MAX} steps"],
     "E674": [f"{SPONSORS_MAX} sponsors"],
     "E675": [f"have {OWNER_POSITIONS_MAX} liquidity positions"],
+    "E968": ["{}, {} or {} times".format(*sorted(STANDARD_DIGITS))],
 }
 
 

@@ -65,7 +65,7 @@ class TicketRefused(ActionFault, code="E972"):
 
 
 class UnknownTicket(ActionFault, code="E973"):
-    """The account has no such ticket; it may have been filled, or have expired."""
+    """The account has no such ticket, or it has been filled or has expired."""
 
     advice = "look at outcry fund tickets"
 

@@ -4,13 +4,15 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-LIQUIDITY_PATHS = (
+FUND_PATHS = (
     "/v1/funds",
     "/v1/funds/queues",
     "/v1/funds/treasury",
     "/v1/funds/alerts",
     "/v1/funds/owners",
     "/v1/accounts/{address}/tickets",
+)
+LIQUIDITY_PATHS = (
     "/v1/liquidity/pools",
     "/v1/liquidity/pools/{symbol}",
     "/v1/liquidity/depths",

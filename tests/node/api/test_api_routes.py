@@ -29,7 +29,7 @@ from outcry.primitives.text import document
 from outcry.storage import ArchiveReader
 from tests.features.marketplace.catalog.stall import SHOP_PATHS
 from tests.node.api.api_perpetual_world import PATHS
-from tests.node.api.api_promise import LIQUIDITY_PATHS, LOAN_PATHS, breaches
+from tests.node.api.api_promise import FUND_PATHS, LIQUIDITY_PATHS, LOAN_PATHS, breaches
 from tests.node.api.api_served import served
 from tests.node.api.api_world import MARKET, buy, sell, withdraw
 
@@ -130,6 +130,7 @@ ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDIT
 """They need a later version: `test_api_perpetuals`, `pool/test_routes`, `test_market_data` and
 `tests.cli.notes.test_loans` ask them."""
 ELSEWHERE |= {route.path for route in shop.ROUTES} | {*SHOP_PATHS}  # `test_shop_routes` asks them
+ELSEWHERE |= {*FUND_PATHS}  # `tests.features.funds.service.test_monitor` asks them
 ELSEWHERE.add("/v1/downloads")  # sends a file: tests/features/pricing asks it
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 

@@ -21,7 +21,15 @@ ALERTS = yaml.safe_load((FOLDER / "alerts.yml").read_text())
 PAGE = (FOLDER / "monitoring.md").read_text()
 PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
 RULES = [rule for group in ALERTS["groups"] for rule in group["rules"]]
-ROWS = {"Agreement", "Own validators", "Validators", "Journal and disk", "Network", "Execution"}
+ROWS = {
+    "Agreement",
+    "Own validators",
+    "Validators",
+    "Journal and disk",
+    "Network",
+    "Execution",
+    "Funds",
+}
 GRID_WIDTH = 24
 
 

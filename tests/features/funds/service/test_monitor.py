@@ -17,6 +17,7 @@ from outcry.primitives.notes.entries import SHIELD_BOX_BYTES, decode_entry
 from tests.features.amm.traders import convert
 from tests.features.funds.local_fund import FUND, open_fund, resolve
 from tests.features.funds.rules.world import SHARES, FundWorld
+from tests.node.api.api_promise import FUND_PATHS, breaches
 
 DAY_S = 86_400
 
@@ -137,3 +138,22 @@ def test_a_fund_s_position_grows_without_a_gain_or_a_lost_past(outcry_node, conn
     value = httpx.get(f"{outcry_node.url}/v1/owners/{address}/value", trust_env=False).json()
     first, second, _ = (point["value"] for point in value["points"][-3:])
     assert (position.deposited_base, 2 * first) == pytest.approx((position.base, second), rel=0.01)
+
+
+@pytest.mark.long
+def test_each_answer_has_the_shape_that_the_document_declares(outcry_node, connect):
+    open_fund(outcry_node)
+    treasury, trader = connect(USD=5), connect()
+    resolve(outcry_node, AppointTreasury(treasury.address))
+    treasury.confirm(treasury.funds.allocate(FUND, SHARES, dollars=1))
+    join([trader])
+    trader.confirm(trader.transfer("USD", 100, 1))
+    second = trader.subaccount(1)
+    second.confirm(second.notes.shield("USD", 50))
+    with httpx.Client(base_url=outcry_node.url, trust_env=False) as client:
+        document = client.get("/v1/openapi.json").json()
+        for path in FUND_PATHS:
+            answer = client.get(path.format(address=trader.wallet.address)).json()
+            [declared] = document["paths"][path]["get"]["responses"]["200"]["content"].values()
+            assert [] not in answer.values()
+            assert not [*breaches(declared["schema"], answer, document["components"]["schemas"])]
