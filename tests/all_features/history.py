@@ -14,6 +14,7 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.types.events import ActionRejected, Deposited, Rejected
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features import margin_ledger  # noqa: F401  # enters its rules
 from tests.all_features.atomicity import check_atomicity
 from tests.all_features.blocks import Blocks
 from tests.all_features.conservation import check_conservation, check_reservations
