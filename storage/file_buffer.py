@@ -12,6 +12,7 @@ import errno
 import os
 import tempfile
 import weakref
+from functools import cache
 from pathlib import Path
 from typing import Any, Final
 
@@ -23,12 +24,7 @@ CHANGED_PAGES_MAX: Final = 32  # of one buffer in memory; with more, all go to t
 DESCRIPTORS: Final[set[int]] = set()
 """Of all these files in the process. A forked child has to leave them open."""
 
-# Unlike `os.pread` these keep the GIL, which a busy thread would return only after 5 ms a page.
-_LIBC: Final = ctypes.PyDLL(None, use_errno=True)
 _Page: Final = ctypes.c_char * PAGE_BYTES
-for _call in (_LIBC.pread, _LIBC.pwrite):
-    _call.argtypes = ctypes.c_int, ctypes.c_void_p, ctypes.c_size_t, ctypes.c_int64
-    _call.restype = ctypes.c_ssize_t
 
 
 class FileBuffer:
@@ -80,7 +76,7 @@ class FileBuffer:
     def _load(self, number: int) -> bytearray:
         page = bytearray(PAGE_BYTES)
         if number * PAGE_BYTES < self._size:
-            self._transfer(_LIBC.pread, number, page)
+            self._transfer(_libc().pread, number, page)
         return page
 
     def _flush(self) -> None:
@@ -93,7 +89,7 @@ class FileBuffer:
             DESCRIPTORS.add(self._file)
             weakref.finalize(self, _close, self._file)
         for number, page in self._changed.items():
-            self._transfer(_LIBC.pwrite, number, page)
+            self._transfer(_libc().pwrite, number, page)
         self._changed = {}
 
     def _transfer(self, call: Any, number: int, page: bytearray) -> None:
@@ -101,6 +97,16 @@ class FileBuffer:
         if done != PAGE_BYTES:
             code = ctypes.get_errno() if done < 0 else errno.EIO
             raise disk_fault(self._folder, OSError(code, os.strerror(code)))
+
+
+@cache
+def _libc() -> ctypes.PyDLL:
+    """The C library. Its calls keep the GIL, which a busy thread would return only after 5 ms."""
+    library = ctypes.PyDLL(None, use_errno=True)
+    for call in (library.pread, library.pwrite):
+        call.argtypes = ctypes.c_int, ctypes.c_void_p, ctypes.c_size_t, ctypes.c_int64
+        call.restype = ctypes.c_ssize_t
+    return library
 
 
 def _close(descriptor: int) -> None:

@@ -107,7 +107,7 @@ def test_a_full_disk_stops_the_node_and_pauses_nothing(on_disk, monkeypatch):
         ctypes.set_errno(errno.ENOSPC)
         return -1
 
-    monkeypatch.setattr(file_buffer._LIBC, "pwrite", no_space)
+    monkeypatch.setattr(file_buffer._libc(), "pwrite", no_space)
     with pytest.raises(DiskFull) as raised:
         on_disk.carry(on_disk.spend())
     assert not is_failure_of_block(raised.value)
