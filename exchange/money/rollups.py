@@ -259,10 +259,10 @@ class Rollups(Feature):
         before = self._tokens_hash
         self.name_tokens(len(self.context.later_tokens))
         self.name_shares(self.count_shares())
-        if (commitment := self.commitment) is None:
+        if self.commitment is None:
             return b""
-        is_listed = self.shares and self._tokens_hash != before
-        return encode_pool_update(commitment, entries, self.vault_tokens if is_listed else None)
+        listed = self.vault_tokens if self.shares and self._tokens_hash != before else None
+        return encode_pool_update(self.commitment, entries, listed)
 
     def _check_owed(self) -> None:
         """Errors: `StateCorrupt` if what is published is not what the vault owes."""

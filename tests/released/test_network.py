@@ -14,6 +14,7 @@ import trio
 from outcry.client import Trader, Viewer
 from outcry.devnet.layout import Layout
 from outcry.exchange.protocol import NEWEST
+from outcry.features.notes.client import cache
 from tests.devnet.faults.test_recovery import take_out
 from tests.devnet.scenarios import together, until
 from tests.released.check import facts, lost, stored_facts
@@ -109,8 +110,10 @@ async def trade_and_withdraw(stored: StoredNetwork, node: dict[str, Any]) -> Non
     [pytest.param(one, marks=[pytest.mark.long] if one in OLDER else []) for one in RELEASES],
 )
 def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_withdraw(
-    release: str, tmp_path: Path
+    release: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    # In the shared cache, later runs of the same network would find this one's repayment.
+    monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
     stored = unpack(release, tmp_path)
     with running(tmp_path / "network") as up:
         assert lost(*holdings(stored, up)) == []

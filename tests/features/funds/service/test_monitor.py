@@ -31,8 +31,9 @@ def monitors(monkeypatch):
 
 
 def join(traders, level=10):
-    offer = traders[0].funds.get(FUND).assets().cost(SHARES)
-    ticket = JoinQueue(FUND, SHARES, level, *offer, bytes(32), bytes(SHIELD_BOX_BYTES))
+    assets = traders[0].funds.get(FUND).assets()
+    offer, address = assets.cost(SHARES), assets.shares.to_bytes(32)  # another for each batch
+    ticket = JoinQueue(FUND, SHARES, level, *offer, address, bytes(SHIELD_BOX_BYTES))
     for trader in traders:
         trader.confirm(trader.batch([ticket]))
 
