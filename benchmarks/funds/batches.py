@@ -12,7 +12,7 @@ from outcry.exchange.envelope import Admitted
 from outcry.features.funds.types.terms import BATCH_DELAY_MS, BATCH_TICKETS_MAX
 from tests.features.funds.rules.world import FundWorld
 
-REPETITIONS = 15
+REPETITIONS = 11  # the envelopes are valid for 100 blocks
 
 
 def measure(repetitions: int = REPETITIONS) -> list[Row]:
