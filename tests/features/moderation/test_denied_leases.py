@@ -7,12 +7,13 @@ from outcry.client import Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.types.scopes import Scope
 from outcry.features.marketplace.client.drafts import DraftVariant, ListingDraft
+from tests.devnet.conftest import outcry_clusters  # noqa: F401
 from tests.waiting import wait_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.long, pytest.mark.full]
 
 
-def test_a_denied_bundle_moves_and_stays_denied_after_a_restart(outcry_clusters):
+def test_a_denied_bundle_moves_and_stays_denied_after_a_restart(outcry_clusters):  # noqa: F811
     cluster = outcry_clusters(validators=4, gateways=0, traders=1, epoch_ms=10_000)
     state = cluster.state
 
