@@ -332,7 +332,7 @@ def test_files_are_checked_and_only_ever_saved(sign_in, wallets, program, tmp_pa
     page.get_by_label("Share a file").set_input_files(mine)
     with sdk.listen(room) as messages:
         page.get_by_role("button", name=f"Share in {room}").click()
-        told = heard(messages, Say, "bin")
+        told = heard(messages, Say, "fdp.bin")
     assert told.until_ms == told.time_ms + 600_000
     name, cid = told.text.split(": /ipfs/")
     sdk.get_file(cid, path)
