@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, replace
-from functools import lru_cache
+from functools import cache, lru_cache
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -17,6 +17,7 @@ from unittest.mock import patch
 
 import msgspec
 
+from outcry.devnet.lab.simulation.full import fleet
 from tests.mutants.engines import Engine, Finding
 
 CLEAN_ITEMS_MAX = 256  # scenarios whose outcome without a mutant is remembered
@@ -115,7 +116,8 @@ class Verdict:
 def judge(mutant: Mutant) -> Verdict:
     """Run a mutant without faults and with them, and its scenario without the mutant."""
     began = time.process_time()
-    with mutant.plant():
+    # Simulations share their nodes' first files, and some mutants would spoil those for all.
+    with patch.object(fleet, "_common", cache(fleet._Common)), mutant.plant():
         calm, caught = _guarded(mutant.engine.calm), _guarded(mutant.engine.run)
     clean = _clean(mutant.engine)
     seconds = round(time.process_time() - began, 2)

@@ -6,7 +6,6 @@ import apsw
 
 from outcry.devnet.lab.simulation import Disturbance
 from outcry.devnet.lab.simulation.disk import Disk
-from outcry.devnet.lab.simulation.full import fleet
 from outcry.devnet.lab.simulation.snapshot_check import SnapshotCheck
 from outcry.node.agreement.flush import PendingWrites
 from outcry.node.execution.executor import Execution
@@ -79,9 +78,7 @@ def leave_names_unsynced() -> AbstractContextManager[None]:
         sync(self, file, names=False)
 
     return patched(
-        (Disk, "sync_directory", lambda _self, _path: None),
-        (Disk, "sync", sync_bytes_only),
-        (fleet, "_common", fleet._Common),  # else later simulations get its spoilt first files
+        (Disk, "sync_directory", lambda _self, _path: None), (Disk, "sync", sync_bytes_only)
     )
 
 
