@@ -9,7 +9,6 @@ from msgspec.structs import replace
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
-from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
@@ -25,11 +24,10 @@ from outcry.features.funds.types.events import AllocationSet, TicketSponsored
 from outcry.features.funds.types.terms import ALLOCATION_MS, INTEREST_PPM
 from outcry.features.notes.rules.feature import Notes
 from outcry.features.pricing.rules import Pricing
+from outcry.features.staking.rules.rewards import YEAR_MS
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.primitives.sections import Form
-
-_YEAR_MS: Final = 365 * DAY_MS
 
 
 class Allocation(Record):
@@ -131,7 +129,7 @@ class Treasury(FundFeature):
             return
         millionths = sum(self._pricing.value(*part) for part in cost)
         principal = millionths * 10 ** context.tokens[token].decimals // PPM
-        due = principal * INTEREST_PPM * (context.time_ms - ticket.since_ms) // (PPM * _YEAR_MS)
+        due = principal * INTEREST_PPM * (context.time_ms - ticket.since_ms) // (PPM * YEAR_MS)
         if units := min(due, left.dollar_units):
             self.allocations[ticket.queue] = replace(left, dollar_units=left.dollar_units - units)
             context.money.release(self._account, token, units)

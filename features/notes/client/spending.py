@@ -135,7 +135,9 @@ class StepRunner(Generic[T]):
     async def _spend(self, step: Step, relayer: Relayer) -> Spend | None:
         """A new attempt; None if a note is spent, or the notes cannot pay a dearer relayer."""
         async with self._holdings.newest(RECENT_S) as wallet:
-            if _spender(wallet, step) or relayer.fee > max(step.fee, _fee_room(wallet, step)):
+            if _spender(wallet, step.leaves) or relayer.fee > max(
+                step.fee, _fee_room(wallet, step)
+            ):
                 return None
             binding = await self.binding(relayer)
             paying = msgspec.structs.replace(step, fee=relayer.fee)
@@ -164,7 +166,7 @@ class StepRunner(Generic[T]):
         """What has spent one of these leaves. A failing node is no answer: it may be executed."""
         try:
             async with self._holdings.newest() as wallet:
-                return next(filter(None, map(wallet.spender, places)), None)
+                return _spender(wallet, places)
         except ClientFault:
             return None
 
@@ -187,7 +189,7 @@ class Sending(StepRunner[Step]):
         Errors: `Unsettled`; `NotEnough`; those of `request`, of a relayer and of the log.
         """
         async with self._holdings.newest() as wallet:
-            moved = self._begun.step and _spender(wallet, self._begun.step)
+            moved = self._begun.step and _spender(wallet, self._begun.step.leaves)
         if moved and (sent := self._settle(moved)):
             return sent
         relayers = await request.relayers()
@@ -212,7 +214,7 @@ class Sending(StepRunner[Step]):
         """For the step that was begun, or else a new one, whose last step is written down."""
         async with self._holdings.newest(RECENT_S) as wallet:
             if (step := self._begun.step) is not None:
-                if _spender(wallet, step) or _fee_room(wallet, step) >= fee:
+                if _spender(wallet, step.leaves) or _fee_room(wallet, step) >= fee:
                     return Plan(step, 1, fee)
                 # Fees have risen beyond its notes. Others may be taken only once these are gone.
                 return Plan(Step(step.token, step.places, fee), 1, fee)
@@ -222,8 +224,8 @@ class Sending(StepRunner[Step]):
         return planned
 
 
-def _spender(wallet: Wallet, step: Step) -> Movement | None:
-    return next(filter(None, map(wallet.spender, step.leaves)), None)
+def _spender(wallet: Wallet, places: list[int]) -> Movement | None:
+    return next(filter(None, map(wallet.spender, places)), None)
 
 
 def _fee_room(wallet: Wallet, step: Step) -> int:

@@ -157,8 +157,7 @@ def _draft_operation(
         raise NotEnough(intent.units, max(0, intent.units + held - step.due))
     origin = common_origin(notes) if intent.position is None else GIVEN_UP
     stub = boxes.Stub(seed, key.address, held - step.due, origin)
-    box, randomness = boxes.seal_spending(key.viewing, stub, 0, "")
-    nothing = MadeNote(0, NO_ORIGIN, address_of(key.viewing.owner, randomness))
+    box, nothing = _without_payee(key.viewing, stub)
     secrets, loan = _secrets(wallet, key, notes, nothing, stub), Loan()
     if isinstance(operation, Change) and intent.position is not None:
         own = wallet.position(intent.position)
@@ -195,8 +194,7 @@ def draft_public(
     if (held := sum(note.units for note in notes)) < out:
         raise NotEnough(out, held)
     stub = boxes.Stub(entropy(boxes.SEED_BYTES), key.address, held - out, common_origin(notes))
-    box, randomness = boxes.seal_spending(key.viewing, stub, 0, "")
-    nothing = MadeNote(0, NO_ORIGIN, address_of(key.viewing.owner, randomness))
+    box, nothing = _without_payee(key.viewing, stub)
     secrets = _secrets(wallet, key, notes, nothing, stub)
     network, relayer, last_valid = binding
     context = payment_context(network, relayer, NO_RECIPIENT, step.fee, last_valid, box)
@@ -215,6 +213,12 @@ def draft_exit(
     out = sum(note.units for note in notes)
     claim = transaction_claim(secrets, root=wallet.root, token=step.token, out=out, context=context)
     return claim, secrets
+
+
+def _without_payee(viewing: ViewingKey, stub: boxes.Stub) -> tuple[bytes, MadeNote]:
+    """The box of a spending that pays nobody, and its empty first note."""
+    box, randomness = boxes.seal_spending(viewing, stub, 0, "")
+    return box, MadeNote(0, NO_ORIGIN, address_of(viewing.owner, randomness))
 
 
 def _notes_of(wallet: Wallet, step: Step) -> list[Note]:
