@@ -58,17 +58,19 @@ def tickets(options: OwnerOptions) -> None:
     """Show your tickets that wait for a batch."""
 
     async def work(trader: "Trader") -> list[Fields]:
+        waiting = await trader.funds.tickets()
+        funds = {fund: await trader.funds.get(fund) for fund in {one.fund for one in waiting}}
         return [
             {
                 "ticket": one.ticket,
                 "fund": one.fund,
                 "shares": one.shares,
                 "level": one.level,
-                "amounts": both(trader, await trader.funds.get(one.fund), (one.base, one.quote)),
+                "amounts": both(trader, funds[one.fund], (one.base, one.quote)),
                 "state": "waiting" if one.covers_cost else "price moved",
                 "until": instant(one.until_ms),
             }
-            for one in await trader.funds.tickets()
+            for one in waiting
         ]
 
     columns = {name: f"{name}>" for name in ("ticket", "fund", "shares", "level")}
