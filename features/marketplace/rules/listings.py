@@ -7,12 +7,12 @@ delisting by closing it.
 from collections import defaultdict
 from typing import Final
 
+from outcry.exchange.deadlines import Deadlines
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.features.marketplace.rules.arbiters import Arbiters
 from outcry.features.marketplace.rules.custody import ShopCustody, check_size
-from outcry.features.marketplace.rules.deadlines import Deadlines
 from outcry.features.marketplace.rules.state import PurchasedItem, ShopListing
 from outcry.features.marketplace.types import terms as limits
 from outcry.features.marketplace.types.actions import STOCK_ITEMS_MAX, SetListing

@@ -4,12 +4,12 @@ from itertools import product
 
 import pytest
 
-from outcry.exchange import BlockInput, EntryKind
+from outcry.exchange import BlockInput, EntryKind, deadlines
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import feature_pause
 from outcry.exchange.types.actions import CloseAccount
 from outcry.exchange.types.faults import AccountBound, InsufficientFunds
-from outcry.features.marketplace.rules import Marketplace, deadlines
+from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types.errors import StepRefused
 from outcry.features.marketplace.types.events import PurchaseChanged

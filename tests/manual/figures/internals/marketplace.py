@@ -1,6 +1,7 @@
 """Limits in docs/internals/marketplace.md."""
 
-from outcry.features.marketplace.rules import arbiters, deadlines, listings, members, purchases
+from outcry.exchange import deadlines
+from outcry.features.marketplace.rules import arbiters, listings, members, purchases
 from outcry.features.marketplace.rules.custody import ROOM_PARTS
 from outcry.features.marketplace.rules.feature import GRACE_MS
 from outcry.features.marketplace.types import terms
