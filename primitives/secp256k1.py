@@ -35,6 +35,11 @@ class EvmKey:
         raw = self._key.sign_recoverable(digest, hasher=None)
         return bytes(raw[:64]) + bytes([raw[64] + _V_BASE])
 
+    def sign_text(self, text: str) -> bytes:
+        """The signature that a wallet's `personal_sign` gives for a text (EIP-191)."""
+        message = text.encode()
+        return self.sign(keccak(b"\x19Ethereum Signed Message:\n%d%b" % (len(message), message)))
+
     def __repr__(self) -> str:
         return f"EvmKey(address=0x{self.address.hex()})"
 

@@ -16,7 +16,6 @@ from nacl.public import PrivateKey
 from outcry.features.marketplace.lib.bundles import Document, read_document
 from outcry.features.marketplace.lib.faults import BundleUnreadable
 from outcry.primitives.encrypted_files import open_file, seal_file
-from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.hashing import digest
 from outcry.primitives.key_boxes import BOX_BYTES, open_box, seal_box
 from outcry.primitives.secp256k1 import EvmKey
@@ -26,8 +25,7 @@ _UNLOCK: Final = "Unlock my Outcry shop key, which reads addresses and deliverie
 
 def shop_secret(network: bytes, owner: EvmKey) -> bytes:
     """An owner's X25519 secret. It comes from a signature, so a browser's wallet gets the same."""
-    message = (_UNLOCK + network.hex()).encode()
-    signature = owner.sign(keccak(b"\x19Ethereum Signed Message:\n%d%b" % (len(message), message)))
+    signature = owner.sign_text(_UNLOCK + network.hex())
     return digest("outcry/shop-key/1", network, signature[:64])
 
 

@@ -2,9 +2,10 @@
 
 from collections import Counter
 from collections.abc import Iterable
-from typing import Final, TypeVar
+from typing import Final
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.counting import count
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.transfers import Transfers
 from outcry.features.leases.rules import Leases
@@ -24,15 +25,6 @@ from outcry.primitives.liquidity.arithmetic import ceil_div
 LISTING_BONDS_PER_STAKE: Final = 1_000  # so many are worth the least stake of a validator
 ARBITER_BONDS_PER_STAKE: Final = 10
 ROOM_PARTS: Final = 32  # from half of the room on, each such part doubles the price of storage
-
-K = TypeVar("K")
-
-
-def count(counter: Counter[K], key: K, by: int) -> None:
-    """Add to a count, and forget it at 0."""
-    counter[key] += by
-    if not counter[key]:
-        del counter[key]
 
 
 def check_size(file: FileToLease | None, bytes_max: int, what: str) -> None:

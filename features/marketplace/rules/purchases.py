@@ -13,9 +13,10 @@ from typing import Any, Final
 
 from sortedcontainers import SortedList
 
+from outcry.exchange.counting import count
 from outcry.exchange.deadlines import Deadlines
 from outcry.features.marketplace.rules.arbiters import Arbiters
-from outcry.features.marketplace.rules.custody import ShopCustody, count
+from outcry.features.marketplace.rules.custody import ShopCustody
 from outcry.features.marketplace.rules.listings import ShopListings
 from outcry.features.marketplace.rules.members import ShopMembers
 from outcry.features.marketplace.rules.state import ShopPurchase

@@ -9,7 +9,7 @@ from typing import Final
 
 from sortedcontainers import SortedDict
 
-from outcry.features.marketplace.rules.custody import count
+from outcry.exchange.counting import count
 from outcry.features.marketplace.rules.listings import ShopListings
 from outcry.features.marketplace.rules.state import ShopListing
 from outcry.features.marketplace.types.errors import UnknownListing
