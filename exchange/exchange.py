@@ -32,7 +32,7 @@ Where there is an oracle, a block is encoded with its price reports. Marks follo
 margins and positions from their events. An open pool of private notes is in the counters, and so
 are its lenders. What is paused follows from `Paused`, `Resumed` and the votes. Later tokens and
 their proposals follow from their events and the votes. The marketplace follows from the ids of
-transactions and its events.
+transactions and its events. The locks of cross-chain swaps have a tree in the counters.
 """
 
 from collections.abc import Iterable, Sequence
@@ -181,6 +181,8 @@ class Exchange(Queries):
                 item if item.version <= self.version else by_rules_of(self.version, item)
                 for item in transactions
             ]
+        for hear in hooks.hear_transactions:
+            hear(transactions)
         if context.cancels_first:
             batch, done = self._cancel_first(transactions)
         else:

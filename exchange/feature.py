@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from outcry.exchange.context import ExchangeContext
+    from outcry.exchange.envelope import Admitted, Refused
     from outcry.exchange.money.accounts import Account
     from outcry.exchange.orders.action_context import ActionContext
     from outcry.exchange.types.actions import Action
@@ -92,6 +93,9 @@ class Feature:
 
     def begin_block(self) -> None:
         """Do what is due before anybody acts."""
+
+    def hear_transactions(self, transactions: Sequence[Admitted | Refused]) -> None:
+        """Use what the block's transactions make public, before any is accepted or rejected."""
 
     def resume(self) -> None:
         """Go on with what the block before has left over; signatures are checked by now."""

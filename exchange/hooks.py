@@ -16,6 +16,7 @@ SCHEDULED: Final = (
     "hear_prices",
     "hear_report",
     "begin_block",
+    "hear_transactions",
     "resume",
     "end_block",
     "look_back",
@@ -39,6 +40,7 @@ class Hooks:
         self.hear_report = _methods("hear_report", running)
         self.hear_beacon = _methods("hear_beacon", running)
         self.begin_block = _methods("begin_block", running)
+        self.hear_transactions = _methods("hear_transactions", running)
         self.resume = _methods("resume", running)
         self.end_block = _methods("end_block", running)
         self.look_back = _methods("look_back", running)

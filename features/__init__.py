@@ -38,6 +38,7 @@ NAMES: Final = (
     "credentials",
     "marketplace",
     "moderation",
+    "crosschain",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]

@@ -149,11 +149,12 @@ class Rollups(Feature):
         """All tokens that the vault can register by the last rollup block, in its order."""
         return self.named + [token for token, _ in self.shares]
 
-    def ask(self, custodian: Custodian, own: Account) -> None:
+    def ask(self, custodian: Custodian, own: Account | None = None) -> None:
         """From now on count what a feature keeps for accounts; its `own` one belongs to nobody."""
         self._custodians.append(custodian)
-        self._nobodys.add(own.address)
-        self.context.touched.add(own)
+        if own is not None:
+            self._nobodys.add(own.address)
+            self.context.touched.add(own)
 
     def attach(self, keeper: PoolPublisher) -> None:
         """From now on publish the pool commitment of this feature, if it has one."""

@@ -1,10 +1,11 @@
-"""Version 7: liquidity pools and funds, tokens after genesis, and the marketplace."""
+"""Version 7: liquidity pools and funds, later tokens, the marketplace, and cross-chain swaps."""
 
 from typing import Final
 
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules import Amm, Conversions, Groups
 from outcry.features.credentials.rules import Credentials, Restrictions
+from outcry.features.crosschain.rules import Crosschain, Locks
 from outcry.features.funds.rules import (
     FundMotions,
     FundQueues,
@@ -29,7 +30,7 @@ RULES: Final = Rules(
     "operators admit tokens and list perpetual markets by resolution; "
     "the shielded pool uses its whole tree, and validators store its proving keys; "
     "a marketplace with escrow, arbiters, reviews and moderation; credentials; paid services; "
-    "funds whose shares are private notes, with queues and a treasury",
+    "funds whose shares are private notes, with queues and a treasury; cross-chain swaps",
     (
         Amm,
         Conversions,
@@ -54,5 +55,7 @@ RULES: Final = Rules(
         FundQueues,
         TicketCancellations,
         FundMotions,
+        Locks,
+        Crosschain,
     ),
 )

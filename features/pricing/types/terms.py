@@ -7,7 +7,9 @@ from outcry.exchange.types.service_prices import DOLLAR, MONTH_MS, ServicePrices
 LEASE_BYTES_MIN: Final = 10_000_000  # a smaller file costs as much: places are scarce, too
 
 Plan = Literal["premium_chat", "group_video"]
-PaidService = Literal[Plan, "storage", "showing", "premium_listing", "featured", "commission"]
+PaidService = Literal[
+    Plan, "storage", "showing", "premium_listing", "featured", "commission", "crosschain"
+]
 
 
 def units_for(cost: int, price: int, decimals: int) -> int:

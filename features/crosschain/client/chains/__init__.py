@@ -1,0 +1,1 @@
+"""The other chains of cross-chain swaps: one interface, its two kinds, and their settings."""

@@ -1,0 +1,7 @@
+"""`viewer.crosschain`: solvers, their quotes, and locks."""
+
+from outcry.client.namespace import Namespace
+
+
+class CrosschainViewer(Namespace):
+    """Solvers, their quotes, and locks."""

@@ -1,0 +1,1 @@
+"""The terms, keys, actions, events, errors and queries of cross-chain swaps."""
