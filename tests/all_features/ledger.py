@@ -39,6 +39,7 @@ from outcry.features.tokens.types.events import TokenAdmitted
 from tests.all_features.budget_ledger import BudgetLedger
 from tests.all_features.findings import Violation, require
 from tests.all_features.fund_ledger import FundLedger
+from tests.all_features.lock_ledger import LockLedger
 from tests.all_features.mandates import ANY, Mandates
 from tests.all_features.pool_ledger import PoolLedger
 from tests.all_features.shop_ledger import ShopLedger
@@ -87,6 +88,7 @@ class Ledger:
         self.liquidity = PoolLedger(exchange, self.mandates)
         self.shop = ShopLedger(exchange, self.mandates)
         self.funds = FundLedger(exchange, self.mandates, self.liquidity)
+        self.locks = LockLedger(self.mandates, self.stake_token)
         self.budgets = BudgetLedger(exchange)
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
@@ -115,6 +117,7 @@ class Ledger:
         self.unbooked.clear()
         self.shop.end_block()
         self.funds.end_block()
+        self.locks.end_block()
         if self.exchange.staking not in self.exchange.pauses.features:  # else they wait
             self.verdicts = []
         booked, self.balances = self.balances, held_in(self.exchange)
@@ -314,7 +317,7 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
     if owner_of(event.recipient) == owner_of(event.account):
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
-    is_rule = ledger.shop.allows(event) or ledger.funds.allows(event)
+    is_rule = any(part.allows(event) for part in (ledger.locks, ledger.shop, ledger.funds))
     if not is_rule and (event.source != NO_SOURCE or not (returns or ledger.budgets.allows(event))):
         ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.move(event.account, event.recipient, event.token, event.units)
@@ -342,6 +345,7 @@ def _pool_transfer(ledger: Ledger, event: PoolTransfer) -> None:
 
 rule(LiquidityAdded)(lambda ledger, event: ledger.liquidity.open(event))
 rule(LiquidityRemoved)(lambda ledger, event: ledger.liquidity.end(event))
+rule(*LockLedger.EVENTS)(lambda ledger, event: ledger.locks.book(event))
 
 
 @rule(*FundLedger.EVENTS)

@@ -24,6 +24,8 @@ from outcry.exchange.types.faults import SealedWrongly
 from outcry.exchange.types.genesis import ExchangeGenesis, Token, margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.amm.types import actions as amm
+from outcry.features.crosschain.types.actions import OpenLock, StepLock
+from outcry.features.crosschain.types.terms import LockTerms
 from outcry.features.funds.types import actions as funds
 from outcry.features.leases.types import Lease
 from outcry.features.loans.types import actions as loans
@@ -64,6 +66,7 @@ class Mandates:
         self._owners: dict[bytes, bytes] = {}
         self._keys: dict[tuple[bytes, bytes], Authorization] = {}
         self.entries: dict[int, Entry] = {}
+        self.locks: dict[bytes, LockTerms] = {}  # that traders have consented to
         self.stakes: Counter[bytes] = Counter()  # by operator, because their events name no source
 
     def owner_of(self, address: bytes) -> bytes:
@@ -202,6 +205,11 @@ class Mandates:
                 yield ("pay", staking.token, burn_address(self._network)), staking.stake_min // 10
             case shop.ShopAction():
                 yield from _allowed_in_shop(action, escrow_address(self._network))
+            case OpenLock(request=request) if request.consent.startswith(request.terms.trader):
+                self.locks[lock := request.terms.lock_id(self._network)] = request.terms
+                yield ("lock", lock), 1
+            case StepLock():
+                yield (action.step, action.lock), 1
             case Lease():
                 rent = action.size * action.epochs * genesis.storage.units_per_gib
                 yield ("lease", action.cid), -(-rent // 2**30)

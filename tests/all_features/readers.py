@@ -158,6 +158,7 @@ class RollupReader:
             require(named == self._balances.annex.tokens, "no holder could register the shares")
         for (owner, _, token, units), count in self._waiting.items():
             missing[owner, token] += units * count
+        missing.update(ledger.locks.claims())
         for (address, token), units in (ledger.liquidity.claims() + ledger.shop.claims()).items():
             missing[ledger.mandates.owner_of(address), token] += units
         nobodys = ledger.fee_collector, ledger.pool, ledger.reserve, ledger.insurance

@@ -26,8 +26,10 @@ from outcry.exchange.types.genesis import (
     StorageRules,
     Token,
 )
+from outcry.features.crosschain.types import terms
 from outcry.features.funds.rules import tickets
 from outcry.primitives.codec import AMOUNT_MAX
+from tests.all_features.lock_ledger import UnsignedWallet
 from tests.all_features.work import exchange_modules
 from tests.exchange.pool_world import KEYS
 from tests.exchange.staking.staking_world import VALIDATORS, VAULT, make_staking
@@ -41,7 +43,7 @@ OWNERS = (*(validator.evm for validator in VALIDATORS), b"\x01" * 20, b"\x02" * 
 
 TOPICS = (
     "orders", "triggers", "parents", "auctions", "offers", "margin", "listings", "liquidity",
-    "shop", "money", "staking", "people", "notes", "loans", "resolutions", "funds",
+    "shop", "money", "staking", "people", "notes", "loans", "resolutions", "funds", "locks",
 )  # fmt: skip
 """The groups of actions. Consecutive seeds take turns in having each as their main topic."""
 
@@ -52,7 +54,7 @@ LIMITS = re.compile(
     r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED)_ITEMS_MAX"
     r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|IMPACT_ORDERS_MAX"
     r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX|(PURCHASES|ARBITERS)_ITEMS_MAX"
-    r"|TICKETS_MAX"
+    r"|TICKETS_MAX|OPEN_LOCKS_ITEMS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -92,9 +94,10 @@ class Scenario:
 
     @contextmanager
     def limits(self) -> Iterator[None]:
-        """Let two owners make a batch; if the scenario says so, make all `LIMITS` small."""
+        """Let two owners make a batch, and consent without keys; perhaps make `LIMITS` small."""
         with ExitStack() as stack:
             stack.enter_context(patch.dict(tickets.OWNERS_MIN, {10: 2, 50: 3, 100: 4}))
+            stack.enter_context(patch.object(terms, "secp256k1", UnsignedWallet))
             for module in exchange_modules() if self.has_small_limits else ():
                 for name in filter(LIMITS.fullmatch, list(vars(module))):
                     value = Random(f"{name} {self.seed}").choice([1, 2, 3])

@@ -46,6 +46,7 @@ def test_the_tables_have_every_action_transaction_and_entry():
 
 def test_everything_succeeds_in_some_history_and_no_check_fails():
     seen, topics = Counter(), {kind.__name__: row.topic for kind, row in ACTIONS.items()}
+    topics |= dict.fromkeys(("event TicketFilled", "event TicketSponsored"), "funds")
     for seed in range(HISTORIES_MAX):
         main = TOPICS[seed % len(TOPICS)]
         is_promising = any(topics.get(name, main) == main for name in WANTED - seen.keys())

@@ -33,6 +33,7 @@ from tests.all_features.actions import ACTIONS, Row
 from tests.all_features.generators import (  # noqa: F401
     credential_actions,
     fund_actions,
+    lock_actions,
     moderation_actions,
     service_actions,
     shop_actions,
