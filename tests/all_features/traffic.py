@@ -328,5 +328,7 @@ ENTRIES: dict[EntryKind, tuple[float, Callable[[Traffic], object]]] = {
 }
 """Each kind of inbox entry: the probability of one in a block, and how to write it."""
 
+for _kind in sorted((kind for kind in ACTIONS if SINCE[kind] >= 7), key=lambda kind: kind.__name__):
+    ACTIONS[_kind] = ACTIONS.pop(_kind)  # so that no history depends on the order of imports
 _ROWS = list(ACTIONS.values())
 _ORDERS = [row for row in _ROWS if row.topic in ("orders", "triggers")]
