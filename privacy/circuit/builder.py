@@ -13,7 +13,8 @@ constraining. Every other row belongs to a guard, whose name says what is true i
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from itertools import accumulate
 from typing import Final, NamedTuple, TypeAlias
 
@@ -65,15 +66,22 @@ class Circuit:
     """A circuit under construction. Errors: ValueError for a name that is used twice."""
 
     def __init__(self, inputs: int) -> None:
-        self._wires = 1
+        self._wires, self._prefix = 1, ""
         self._rows: list[_Row] = []
         self._secrets: dict[str, int] = {}
         self._guards: dict[str, compiled.Guard] = {}
         self.inputs: Final = [self._value(self._new_wire()) for _ in range(inputs)]
 
+    @contextmanager
+    def named(self, prefix: str) -> Iterator[None]:
+        """Begin the names of secrets and guards with a prefix, so that a part can be repeated."""
+        outer, self._prefix = self._prefix, self._prefix + prefix
+        yield
+        self._prefix = outer
+
     def secret(self, name: str) -> Value:
         """A scalar that the prover chooses freely."""
-        if name in self._secrets:
+        if (name := self._prefix + name) in self._secrets:
             raise ValueError(f"two secrets are called {name!r}")
         self._secrets[name] = self._new_wire()
         return self._value(self._secrets[name])
@@ -102,6 +110,13 @@ class Circuit:
         result = self._value(wire)
         self._rows.append(_Row(a, b, (result - plus).terms, compiled.Step.PRODUCT, wire))
         return result
+
+    def quotient(self, above: Value, below: Value) -> Value:
+        """`above / below`: one wire. Guards must rule out a `below` of 0, which frees it."""
+        wire = self._new_wire()
+        row = _Row(self._terms(below), {wire: 1}, self._terms(above), compiled.Step.INVERSE, wire)
+        self._rows.append(row)
+        return self._value(wire)
 
     def apply(self, formula: Value, arguments: Sequence[Value | int]) -> Value:
         """What a value of another circuit is for these inputs. Its rows are copied, which is far
@@ -181,7 +196,7 @@ class Circuit:
         )
 
     def _guard(self, name: str, *rows: _Row) -> None:
-        if name in self._guards:
+        if (name := self._prefix + name) in self._guards:
             raise ValueError(f"two guards are called {name!r}")
         self._guards[name] = compiled.Guard(name, len(self._rows), len(self._rows) + len(rows))
         self._rows += rows

@@ -27,7 +27,7 @@ class Step(IntEnum):
 
     CHECK = 0  # there is no target
     PRODUCT = 1  # it stands in C, times one
-    INVERSE = 2  # it is all of B
+    INVERSE = 2  # it is all of B, and so C divided by A
     BITS = 3  # it and the wires after it are all of A, times 1, 2, 4, ...; B is one
 
 

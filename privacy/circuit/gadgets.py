@@ -25,18 +25,34 @@ def climb(name: str, leaf: Value, depth: int) -> tuple[Value, Value]:
     circuit = leaf.circuit
     place = circuit.secret(f"{name} place")
     bits = circuit.fits(f"the place of {name} is one of the tree", place, _LEVEL_BITS * depth)
-    node = leaf
-    for level in range(depth):
+    return roots(name, bits, [leaf])[0], place
+
+
+def roots(name: str, bits: Sequence[Value], leaves: list[Value]) -> list[Value]:
+    """The root above each of the leaves, by one path at the place that has these bits."""
+    circuit, nodes = bits[0].circuit, leaves
+    for level in range(len(bits) // _LEVEL_BITS):
         is_second, is_in_second_pair = bits[_LEVEL_BITS * level : _LEVEL_BITS * (level + 1)]
         twin, *other_pair = circuit.secrets(f"{name} level {level} sibling", CHILDREN - 1)
-        pair = _swapped_if(is_second, [node], [twin])
-        node = poseidon(*_swapped_if(is_in_second_pair, pair, other_pair))
-    return node, place
+        pairs = [_swapped_if(is_second, [node], [twin]) for node in nodes]
+        nodes = [poseidon(*_swapped_if(is_in_second_pair, pair, other_pair)) for pair in pairs]
+    return nodes
+
+
+def cases(low: Value, high: Value) -> tuple[Value, Value, Value, Value]:
+    """For each of the numbers 0 to 3, whether two bits make it."""
+    both = low * high
+    return 1 - low - high + both, low - both, high - both, both
 
 
 def path_secrets(name: str, place: int, path: Sequence[Siblings]) -> dict[str, int]:
-    """The values of what `climb` asks for: at each level the node's twin, then the other pair."""
-    secrets = {f"{name} place": place}
+    """The values of what `climb` asks for."""
+    return {f"{name} place": place} | sibling_secrets(name, place, path)
+
+
+def sibling_secrets(name: str, place: int, path: Sequence[Siblings]) -> dict[str, int]:
+    """The values of what `roots` asks for: at each level the node's twin, then the other pair."""
+    secrets: dict[str, int] = {}
     for level, (first, second, third) in enumerate(path):
         place, child = divmod(place, CHILDREN)
         siblings = (first, second, third) if child < CHILDREN // 2 else (third, first, second)

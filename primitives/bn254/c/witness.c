@@ -44,9 +44,10 @@ static fr excess(const circuit *whole, size_t row) {
     return a;
 }
 
-static void set_inverse(const circuit *whole, size_t row, fr *target) {
-    fr a = side(whole, &whole->a, row);
+static void set_quotient(const circuit *whole, size_t row, fr *target) {
+    fr a = side(whole, &whole->a, row), c = side(whole, &whole->c, row);
     fr_invert(target, &a);
+    fr_mul(target, target, &c);
 }
 
 /* The lowest bits of C: if it has more, the row will not hold. */
@@ -64,7 +65,7 @@ static bool solve_row(const circuit *whole, size_t row, u8 step, fr *target) {
         *target = excess(whole, row);
         return true;
     }
-    if (step == INVERSE) set_inverse(whole, row, target);
+    if (step == INVERSE) set_quotient(whole, row, target);
     if (step == BITS) set_bits(whole, row, target);
     fr rest = excess(whole, row);
     return fr_is_zero(&rest);

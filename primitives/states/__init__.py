@@ -1,0 +1,9 @@
+"""The data of proven states, which circuit, contracts, operator and wallets share. No I/O.
+
+slots   the word that a slot publishes, and the order that allows it
+tree    a sparse Merkle tree
+ledger  all accounts of a state, as the words change them
+blocks  blocks, their pieces, and what each piece's proof claims
+
+docs/internals/states.md has the rules.
+"""

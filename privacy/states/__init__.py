@@ -1,0 +1,1 @@
+"""The statements of proven states, their keys and their provers."""
