@@ -1,0 +1,1 @@
+"""The contracts of proven states, their calls and their logs."""
