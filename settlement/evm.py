@@ -62,8 +62,15 @@ def local_chain(folder: Path) -> Iterator[str]:
     """
     with (
         closing(EmbeddedChain(folder, CHAIN_ID_DEFAULT)) as chain,
-        EvmServer(Rpc(chain), 0, Faucet(chain)) as server,
+        serving(EvmServer(Rpc(chain), 0, Faucet(chain))) as endpoint,
     ):
+        yield endpoint
+
+
+@contextmanager
+def serving(server: EvmServer) -> Iterator[str]:
+    """Run a server in threads of this process, and close it afterwards; its endpoint."""
+    with server:
         threading.Thread(target=server.serve_forever, args=(LOCAL_POLL_S,), daemon=True).start()
         try:
             yield f"http://{HOST}:{server.port}"

@@ -7,7 +7,7 @@ refused. One lock covers all execution; what was mined before is read without it
 
 import threading
 import time
-from collections import OrderedDict
+from collections import OrderedDict, deque
 from pathlib import Path
 from typing import Any
 
@@ -40,6 +40,7 @@ TIP_WEI = 10**9
 CALLS_CACHED_MAX = 1_024  # the oldest answer is dropped
 ESTIMATE_TOLERANCE_PPM = 20_000
 ESTIMATE_RUNS_MAX = 24  # then the last limit that succeeded is the answer
+UNFINALIZED_BLOCKS_MAX = 1_024  # with one more, the oldest is finalized early
 LOCK_WAIT_S = 60.0  # longer: the call is refused, the sender may repeat it
 
 _CODE_OF_CREATION = b""
@@ -110,7 +111,10 @@ def _fast_prague() -> type[PragueVM]:
 
 
 class EmbeddedChain:
-    """The chain in one directory. Every method may be called from any thread."""
+    """The chain in one directory. Every method may be called from any thread.
+
+    A block is `finalized` when `finality_s` have passed since it was mined.
+    """
 
     def __init__(self, directory: Path, chain_id: int) -> None:
         """Continue the chain in `directory`, or begin one.
@@ -139,6 +143,8 @@ class EmbeddedChain:
         genesis = backend.chain.get_canonical_block_by_number(0)
         self._lock = threading.Lock()
         self._ahead_s = 0
+        self.finality_s = 0.0
+        self._mined_s: deque[float] = deque(maxlen=UNFINALIZED_BLOCKS_MAX)
         self._calls: OrderedDict[Any, bytes | Reverted] = OrderedDict()
         self.store = EvmStore(directory, f"chain {chain_id} genesis {genesis.hash.hex()[:16]}")
         if self.store.head() is None:
@@ -165,6 +171,19 @@ class EmbeddedChain:
         """The highest mined block."""
         number: int = self._head.block_number
         return number
+
+    @property
+    def finalized_number(self) -> int:
+        """The highest finalized block."""
+        with _Locked(self._lock):
+            while self._mined_s and self._mined_s[0] + self.finality_s <= time.monotonic():
+                self._mined_s.popleft()
+            return self.head_number - len(self._mined_s)
+
+    def finalize(self) -> None:
+        """Finalize all blocks now."""
+        with _Locked(self._lock):
+            self._mined_s.clear()
 
     @property
     def next_base_fee(self) -> int:
@@ -300,6 +319,7 @@ class EmbeddedChain:
         receipts = list(block.get_receipts(self._chain.chaindb))
         self.store.commit(stored_block(block, receipts, contract))
         self._head = block.header
+        self._mined_s.append(time.monotonic())
 
     def _rollback(self) -> None:
         self.store.discard()

@@ -284,8 +284,10 @@ class Rpc:
             name = name.get("blockNumber")
         if isinstance(name, str) and len(name) == 66:
             return self._number({"blockHash": name})
-        if name in ("latest", "safe", "finalized", "pending"):
+        if name in ("latest", "pending"):
             return self._chain.head_number
+        if name in ("safe", "finalized"):
+            return self._chain.finalized_number
         return 0 if name == "earliest" else _quantity(name)
 
     def _known(self, name: Any) -> int:
