@@ -52,43 +52,16 @@ _ERROR_SELECTOR = bytes.fromhex("08c379a0")  # Error(string)
 class RpcError(Exception):
     """An error object of JSON-RPC."""
 
-    def __init__(self, code: int, message: str, error_data: str | None = None) -> None:
+    def __init__(self, code: int, message: str, error_data: object = None) -> None:
         super().__init__(message)
         self.code = code
         self.error_data = error_data
 
 
-class Rpc:
-    """The JSON-RPC methods of one embedded chain, and counters of what was asked."""
+class JsonRpc:
+    """Answers JSON-RPC 2.0 from the table of methods that a subclass sets."""
 
-    def __init__(self, chain: EmbeddedChain) -> None:
-        self._chain = chain
-        self._methods: dict[str, Callable[[list[Any]], Any]] = {
-            "web3_clientVersion": self._client_version,
-            "net_version": lambda _: str(chain.chain_id),
-            "net_listening": lambda _: True,
-            "eth_chainId": lambda _: quantity(chain.chain_id),
-            "eth_syncing": lambda _: False,
-            "eth_accounts": lambda _: [data(a) for a in chain.accounts],
-            "eth_blockNumber": lambda _: quantity(chain.head_number),
-            "eth_gasPrice": lambda _: quantity(chain.next_base_fee + TIP_WEI),
-            "eth_maxPriorityFeePerGas": lambda _: quantity(TIP_WEI),
-            "eth_feeHistory": self._fee_history,
-            "eth_getBlockByNumber": self._block_by_number,
-            "eth_getBlockByHash": self._block_by_hash,
-            "eth_getBalance": self._balance,
-            "eth_getTransactionCount": self._transaction_count,
-            "eth_getCode": self._code,
-            "eth_getStorageAt": self._storage,
-            "eth_sendRawTransaction": self._send_raw,
-            "eth_getTransactionByHash": self._transaction,
-            "eth_getTransactionReceipt": self._receipt,
-            "eth_call": self._call,
-            "eth_estimateGas": self._estimate,
-            "eth_getLogs": self._logs,
-            "evm_mine": lambda _: quantity(chain.mine()),
-            "evm_increaseTime": self._increase_time,
-        }
+    _methods: dict[str, Callable[[list[Any]], Any]]
 
     def answer(self, body: bytes) -> bytes:
         """The answer to one HTTP body; empty when it held notifications only."""
@@ -131,6 +104,39 @@ class Rpc:
             log.exception("rpc_failed", method=str(request.get("method"))[:64])
             return _failed(call_id, RpcError(INTERNAL_ERROR, type(fault).__name__))
         return {"jsonrpc": "2.0", "id": call_id, "result": result}
+
+
+class Rpc(JsonRpc):
+    """The JSON-RPC methods of one embedded chain, and counters of what was asked."""
+
+    def __init__(self, chain: EmbeddedChain) -> None:
+        self._chain = chain
+        self._methods = {
+            "web3_clientVersion": self._client_version,
+            "net_version": lambda _: str(chain.chain_id),
+            "net_listening": lambda _: True,
+            "eth_chainId": lambda _: quantity(chain.chain_id),
+            "eth_syncing": lambda _: False,
+            "eth_accounts": lambda _: [data(a) for a in chain.accounts],
+            "eth_blockNumber": lambda _: quantity(chain.head_number),
+            "eth_gasPrice": lambda _: quantity(chain.next_base_fee + TIP_WEI),
+            "eth_maxPriorityFeePerGas": lambda _: quantity(TIP_WEI),
+            "eth_feeHistory": self._fee_history,
+            "eth_getBlockByNumber": self._block_by_number,
+            "eth_getBlockByHash": self._block_by_hash,
+            "eth_getBalance": self._balance,
+            "eth_getTransactionCount": self._transaction_count,
+            "eth_getCode": self._code,
+            "eth_getStorageAt": self._storage,
+            "eth_sendRawTransaction": self._send_raw,
+            "eth_getTransactionByHash": self._transaction,
+            "eth_getTransactionReceipt": self._receipt,
+            "eth_call": self._call,
+            "eth_estimateGas": self._estimate,
+            "eth_getLogs": self._logs,
+            "evm_mine": lambda _: quantity(chain.mine()),
+            "evm_increaseTime": self._increase_time,
+        }
 
     # blocks and fees
 

@@ -17,7 +17,7 @@ import structlog
 from outcry.primitives.codec import UNDECODABLE
 from outcry.settlement.embedded.chain import Refused
 from outcry.settlement.embedded.faucet import Faucet, FaucetBusy
-from outcry.settlement.embedded.rpc import Rpc
+from outcry.settlement.embedded.rpc import JsonRpc
 
 log = structlog.get_logger(__name__)
 
@@ -41,7 +41,7 @@ class EvmServer(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = CONNECTIONS_MAX
 
-    def __init__(self, rpc: Rpc, port: int, faucet: Faucet | None = None) -> None:
+    def __init__(self, rpc: JsonRpc, port: int, faucet: Faucet | None = None) -> None:
         self.rpc = rpc
         self.faucet = faucet
         self._slots = threading.BoundedSemaphore(CONNECTIONS_MAX)
