@@ -27,6 +27,22 @@ def base(shared_base):
     return shared_base
 
 
+@pytest.fixture
+def solana():
+    """A new Solana with SOL and USDC."""
+    from outcry.devnet.chains.solana import SolanaLedger, local_solana
+    from tests.features.crosschain.dev_solana import DevSolana
+
+    with local_solana(SolanaLedger()) as local:
+        yield DevSolana(local)
+
+
+@pytest.fixture(params=["base", "solana"])
+def dev_chain(request):
+    """Each kind of chain."""
+    return request.getfixturevalue(request.param)
+
+
 @pytest.fixture(scope="module")
 def node():
     """A node for one file, whose clock runs; `node.advance` skips a wait."""
