@@ -42,7 +42,8 @@ tools:
 demo: setup-run ## five validators, a chain, two traders: deposit, trade, talk, withdraw
 	@.venv/bin/outcry devnet demo $(ARGS)
 
-devnet: setup-run ## a network on this machine, with bots and the trading page, until Ctrl-C
+# Other chains need the extra `solana`.
+devnet: $(if $(filter --chains,$(ARGS)),setup,setup-run) ## a network on this machine, with bots and the trading page, until Ctrl-C
 	@.venv/bin/outcry devnet up $(if $(filter --detach,$(ARGS)),,--live) $(ARGS)
 
 test: setup ## what runs quickly in one process, and one order from deposit to withdrawal on real validators
