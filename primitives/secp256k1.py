@@ -70,5 +70,12 @@ def checksum_address(address: bytes) -> str:
     )
 
 
+def point_address(point: bytes) -> bytes:
+    """The 20-byte address of a public key. Errors: ValueError."""
+    import coincurve
+
+    return _address(coincurve.PublicKey(point))
+
+
 def _address(public: "coincurve.PublicKey") -> bytes:
     return keccak(public.format(compressed=False)[1:])[-ADDRESS_BYTES:]

@@ -8,6 +8,7 @@ import msgspec
 
 from outcry.client.evm.rpc import integer
 from outcry.client.faults import ChainRefused, ChainUnreachable, NodeMisbehaved, Reverted
+from outcry.primitives.evm.gas import OP_ORACLE
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, checksum_address
 from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, field, from_hex, items, to_hex
 
@@ -19,8 +20,7 @@ TREND_PERCENT_MIN = 10  # a smaller change of the base fee is "steady"
 SWAP_BYTES = 700  # of a usual swap's transaction
 SLOT_BYTES = 32
 
-# `GasPriceOracle` of the OP Stack since Fjord, and `ArbGasInfo` of Arbitrum.
-OP_ORACLE = bytes.fromhex("420000000000000000000000000000000000000f")
+# `ArbGasInfo` of Arbitrum.
 ARBITRUM_ORACLE = (0x6C).to_bytes(ADDRESS_BYTES)
 
 Urgency = Literal["low", "normal", "high", "urgent"]

@@ -8,6 +8,8 @@ GAS_MARGIN_PERCENT = 25  # over the estimate, because the state moves until the 
 # EIP-7825. Osaka refuses a higher limit. Amsterdam keeps the excess as a reservoir for new state.
 EXECUTION_GAS_MAX = 1 << 24
 PROBE_GAS_PRAGUE = 75_180  # what `probe()` takes at the prices of Prague
+# `GasPriceOracle` of the OP Stack, which tells a transaction's data fee.
+OP_ORACLE = bytes.fromhex("420000000000000000000000000000000000000f")
 
 _PUSH1, _SSTORE, _STOP = 0x60, 0x55, 0x00
 
