@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
     from outcry.cli.exits.holdings import ExitRequest, Holdings
     from outcry.cli.export.ledger import History, Owner
-    from outcry.client import Viewer
+    from outcry.client import Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config
     from outcry.settlement.pool_exit import PoolExit
@@ -58,6 +58,10 @@ class Remark(NamedTuple):
 
 balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Hook("remarks")
 """The remarks on an account below `outcry account`, `outcry wallet balance` and `outcry risk`."""
+wallet_remarks: "Hook[Callable[[Wallet, Path, Path | None], Awaitable[list[Remark]]]]" = Hook(
+    "chains"
+)
+"""The remarks of `outcry wallet balance` on other chains, given the wallet's file and `--chains`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")

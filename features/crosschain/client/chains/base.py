@@ -18,6 +18,11 @@ class ChainAsset(msgspec.Struct, frozen=True):
     decimals: int
     token: str
 
+    def text(self, units: int) -> str:
+        """Units as an exact amount of whole tokens, such as "12.5"."""
+        whole, rest = divmod(units, 10**self.decimals)
+        return f"{whole}.{rest:0{self.decimals}}".rstrip("0").rstrip(".")
+
 
 class ChainSettings(msgspec.Struct, frozen=True):
     """A chain that users call `name`, with its CAIP-2 `id`. The first asset is its coin.

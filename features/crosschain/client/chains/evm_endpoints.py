@@ -1,0 +1,212 @@
+"""Reads an EVM chain from all its endpoints at once, and trusts none of them alone."""
+
+from collections.abc import Awaitable, Callable, Sequence
+from hashlib import shake_128
+from statistics import median_low
+from typing import Any, NamedTuple, TypeVar
+
+import trio
+
+from outcry.client.evm.rpc import SEND, Rpc, integer
+from outcry.client.faults import ChainRefused, ClientFault, Reverted, WrongChain
+from outcry.features.crosschain.client.chains.base import ChainSettings
+from outcry.features.crosschain.client.chains.faults import EndpointsDisagree, TooFewEndpoints
+from outcry.primitives.evm.calldata import calldata, selector
+from outcry.primitives.evm.endpoints import shown
+from outcry.primitives.evm.gas import OP_ORACLE, gas_limit
+from outcry.primitives.evm.refusals import is_nonce_taken
+from outcry.primitives.evm.sending import FEE, FEE_WEI_MAX, TIP
+
+ANSWER_S_MAX = 10.0  # then an endpoint counts as away
+OTHERS_S_MAX = 1.0  # likewise, after enough endpoints have answered
+AGREEING_S_MAX = 15.0  # then `EndpointsDisagree`
+POLL_S = 0.25
+OVERSTATED_FACTOR_MAX = 2  # one endpoint can raise a price or an estimate by this factor
+FEE_FACTOR = 2  # the margin of a fee cap and of a data fee, of which only the real fee is paid
+FIXED_PRICE_PERCENT = 125  # the margin of a legacy transaction, which pays all of it
+PLAIN_GAS = 21_000  # of a transfer that runs no code, and so needs no margin
+
+_SAMPLE = shake_128().digest(192)  # as long as a token transfer, and incompressible
+
+T = TypeVar("T")
+
+
+class EvmTransfer(NamedTuple):
+    """A transfer of `units` of a token, or with `asset` "" of the coin."""
+
+    asset: str
+    to: str
+    units: int
+
+    def fields(self) -> dict[str, Any]:
+        """Those of its transaction."""
+        if not self.asset:
+            return {"to": self.to, "value": hex(self.units), "data": "0x"}
+        data = calldata("transfer(address,uint256)", self.to, self.units)
+        return {"to": self.asset, "value": "0x0", "data": "0x" + data.hex()}
+
+    async def simulate(self, rpc: Rpc, sender: str) -> None:
+        """Raise `Reverted` unless it would succeed. A token may return nothing, as USDT does."""
+        result = await rpc.call("eth_call", self.fields() | {"from": sender}, "latest")
+        if self.asset and result != "0x" and not integer(result):
+            raise Reverted("the transfer", "the token returned false")
+
+
+class EvmPrices(NamedTuple):
+    """Wei for one gas, the `tip` in it (None without EIP-1559), and a rollup's `data_fee`."""
+
+    price: int
+    tip: int | None
+    data_fee: int
+
+    @property
+    def fixed(self) -> int:
+        """The gas price of a legacy transaction."""
+        return self.price * FIXED_PRICE_PERCENT // 100
+
+    def fields(self) -> dict[str, int]:
+        """The fees of a transaction."""
+        if self.tip is None:
+            return {"gasPrice": self.fixed}
+        return {TIP: self.tip, FEE: FEE_FACTOR * self.price}
+
+    def cost(self, gas: int) -> int:
+        """The most wei that a transaction with this gas limit needs."""
+        return gas * FEE_FACTOR * self.price + self.data_fee
+
+
+class EvmEndpoints:
+    """The endpoints of one chain. Errors of all coroutines: `TooFewEndpoints`."""
+
+    def __init__(self, settings: ChainSettings) -> None:
+        self._settings = settings
+        self.chain_id = int(settings.id.removeprefix("eip155:"))
+        self._rpcs = [Rpc([url], self.chain_id) for url in dict.fromkeys(settings.endpoints)]
+
+    async def aclose(self) -> None:
+        """Close the connections."""
+        for rpc in self._rpcs:
+            await rpc.aclose()
+
+    async def each(self, ask: Callable[[Rpc], Awaitable[T]]) -> list[T]:
+        """The answers of two or more endpoints. Errors: `Reverted` if two say so instead."""
+        answers, faults = await self._gather(ask, enough=2)
+        if len(answers) >= 2:
+            return answers
+        reverts = [fault for fault in faults.values() if isinstance(fault, Reverted)]
+        raise reverts[0] if len(reverts) >= 2 else self._too_few(faults)
+
+    async def agreed(self, what: str, ask: Callable[[Rpc], Awaitable[T]]) -> T:
+        """Ask until most endpoints give one answer. Errors: `EndpointsDisagree`."""
+        deadline = trio.current_time() + AGREEING_S_MAX
+        while True:
+            answers = await self.each(ask)
+            if 2 * answers.count(answer := max(answers, key=answers.count)) > len(answers):
+                return answer
+            if trio.current_time() >= deadline:
+                raise EndpointsDisagree(f"the endpoints of {self._settings.name} differ on {what}")
+            await trio.sleep(POLL_S)
+
+    async def send(self, raw: bytes) -> bool:
+        """Give all endpoints a transaction; False if its nonce is taken. Errors: `ChainRefused`."""
+        answers, faults = await self._gather(lambda rpc: rpc.call(SEND, "0x" + raw.hex()), enough=1)
+        refusals = [fault for fault in faults.values() if isinstance(fault, ChainRefused)]
+        if answers or any(is_nonce_taken(fault.sentence) for fault in refusals):
+            return bool(answers)
+        raise refusals[0] if refusals else self._too_few(faults)
+
+    async def final_block(self, rpc: Rpc) -> str:
+        """The tag or number of an endpoint's newest final block."""
+        if (confirmations := self._settings.confirmations) is None:
+            return "finalized"
+        return hex(max(0, integer(await rpc.call("eth_blockNumber")) - confirmations))
+
+    async def prices(self) -> EvmPrices:
+        """The present prices. Errors: `ChainRefused` if the fee cap would pass `FEE_WEI_MAX`."""
+        prices, tips, data_fees = zip(*await self.each(_prices), strict=True)
+        if FEE_FACTOR * (price := _bounded(prices)) > FEE_WEI_MAX:
+            raise ChainRefused(
+                f"gas costs {price} wei on {self._settings.name}; try again when it costs less"
+            )
+        tip = None if None in tips else min(price, _bounded(tips))
+        return EvmPrices(price, tip, FEE_FACTOR * _bounded(data_fees))
+
+    async def gas(self, request: dict[str, Any]) -> int:
+        """The gas limit for a call. On Arbitrum it includes the data fee. Errors: `Reverted`."""
+
+        async def estimate(rpc: Rpc) -> int:
+            return integer(await rpc.call("eth_estimateGas", request))
+
+        gas = _bounded(await self.each(estimate))
+        return gas if gas == PLAIN_GAS else gas_limit(gas)
+
+    async def transfer_gas(self, sender: str, transfer: EvmTransfer) -> int:
+        """The gas limit for a transfer. Errors: `Reverted` unless it would succeed."""
+        if transfer.asset:
+            await self.each(lambda rpc: transfer.simulate(rpc, sender))
+        return await self.gas(transfer.fields() | {"from": sender})
+
+    async def _gather(
+        self, ask: Callable[[Rpc], Awaitable[T]], enough: int
+    ) -> tuple[list[T], dict[Rpc, ClientFault | None]]:
+        """The answers, and the other endpoints' faults: None for those that are too slow."""
+        answers: list[T] = []
+        faults: dict[Rpc, ClientFault | None] = dict.fromkeys(self._rpcs)
+
+        async def hear(rpc: Rpc) -> None:
+            try:
+                answers.append(await ask(rpc))
+            except ClientFault as fault:
+                faults[rpc] = fault
+                return
+            del faults[rpc]
+            if len(answers) == enough:
+                limit.deadline = trio.current_time() + OTHERS_S_MAX
+
+        with trio.move_on_after(ANSWER_S_MAX) as limit:
+            async with trio.open_nursery() as nursery:
+                for rpc in self._rpcs:
+                    nursery.start_soon(hear, rpc)
+        return answers, faults
+
+    def _too_few(self, faults: dict[Rpc, ClientFault | None]) -> TooFewEndpoints:
+        def reason(fault: ClientFault | None) -> str:
+            if isinstance(fault, WrongChain):
+                return f"it serves chain {fault.found}, not {self.chain_id}"
+            return fault.told()[0].replace(";", ",") if fault else f"nothing in {ANSWER_S_MAX:g} s"
+
+        reasons = "".join(f", {shown(rpc.urls[0])}: {reason(one)}" for rpc, one in faults.items())
+        return TooFewEndpoints(f"fewer than two endpoints of {self._settings.name} answer{reasons}")
+
+
+async def read_number(rpc: Rpc, contract: str, data: bytes, block: str = "latest") -> int | None:
+    """The result of a contract's function; None if the block has no such contract."""
+    result = await rpc.call("eth_call", {"to": contract, "data": "0x" + data.hex()}, block)
+    return None if result == "0x" else integer(result)
+
+
+async def read_balance(rpc: Rpc, address: str, asset: str, block: str = "latest") -> int:
+    """The units that an address has."""
+    if not asset:
+        return integer(await rpc.call("eth_getBalance", address, block))
+    data = selector("balanceOf(address)") + int(address, 16).to_bytes(32)  # without a slow import
+    return await read_number(rpc, asset, data, block) or 0
+
+
+async def read_nonce(rpc: Rpc, address: str, block: str = "latest") -> int:
+    """The number of an address's transactions."""
+    return integer(await rpc.call("eth_getTransactionCount", address, block))
+
+
+async def _prices(rpc: Rpc) -> EvmPrices:
+    price = integer(await rpc.call("eth_gasPrice"))
+    block = await rpc.call("eth_getBlockByNumber", "latest", False)
+    base = block.get("baseFeePerGas") if isinstance(block, dict) else None
+    tip = None if base is None else max(1, price - integer(base))
+    data_fee = await read_number(rpc, "0x" + OP_ORACLE.hex(), calldata("getL1Fee(bytes)", _SAMPLE))
+    return EvmPrices(price, tip, data_fee or 0)
+
+
+def _bounded(answers: Sequence[int]) -> int:
+    """The highest answer, as far as the others support it."""
+    return min(max(answers), OVERSTATED_FACTOR_MAX * median_low(answers))
