@@ -12,7 +12,7 @@ stops what this object started.
 import shlex
 import signal
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
@@ -165,8 +165,10 @@ class Cluster:
             self._state = self.layout.load()
 
     def down(self) -> None:
-        """Stop all processes, nodes first; state stays."""
+        """Stop all processes, the vault's chain last; state stays."""
         self.refresh()
+        for name in reversed(self.state.services):
+            self.stop_service(name)
         self.stop_nodes()
         evm = processes.find(self.state.evm_pid, self._evm_marker())
         if evm is not None:
@@ -202,16 +204,19 @@ class Cluster:
         self._started = False
 
     def log(self, name: str) -> Path:
-        """The log of a node, or of the chain (`evm`)."""
+        """The log of a node, a service, or the chain (`evm`)."""
+        if name in self.state.services:
+            return self.layout.service_log(name)
         return self.layout.evm / "evm.log" if name == "evm" else self.layout.node_log(name)
 
     def is_running(self) -> bool:
         """Whether any process of the cluster runs."""
         nodes = any(self._node_process(node) is not None for node in self.state.nodes)
-        return nodes or processes.find(self.state.evm_pid, self._evm_marker()) is not None
+        evm = processes.find(self.state.evm_pid, self._evm_marker())
+        return nodes or evm is not None or any(map(self.service_process, self.state.services))
 
     def dead(self) -> list[str]:
-        """Names of nodes (and `evm`) whose processes should run but do not."""
+        """Names of nodes, services and `evm` whose processes should run but do not."""
         names = [
             node.name
             for node in self.state.nodes
@@ -219,7 +224,8 @@ class Cluster:
         ]
         if processes.find(self.state.evm_pid, self._evm_marker()) is None:
             names.append("evm")
-        return names
+        services = self.state.services.items()
+        return names + [name for name, pid in services if pid and not self.service_process(name)]
 
     def stopped(self) -> list[str]:
         """Names of nodes that have no process."""
@@ -304,6 +310,43 @@ class Cluster:
             return int(reply.json()["height"]) if reply.status_code == httpx.codes.OK else None
         except (httpx.HTTPError, ValueError, LookupError):
             return None
+
+    # One service
+
+    def service_process(self, name: str) -> psutil.Process | None:
+        """The process of a service, if it runs."""
+        return processes.find(self.state.services.get(name), str(self.layout.service(name)))
+
+    def check_stopped(self, name: str) -> None:
+        """Check that a service does not run. Errors: `ClusterRunning`."""
+        if self.service_process(name):
+            raise ClusterRunning(f"{name} is already running")
+
+    def start_service(
+        self,
+        name: str,
+        command: Sequence[str],
+        environment: Mapping[str, str],
+        is_ready: Callable[[], bool],
+    ) -> None:
+        """Start a command that names the service's folder, and wait until it is ready.
+
+        Errors: `ProcessDied`, `NotReadyInTime`.
+        """
+        log = self.layout.service_log(name)
+        pid = self.state.services[name] = processes.start(command, log, environment)
+        self.layout.save(self.state)
+        self._progress(f"starting the {name} as process {pid}")
+        processes.wait_until(
+            is_ready, lambda: bool(self.service_process(name)), name, log, NODE_READY_MS
+        )
+
+    def stop_service(self, name: str) -> None:
+        """Stop a service cleanly."""
+        if process := self.service_process(name):
+            processes.stop(process)
+        self.state.services[name] = None
+        self.layout.save(self.state)
 
     # Inside
 

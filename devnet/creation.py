@@ -7,7 +7,7 @@ from itertools import count
 from msgspec.structs import replace
 
 from outcry.devnet.faults import UnknownNode
-from outcry.devnet.layout import ClusterState, Layout, NodeState, TraderState
+from outcry.devnet.layout import SERVICES, ClusterState, Layout, NodeState, TraderState
 from outcry.devnet.markets import FEE_SECRET, FEES
 from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
@@ -134,6 +134,8 @@ def make_node(layout: Layout, state: ClusterState, name: str = "") -> NodeState:
     """
     if name in {node.name for node in state.nodes}:
         raise UnknownNode(f"there is already a node {name}; choose another name")
+    if name in SERVICES:
+        raise UnknownNode(f"{name} is a process of outcry devnet up --chains; choose another name")
     name = name or free_name(state)
     keys = create_keys()
     node = NodeState(

@@ -41,6 +41,7 @@ RemoteFault
     MoneyMissing      E938  the money does not add up, or the nodes have different roots
     SteeringRefused   E939  see `devnet.steering`
     OutsidePoolsFailed E599  the chain has not taken the pools for swaps
+    OtherChainsFailed E089  the other chains cannot start, do not run, or give no money
 """
 
 from pathlib import Path
@@ -352,3 +353,9 @@ class OutsidePoolsFailed(DevnetFault, code="E599"):
     """The development chain has not taken the pools for swaps."""
 
     advice = "read evm/evm.log in the network's directory, then repeat outcry devnet up"
+
+
+class OtherChainsFailed(DevnetFault, code="E089"):
+    """The other chains of a development network cannot start, do not run, or give no money."""
+
+    advice = "look at outcry devnet status, and if they have ended, run outcry devnet start chains"

@@ -7,6 +7,8 @@ devnet-state/
   steering.json        what simulated prices obey, if anybody has steered them
   routing.toml         the settings of swaps over the outside pools; tokens.json lists their tokens
   evm/                 the chain's state
+  chains.toml          with --chains: the settings of the other chains, whose state is in chains/
+  solver/              with --chains: solver.toml, solver.log
   nodes/v0/            config.toml, directory.toml, keys.json, data/, node.log
   traders/alice.json   funded accounts with their EVM keys
 """
@@ -22,6 +24,7 @@ from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
 from outcry.primitives.runtime.durable import replace_file
 
 FORMAT = "outcry/cluster/1"
+SERVICES = ("chains", "solver")  # the processes of `outcry devnet up --chains`
 STATE_FILE_BYTES_MAX = 1 << 20  # a larger cluster.json is refused with E901
 
 
@@ -47,7 +50,10 @@ class TraderState(msgspec.Struct, kw_only=True):
 
 
 class ClusterState(msgspec.Struct, kw_only=True):
-    """The whole of cluster.json. `evm_kind` is embedded or anvil."""
+    """The whole of cluster.json. `evm_kind` is embedded or anvil.
+
+    `services` has the pid of each of the `SERVICES` that was ever started, or None if it is stopped.
+    """
 
     format: str = FORMAT
     network: str
@@ -59,6 +65,8 @@ class ClusterState(msgspec.Struct, kw_only=True):
     evm_pid: int | None = None
     nodes: list[NodeState]
     traders: list[TraderState]
+    services: dict[str, int | None] = {}
+    chain_ports: list[int] = []
 
 
 class Layout:
@@ -72,6 +80,14 @@ class Layout:
         self.steering = self.root / "steering.json"
         self.routing = self.root / "routing.toml"
         self.evm = self.root / "evm"
+        self.chains = self.root / "chains.toml"
+        self.solver = self.service("solver") / "solver.toml"
+
+    def service(self, name: str) -> Path:
+        return self.root / name
+
+    def service_log(self, name: str) -> Path:
+        return self.service(name) / f"{name}.log"
 
     def node(self, name: str) -> Path:
         return self.root / "nodes" / name

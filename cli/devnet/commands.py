@@ -25,6 +25,7 @@ from outcry.cli.devnet.cluster import (
     running_cluster,
 )
 from outcry.cli.devnet.demo_tables import show_demo
+from outcry.cli.devnet.faucet import faucet
 from outcry.cli.devnet.flow import RECORD_EXAMPLE, REPLAY_EXAMPLE, record_flow, replay_flow
 from outcry.cli.devnet.live import EXAMPLE as LIVE_EXAMPLE
 from outcry.cli.devnet.live import live, show_page, trade_while_up
@@ -52,6 +53,7 @@ app.command(epilog=attacks.EXAMPLES)(attacks.attacks)
 app.command(epilog="Example: outcry devnet chaos --minutes 3 --seed 1")(chaos)
 app.command(epilog=crash.EXAMPLE)(crash.crash)
 app.command(epilog=env.EXAMPLE)(env.env)
+app.command(epilog="Example: outcry devnet faucet --wallet outcry-wallet.json")(faucet)
 app.command(epilog="Example: outcry devnet join --wait")(join)
 app.command(epilog="Example: outcry devnet leave v5 --wait")(leave)
 app.command(epilog=LIVE_EXAMPLE)(live)
@@ -109,6 +111,10 @@ DeadlineOption = Annotated[
         help="Time without an answer to a request after which anyone may stop it.",
     ),
 ]
+ChainsSwitch = Annotated[
+    bool,
+    typer.Option("--chains", help="Add a second EVM chain, Solana and a solver, from now on."),
+]
 
 
 @app.command(
@@ -146,6 +152,7 @@ def up(
     is_live: Annotated[
         bool, typer.Option("--live", help="Let bots trade, as outcry devnet live does.")
     ] = False,
+    has_chains: ChainsSwitch = False,
     json_file: JsonFileOption = None,
 ) -> None:
     """Start a network on this machine, and run it until Ctrl-C.
@@ -161,26 +168,41 @@ def up(
     cluster = Cluster(directory, say)
     if cluster.layout.exists():
         say("validators, markets and epochs stay as they are; another --dir starts a new network")
+        has_chains = has_chains or bool(cluster.state.services)
+    if has_chains:
+        from outcry.devnet.chains import services
+
+        services.check_installed()
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
         cluster.up(replace(plan, silence_s=silence_s, deadline_s=deadline_s))
+        if has_chains:
+            services.start_all(cluster, say)
         _show_cluster(cluster)
         write_json(json_file, cluster.state)
-        there = quote(str(directory))
-        typer.echo(f'Act for alice in another terminal: eval "$(outcry devnet env --dir {there})"')
-        if is_live and trade_while_up(cluster):
-            return
-        if not cluster.is_running():
-            _let_go(cluster)
-            return
-        show_page(cluster)
-        typer.echo(f"Let bots trade: outcry devnet live --dir {there}")
-        if detach:
-            typer.echo(f"The network keeps running. Stop it with: outcry devnet down --dir {there}")
-            return
-        typer.echo("Running. Ctrl-C stops it, and keeps its data.")
-        _watch(cluster)
+        _stay_up(cluster, directory, is_live=is_live, detach=detach)
+
+
+def _stay_up(cluster: "Cluster", directory: Path, *, is_live: bool, detach: bool) -> None:
+    """Say what to try, and unless the network is detached, wait for its end."""
+    there = quote(str(directory))
+    typer.echo(f'Act for alice in another terminal: eval "$(outcry devnet env --dir {there})"')
+    if cluster.state.services:
+        typer.echo("There, deposit from another chain: outcry wallet deposit USDC 100 --from solana")
+        typer.echo("Or withdraw to one: outcry withdraw USD 100 --to-chain base")
+    if is_live and trade_while_up(cluster):
+        return
+    if not cluster.is_running():
+        _let_go(cluster)
+        return
+    show_page(cluster)
+    typer.echo(f"Let bots trade: outcry devnet live --dir {there}")
+    if detach:
+        typer.echo(f"The network keeps running. Stop it with: outcry devnet down --dir {there}")
+        return
+    typer.echo("Running. Ctrl-C stops it, and keeps its data.")
+    _watch(cluster)
 
 
 @app.command(epilog="Example: outcry devnet demo --json report.json")
@@ -395,6 +417,15 @@ def _show_cluster(cluster: "Cluster") -> None:
             for node in state.nodes
         ],
     )
+    if state.services:
+        print_table(
+            f"other chains, with their endpoints in {cluster.layout.chains}",
+            ["process", "pid>", "log"],
+            [
+                (name, "dead" if name in dead else pid or "-", cluster.log(name))
+                for name, pid in state.services.items()
+            ],
+        )
     print_table(
         "funded accounts (play money only)",
         ["name", "address", "EVM private key"],

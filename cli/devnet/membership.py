@@ -104,9 +104,17 @@ def start(
     directory: DirectoryOption = UP_DIRECTORY,
     as_json: JsonOption = False,
 ) -> None:
-    """Start a stopped node of a running network."""
+    """Start a stopped node of a running network, or its chains or solver."""
     cluster = running_cluster(directory)
-    cluster.start_node(name)
+    if name in cluster.state.services:
+        from outcry.devnet.chains import services
+
+        if name == "chains":
+            services.start_chains(cluster)
+        else:
+            services.start_solver(cluster, say)
+    else:
+        cluster.start_node(name)
     _print_result(cluster, name, "answers again", as_json=as_json)
 
 
@@ -115,12 +123,15 @@ def stop(
     directory: DirectoryOption = UP_DIRECTORY,
     as_json: JsonOption = False,
 ) -> None:
-    """Stop one node of a running network.
+    """Stop one node of a running network, or its chains or solver.
 
     A validator that does not vote for three epochs is jailed.
     """
     cluster = running_cluster(directory)
-    cluster.stop_node(name)
+    if name in cluster.state.services:
+        cluster.stop_service(name)
+    else:
+        cluster.stop_node(name)
     _print_result(cluster, name, "is stopped", as_json=as_json)
 
 
@@ -139,10 +150,11 @@ def _end(
 
 
 def _print_result(cluster: "Cluster", name: str, what: str, *, as_json: bool) -> None:
-    node = cluster.node(name)
+    node = None if name in cluster.state.services else cluster.node(name)
     if as_json:
-        print_json({"name": name, "state": what, "api": node.api, "p2p": node.p2p})
+        addresses = {"api": node.api, "p2p": node.p2p} if node else {}
+        print_json({"name": name, "state": what} | addresses)
         return
     running = [other.api for other in cluster.state.nodes if other.name not in cluster.stopped()]
-    see = f"; see: outcry validator status --node {running[0]}" if running else ""
+    see = f"; see: outcry validator status --node {running[0]}" if node and running else ""
     typer.echo(f"{name} {what}{see}")

@@ -6,6 +6,7 @@ from pathlib import Path
 
 from eth_abi.abi import encode
 
+from outcry.devnet.chains.faucet import mint
 from outcry.devnet.outside.chain import DevChain
 from outcry.features.crosschain.client.chains.base import ChainAsset, ChainSettings
 from outcry.primitives.evm.calldata import calldata
@@ -62,11 +63,7 @@ class DevEvm(Closing):
 
     def mint(self, address: str, asset: str, units: int) -> None:
         """Give an address new units of the token, or with "" of the coin."""
-        if asset:
-            call = ContractCall(_bytes(asset), calldata("mint(address,uint256)", address, units))
-        else:
-            call = ContractCall(_bytes(address), value=units)
-        self._minter.transact(call)
+        mint(self._minter, address, asset, units)
 
     def balance(self, address: str, asset: str) -> int:
         """The units that an address has in the newest block."""

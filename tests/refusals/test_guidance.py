@@ -25,7 +25,7 @@ def _loaded_once(monkeypatch):
         ("buy", "order place"),
         ("positions", "position list"),
         ("cancel", "order cancel"),
-        ("faucet", "devnet env"),
+        ("faucet", "devnet faucet"),
         ("walet", "wallet"),
         ("depsoit", "wallet deposit"),
         ("order cancle", "order cancel"),

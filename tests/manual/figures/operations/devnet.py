@@ -6,9 +6,12 @@ import inspect
 from outcry.cli.devnet import commands as cli
 from outcry.cli.devnet import crash
 from outcry.cli.devnet.participation import participation
+from outcry.devnet.chains.__main__ import FINALITY_S
+from outcry.devnet.chains.evm import CHAIN_ID
+from outcry.devnet.chains.faucet import COINS, DOLLARS
 from outcry.devnet.crash import CrashPlan, crowd
 from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
-from outcry.devnet.creation import BONDS, STAKE_TOKEN, TOKENS
+from outcry.devnet.creation import BONDS, STAKE, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
 from outcry.devnet.live.shop.samples import SAMPLES
@@ -42,6 +45,11 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
+    f"with the id {CHAIN_ID}",
+    f"final after about {FINALITY_S} seconds",
+    f"a bond of {STAKE // 10 ** TOKENS[STAKE_TOKEN].decimals:,} XOM",
+    f"wallet {DOLLARS:,} USD in the exchange",
+    f"adds {DOLLARS:,} USDC and {COINS} ETH or SOL",
     f"has {len(SAMPLES)} listings",
     *(f"| {venue} | {bps / 100}% |" for venue, bps in FEES_BPS.items()),
     "{ETH:,} USD for ETH, {BTC:,} for BTC and {XOM} for XOM".format(**PRICES_USD),

@@ -1,0 +1,27 @@
+"""`outcry devnet faucet`: play money for your own wallet."""
+
+import typer
+
+from outcry.cli._connect import open_wallet
+from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
+from outcry.cli._output import print_json, progress
+from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, running_cluster
+
+
+def faucet(
+    directory: DirectoryOption = UP_DIRECTORY,
+    wallet: WalletOption = WALLET_DEFAULT,
+    as_json: JsonOption = False,
+) -> None:
+    """Give a wallet play money: USD in the exchange, and USDC and gas on the other chains."""
+    cluster, opened = running_cluster(directory), open_wallet(wallet)
+    with progress("sending play money"):
+        from outcry.devnet.chains.faucet import give
+
+        gifts = give(cluster, [opened])
+    if as_json:
+        print_json({"account": opened.address, "gifts": gifts})
+        return
+    for place, gift in gifts.items():
+        typer.echo(f"{place}: {gift}")
+    typer.echo("They arrive within seconds; see: outcry wallet balance")

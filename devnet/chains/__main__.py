@@ -1,0 +1,32 @@
+"""Serves the other chains of a development network until a signal ends the process.
+
+    python -m outcry.devnet.chains FOLDER SETTINGS PORT PORT PORT PORT
+
+It writes the file SETTINGS when all endpoints answer. A kill loses nothing that was answered.
+"""
+
+import sys
+import threading
+from pathlib import Path
+
+from outcry.devnet.chains.evm import DevEvm
+from outcry.devnet.chains.solana import local_solana
+from outcry.devnet.chains.solana_ledger import SLOT_S, SolanaLedger
+from outcry.features.crosschain.client.chains.settings import write_chains
+from outcry.settlement.evm import FRAMES_MAX, STACK_BYTES
+
+FINALITY_S = 2
+
+
+def serve(folder: Path, settings: Path, ports: list[int]) -> None:
+    """Serve the EVM chain on two ports, and Solana on two more."""
+    sys.setrecursionlimit(FRAMES_MAX)
+    threading.stack_size(STACK_BYTES)
+    ledger = SolanaLedger(folder / "solana.jsonl", round(FINALITY_S / SLOT_S), SLOT_S)
+    with DevEvm(folder, FINALITY_S, ports[:2]) as base, local_solana(ledger, ports[2:]) as solana:
+        write_chains(settings, [base.settings, solana.settings])
+        threading.Event().wait()
+
+
+if __name__ == "__main__":
+    serve(Path(sys.argv[1]), Path(sys.argv[2]), [int(port) for port in sys.argv[3:]])
