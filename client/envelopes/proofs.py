@@ -66,9 +66,21 @@ async def proven_counter(
     `NodeUnreachable`, `NodeMisbehaved`.
     """
     view = await nodes.get(_path(genesis.exchange.fee_account), SignedProofView)  # is always there
-    _check_signed(view, await validators(), genesis.network_id())
+    return signed_counter(view, await validators(), genesis.network_id(), tag)
+
+
+def signed_counter(
+    view: SignedProofView, known: ValidatorSet, network: bytes, tag: str
+) -> list[Any] | None:
+    """The item with this tag in a proof's counters. Errors: ValueError unless they are signed."""
+    _check_signed(view, known, network)
     counters = msgspec.msgpack.decode(_bytes(view.proof.counters))
     return next((item[1:] for item in counters if type(item) is list and item[:1] == [tag]), None)
+
+
+def is_leaf(root: bytes, index: int, leaf: bytes, path: list[list[str]]) -> bool:
+    """Whether a Merkle path in hex leads from the leaf to the root. Errors: ValueError."""
+    return verify(root, index, leaf, [[_bytes(sibling) for sibling in level] for level in path])
 
 
 def founders(genesis: NetworkGenesis) -> ValidatorSet:
@@ -86,8 +98,7 @@ def _checked(
     """The owner and the keys that a node shows. Errors: ValueError, and those of `UNDECODABLE`."""
     proof = view.proof
     content, accounts = _bytes(proof.content), _bytes(proof.accounts_root)
-    path = [[_bytes(sibling) for sibling in level] for level in proof.path]
-    if not verify(accounts, proof.index, leaf_of(network, content), path):
+    if not is_leaf(accounts, proof.index, leaf_of(network, content), proof.path):
         raise ValueError("the account is not in that state")
     _check_signed(view, known, network)
     return keys_in(content)

@@ -164,6 +164,20 @@ class Nodes:
         except Unanswered as fault:
             raise NodeUnreachable(", ".join(self.endpoints), fault.reason) from None
 
+    async def get_from(self, endpoint: str, path: str, shape: type[T], /, **parameters: Any) -> T:
+        """Read `path` from this endpoint only, once. Errors: as `get`."""
+        given = {name: value for name, value in parameters.items() if value is not None}
+        reason = "it took too long"
+        with trio.move_on_after(PATIENCE_S[1] if len(self.endpoints) > 1 else ATTEMPT_TIMEOUT_S):
+            try:
+                body = await self._attempt("GET", endpoint, path, given, None)
+                return Answer(body, endpoint, repeated=False).read(shape)
+            except _Lost as lost:
+                reason = str(lost)
+        self._failed += 1
+        self.demote(endpoint)
+        raise NodeUnreachable(endpoint, reason)
+
     async def get_each(self, path: str, shape: type[T]) -> dict[str, T]:
         """The answer of every endpoint that answers within `EACH_TIMEOUT_S`."""
         responses = {}

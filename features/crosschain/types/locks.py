@@ -90,6 +90,11 @@ class SwapLock(Record):
         holder = self.key_holder
         return () if holder is None or self.is_closed else (self.terms.account(holder),)
 
+    @property
+    def revision(self) -> int:
+        """A number that is 2 when it opens, and grows with each change."""
+        return 2 + (self.decision != "undecided") + (self.status != "open") + self.is_closed
+
     def leaf(self, network: bytes) -> bytes:
         """Its leaf in the Merkle tree of all locks."""
         return digest("outcry/crosschain/leaf/1", network, codec.encode(self))

@@ -1,12 +1,15 @@
 """What nodes relay between traders and solvers before there is a lock."""
 
-from typing import Annotated, Literal
+from typing import Annotated, Final, Literal
 
 import msgspec
 
 from outcry.features.crosschain.types.terms import LockRequest
+from outcry.primitives import secp256k1
 from outcry.primitives.codec import Bytes32, Bytes65, Record
 from outcry.primitives.hashing import digest
+
+RECORD_BYTES_MAX: Final = 8_192  # of an encoded message, sheet or lock; larger: E002
 
 RefusalReason = Literal["price", "stock", "limit", "funds", "terms", "chain"]
 """The quote has changed, the solver lacks stock, is at a limit of its risk, sees no money of the
@@ -30,6 +33,10 @@ class RelayedRefusal(Record, tag="refusal"):
     lock: Bytes32
     reason: RefusalReason
     signature: Bytes65
+
+    def signer(self, network: bytes) -> bytes | None:
+        """The address that has signed it, if any."""
+        return secp256k1.recover(refusal_digest(network, self.lock, self.reason), self.signature)
 
 
 def refusal_digest(network: bytes, lock: bytes, reason: RefusalReason) -> bytes:

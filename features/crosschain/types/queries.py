@@ -1,0 +1,102 @@
+"""The API's queries about solvers and locks, and the paths that take relayed messages."""
+
+from typing import Annotated, Final
+
+import msgspec
+
+from outcry.answers.parameters import AccountQuery, GivenHex, GivenHex20, GivenHex32, GivenNumber
+from outcry.answers.queries import Query
+from outcry.features.crosschain.types import responses
+
+PAGE_ITEMS_MAX: Final = 100  # more in one request: E401
+WAIT_MS_MAX: Final = 5_000  # a longer wait: E401
+REFUSED_REVISION: Final = 1  # that of a refusal: above no answer, and below any lock
+
+PageLimit = Annotated[int, msgspec.Meta(ge=1, le=PAGE_ITEMS_MAX)]
+WaitMs = Annotated[int, msgspec.Meta(ge=0, le=WAIT_MS_MAX)]
+
+
+class SolversQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """With an `address`, only that solver, also if it has retired."""
+
+    address: GivenHex20 | None = None
+    offset: GivenNumber = 0
+    limit: PageLimit = PAGE_ITEMS_MAX
+
+
+class LockQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The node waits up to `wait_ms` for a later `revision` than this. A refusal counts as 1."""
+
+    lock: GivenHex32
+    revision: GivenNumber = 0
+    wait_ms: WaitMs = 0
+
+
+class LockProofQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The state is not older than block time `since_ms`, or than the present if that is earlier."""
+
+    lock: GivenHex32
+    since_ms: GivenNumber = 0
+
+
+class PendingLocksQuery(AccountQuery, frozen=True):
+    after: GivenHex32 | None = None
+    limit: PageLimit = PAGE_ITEMS_MAX
+
+
+class LockHistoryQuery(AccountQuery, frozen=True):
+    before: GivenNumber | None = None
+    limit: PageLimit = PAGE_ITEMS_MAX
+
+
+class SolverRequestsQuery(AccountQuery, frozen=True):
+    """If there is no request, the node waits up to `wait_ms` for one."""
+
+    after: GivenNumber = 0
+    wait_ms: WaitMs = 0
+
+
+class RelayBody(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The msgpack of a `RelayedRequest` or a `RelayedRefusal`."""
+
+    message: GivenHex
+
+
+RELAY_PATH: Final = "/v1/crosschain/relay"
+
+SOLVERS = Query(
+    "/v1/crosschain/solvers",
+    "The solvers of cross-chain swaps, with their records and quotes",
+    responses.SolverList,
+    SolversQuery,
+)
+REQUESTS = Query(
+    "/v1/crosschain/solvers/{address}/requests",
+    "The requests that wait for a solver's answer",
+    responses.SolverRequests,
+    SolverRequestsQuery,
+)
+LOCK = Query(
+    "/v1/crosschain/locks/{lock}",
+    "A lock, or the solver's refusal to open it",
+    responses.LockLookup,
+    LockQuery,
+)
+LOCK_PROOF = Query(
+    "/v1/crosschain/locks/{lock}/signed-proof",
+    "A lock in a state that the validators have signed",
+    responses.LockProofView,
+    LockProofQuery,
+)
+PENDING = Query(
+    "/v1/accounts/{address}/locks",
+    "The locks for which an account may still have to act",
+    responses.PendingLocks,
+    PendingLocksQuery,
+)
+HISTORY = Query(
+    "/v1/accounts/{address}/lock-history",
+    "All locks of an account, newest first",
+    responses.LockHistory,
+    LockHistoryQuery,
+)
