@@ -61,7 +61,7 @@ balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Ho
 wallet_remarks: "Hook[Callable[[Wallet, Path, Path | None], Awaitable[list[Remark]]]]" = Hook(
     "chains"
 )
-"""The remarks of `outcry wallet balance` on other chains, given the wallet's file and `--chains`."""
+"""The remarks of `outcry wallet balance` on other chains, given `--wallet` and `--chains`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")

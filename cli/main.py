@@ -31,6 +31,7 @@ _EXITS = {
     "E446": EXIT_NOT_THERE,  # no node said what became of an envelope: it may be executed
     "E447": EXIT_NOT_THERE,  # likewise, until its last valid height has passed
     "E448": EXIT_NOT_THERE,  # the stream could not be resumed
+    "E043": EXIT_NOT_THERE,  # too few endpoints of another chain answered
     "E450": EXIT_NOT_THERE,  # no EVM endpoint answered
     "E701": EXIT_NOT_THERE,  # likewise, for commands that need no node
     "E453": EXIT_NOT_THERE,  # a transaction is pending; nothing was refused

@@ -1,4 +1,4 @@
-"""The option `--chains`, `outcry crosschain chains`, and other chains in `outcry wallet balance`."""
+"""The option `--chains`, `outcry crosschain chains`, and a wallet's balances on other chains."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
@@ -27,7 +27,7 @@ ChainsOption = Annotated[
         "--chains",
         envvar=CHAINS_VARIABLE,
         metavar="FILE",
-        help="Other chains, with their endpoints and assets; default: chains.toml beside the wallet.",
+        help="Endpoints and assets of other chains; default: chains.toml beside the wallet.",
     ),
 ]
 

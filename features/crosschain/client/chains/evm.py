@@ -74,10 +74,10 @@ class EvmChain(OtherChain):
     def address_of(self, point: bytes) -> str:
         return checksum_address(point_address(point))
 
-    def prove_address(self, lock_id: bytes) -> bytes:
+    def prove_address(self, lock_id: bytes) -> bytes:  # noqa: ARG002
         return b""  # the same key signs the request
 
-    def is_proven(self, address: str, trader: bytes, lock_id: bytes, proof: bytes) -> bool:
+    def is_proven(self, address: str, trader: bytes, lock_id: bytes, proof: bytes) -> bool:  # noqa: ARG002
         return address == checksum_address(trader)
 
     async def balance(self, address: str, asset: str, *, final: bool = False) -> int:
@@ -167,7 +167,8 @@ class EvmChain(OtherChain):
         )
         await endpoints.send(raw)
         await self._wait(address, held.nonce + 1)
-        if asset and (await self._holdings(address, asset)).units >= held.units:
+        left = (await self._holdings(address, asset)).units
+        if left >= transfer.units and (asset or left > fee):
             raise Reverted("the sweep", "")
         return min(await endpoints.each(lambda rpc: _received(rpc, raw, transfer)))
 
@@ -201,12 +202,12 @@ class EvmChain(OtherChain):
     async def _wait(self, address: str, count: int) -> None:
         """Wait until two endpoints have `count` transactions of an address in their blocks."""
         pause_s, each = sending.RECEIPT_POLL_S_MIN, self._endpoints.each
-        with trio.move_on_after(sending.RECEIPT_DEADLINE_S):
-            while sorted(await each(lambda rpc: read_nonce(rpc, address)))[-2] < count:
-                await trio.sleep(pause_s)
-                pause_s = min(2 * pause_s, POLL_S_MAX)
-            return
-        raise SweepPending(f"a transaction of {address} on {self.settings.name} is not mined yet")
+        deadline = trio.current_time() + sending.RECEIPT_DEADLINE_S
+        while sorted(await each(lambda rpc: read_nonce(rpc, address)))[-2] < count:
+            if trio.current_time() >= deadline:
+                raise SweepPending(f"a transaction of {address} is pending on {self.settings.name}")
+            await trio.sleep(pause_s)
+            pause_s = min(2 * pause_s, POLL_S_MAX)
 
 
 async def _received(rpc: Rpc, raw: bytes, transfer: EvmTransfer) -> int:

@@ -1,4 +1,4 @@
-"""The settings of well-known chains, but for their endpoints. docs/trading/chains.md has sources."""
+"""The settings of built-in chains. docs/trading/chains.md names their sources."""
 
 from typing import Any, Final
 

@@ -53,7 +53,7 @@ class _AssetTable(msgspec.Struct, forbid_unknown_fields=True):
 
 class _ChainTable(msgspec.Struct, forbid_unknown_fields=True):
     endpoints: list[str] | str
-    id: str | int = ""
+    id: str | int | None = None
     coin: str = ""
     finality_s: Annotated[float, Meta(ge=0, le=21_600)] | None = None
     confirmations: Annotated[int, Meta(ge=0, le=100_000)] | None = None
@@ -138,10 +138,10 @@ def _chain(name: str, table: Any) -> ChainSettings:
     if not _NAME.fullmatch(name) or not isinstance(table, dict):
         raise ValueError("this is no chain; begin each chain with one word in brackets, as [base]")
     given = _converted(table, _ChainTable)
-    if not given.id and name not in PRESETS:
+    if given.id is None and name not in PRESETS:
         near = suggestion(name, PRESETS)
         raise ValueError(f"no such chain is built in{near}; give its id, such as id = 137")
-    chain = str(given.id or PRESETS[name]["id"])
+    chain = str(PRESETS[name]["id"] if given.id is None else given.id)
     if not _ID.fullmatch(chain := f"eip155:{chain}" if chain.isdigit() else chain):
         raise ValueError('id names no chain; write it like 137, "eip155:137" or "solana:HASH"')
     preset = next((one for one in PRESETS.values() if one["id"] == chain), {})

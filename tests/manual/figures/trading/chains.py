@@ -1,0 +1,21 @@
+"""Limits and defaults in docs/trading/chains.md."""
+
+from outcry.client.evm.sending import SIGNED_ITEMS_MAX
+from outcry.features.crosschain.cli.chains import BALANCES_S_MAX
+from outcry.features.crosschain.client.chains import evm, evm_endpoints, settings
+from outcry.features.crosschain.client.chains.presets import PRESETS
+from outcry.primitives.evm.sending import FEE_WEI_MAX
+
+FIGURES = [
+    *(f"`{name}` | `{one['id']}`" for name, one in PRESETS.items()),
+    *(one["assets"]["USDC"]["address"] for one in PRESETS.values()),
+    f"{PRESETS['base']['finality_s'] // 60} minutes",
+    f"{PRESETS['solana']['finality_s']} s",
+    f"does not answer in {BALANCES_S_MAX:g} s",
+    f"2 to {settings.ENDPOINTS_ITEMS_MAX} URLs",
+    f"up to {settings.ASSETS_ITEMS_MAX}, by symbol",
+    f"up to {SIGNED_ITEMS_MAX} versions",
+    f"more than {FEE_WEI_MAX // evm_endpoints.FEE_FACTOR // 10**9:,} gwei",
+    f"up to {evm_endpoints.OVERSTATED_FACTOR_MAX} times",
+    f"more than {evm.FUNDED_NONCE_MAX} transactions",
+]
