@@ -104,6 +104,8 @@ class _Tried:
 class Rpc:
     """The endpoints of the chain `chain_id`; the one that answered last is asked first."""
 
+    _IDENTITY = "eth_chainId"  # the method whose answer `_check_identity` gets
+
     def __init__(self, endpoints: Sequence[str], chain_id: int) -> None:
         if not 0 < len(endpoints) <= ENDPOINTS_ITEMS_MAX:
             raise ValueError(f"1 to {ENDPOINTS_ITEMS_MAX} EVM endpoints")
@@ -246,15 +248,17 @@ class Rpc:
     async def _check(self, endpoint: _Endpoint) -> None:
         """Whether it may speak: it is of this chain, and has the newest block that was seen."""
         if not endpoint.is_of_chain:
-            found = integer(await self._ask(endpoint, "eth_chainId", []))
-            if found != self._chain_id:
-                raise WrongChain(found, self._chain_id)
+            self._check_identity(await self._ask(endpoint, self._IDENTITY, []))
             endpoint.is_of_chain = True
         if endpoint.head < self._newest:
             endpoint.head = integer(await self._ask(endpoint, "eth_blockNumber", []))
             if endpoint.head < self._newest:
                 behind = self._newest - endpoint.head
                 raise _Lost(f"it is {behind} blocks behind", is_sent=False, pause_s=0.0)
+
+    def _check_identity(self, answer: Any) -> None:
+        if (found := integer(answer)) != self._chain_id:
+            raise WrongChain(found, self._chain_id)
 
     async def _ask(self, endpoint: _Endpoint, method: str, params: Sequence[Any]) -> Any:
         self.calls += 1

@@ -24,6 +24,7 @@ from outcry.features.crosschain.client.chains.faults import (
     InvalidChainSettings,
 )
 from outcry.features.crosschain.client.chains.presets import PRESETS
+from outcry.features.crosschain.client.chains.solana_faults import require_solders
 from outcry.features.crosschain.lib.locations import chains_path
 from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.runtime.durable import replace_file
@@ -125,6 +126,7 @@ def open_chain(settings: ChainSettings, wallet: Wallet) -> OtherChain:
     except ValueError as error:
         raise InvalidChainSettings(f"{settings.name}: {error}") from None
     if settings.id.startswith("solana:"):
+        require_solders()
         from outcry.features.crosschain.client.chains.solana import SolanaChain
 
         return SolanaChain(settings, wallet)
