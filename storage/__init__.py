@@ -72,6 +72,7 @@ from outcry.storage.rows import InstalmentRow as InstalmentRow
 from outcry.storage.rows import KeyRow as KeyRow
 from outcry.storage.rows import LiquidationRow as LiquidationRow
 from outcry.storage.rows import LiquidityEntryRow as LiquidityEntryRow
+from outcry.storage.rows import LockRow as LockRow
 from outcry.storage.rows import MarginEntryRow as MarginEntryRow
 from outcry.storage.rows import OpeningBalanceRow as OpeningBalanceRow
 from outcry.storage.rows import OrderClosed as OrderClosed

@@ -80,6 +80,13 @@ CREATE TABLE expired_tickets(
 ) STRICT;
 CREATE INDEX expired_tickets_by_time ON expired_tickets(time_ms);
 """
+_LOCKS_TABLE: Final = """
+CREATE TABLE locks(
+    lock BLOB NOT NULL, account BLOB NOT NULL, record BLOB NOT NULL, position INTEGER PRIMARY KEY
+) STRICT;
+CREATE UNIQUE INDEX locks_by_id ON locks(lock, account);
+CREATE INDEX locks_of_account ON locks(account, position);
+"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
@@ -198,6 +205,7 @@ CREATE INDEX chat_of_room ON chat(room, position);
     + _LIQUIDITY_TABLE
     + _PAYMENTS_TABLE
     + _TICKETS_TABLE
+    + _LOCKS_TABLE
 )
 
 
@@ -250,6 +258,11 @@ def _note_tickets(connection: apsw.Connection) -> None:
     connection.execute(_TICKETS_TABLE)
 
 
+def _note_locks(connection: apsw.Connection) -> None:
+    """The locks of cross-chain swaps are kept."""
+    connection.execute(_LOCKS_TABLE)
+
+
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -265,6 +278,7 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", _total_pins),
         Migration("0.3.0", _note_payments),
         Migration("0.3.0", _note_tickets),
+        Migration("0.3.0", _note_locks),
     ),
     readable=11,
 )

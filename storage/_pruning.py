@@ -1,7 +1,7 @@
 """Removing old history from the index, as work for `storage._steps`.
 
 What stays at any age: open orders, what ended lately although it began long ago, the last trade of
-each market, candles, keys, rooms, rollup blocks, withdrawals, chat and marks.
+each market, candles, keys, rooms, rollup blocks, withdrawals, locks, chat and marks.
 """
 
 from collections.abc import Iterator

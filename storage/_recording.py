@@ -86,6 +86,8 @@ _SHORTENED_ROWS: Final = {
     "liquidations": "INSERT INTO liquidations SELECT *, NULL FROM ({rows})",
     "liquidity_entries": "INSERT INTO liquidity_entries SELECT *, NULL FROM ({rows})",
     "expired_tickets": "INSERT INTO expired_tickets SELECT *, NULL FROM ({rows})",
+    "locks": """INSERT INTO locks SELECT *, NULL FROM ({rows}) WHERE true
+        ON CONFLICT(lock, account) DO UPDATE SET record = excluded.record""",
     "service_payments": "INSERT INTO service_payments SELECT *, NULL FROM ({rows})",
 }
 

@@ -340,6 +340,15 @@ class ExpiredTicketRow(NamedTuple):
     position: int = 0
 
 
+class LockRow(NamedTuple):
+    """The newest `record` of an account's cross-chain lock. See `MarginEntryRow` for `position`."""
+
+    lock: bytes
+    account: bytes
+    record: bytes
+    position: int = 0
+
+
 class ServicePaymentRow(NamedTuple):
     """An account's payment for a service. See `MarginEntryRow` for `position`."""
 
@@ -430,3 +439,4 @@ class ChainRecord:
     liquidity_entries: Sequence[LiquidityEntryRow] = ()
     service_payments: Sequence[ServicePaymentRow] = ()
     expired_tickets: Sequence[ExpiredTicketRow] = ()
+    locks: Sequence[LockRow] = ()

@@ -18,6 +18,7 @@ from outcry.storage.rows import (
     ExpiredTicketRow,
     FlowRow,
     LiquidityEntryRow,
+    LockRow,
     OpeningBalanceRow,
     OrderRow,
     PrivateTradeRow,
@@ -168,6 +169,20 @@ class Queries(CandleQueries, ChatQueries, MarginQueries):
             ServicePaymentRow,
             """SELECT * FROM service_payments
             WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?""",
+            account,
+            cursor(before),
+            rows_at_most(limit),
+        )
+
+    def swap_lock(self, lock: bytes) -> LockRow | None:
+        """The cross-chain lock with this id."""
+        return self._one(LockRow, "SELECT * FROM locks WHERE lock = ? LIMIT 1", lock)
+
+    def swap_locks(self, account: bytes, limit: int, before: int | None = None) -> list[LockRow]:
+        """An account's cross-chain locks, newest first."""
+        return self._many(
+            LockRow,
+            "SELECT * FROM locks WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?",
             account,
             cursor(before),
             rows_at_most(limit),
