@@ -12,7 +12,7 @@ import hashlib
 import time
 from collections import Counter
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Final
 
 import structlog
@@ -55,10 +55,11 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class GossipMessage:
-    """A payload as a peer passed it on; that peer vouches for it, its author may be another."""
+    """A payload as a peer passed it on; that peer vouches for it, its `author` may be another."""
 
     peer: str
     payload: bytes
+    author: str = field(default="", compare=False)
 
 
 Take = Callable[[GossipMessage], Awaitable[float]]
@@ -317,7 +318,10 @@ class Gossip:
         peer.received(len(payload))
         self._under_way.add(key)
         try:
-            useful = await self._take(subscription, GossipMessage(peer.text, payload))
+            author = (
+                peer.text if message.from_id == peer.id.to_bytes() else str(ID(message.from_id))
+            )
+            useful = await self._take(subscription, GossipMessage(peer.text, payload, author))
         except faults.GossipRefused:
             self._refused.add(key)
             raise
