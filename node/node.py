@@ -143,6 +143,7 @@ class Node:
         self.services: dict[type[Service], Service] = {}
         for kind in service_types():
             self.services[kind] = kind(self)
+        self.ledger.at_checkpoint = [service.at_checkpoint for service in self.services.values()]
 
     def service(self, kind: type[S]) -> S:
         """This node's instance of a feature's service."""

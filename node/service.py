@@ -17,6 +17,7 @@ from outcry.node.telemetry.metrics import Metric
 
 if TYPE_CHECKING:
     from outcry.node.node import Node
+    from outcry.storage import ChainRecord
 
 
 class Service:
@@ -38,6 +39,9 @@ class Service:
 
     async def run(self) -> None:
         """Work in the background. An exception ends the node."""
+
+    def at_checkpoint(self, _record: "ChainRecord", /) -> None:
+        """Look at the exchange right after a new block whose root the validators will sign."""
 
     def tick(self, _now_ms: int, /) -> None:
         """Do the periodic work of `run` at once, because a virtual clock moves to this time."""

@@ -40,6 +40,7 @@ from outcry.exchange import (
 from outcry.exchange.due import NOW
 from outcry.exchange.protocol import decode_report
 from outcry.node.execution.batch import Batch, decode_batch
+from outcry.node.execution.recorder import recorders
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.execution.state import State
@@ -58,7 +59,7 @@ from outcry.storage import BlockRow, ChainRecord, Index
 
 log = structlog.get_logger(__name__)
 
-CHECKPOINT_HEIGHTS = 10  # every N heights, and where a rollup block is cut, roots are signed
+CHECKPOINT_HEIGHTS = 10  # roots are signed every N heights, for rollup blocks, and for recorders
 OBSERVATION_BYTES_MAX = 16_384
 REPLAY_BLOCKS_PER_READ = 256
 
@@ -278,6 +279,9 @@ class Execution:
             record = replace(record, marks=[*record.marks, starts_mark(self.upgrades)])
         self._previous = record.block.batch
         signed = block.height % CHECKPOINT_HEIGHTS == 0 or result.rollup is not None
+        for recorder in recorders():
+            record = recorder.add_state(record, result.events, self.exchange)
+            signed = signed or recorder.wants_checkpoint(record, self.exchange)
         next_set = self.next_set if given.epoch is not None else None
         refused = refused_whole(transactions, record)
         return ExecutedBlock(result, record, signed, next_set, refused, self.due_ms)

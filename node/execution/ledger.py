@@ -108,6 +108,8 @@ class Ledger:
         """Checks a block's proofs away from the event loop; otherwise the exchange checks them."""
         self.before: Before = _nothing
         """Hears of every new block before it is executed, and may ask for the state."""
+        self.at_checkpoint: list[Callable[[ChainRecord], None]] = []
+        """They hear of every new block whose root is signed, before the next one is executed."""
         self.after: Callable[[Verdicts], None] = _unheard
         """Hears of the transactions of every new block once it is recorded."""
         self.silent_from: Callable[[int], None] = _unheard
@@ -201,6 +203,8 @@ class Ledger:
         if self.verify is not None:
             proofs = await self.verify(self.exchange, arranged.transactions, block.time_ms)
         done = self._execution.complete(arranged, proofs)
+        for hear in self.at_checkpoint if done.is_checkpoint else ():
+            hear(done.record)
         return _PendingUpdate(commit, verdicts, done, self._fee_shares(done.result.events))
 
     def _fee_shares(self, events: tuple[Event, ...]) -> tuple[FeeShare, ...]:

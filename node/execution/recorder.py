@@ -21,6 +21,16 @@ class Recorder:
         """
         return record
 
+    def add_state(
+        self, record: ChainRecord, _events: Sequence[Event], _exchange: Exchange, /
+    ) -> ChainRecord:
+        """The record of an executed block, with the rows that need the state after it."""
+        return record
+
+    def wants_checkpoint(self, _record: ChainRecord, _exchange: Exchange, /) -> bool:
+        """Whether validators sign this block's root, too. All of them have to answer alike."""
+        return False
+
     def add_snapshot(self, record: ChainRecord, _exchange: Exchange, /) -> ChainRecord:
         """The first record of a node that joins from a snapshot, with the feature's open items."""
         return record

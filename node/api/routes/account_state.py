@@ -195,7 +195,7 @@ def account_proof(node: NodeInterface, address: bytes) -> accounts.ProofView:
         index=index,
         leaf=hexed(leaf),
         content=hexed(exchange.account_content(address)),
-        path=[[hexed(sibling) for sibling in level] for level in path],
+        path=hexed_path(path),
     )
 
 
@@ -210,11 +210,24 @@ async def signed_proof(node: NodeInterface, address: bytes) -> accounts.SignedPr
         if height % CHECKPOINT_HEIGHTS == 0 or node.checkpoint(height) is not None:
             proof = account_proof(node, address)
             with trio.move_on_after(SIGNED_S_MAX):
-                while (signed := node.checkpoint(height)) is None:
+                while (signed := with_signatures(node, proof)) is None:
                     await trio.sleep(_LOOK_S)
-                signatures = [
-                    accounts.RootSignatureView(one.voter, hexed(one.signature))
-                    for one in signed.signatures
-                ]
-                return accounts.SignedProofView(proof, signed.epoch, signatures)
+                return signed
         await trio.sleep(_LOOK_S)
+
+
+def with_signatures(
+    node: NodeInterface, proof: accounts.ProofView
+) -> accounts.SignedProofView | None:
+    """A proof with the validators' signatures of its root, if the node has them."""
+    if (signed := node.checkpoint(proof.height)) is None:
+        return None
+    signatures = [
+        accounts.RootSignatureView(one.voter, hexed(one.signature)) for one in signed.signatures
+    ]
+    return accounts.SignedProofView(proof, signed.epoch, signatures)
+
+
+def hexed_path(path: list[list[bytes]]) -> list[list[str]]:
+    """A Merkle path in hex."""
+    return [[hexed(sibling) for sibling in level] for level in path]
