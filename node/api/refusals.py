@@ -18,6 +18,8 @@ RETRY_AFTER_S: Final = 1  # what a refusal that will pass advises, unless it kno
 
 _BY_CODE: Final = {
     "E002": 413,
+    "E031": 404,
+    "E032": 409,
     "E102": 400,
     "E103": 409,
     "E104": 409,

@@ -29,7 +29,7 @@ def right(node):
     return {
         **dict.fromkeys(["address", "account", "accounts"], address),
         **dict.fromkeys(["symbol", "market", "room"], "BTC-PERP"),
-        "id": "0x" + "00" * 32,
+        **dict.fromkeys(["id", "lock"], "0x" + "00" * 32),
         "side": "buy",
     }
 

@@ -80,11 +80,12 @@ class CrosschainViewer(Namespace):
     ) -> SeenLock | None:
         """A lock in a state that the validators have signed; None if no node's state has it.
 
-        It asks one node after the other for a state of block time `since_ms` or later, in which the
-        lock has this `revision` or a later one. If none has that, you get the newest proven state:
-        check its `time_ms`. Errors: `KeysUnproven`; `NodeMisbehaved` if all proofs are false.
+        It asks one node after the other for a state from the second of block time `since_ms` on, in
+        which the lock has at least this `revision`. If none has that, you get the newest proven
+        state, so check it. Errors: `KeysUnproven`; `NodeMisbehaved` if all proofs are false.
         """
         client, proven, faults = self._client, [], []
+        since_ms = queries.signed_since(max(0, since_ms))
         for endpoint in client.endpoints:
             try:
                 seen = await self._proven_by(endpoint, lock_id, since_ms)

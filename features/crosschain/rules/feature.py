@@ -53,10 +53,15 @@ class Crosschain(StakedFeature):
 
     def begin_block(self) -> None:
         """Advance the clock if both sides could act, and forget old locks."""
-        context, locks, pauses = self.context, self._locks, self.context.the(Pauses)
-        if locks.table.open and not any(pauses.of(kind.__name__) for kind in _NEEDED):
+        context, locks = self.context, self._locks
+        if locks.table.open and not self.is_clock_stopped():
             locks.clock_ms += min(context.time_ms - context.before_ms, CLOCK_STEP_MS_MAX)
         locks.table.forget_expired(context.time_ms)
+
+    def is_clock_stopped(self) -> bool:
+        """Whether this feature is paused, or a kind of transaction that a swap needs."""
+        pauses = self.context.the(Pauses)
+        return self in pauses.features or any(pauses.of(kind.__name__) for kind in _NEEDED)
 
     def act(self, request: ActionContext) -> None:
         """Carry out one of the `actions`.

@@ -10,10 +10,16 @@ from outcry.features.crosschain.types import responses
 
 PAGE_ITEMS_MAX: Final = 100  # more in one request: E401
 WAIT_MS_MAX: Final = 5_000  # a longer wait: E401
+SIGNED_EVERY_MS: Final = 1_000  # while there are locks, the first root of each such span is signed
 REFUSED_REVISION: Final = 1  # that of a refusal: above no answer, and below any lock
 
 PageLimit = Annotated[int, msgspec.Meta(ge=1, le=PAGE_ITEMS_MAX)]
 WaitMs = Annotated[int, msgspec.Meta(ge=0, le=WAIT_MS_MAX)]
+
+
+def signed_since(time_ms: int) -> int:
+    """The least time of the newest root that validators sign, once blocks have reached a time."""
+    return time_ms - time_ms % SIGNED_EVERY_MS
 
 
 class SolversQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -33,7 +39,7 @@ class LockQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class LockProofQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """The state is not older than block time `since_ms`, or than the present if that is earlier."""
+    """The state is of the second of block time `since_ms`, or later. The future counts as now."""
 
     lock: GivenHex32
     since_ms: GivenNumber = 0

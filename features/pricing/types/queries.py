@@ -67,8 +67,8 @@ class ServicePayments(msgspec.Struct, frozen=True):
 
 
 class IncomeSources(msgspec.Struct, frozen=True):
-    """The validators' units of one token, by source. `trading` includes private payments, and
-    `marketplace` credentials. All but `trading` count from version 7 on."""
+    """The validators' units of one token, by source. `trading` includes private payments and
+    locks, and `marketplace` credentials. All but `trading` count from version 7 on."""
 
     token: Number
     block_rewards: Number

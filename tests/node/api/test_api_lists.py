@@ -70,12 +70,12 @@ CURSORS = {
         Claims.later_withdrawals Claims.later_given OfferList.later_offers
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
-        LiquidityHistory.entries ServicePayments.payments
+        LiquidityHistory.entries ServicePayments.payments LockHistory.locks
         PurchaseList.purchases ReviewList.reviews""",
     "after": """BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases
-        ReportQueuePage.listings""",
+        ReportQueuePage.listings PendingLocks.locks SolverRequests.requests""",
     "from": "Candles.candles Blocks.blocks",
-    "offset": "ListingCards.listings ShieldingOwners.subaccounts",
+    "offset": "ListingCards.listings ShieldingOwners.subaccounts SolverList.solvers",
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
@@ -166,7 +166,7 @@ BOUNDS = [
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]
 FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
-    IceServers.servers IceServer.urls
+    IceServers.servers IceServer.urls LockProofView.path
     RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties
     ShopView.listings PurchaseView.reviews PurchasePartyView.steps"""
 """Their length follows from the program, or from the node's settings."""

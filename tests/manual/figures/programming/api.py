@@ -7,6 +7,8 @@ from outcry.client.transport.http import BUSY_S
 from outcry.exchange.reasons import REASONS_ITEMS_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, SIZE_LOTS_MAX
 from outcry.exchange.views import MERGED_LEVELS_MAX
+from outcry.features.crosschain.service import mailbox, relay
+from outcry.features.crosschain.types import queries as swaps
 from outcry.features.marketplace.service.files import CACHE_S
 from outcry.features.marketplace.service.picture_headers import SIDE_PIXELS_MAX
 from outcry.features.marketplace.service.words import PREFIX_CHARS_MIN, TERMS_ITEMS_MAX
@@ -100,6 +102,9 @@ FIGURES = [
     f"up to {POSTS_ITEMS_MAX} in one request |",
     f"Up to {PAGE_ITEMS_MAX:,} entries of the log",
     f"valid for fewer than {HEIGHTS_LEFT_MIN} more heights",
+    f"up to {swaps.PAGE_ITEMS_MAX} rows, and a long poll waits up to {swaps.WAIT_MS_MAX:,} ms",
+    f"keeps the request for {mailbox.KEPT_S} s",
+    *(f"| a {kind} | {rate} " for kind, rate in relay.REQUESTS_PER_SECOND_MAX.items()),
     f"| private payments a second | {PROOFS_PER_SECOND_MAX} |",
     f"| entries of the pool's log a second | {ENTRIES_PER_SECOND_MAX:,} |",
     f"| processor time for books and liquidity pools | {DEPTH_MS_PER_SECOND_MAX} ms a second |",

@@ -1,0 +1,145 @@
+"""Routes about solvers, locks and the relay. A network without them answers with empty lists."""
+
+from heapq import nsmallest
+from typing import Final
+
+import trio
+
+from outcry.answers.queries import Nothing
+from outcry.features.crosschain.rules import Locks
+from outcry.features.crosschain.service.service import CrosschainService
+from outcry.features.crosschain.service.views import clock_view, lock_view, solver_view
+from outcry.features.crosschain.types import queries, responses
+from outcry.features.crosschain.types.errors import UnknownLock
+from outcry.features.crosschain.types.locks import SwapLock
+from outcry.features.crosschain.types.messages import RECORD_BYTES_MAX
+from outcry.node.api.route import JSON, Call, Route
+from outcry.node.api.texts import hexed, unhexed
+from outcry.primitives import codec
+from outcry.storage import LockRow
+
+RELAY_BYTES_MAX: Final = 4_096  # a larger body: E413
+
+
+async def list_solvers(call: Call[queries.SolversQuery, Nothing]) -> responses.SolverList:
+    """A page of the solvers with a bond, or one solver."""
+    query, now_ms = call.parameters, call.node.time_ms()
+    if (locks := call.node.exchange.context.get(Locks)) is None:
+        return responses.SolverList(now_ms, 0, 0, [], None)
+    solvers, end = locks.solvers, query.offset + query.limit
+    address = query.address and unhexed(query.address)
+    async with call.services.allowance.computing_depth(call.client):
+        records = solvers.records.values()
+        found = [one for one in records if (one.address == address if address else one.bond)]
+        found.sort(key=lambda one: -one.bond)
+        page = [solver_view(locks, one, now_ms) for one in found[query.offset : end]]
+    following = end if end < len(found) else None
+    return responses.SolverList(now_ms, solvers.token, solvers.bond_min, page, following)
+
+
+async def read_lock(call: Call[queries.LockQuery, Nothing]) -> responses.LockLookup:
+    """A lock or its refusal, once that is later than the client's revision or the wait is over."""
+    query, mailbox = call.parameters, call.node.service(CrosschainService).mailbox
+    lock_id, until_s = unhexed(query.lock), trio.current_time() + query.wait_ms / 1_000
+    while True:
+        news = mailbox.news(lock_id)
+        lock, swap = await _find_lock(call, lock_id), mailbox.swaps.get(lock_id)
+        refusal = hexed(codec.encode(swap.refusal)) if swap and swap.refusal else None
+        revision = lock.revision if lock else queries.REFUSED_REVISION * bool(refusal)
+        if revision > query.revision or trio.current_time() >= until_s:
+            clock = clock_view(call.node)
+            return responses.LockLookup(clock, lock_view(lock, clock) if lock else None, refusal)
+        with trio.move_on_at(until_s):
+            await news.wait()
+
+
+async def _find_lock(call: Call[queries.LockQuery, Nothing], lock_id: bytes) -> SwapLock | None:
+    locks = call.node.exchange.context.get(Locks)
+    if locks is not None and lock_id in locks.table.places:
+        return locks.table.find(lock_id)
+    row = await call.services.read(call.node.index.swap_lock, lock_id)
+    return _stored(row) if row else None
+
+
+async def prove_lock(call: Call[queries.LockProofQuery, Nothing]) -> responses.LockProofView:
+    """A lock in a signed state. Errors: `UnknownLock`."""
+    query, proofs = call.parameters, call.node.service(CrosschainService).proofs
+    if (locks := call.node.exchange.context.get(Locks)) is None:
+        raise UnknownLock("this network has no cross-chain swaps; ask a node of the lock's network")
+    return await proofs.prove(locks.table, unhexed(query.lock), query.since_ms)
+
+
+async def list_pending_locks(
+    call: Call[queries.PendingLocksQuery, Nothing],
+) -> responses.PendingLocks:
+    """A page of an account's pending locks. An unknown account has none."""
+    query, locks = call.parameters, call.node.exchange.context.get(Locks)
+    if locks is None or not (pending := locks.table.pending.get(unhexed(query.address))):
+        return responses.PendingLocks(clock_view(call.node), [], None)
+    async with call.services.allowance.computing_depth(call.client):
+        after, clock = unhexed(query.after) if query.after else b"", clock_view(call.node)
+        ids = nsmallest(query.limit + 1, (one for one in pending if one > after))
+        page = [lock_view(locks.table.find(one), clock) for one in ids[: query.limit]]
+    return responses.PendingLocks(clock, page, page[-1].id if len(ids) > len(page) else None)
+
+
+async def list_lock_history(call: Call[queries.LockHistoryQuery, Nothing]) -> responses.LockHistory:
+    """A page of an account's locks from the index."""
+    query, index = call.parameters, call.node.index
+    await call.services.wait_recorded(call.node.exchange.height)
+    asked = unhexed(query.address), query.limit, query.before
+    rows = await call.services.read(index.swap_locks, *asked)
+    async with call.services.allowance.computing_depth(call.client):
+        clock = clock_view(call.node)
+        page = [lock_view(_stored(row), clock) for row in rows]
+    return responses.LockHistory(
+        clock, page, rows[-1].position if len(rows) == query.limit else None
+    )
+
+
+def _stored(row: LockRow) -> SwapLock:
+    return codec.decode(SwapLock, row.record, bytes_max=RECORD_BYTES_MAX)
+
+
+async def list_solver_requests(
+    call: Call[queries.SolverRequestsQuery, Nothing],
+) -> responses.SolverRequests:
+    """A page of a solver's requests, once there is one or the wait is over."""
+    query, mailbox = call.parameters, call.node.service(CrosschainService).mailbox
+    solver, until_s = unhexed(query.address), trio.current_time() + query.wait_ms / 1_000
+    while True:
+        async with call.services.allowance.computing_depth(call.client):
+            found = mailbox.unanswered(solver, query.after, call.node.time_ms())
+            page = dict(sorted(found)[: queries.PAGE_ITEMS_MAX])
+        if page or trio.current_time() >= until_s:
+            cursor = max(page, default=mailbox.cursor)
+            return responses.SolverRequests([*map(hexed, page.values())], cursor)
+        with trio.move_on_at(until_s):
+            await mailbox.news(solver).wait()
+
+
+async def relay_message(call: Call[Nothing, queries.RelayBody]) -> responses.RelayReceipt:
+    """Pass a message on to all nodes. Errors: `NotReady`, and those of `SwapRelay.post`."""
+    if (closed := call.node.closed()) is not None:
+        raise closed
+    relay = call.node.service(CrosschainService).relay
+    return responses.RelayReceipt(hexed(await relay.post(unhexed(call.body.message), call.client)))
+
+
+ROUTES = [
+    Route.of(queries.SOLVERS, list_solvers),
+    Route.of(queries.REQUESTS, list_solver_requests),
+    Route.of(queries.LOCK, read_lock),
+    Route.of(queries.LOCK_PROOF, prove_lock),
+    Route.of(queries.PENDING, list_pending_locks),
+    Route.of(queries.HISTORY, list_lock_history),
+    Route(
+        "POST",
+        queries.RELAY_PATH,
+        "Send a request to a solver, or a solver's refusal to the trader",
+        relay_message,
+        responses.RelayReceipt,
+        body={JSON: queries.RelayBody},
+        body_bytes_max=RELAY_BYTES_MAX,
+    ),
+]

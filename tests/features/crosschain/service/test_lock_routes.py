@@ -1,0 +1,171 @@
+"""The routes about solvers and locks, as the SDK reads them."""
+
+import httpx
+import pytest
+import trio
+from msgspec.structs import replace
+
+from outcry.client import Viewer, Wallet
+from outcry.client.faults import NodeMisbehaved, RefusedByNode
+from outcry.client.transport.http import Nodes
+from outcry.devnet.creation import STAKE_MIN_UNITS, STAKE_TOKEN
+from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS
+from outcry.features.crosschain.service import RECORDERS, ROUTES
+from outcry.features.crosschain.types import queries
+from outcry.features.pricing.types.queries import INCOME
+from outcry.node.node import Node
+from outcry.primitives import codec
+from outcry.storage import ChainRecord
+from tests.features.crosschain.service.sides import UNITS, ManualSwap
+from tests.node.api.api_promise import breaches
+
+
+async def test_only_signed_and_unexpired_quotes_are_shown_largest_bond_first(node, solver, swaps):
+    await solver.quote(2 * STAKE_MIN_UNITS)
+    assert (await swaps.sheets())[0].sheet.solver == solver.address
+    node.advance(300, step=300)
+    assert [one.sheet for one in (await swaps.solvers(solver.address)).solvers] == [None]
+    await solver.quote(key=Wallet.create().evm)
+    assert await swaps.sheets() == []
+
+
+async def test_each_change_of_a_lock_is_proven_without_a_further_block(node, solver, swaps):
+    swap = await ManualSwap(solver).open()
+    opened = await swaps.proven_lock(swap.id)
+    assert swap.traders.is_of(opened.lock)
+    await swap.step("confirm")
+    node.wallet(USD=1)  # a later block
+    assert (await swaps.proven_lock(swap.id)).turn.side == "payer"
+    node.advance(3, step=3)
+    later = await swaps.proven_lock(swap.id, since_ms=node.time_ms + 9_000)
+    assert (later.time_ms, later.clock_ms) == (node.time_ms, opened.clock_ms + 3_000)
+
+
+@pytest.mark.long
+async def test_a_proof_is_served_if_its_signatures_come_after_other_changes(
+    node, solver, swaps, monkeypatch
+):
+    swap, asked, signed, checkpoint = await ManualSwap(solver).open(), [], [], Node.checkpoint
+
+    def late(self, height):
+        asked.append(height)
+        return checkpoint(self, height) if height in signed else None
+
+    async def change_another():
+        while not asked:
+            await trio.sleep(0.01)
+        await ManualSwap(solver).open()
+        signed.append(asked[0])
+
+    monkeypatch.setattr(Node, "checkpoint", late)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(change_another)
+        assert (await swaps.proven_lock(swap.id)).height == signed[0] < node.height
+
+
+@pytest.mark.exhaustive
+@pytest.mark.parametrize("fault", ["forged", "unsigned", "other", "old", "hidden"])
+async def test_the_next_node_is_asked_if_one_lies_or_hides(node, solver, swaps, monkeypatch, fault):
+    swap, other = await ManualSwap(solver).open(), await ManualSwap(solver).open()
+    old, others = [
+        await solver.client.query(queries.LOCK_PROOF, lock="0x" + one.id.hex())
+        for one in (swap, other)
+    ]
+    await swap.step("cancel")
+    true = (await swaps.lock(swap.id)).lock
+    lies = {
+        "forged": replace(old, record="0x" + codec.encode(replace(true, status="taken")).hex()),
+        "unsigned": replace(old, state=replace(old.state, signatures=[])),
+        "other": others,
+        "old": old,
+    }
+    get_from = Nodes.get_from
+
+    async def lie(self, endpoint, path, shape, **given):
+        if endpoint != node.url:
+            return await get_from(self, endpoint, path, shape, **given)
+        if fault == "hidden" or not path.endswith("proof"):
+            raise RefusedByNode("E404", "no such route", "", 404)
+        return lies[fault]
+
+    monkeypatch.setattr(Nodes, "get_from", lie)
+    async with Viewer.connect([node.url, node.url.replace("http://", "http://b@")]) as viewer:
+        both = viewer.crosschain
+        assert [one.lock for one in await both.pending_locks(true.terms.trader)] == [true]
+        assert (await both.proven_lock(swap.id, revision=true.revision)).lock == true
+    if fault not in ("old", "hidden"):
+        with pytest.raises(NodeMisbehaved, match="false proof"):
+            await swaps.proven_lock(swap.id)
+
+
+async def test_the_index_keeps_the_share_of_a_lock_that_the_state_forgot(node, solver, swaps):
+    swap = await ManualSwap(solver).open()
+    await swap.step("confirm")
+    await solver.do(swap.traders.take())
+    assert await swaps.pending_locks(swap.terms.trader) == []
+    assert len(await swaps.pending_locks(solver.address)) == 1
+    await swap.step("close")
+    node.advance(CLOSED_KEPT_MS / 1_000 + 1, step=CLOSED_KEPT_MS)
+    assert await swaps.proven_lock(swap.id) is None
+    kept = (await swaps.lock(swap.id)).lock
+    assert (kept.share, kept.is_closed) == (swap.traders.take().share, True)
+    assert [one.lock for one in await swaps.lock_history(swap.terms.trader)] == [kept]
+
+
+async def test_pages_and_the_index_of_a_joining_node_have_each_lock(node, solver):
+    ids = [(await ManualSwap(solver).open()).id for _ in range(3)]
+    asked = {"address": "0x" + solver.address.hex(), "limit": 2}
+    lists = (queries.PENDING, "after", sorted(ids)), (queries.HISTORY, "before", ids[::-1])
+    for query, cursor, wanted in lists:
+        first = await solver.client.query(query, **asked)
+        last = await solver.client.query(query, **asked, **{cursor: first.next})
+        assert [bytes.fromhex(one.id[2:]) for one in first.locks + last.locks] == wanted
+        assert last.next is None
+    rows = RECORDERS[0].add_snapshot(ChainRecord(None), node._validator.node.exchange).locks
+    assert {row.lock for row in rows if row.account == solver.address} == {*ids}
+
+
+async def test_answers_have_the_declared_shapes(node, solver, swaps):
+    swap = await ManualSwap(solver).open()
+    await swaps.relay(ManualSwap(solver).request)
+    names = {"address": "0x" + solver.address.hex(), "lock": "0x" + swap.id.hex()}
+    async with httpx.AsyncClient(base_url=node.url, trust_env=False) as client:
+        document = (await client.get("/v1/openapi.json")).json()
+        for path in [route.path for route in ROUTES if route.method == "GET"]:
+            answer = (await client.get(path.format(**names))).json()
+            [declared] = document["paths"][path]["get"]["responses"]["200"]["content"].values()
+            assert [] not in answer.values()
+            assert not [*breaches(declared["schema"], answer, document["components"]["schemas"])]
+        assert "outcry_crosschain_relayed_total 1.0" in (await client.get("/metrics")).text
+
+
+@pytest.mark.long
+async def test_a_lock_is_its_owners_value_until_taken_and_its_fee_is_income(node, solver):
+    async def values():
+        node.advance(120, step=60)
+        async with httpx.AsyncClient(base_url=node.url, trust_env=False) as client:
+            answer = await client.get(f"/v1/owners/0x{solver.address.hex()}/value?interval=1m")
+        return [point["value"] for point in answer.json()["points"]]
+
+    async def income():
+        return (await solver.client.query(INCOME)).sources[STAKE_TOKEN].trading
+
+    before, earned = (await values())[-1], await income()
+    swap = await ManualSwap(solver).open()
+    await swap.step("confirm")
+    assert set(await values()) == {before}
+    assert await income() > earned
+    await solver.do(swap.traders.take())
+    assert (await values())[-1] == before - UNITS
+
+
+@pytest.mark.long
+@pytest.mark.outcry(version=5)
+async def test_a_network_without_the_feature_has_empty_lists(outcry_node, solver):
+    async with Viewer.connect(outcry_node.url) as viewer:
+        swaps, swap = viewer.crosschain, ManualSwap(solver)
+        assert await swaps.sheets() == await swaps.pending_locks(solver.address) == []
+        assert await swaps.lock_history(solver.address) == []
+        assert await swaps.lock(swap.id) is await swaps.proven_lock(swap.id) is None
+        with pytest.raises(RefusedByNode, match="no cross-chain swaps"):
+            await swaps.relay(swap.request)
