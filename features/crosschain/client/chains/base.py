@@ -80,6 +80,9 @@ class OtherChain(ABC):
     async def transfer_cost(self, asset: str) -> int:
         """The units of the coin that one payment or sweep of an asset needs, with a margin."""
 
+    async def check_receiver(self, address: str, asset: str) -> None:  # noqa: B027
+        """Raise a `ClientFault` if the chain shows that an address cannot receive an asset."""
+
     @abstractmethod
     async def pay(
         self, to: str, amount: AssetAmount, signed: Sequence[bytes], keep: Callable[[bytes], None]
