@@ -1,0 +1,7 @@
+"""The commands for swaps with other chains, and for solvers."""
+
+from outcry.cli.registry import Command, Heading
+
+COMMANDS = [
+    Command("crosschain", Heading.TRADING, "outcry.features.crosschain.cli.group"),
+]

@@ -1,0 +1,9 @@
+"""`outcry crosschain`: quotes, solvers, and swaps that have begun."""
+
+from outcry.cli._option_groups import App
+
+app = App(
+    help="Follow deposits from other chains, and withdrawals to them.",
+    no_args_is_help=True,
+    epilog="To begin: outcry crosschain quotes",
+)
