@@ -1,7 +1,7 @@
 """The register of solvers: their bonds, their records and their quotes."""
 
 from collections.abc import Callable
-from typing import Final, Literal
+from typing import Literal
 
 from msgspec.structs import replace
 
@@ -9,15 +9,17 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.transfers import Transfers
 from outcry.features.crosschain.types.errors import QuotesRefused, SolverBondShort
 from outcry.features.crosschain.types.events import QuotesPublished, SolverBondSet
-from outcry.features.crosschain.types.locks import SolverRecord, SwapLock
+from outcry.features.crosschain.types.locks import (
+    LOCKS_PER_BOND,
+    PENALTY_PARTS,
+    SolverRecord,
+    SwapLock,
+)
 from outcry.features.crosschain.types.quotes import QUOTE_MS_MAX, QuoteSheet
 from outcry.features.pricing.rules import Pricing
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.liquidity.arithmetic import ceil_div
-
-LOCKS_PER_BOND: Final = 1_000  # that the least bond keeps in the state
-PENALTY_PARTS: Final = 100  # a missed turn costs one such part of the lock's value
 
 SwapOutcome = Literal["completed", "cancelled", "missed", "unconfirmed"]
 

@@ -13,6 +13,9 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
 
+LOCKS_PER_BOND: Final = 1_000  # that the least bond keeps in the state
+PENALTY_PARTS: Final = 100  # a missed turn costs one such part of the lock's value
+
 COUNTER: Final = "locks"
 """The state root's counters have [`COUNTER`, root of the locks' leaves, clock, block time]."""
 
