@@ -15,7 +15,7 @@ from outcry.features.crosschain.types.locks import LOCKS_PER_BOND, PENALTY_PARTS
 from outcry.features.crosschain.types.messages import RefusalReason, RelayedRequest
 from outcry.features.crosschain.types.quotes import QuoteSheet, SolverQuote
 from outcry.features.crosschain.types.responses import SolverList
-from outcry.features.crosschain.types.terms import LockTerms
+from outcry.features.crosschain.types.terms import ACCOUNT_FEE, LOCK_FEE, LockTerms
 
 ANSWER_MS_MIN: Final = 2_000  # terms that expire sooner are refused
 BUDGET_MS: Final = 86_400_000  # for so long an abandoned swap counts against a budget
@@ -64,6 +64,9 @@ class RequestChecks:
         self._check_counts(terms, own.time_ms, is_returning=is_returning)
         await self._check_funds(terms, pair)
         dollar_units = await self._trader.pricing.fee_max(DOLLAR)
+        fee = dollar_units * (LOCK_FEE + ACCOUNT_FEE) // DOLLAR
+        if await self._free(terms.solver, own.bond_token) < fee:
+            raise RequestDeclined("stock", "too little of the stake token is free for the fee")
         state = await self.available(pair)
 
         # Nothing waits from here on, so no two requests get the same stock or the same limit.

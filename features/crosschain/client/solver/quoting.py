@@ -1,7 +1,7 @@
 """A solver's quotes, from its stock, its costs and the exchange's books.
 
 state = await Quoter(trader, settings).read(pair)
-quote = state.less(open_terms).quote("deposit", settings)
+quotes = state.less(open_terms).quotes(settings)
 """
 
 from collections.abc import Iterable, Sequence
@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from fractions import Fraction
 from math import ceil, floor
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, get_args
 
 from outcry.client import amounts
 from outcry.client.trader import Trader
@@ -134,8 +134,11 @@ class PairState:
             return (int(terms.payment) * self.bid - terms.units) * self.unit_usd
         return (terms.units - int(terms.payment) * self.ask) * self.unit_usd
 
-    def quote(self, direction: SwapDirection, settings: SolverSettings) -> SolverQuote | None:
-        """The offer in one direction; None if the stock is too small for one."""
+    def quotes(self, settings: SolverSettings) -> list[SolverQuote]:
+        """The offers for deposits and for withdrawals, as far as there is stock for them."""
+        return [*filter(None, (self._quote(way, settings) for way in get_args(SwapDirection)))]
+
+    def _quote(self, direction: SwapDirection, settings: SolverSettings) -> SolverQuote | None:
         pair, fee = self.pair, ceil(self.cost_usd(direction) / self.unit_usd)
         units = min(self.capacity(direction), floor(exact(settings.swap_usd_max) / self.unit_usd))
         if units < 2 * fee:

@@ -132,13 +132,11 @@ class Solver:
 
     async def publish(self) -> QuoteSheet:
         """Publish quotes unless the same ones are recent, and say where to rebalance."""
-        states, ways = await self.survey(), get_args(SwapDirection)
+        states = await self.survey()
         for state in states:
             if advice := state.advice():
                 self._say_rarely("rebalance", advice, pair=str(state.pair))
-        quotes = [
-            quote for one in states for way in ways if (quote := one.quote(way, self.settings))
-        ]
+        quotes = [quote for state in states for quote in state.quotes(self.settings)]
         return await self._publish(quotes[:QUOTES_ITEMS_MAX])
 
     async def _publish(self, quotes: list[SolverQuote]) -> QuoteSheet:
