@@ -199,6 +199,15 @@ EvmOption = Annotated[
         help=EVM_HELP,
     ),
 ]
+ChainsOption = Annotated[
+    Path | None,
+    typer.Option(
+        "--chains",
+        envvar="OUTCRY_CHAINS",
+        metavar="FILE",
+        help="Endpoints and assets of other chains; default: chains.toml beside the wallet.",
+    ),
+]
 WalletOption = Annotated[
     Path,
     typer.Option("--wallet", envvar="OUTCRY_WALLET", metavar="FILE", help="Wallet file."),

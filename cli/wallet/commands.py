@@ -16,10 +16,17 @@ from outcry.cli._option_groups import (
     SendOptions,
     TraderOptions,
 )
-from outcry.cli._options import MAIN_ACCOUNT, EvmOption, TokenArgument, days_in, is_number
+from outcry.cli._options import (
+    MAIN_ACCOUNT,
+    ChainsOption,
+    EvmOption,
+    TokenArgument,
+    days_in,
+    is_number,
+)
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
-from outcry.cli.extensions import Remark
+from outcry.cli.extensions import Remark, wallet_remarks
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
@@ -67,8 +74,8 @@ DustOption = Annotated[
 
 
 @app.command("balance", epilog="Example: outcry wallet balance --evm http://127.0.0.1:8545")
-def balance(options: TraderOptions, evm: EvmOption = "") -> None:
-    """Show the balances in the exchange and, with --evm, on the chain."""
+def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = None) -> None:
+    """Show the balances in the exchange, on other chains and, with --evm, on the vault's."""
     from outcry.client import RefusedByNode
     from outcry.primitives.secp256k1 import checksum_address
 
@@ -77,7 +84,10 @@ def balance(options: TraderOptions, evm: EvmOption = "") -> None:
         remarks = []
         with suppress(RefusedByNode):  # nothing was deposited yet
             remarks = await money_elsewhere(trader, await trader.account(trader.address))
-        return address, remarks, *await _balances(trader, with_chain=bool(evm))
+        for find in wallet_remarks:
+            remarks += await find(trader.wallet, options.wallet, chains)
+        balances = await _balances(trader, with_chain=bool(evm), needs_account=not (evm or remarks))
+        return address, remarks, *balances
 
     with money_may_be_left():
         address, remarks, rows, coin = as_trader(options, work, evm)
@@ -97,7 +107,7 @@ def balance(options: TraderOptions, evm: EvmOption = "") -> None:
 
 
 async def _balances(
-    trader: "Trader", *, with_chain: bool
+    trader: "Trader", *, with_chain: bool, needs_account: bool
 ) -> tuple[list[dict[str, Any]], str | None]:
     from decimal import Decimal
 
@@ -107,9 +117,9 @@ async def _balances(
     try:
         held = {item.token: item for item in await trader.all_balances()}
     except RefusedByNode as fault:
-        if fault.code != "E108" or not with_chain:
+        if fault.code != "E108" or needs_account:
             raise
-        held = {}  # nothing was deposited yet, so only the chain has balances
+        held = {}  # nothing was deposited yet, so only chains have balances
     rows = []
     for number, token in trader.known_tokens.items():
         item = held.get(number)

@@ -1,15 +1,16 @@
-"""The option `--chains`, `outcry crosschain chains`, and a wallet's balances on other chains."""
+"""`outcry crosschain chains`, and a wallet's balances on other chains."""
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING
 
 import typer
 
 from outcry.cli._option_groups import App
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
+from outcry.cli._options import ChainsOption as ChainsOption
 from outcry.cli._output import print_json, print_table
 from outcry.cli.extensions import Remark, wallet_remarks
-from outcry.features.crosschain.lib.locations import CHAINS_VARIABLE, chains_path
+from outcry.features.crosschain.lib.locations import chains_path
 
 if TYPE_CHECKING:
     from outcry.client import Wallet
@@ -20,16 +21,6 @@ BALANCES_S_MAX = 3.0  # then `outcry wallet balance` goes on without that chain
 PLACE = "chains"
 
 app = App()
-
-ChainsOption = Annotated[
-    Path | None,
-    typer.Option(
-        "--chains",
-        envvar=CHAINS_VARIABLE,
-        metavar="FILE",
-        help="Endpoints and assets of other chains; default: chains.toml beside the wallet.",
-    ),
-]
 
 
 @app.command("chains", epilog="Example: outcry crosschain chains --chains chains.toml")
