@@ -89,7 +89,8 @@ class SwapRunner:
         self._last_sent: Action | None = None
         self._payment = Payment.UNKNOWN
         self._fault: Fault | None = None
-        self._is_swept = self._is_done = False
+        self._is_emptied = self._is_done = False
+        self.has_swept = False  # whether this runner has moved anything
         self.refusal: RefusalReason | None = None
 
     def back_out(self) -> None:
@@ -174,7 +175,7 @@ class SwapRunner:
             if lock.decision == "cancelled" or entry.backs_out:
                 return "cancelling"
             return "paid" if self._payment in (Payment.PENDING, Payment.FINAL) else "locked"
-        if lock.key_holder == self._share.side and not (self._is_swept or lock.is_closed):
+        if lock.key_holder == self._share.side and not (self._is_emptied or lock.is_closed):
             return "unswept"
         if lock.status != "taken":
             return "cancelled"
@@ -260,7 +261,7 @@ class SwapRunner:
                 await self._send(self._share.take())
             case SwapMove.SWEEP if self._chain is None:
                 return SwapMove.DONE
-            case SwapMove.SWEEP if self._chain and not self._is_swept:
+            case SwapMove.SWEEP if self._chain and not self._is_emptied:
                 await self._sweep(lock, self._chain)
             case SwapMove.SWEEP | SwapMove.DONE:
                 return self._finish()
@@ -303,14 +304,14 @@ class SwapRunner:
             self._note(has_arrived=True)
         receiver = terms.address if self._is_trader and not is_payer else chain.address
         if units := await chain.sweep(self._share.joint_key(lock), terms.asset, receiver):
-            swept = self._entry.swept + units
+            swept, self.has_swept = self._entry.swept + units, True
             self._note(swept=swept, has_arrived=self._entry.has_arrived or swept >= payment)
         elif held and (terms.asset or 2 * held >= payment):  # less of the coin may be dust
             raise PaymentNotSwept(f"the payment still lies at {joint} on {chain.settings.name}")
         is_last = self._has_arrived(lock) or (is_payer and self._entry.paying is Paying.DECLINED)
         if is_last and not lock.is_closed and not self._watch.is_gone:
             await self._send(self._share.step(lock, "close"))
-        self._is_swept = True
+        self._is_emptied = True
 
     async def _send(self, action: Action) -> None:
         """Have an action executed. A take goes to all nodes, and any retry to another one first."""

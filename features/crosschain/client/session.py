@@ -241,8 +241,8 @@ class SwapSession(trio.abc.AsyncResource):
 
         async def run(*swaps: LockTerms) -> None:
             for terms in swaps:
-                swap = await self._runner(terms).run()
-                if terms in unfinished or swap.received or swap.refunded:
+                swap = await (runner := self._runner(terms)).run()
+                if terms in unfinished or runner.has_swept:
                     results[terms] = swap
 
         async with trio.open_nursery() as nursery:

@@ -1,7 +1,7 @@
 """`viewer.crosschain`: solvers, their quotes, locks, and the messages that nodes relay."""
 
 from contextlib import suppress
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 import trio
 
@@ -24,6 +24,10 @@ from outcry.features.crosschain.types.responses import (
     SolverList,
 )
 from outcry.primitives import codec
+
+if TYPE_CHECKING:
+    from outcry.client.moving import Staying
+    from outcry.client.wallet import Wallet
 
 PAGES_MAX: Final = 100  # of one list from one node; the rest is left out
 POLL_MS: Final = 1_500  # of one long poll; after 2 s a node counts as silent
@@ -188,6 +192,14 @@ class CrosschainViewer(Namespace):
         asked = {"address": _hex(solver), "after": after, "wait_ms": min(wait_ms, POLL_MS)}
         page = await self._query(queries.REQUESTS, **asked)
         return [one for text in page.requests if (one := decoded(RelayedRequest, text))], page.next
+
+    async def _staying(self, wallet: "Wallet", /) -> "list[Staying]":
+        from outcry.client.moving import Staying
+
+        return [
+            Staying(f"the cross-chain swap {_hex(seen.lock.id)}", ["outcry crosschain resume"])
+            for seen in await self.pending_locks(wallet.account)
+        ]
 
     async def _proven_by(self, endpoint: str, lock_id: bytes, since_ms: int) -> SeenLock | None:
         view = await self._ask(endpoint, queries.LOCK_PROOF, lock=_hex(lock_id), since_ms=since_ms)

@@ -79,7 +79,9 @@ class LockWatch:
         is_overdue = self.now_ms > absent_ms + MAJORITY_AWAITED_MS
         voters = len(answers if is_overdue else client.endpoints)
         if 2 * len([*absent, *ended]) > voters and await has_passed(client, absent_ms):
-            self.seen, self.is_gone = next(iter(ended), None), True
+            locks = [one.lock for one in ended]
+            self.seen = max(ended, key=lambda one: locks.count(one.lock), default=None)
+            self.is_gone = True
 
 
 def machine_ms() -> int:
