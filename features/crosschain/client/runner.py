@@ -23,7 +23,7 @@ from outcry.features.crosschain.client.faults import (
     SwapJournalUnwritable,
 )
 from outcry.features.crosschain.client.journal import SwapJournal
-from outcry.features.crosschain.client.signing import authorized
+from outcry.features.crosschain.client.sending import authorized
 from outcry.features.crosschain.client.swaps import (
     CrosschainAmount,
     CrosschainState,

@@ -31,7 +31,7 @@ from outcry.features.crosschain.client.quoting import (
     within_cost,
 )
 from outcry.features.crosschain.client.runner import SwapRunner
-from outcry.features.crosschain.client.signing import authorized
+from outcry.features.crosschain.client.sending import authorized
 from outcry.features.crosschain.client.swaps import CrosschainAmount, CrosschainSwap, OnSwapProgress
 from outcry.features.crosschain.client.viewer import CrosschainViewer
 from outcry.features.crosschain.client.watch import STATE_AGE_MS_MAX, has_passed, machine_ms
