@@ -14,7 +14,6 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client.faults import ClientFault, NodeMisbehaved
-from outcry.exchange.types.actions import Action
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.chains.base import AssetAmount, OtherChain
 from outcry.features.crosschain.client.faults import (
@@ -23,7 +22,7 @@ from outcry.features.crosschain.client.faults import (
     SwapJournalUnwritable,
 )
 from outcry.features.crosschain.client.journal import SwapJournal
-from outcry.features.crosschain.client.sending import authorized
+from outcry.features.crosschain.client.sending import StepSender, authorized
 from outcry.features.crosschain.client.swaps import (
     CrosschainAmount,
     CrosschainState,
@@ -42,7 +41,6 @@ from outcry.features.crosschain.lib.policy import (
     next_move,
 )
 from outcry.features.crosschain.lib.shares import KeyShare
-from outcry.features.crosschain.types.actions import TakeLock
 from outcry.features.crosschain.types.locks import SwapLock
 from outcry.features.crosschain.types.messages import RefusalReason, RelayedRefusal, RelayedRequest
 from outcry.features.crosschain.types.terms import LockTerms
@@ -82,11 +80,9 @@ class SwapRunner:
         self._journal = journal or SwapJournal.of(trader.wallet, trader.network)
         self._share = KeyShare(trader.network, trader.wallet.evm, terms)
         self._is_trader = trader.wallet.account == terms.trader
-        self._watch = LockWatch(trader, terms)
+        self._watch, self._sender = LockWatch(trader, terms), StepSender(trader)
         self._entry = self._journal.read(terms)
         self._noted: dict[str, object] = {}  # fields of the entry, also if they were not stored
-        self._signer: Trader | None = None
-        self._last_sent: Action | None = None
         self._payment = Payment.UNKNOWN
         self._fault: Fault | None = None
         self._is_emptied = self._is_done = False
@@ -127,7 +123,7 @@ class SwapRunner:
             await self._watch.refresh(was_opened=self._entry.is_opened)
         except ClientFault:
             if self._is_taking():
-                await self._send(self._share.take())
+                await self._take()
             raise
         if (seen := self._watch.seen) is None:
             return await self._await_lock()
@@ -251,14 +247,14 @@ class SwapRunner:
             case SwapMove.PAY if self._chain:
                 await self._pay(lock, self._chain)
             case SwapMove.CONFIRM:
-                await self._send(self._share.step(lock, "confirm"))
+                await self._sender.send(self._share.step(lock, "confirm"))
             case SwapMove.CANCEL:
-                await self._send(self._share.step(lock, "cancel"))
+                await self._sender.send(self._share.step(lock, "cancel"))
             case SwapMove.RETURN:
                 self._decline()
-                await self._send(self._share.step(lock, "return"))
+                await self._sender.send(self._share.step(lock, "return"))
             case SwapMove.TAKE:
-                await self._send(self._share.take())
+                await self._take()
             case SwapMove.SWEEP if self._chain is None:
                 return SwapMove.DONE
             case SwapMove.SWEEP if self._chain and not self._is_emptied:
@@ -270,7 +266,8 @@ class SwapRunner:
         return move
 
     async def _pay(self, lock: SwapLock, chain: OtherChain) -> None:
-        self._signer = self._signer or await authorized(self._trader)  # or it could not take
+        if not self._entry.signed:
+            await authorized(self._trader)  # or it could not take
         terms, entry = self.terms, self._journal.read(self.terms)
 
         def keep(transaction: bytes) -> None:
@@ -310,27 +307,11 @@ class SwapRunner:
             raise PaymentNotSwept(f"the payment still lies at {joint} on {chain.settings.name}")
         is_last = self._has_arrived(lock) or (is_payer and self._entry.paying is Paying.DECLINED)
         if is_last and not lock.is_closed and not self._watch.is_gone:
-            await self._send(self._share.step(lock, "close"))
+            await self._sender.send(self._share.step(lock, "close"))
         self._is_emptied = True
 
-    async def _send(self, action: Action) -> None:
-        """Have an action executed. A take goes to all nodes, and any retry to another one first."""
-        nodes, is_take = self._trader._nodes, isinstance(action, TakeLock)
-        first = nodes.endpoints[0]
-        try:
-            signer = self._signer or await authorized(self._trader)
-            self._signer = None
-            if is_take:
-                self._note(is_taking=True)
-            sent = await signer.batch([action])
-            if is_take:
-                await signer._submitter.spread(sent.id)
-            await signer.confirm(sent)
-            self._signer = signer
-        finally:
-            if self._signer is None or action == self._last_sent:
-                nodes.demote(first)
-            self._last_sent = action
+    async def _take(self) -> None:
+        await self._sender.send(self._share.take(), lambda: self._note(is_taking=True))
 
     # ---- the journal --------------------------------------------------------------------------
 

@@ -1,9 +1,12 @@
-"""Finds a trading key for the steps of a swap, also in an account that a lock has just opened."""
+"""Sends the steps of a swap, also past a node that withholds them, and without a usable key."""
 
+from collections.abc import Callable
+from copy import copy
 from typing import TYPE_CHECKING, Final
 
 from outcry.client.wallet import Wallet
 from outcry.exchange.types.scopes import Scope
+from outcry.features.crosschain.types.actions import StepLock, TakeLock
 from outcry.primitives.hashing import digest
 
 if TYPE_CHECKING:
@@ -11,6 +14,36 @@ if TYPE_CHECKING:
     from outcry.client.trader import Trader
 
 SPARE_KEY_S: Final = 86_400  # then it is renewed if a swap still needs it
+
+
+class StepSender:
+    """Sends the actions of one side of a lock."""
+
+    def __init__(self, trader: "Trader") -> None:
+        self._trader, self._repeats = trader, 0
+        self._last: StepLock | TakeLock | None = None
+
+    async def send(
+        self, action: StepLock | TakeLock, before: Callable[[], None] = lambda: None
+    ) -> None:
+        """Send an action once it has a key and has called `before`, and wait for its execution.
+
+        A take goes to all nodes. Each repetition asks only the next node, because a false nonce,
+        height or refusal of any other one could stop it again.
+        """
+        trader = self._trader
+        if action == self._last and len(trader.endpoints) > 1 and not trader._is_insisting:
+            nodes = copy(trader._nodes)
+            nodes.endpoints = [sorted(trader.endpoints)[self._repeats % len(trader.endpoints)]]
+            trader = type(trader)(nodes, trader.genesis, trader.wallet, sealed=False)
+            self._repeats += 1
+        self._last = action
+        signer = await authorized(trader)
+        before()
+        sent = await signer.batch([action])
+        if isinstance(action, TakeLock):
+            await signer._submitter.spread(sent.id)
+        await signer.confirm(sent)
 
 
 async def authorized(trader: "Trader") -> "Trader":
