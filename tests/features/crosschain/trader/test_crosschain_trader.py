@@ -1,0 +1,153 @@
+"""`trader.crosschain` against scripted solvers."""
+
+import pytest
+import trio
+
+from outcry.client import Trader, Wallet, moving, synchronous
+from outcry.client.faults import AmountOffGrid, OrderRejected
+from outcry.exchange.types.faults import InsufficientFunds
+from outcry.features.crosschain.client import faults
+from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
+from outcry.features.crosschain.types.actions import SetSolverBond
+from tests.features.crosschain.trader.scene import ONE, moves
+
+long = pytest.mark.long
+
+
+async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, maker):
+    user, heard = await side_of(Wallet.create()), []
+    async with maker.answering():
+        quote = await user.swaps.quote_deposit("usdc", "100", "solana")
+        swap = await user.swaps.swap(quote, on_progress=heard.append)
+    assert [*map(str, (quote.gets, quote.cost, swap.received))] == ["99 USD", "1 USD", "99 USD"]
+    assert await user.money() == (99, 900)
+    assert (heard[0].state, heard[-1]) == ("requested", swap)
+    assert user.journal.entries() == await user.swaps.pending() == []
+
+
+@long
+async def test_a_synchronous_program_withdraws_all_to_another_address(node, solana, user, maker):
+    wallet = node.wallet(USD=100)
+
+    def withdraw():
+        with synchronous.Trader.connect(node.url, wallet) as trader:
+            swaps = trader.crosschain.using([solana.settings])
+            return swaps.withdraw("USD", 100, "solana", to=user.chain.address), swaps.pending()
+
+    async with maker.answering():
+        swap, pending = await trio.to_thread.run_sync(withdraw, abandon_on_cancel=True)
+    assert (str(swap.received), pending) == ("99 USDC", [])
+    assert await user.money() == (1_000, 1_099)
+
+
+@long
+@pytest.mark.parametrize("state", [pytest.param("requested", marks=pytest.mark.full), "paid"])
+async def test_a_repeated_call_continues_the_interrupted_one(user, maker, state):
+    def interrupt(swap):
+        if swap.state == state:
+            raise InterruptedError
+
+    async with maker.answering() as asked:
+        with pytest.raises(InterruptedError):
+            await user.swaps.withdraw("USD", 400, "solana", on_progress=interrupt)
+        quote = await user.swaps.quote_withdrawal("USD", 400, "solana")
+        assert (await user.swaps.swap(quote)).id == quote.continues
+        with pytest.raises(faults.SwapJournalInUse):
+            await user.swaps.swap(quote)
+    assert (len(asked), await user.money()) == (1, (600, 1_399))
+
+
+@pytest.mark.full
+async def test_two_equal_calls_at_once_are_two_swaps(user, maker):
+    async with maker.answering(), trio.open_nursery() as nursery:
+
+        def second(swap):
+            if swap.state == "confirmed":
+                nursery.start_soon(user.swaps.deposit, "USDC", 100, "solana")
+
+        await user.swaps.deposit("USDC", 100, "solana", on_progress=second)
+    assert await user.money() == (1_198, 800)
+
+
+@long
+async def test_the_next_solver_is_asked_if_the_best_is_silent(node, user, maker, rival):
+    async def ignore(_):
+        node.advance(70, step=70)
+
+    async with rival.answering(ignore, fee=0) as asked, maker.answering():
+        swap = await user.swaps.withdraw("USD", 100, "solana")
+    assert (len(asked), swap.terms.solver) == (1, maker.client.address)
+
+
+@long
+async def test_a_refused_quote_is_not_replaced_by_a_worse_one_unseen(user, maker, rival):
+    async with rival.answering(rival.refuse, fee=0), maker.answering() as asked:
+        with pytest.raises(faults.SwapNotOpened, match="lacks the stock"):
+            await user.swaps.swap(await user.swaps.quote_deposit("USDC", 100, "solana"))
+    assert asked == await user.swaps.pending() == []
+    assert (await user.swaps.quote_deposit("USDC", 100, "solana")).solver == maker.client.address
+
+
+@pytest.mark.full
+async def test_an_unpaid_withdrawal_comes_back_by_itself(node, user, maker):
+    async def never_pay(request):
+        await maker.open(request)
+        node.advance(360, step=60)
+
+    async with maker.answering(never_pay):
+        with pytest.raises(faults.SwapUndone, match="100 USD back"):
+            await user.swaps.withdraw("USD", 100, "solana")
+    assert await user.money() == (1_000, 1_000)
+
+
+@long
+async def test_the_key_alone_finishes_a_swap_and_finds_late_payments(node, solana, user, maker):
+    terms = await user.opened("withdrawal", maker)
+    payer = maker.runner(terms)
+    assert await moves(payer, user.runner(terms), payer) == "pay confirm take"
+    assert len(await moving.staying(user.client, user.client.wallet)) == 1
+    async with Trader.connect(node.url, Wallet(user.client.wallet.evm.secret, bytes(32))) as new:
+        assert [swap.state for swap in await new.crosschain.using([]).resume()] == ["unswept"]
+        swaps = new.crosschain.using([solana.settings])
+        [swap] = await swaps.resume()
+        node.advance(7_200, step=3_600)
+        assert await swaps.resume(past=True) == []
+        solana.mint(user.chain.address_of(swap.seen.lock.joint_point), user.asset, 5 * ONE)
+        [late] = await swaps.resume(past=True)
+    assert (str(swap.received), str(late.received)) == ("100 USDC", "5 USDC")
+
+
+@long
+async def test_unusable_quotes_are_ignored(node, solana, user, maker):
+    await maker.publish(token=user.client.known_tokens.find("XOM")[0])
+    with pytest.raises(faults.NoSolverQuote):
+        await user.swaps.quote_deposit("USDC", 100, "solana")
+    await maker.publish(gas="1")
+    assert (await user.swaps.quote_withdrawal("USD", 100, "solana")).gas.amount
+    async with Trader.connect(node.url, Wallet.create()) as gasless:
+        with pytest.raises(faults.NoSolverQuote, match="enough gas"):
+            await gasless.crosschain.using([solana.settings]).quote_withdrawal("USD", 100, "solana")
+
+
+async def test_wrong_calls_begin_nothing(user, maker):
+    await maker.publish()
+    swaps, client = user.swaps, user.client
+    for fault, call in [
+        (faults.SwapTooCostly, swaps.deposit("USDC", 10, "solana")),
+        (faults.NoSolverQuote, swaps.deposit("USDC", 6_000, "solana")),
+        (AmountOffGrid, swaps.deposit("USDC", "100.0000001", "solana")),
+        (ChainFundsShort, swaps.deposit("USDC", 1_001, "solana")),
+        (InsufficientFunds, swaps.withdraw("USD", 1_001, "solana")),
+        (AssetNotListed, swaps.withdraw("USD", 100, "solana", asset="SOL")),
+        (faults.NoPendingSwap, swaps.cancel(bytes(32))),
+        (faults.SwapNeedsOwner, client.subaccount(1).crosschain.resume()),
+        (faults.SwapNeedsOwner, client.acting_for(maker.client.address).crosschain.resume()),
+    ]:
+        with pytest.raises(fault):
+            await call
+    assert user.journal.entries() == []
+
+
+async def test_a_bond_beyond_the_balance_names_what_to_deposit(maker):
+    with pytest.raises(OrderRejected, match="wallet deposit XOM"):
+        await maker.send(SetSolverBond(10**15))
