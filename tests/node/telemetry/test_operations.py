@@ -29,6 +29,7 @@ ROWS = {
     "Network",
     "Execution",
     "Funds",
+    "Cross-chain swaps",
 }
 GRID_WIDTH = 24
 
