@@ -102,7 +102,7 @@ class CrosschainViewer(Namespace):
     async def pending_locks(self, address: bytes) -> list[SeenLock]:
         """The locks for which an account may still have to act, by the word of any node."""
         found: dict[str, list[SeenLock]] = {endpoint: [] for endpoint in self._client.endpoints}
-        faults = []
+        faults: list[ClientFault] = []
 
         async def read(endpoint: str) -> None:
             after = None
