@@ -14,7 +14,6 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client.faults import ClientFault, NodeMisbehaved
-from outcry.exchange.types.actions import Action
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.chains.base import AssetAmount, OtherChain
 from outcry.features.crosschain.client.faults import (
@@ -23,7 +22,7 @@ from outcry.features.crosschain.client.faults import (
     SwapJournalUnwritable,
 )
 from outcry.features.crosschain.client.journal import SwapJournal
-from outcry.features.crosschain.client.signing import authorized
+from outcry.features.crosschain.client.sending import StepSender, authorized
 from outcry.features.crosschain.client.swaps import (
     CrosschainAmount,
     CrosschainState,
@@ -42,7 +41,6 @@ from outcry.features.crosschain.lib.policy import (
     next_move,
 )
 from outcry.features.crosschain.lib.shares import KeyShare
-from outcry.features.crosschain.types.actions import TakeLock
 from outcry.features.crosschain.types.locks import SwapLock
 from outcry.features.crosschain.types.messages import RefusalReason, RelayedRefusal, RelayedRequest
 from outcry.features.crosschain.types.terms import LockTerms
@@ -82,14 +80,13 @@ class SwapRunner:
         self._journal = journal or SwapJournal.of(trader.wallet, trader.network)
         self._share = KeyShare(trader.network, trader.wallet.evm, terms)
         self._is_trader = trader.wallet.account == terms.trader
-        self._watch = LockWatch(trader, terms)
+        self._watch, self._sender = LockWatch(trader, terms), StepSender(trader)
         self._entry = self._journal.read(terms)
         self._noted: dict[str, object] = {}  # fields of the entry, also if they were not stored
-        self._signer: Trader | None = None
-        self._last_sent: Action | None = None
         self._payment = Payment.UNKNOWN
         self._fault: Fault | None = None
-        self._is_swept = self._is_done = False
+        self._is_emptied = self._is_done = False
+        self.has_swept = False  # whether this runner has moved anything
         self.refusal: RefusalReason | None = None
 
     def back_out(self) -> None:
@@ -126,7 +123,7 @@ class SwapRunner:
             await self._watch.refresh(was_opened=self._entry.is_opened)
         except ClientFault:
             if self._is_taking():
-                await self._send(self._share.take())
+                await self._take()
             raise
         if (seen := self._watch.seen) is None:
             return await self._await_lock()
@@ -174,7 +171,7 @@ class SwapRunner:
             if lock.decision == "cancelled" or entry.backs_out:
                 return "cancelling"
             return "paid" if self._payment in (Payment.PENDING, Payment.FINAL) else "locked"
-        if lock.key_holder == self._share.side and not (self._is_swept or lock.is_closed):
+        if lock.key_holder == self._share.side and not (self._is_emptied or lock.is_closed):
             return "unswept"
         if lock.status != "taken":
             return "cancelled"
@@ -250,17 +247,17 @@ class SwapRunner:
             case SwapMove.PAY if self._chain:
                 await self._pay(lock, self._chain)
             case SwapMove.CONFIRM:
-                await self._send(self._share.step(lock, "confirm"))
+                await self._sender.send(self._share.step(lock, "confirm"))
             case SwapMove.CANCEL:
-                await self._send(self._share.step(lock, "cancel"))
+                await self._sender.send(self._share.step(lock, "cancel"))
             case SwapMove.RETURN:
                 self._decline()
-                await self._send(self._share.step(lock, "return"))
+                await self._sender.send(self._share.step(lock, "return"))
             case SwapMove.TAKE:
-                await self._send(self._share.take())
+                await self._take()
             case SwapMove.SWEEP if self._chain is None:
                 return SwapMove.DONE
-            case SwapMove.SWEEP if self._chain and not self._is_swept:
+            case SwapMove.SWEEP if self._chain and not self._is_emptied:
                 await self._sweep(lock, self._chain)
             case SwapMove.SWEEP | SwapMove.DONE:
                 return self._finish()
@@ -269,7 +266,8 @@ class SwapRunner:
         return move
 
     async def _pay(self, lock: SwapLock, chain: OtherChain) -> None:
-        self._signer = self._signer or await authorized(self._trader)  # or it could not take
+        if not self._entry.signed:
+            await authorized(self._trader)  # or it could not take
         terms, entry = self.terms, self._journal.read(self.terms)
 
         def keep(transaction: bytes) -> None:
@@ -303,33 +301,17 @@ class SwapRunner:
             self._note(has_arrived=True)
         receiver = terms.address if self._is_trader and not is_payer else chain.address
         if units := await chain.sweep(self._share.joint_key(lock), terms.asset, receiver):
-            swept = self._entry.swept + units
+            swept, self.has_swept = self._entry.swept + units, True
             self._note(swept=swept, has_arrived=self._entry.has_arrived or swept >= payment)
         elif held and (terms.asset or 2 * held >= payment):  # less of the coin may be dust
             raise PaymentNotSwept(f"the payment still lies at {joint} on {chain.settings.name}")
         is_last = self._has_arrived(lock) or (is_payer and self._entry.paying is Paying.DECLINED)
         if is_last and not lock.is_closed and not self._watch.is_gone:
-            await self._send(self._share.step(lock, "close"))
-        self._is_swept = True
+            await self._sender.send(self._share.step(lock, "close"))
+        self._is_emptied = True
 
-    async def _send(self, action: Action) -> None:
-        """Have an action executed. A take goes to all nodes, and any retry to another one first."""
-        nodes, is_take = self._trader._nodes, isinstance(action, TakeLock)
-        first = nodes.endpoints[0]
-        try:
-            signer = self._signer or await authorized(self._trader)
-            self._signer = None
-            if is_take:
-                self._note(is_taking=True)
-            sent = await signer.batch([action])
-            if is_take:
-                await signer._submitter.spread(sent.id)
-            await signer.confirm(sent)
-            self._signer = signer
-        finally:
-            if self._signer is None or action == self._last_sent:
-                nodes.demote(first)
-            self._last_sent = action
+    async def _take(self) -> None:
+        await self._sender.send(self._share.take(), lambda: self._note(is_taking=True))
 
     # ---- the journal --------------------------------------------------------------------------
 
