@@ -95,11 +95,15 @@ def status(
     if options.as_json:
         print_json(found)
         return
-    print_rows("Stock", _COLUMNS, [row | {"quotes": ", ".join(row["quotes"])} for row in found["pairs"]])
+    print_rows(
+        "Stock", _COLUMNS, [row | {"quotes": ", ".join(row["quotes"])} for row in found["pairs"]]
+    )
     lines = [
         "bond: {bond}, of which locks bind {bound}".format(**found),
         "record: " + ", ".join(f"{count} {name}" for name, count in found["record"].items()),
-        "profit: about {profit_usd:.2f} dollars; swaps without their hedge: {unhedged}".format(**found),
+        "profit: about {profit_usd:.2f} dollars; swaps without their hedge: {unhedged}".format(
+            **found
+        ),
         *(f"open: {lock}" for lock in found["open"]),
         *dict.fromkeys(f"rebalance: {row['advice']}" for row in found["pairs"] if row["advice"]),
         *(f"error: {text}" for text in found["errors"]),

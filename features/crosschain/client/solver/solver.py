@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import Any, Final, NamedTuple, get_args
+from typing import Any, Final, NamedTuple
 
 import trio
 from msgspec.structs import replace
@@ -32,13 +32,7 @@ from outcry.features.crosschain.types.messages import (
 )
 from outcry.features.crosschain.types.quotes import QUOTES_ITEMS_MAX, QuoteSheet, SolverQuote
 from outcry.features.crosschain.types.responses import SolverList
-from outcry.features.crosschain.types.terms import (
-    ACCOUNT_FEE,
-    LOCK_FEE,
-    REQUEST_MS_MAX,
-    LockTerms,
-    SwapDirection,
-)
+from outcry.features.crosschain.types.terms import ACCOUNT_FEE, LOCK_FEE, REQUEST_MS_MAX, LockTerms
 from outcry.primitives.faults import Fault
 from outcry.primitives.rates import RateTable
 from outcry.primitives.runtime.locking import FileLock

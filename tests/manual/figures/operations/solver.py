@@ -11,7 +11,11 @@ from outcry.features.crosschain.types.quotes import QUOTES_ITEMS_MAX
 from outcry.features.crosschain.types.terms import ACCOUNT_FEE, LOCK_FEE
 
 FIGURES = [
-    *(f"| `{name}` | {value} |" for name, value in asdict(settings.SolverSettings()).items() if value),
+    *(
+        f"| `{name}` | {value} |"
+        for name, value in asdict(settings.SolverSettings()).items()
+        if value
+    ),
     f"up to {settings.PAIRS_MAX} pairs",
     f"Every {solver.QUOTE_INTERVAL_S:g} seconds",
     f"last {solver.SHEET_MS // 60_000} minutes, and only the first {QUOTES_ITEMS_MAX}",
