@@ -18,6 +18,11 @@ class ChainAsset(msgspec.Struct, frozen=True):
     decimals: int
     token: str
 
+    def text(self, units: int) -> str:
+        """Units as an exact amount of whole tokens, such as "12.5"."""
+        whole, rest = divmod(units, 10**self.decimals)
+        return f"{whole}.{rest:0{self.decimals}}".rstrip("0").rstrip(".")
+
 
 class ChainSettings(msgspec.Struct, frozen=True):
     """A chain that users call `name`, with its CAIP-2 `id`. The first asset is its coin.
@@ -74,6 +79,9 @@ class OtherChain(ABC):
     @abstractmethod
     async def transfer_cost(self, asset: str) -> int:
         """The units of the coin that one payment or sweep of an asset needs, with a margin."""
+
+    async def check_receiver(self, address: str, asset: str) -> None:  # noqa: B027
+        """Raise a `ClientFault` if the chain shows that an address cannot receive an asset."""
 
     @abstractmethod
     async def pay(
