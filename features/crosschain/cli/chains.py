@@ -88,7 +88,8 @@ async def _balances(settings: "ChainSettings", wallet: "Wallet") -> Remark:
     from outcry.features.crosschain.client.chains.faults import TooFewEndpoints
     from outcry.features.crosschain.client.chains.settings import open_chain
 
-    units, faults = {}, []
+    units: dict[str, int] = {}
+    faults: list[ClientFault] = []
 
     async def read(asset: str) -> None:
         try:
