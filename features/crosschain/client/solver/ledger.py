@@ -20,8 +20,9 @@ _SCHEMA: Final = (
     f"PRAGMA user_version = {_VERSION}",
 )
 
-SwapEnd = Literal["completed", "abandoned", "expired"]
-"""The payer took the lock, the owner got it back, or it was never opened."""
+SwapEnd = Literal["completed", "abandoned", "missed", "expired"]
+"""The payer took the lock, the owner got it back, a depositor took it without a confirmation and
+perhaps without paying, or it was never opened."""
 
 
 class AcceptedSwap(NamedTuple):

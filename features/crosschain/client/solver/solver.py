@@ -9,7 +9,9 @@ from typing import Any, Final, NamedTuple
 import trio
 from msgspec.structs import replace
 
+from outcry.client.faults import ClientFault
 from outcry.client.trader import Trader
+from outcry.features.amm.types.actions import Convert
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.chains.base import OtherChain
 from outcry.features.crosschain.client.journal import SwapJournal
@@ -177,7 +179,8 @@ class Solver:
             reason = declined.reason
             self._say("refused", str(declined), lock=_hex(lock_id), reason=reason)
             signature = trader.wallet.evm.sign(refusal_digest(trader.network, lock_id, reason))
-            await trader.crosschain.relay(RelayedRefusal(lock_id, reason, signature))
+            with suppress(ClientFault):  # then the request expires
+                await trader.crosschain.relay(RelayedRefusal(lock_id, reason, signature))
             return reason
         self.journal.begin(terms)
         share = KeyShare(trader.network, trader.wallet.evm, terms).proven()
@@ -266,22 +269,28 @@ class Solver:
     async def _settle(self, swap: AcceptedSwap, now_ms: int) -> None:
         locks = self._trader.crosschain
         pair = next((one for one in self.pairs if one.has(swap.terms)), None)
-        # An hour after its close, only the index of a node has a lock.
-        seen = await locks.proven_lock(swap.id, since_ms=now_ms) or await locks.lock(swap.id)
+        proven = await locks.proven_lock(swap.id, since_ms=now_ms)
+        seen = proven or await locks.lock(swap.id)  # the exchange may have forgotten it
         if seen is None:
             if now_ms > swap.terms.expires_ms + UNOPENED_MS:
                 self._end(swap, "expired", 0)
                 self.journal.remove(swap.terms)
-        elif seen.lock.status in ("taken_back", "returned"):
+        elif seen.lock.status == "open":
+            return
+        elif seen.lock.status != "taken":
             self._end(swap, "abandoned", -swap.cost)
-        elif seen.lock.status == "taken" and pair and pair.hedge is not None:
-            await self._hedge(swap, Hedge(self._trader, pair, swap.terms))
-        elif seen.lock.status == "taken":
+        elif swap.terms.direction == "deposit" and seen.lock.decision != "confirmed":
+            self._end(swap, "missed", -swap.cost)
+        elif pair and pair.hedge is not None:
+            hedge = Hedge(self._trader, pair, swap.terms)
+            conversion = await hedge.plan(self.settings.hedge_loss_percent) if proven else None
+            await self._hedge(swap, hedge, conversion)
+        else:
             self._end(swap, "completed", swap.profit)
 
-    async def _hedge(self, swap: AcceptedSwap, hedge: Hedge) -> None:
+    async def _hedge(self, swap: AcceptedSwap, hedge: Hedge, conversion: Convert | None) -> None:
         """Trade at most once: the ledger has the swap's end before the conversion is signed."""
-        conversion, profit = await hedge.plan(self.settings.hedge_loss_percent), swap.profit
+        profit = swap.profit
         if not self.ledger.end(swap.id, "completed", profit, is_unhedged=True):
             return
         event, text = "unhedged", f"unless outcry order list --all shows it, {hedge} yourself"
@@ -325,7 +334,7 @@ class Solver:
             self._say_fault(what, fault)
         except trio.TooSlowError:
             self._say_rarely("error", f"{what}: no answer in time; check the endpoints", code=None)
-        except Exception as error:  # guard: other swaps have turns that end
+        except Exception as error:  # noqa: BLE001 # guard: other swaps have turns that end
             self._say_rarely("error", f"{what}: {error!r}", code=None)
 
     def _on_progress(self, swap: CrosschainSwap) -> None:

@@ -6,13 +6,13 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.client import Wallet
+from outcry.client import Trader, Wallet
 from outcry.client._beside import beside
-from outcry.client.faults import NodeUnreachable
 from outcry.features.crosschain.client.solver import SolverPair
 from outcry.features.crosschain.client.solver.faults import PairUnpriced, SolverRunning
 from outcry.features.crosschain.client.solver.hedging import Hedge
 from outcry.features.crosschain.client.solver.quoting import Quoter
+from outcry.features.crosschain.lib.shares import KeyShare
 from tests.features.crosschain.solver.scene import USD, Scene, finish
 from tests.waiting import until
 
@@ -47,7 +47,9 @@ async def test_a_request_is_answered_once_even_after_a_restart(scene, trader):
     forged = replace(good, request=replace(good.request, consent=unfunded.request.consent))
     assert await solver.answer(forged) is None
     assert (await solver.answer(good)).terms == good.request.terms
-    assert await solver.answer(unfunded) == "funds"
+    await trader.crosschain.relay(unfunded)
+    await solver.answer(unfunded)
+    assert (await trader.crosschain.wait_for_answer(unfunded, timeout_s=30)).reason == "funds"
     solver = await scene.start()
     assert [await solver.answer(good), await solver.answer(unfunded)] == [None, None]
     assert await (await scene.start("empty")).answer(good) is None
@@ -73,7 +75,7 @@ async def test_new_traders_who_abandon_swaps_do_not_shut_out_a_returning_one(sce
     solver = await scene.start(abandoned_usd_per_day=0.1)
     await finish(*await scene.begin(trader))
     await solver.settle()
-    async with type(trader).connect(scene.node.url, scene.node.wallet(USD=100)) as stranger:
+    async with Trader.connect(scene.node.url, scene.node.wallet(USD=100)) as stranger:
         leaving, own = await scene.begin(stranger)
         leaving.back_out()
         await finish(leaving, own)
@@ -164,7 +166,7 @@ async def test_a_swap_of_different_assets_is_hedged_once_it_is_certain(hedged, t
 @pytest.mark.full
 async def test_a_hedge_without_a_known_outcome_is_not_repeated(hedged, trader, monkeypatch):
     async def trade(*_):
-        raise NodeUnreachable([hedged.node.url], "no answer")
+        raise trio.TooSlowError
 
     await finish(*await hedged.begin(trader))
     with monkeypatch.context() as patch:
@@ -173,6 +175,18 @@ async def test_a_hedge_without_a_known_outcome_is_not_repeated(hedged, trader, m
     await (await hedged.start()).settle()
     assert await hedged.account.fills("XOM-USD") == []
     assert hedged.solver.ledger.totals().unhedged == len(hedged.said("unhedged")) == 1
+
+
+@pytest.mark.full
+async def test_a_deposit_that_was_taken_unpaid_is_not_hedged(hedged, trader):
+    solver = await hedged.start(turn_ms=60_000)
+    hedged.fund(trader.wallet)
+    depositor, _ = await hedged.begin(trader, "deposit")
+    hedged.node.advance(90, step=30)
+    take = KeyShare(trader.network, trader.wallet.evm, depositor.terms).take()
+    await trader.confirm(await trader.batch([take]))
+    await solver.settle()
+    assert (len(hedged.said("missed")), await hedged.account.fills("XOM-USD")) == (1, [])
 
 
 async def test_a_quote_does_not_hold_after_the_market_has_moved(hedged, trader):
