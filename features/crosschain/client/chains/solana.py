@@ -45,7 +45,7 @@ from outcry.features.crosschain.types.curves import ED25519
 from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
 
-COMPUTE_UNITS_MAX: Final = 100_000  # of a transaction; the largest needs about a third
+COMPUTE_UNITS_MAX: Final = 100_000  # of a transaction; the priority fee is paid for all
 PRIORITY_LAMPORTS_MAX: Final = 100_000  # if others pay more, a transaction may expire
 SIGNATURE_LAMPORTS: Final = 5_000
 FEE_LAMPORTS_MAX: Final = 2 * SIGNATURE_LAMPORTS + PRIORITY_LAMPORTS_MAX

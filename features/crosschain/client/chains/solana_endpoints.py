@@ -15,11 +15,15 @@ from solders.pubkey import Pubkey
 from solders.transaction import Transaction
 
 from outcry.client.evm.rpc import Rpc
-from outcry.client.faults import ChainRefused, NodeMisbehaved
+from outcry.client.faults import ChainRefused, ChainUnreachable, NodeMisbehaved
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.evm_endpoints import EvmEndpoints
-from outcry.features.crosschain.client.chains.faults import SweepPending
-from outcry.features.crosschain.client.chains.solana_faults import SolanaRefused, WrongGenesisHash
+from outcry.features.crosschain.client.chains.faults import (
+    InvalidChainSettings,
+    SweepPending,
+    TooFewEndpoints,
+)
+from outcry.features.crosschain.client.chains.solana_faults import SolanaRefused
 
 CONFIRMING_S_MAX: Final = 90.0  # a blockhash lasts no longer; then `SweepPending`
 POLL_S: Final = 0.4
@@ -73,9 +77,15 @@ class _SolanaRpc(Rpc):
         super().__init__([url], chain_id=0)
         self._chain = chain
 
+    async def call(self, method: str, *params: Any) -> Any:
+        try:
+            return await super().call(method, *params)
+        except ChainUnreachable as fault:
+            raise TooFewEndpoints(fault.told()[0].replace("EVM", "Solana", 1)) from None
+
     def _check_identity(self, answer: Any) -> None:
         if f"solana:{str(answer)[:32]}" != self._chain:
-            raise WrongGenesisHash(f"its genesis hash is not that of {self._chain}")
+            raise InvalidChainSettings(f"its genesis hash is not that of {self._chain}")
 
 
 class SolanaEndpoints(EvmEndpoints):

@@ -44,12 +44,6 @@ class SolanaRefused(ClientFault, code="E055"):
     advice = "correct what its reason names, and try again"
 
 
-class WrongGenesisHash(ClientFault, code="E056"):
-    """An endpoint serves another Solana cluster than your settings name."""
-
-    advice = "correct the endpoint or the id in chains.toml"
-
-
 def require_solders() -> None:
     """Check that the extra is installed. Errors: `SolanaNotInstalled`."""
     if find_spec("solders") is None:
