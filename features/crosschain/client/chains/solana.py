@@ -35,7 +35,6 @@ from outcry.features.crosschain.client.chains.solana_holdings import (
     holding_of,
     mint_decimals,
 )
-from outcry.features.crosschain.client.chains.solana_keys import SolanaKey
 from outcry.features.crosschain.client.chains.solana_tokens import (
     TOKEN_ACCOUNT_BYTES,
     SplToken,
@@ -44,6 +43,7 @@ from outcry.features.crosschain.client.chains.solana_tokens import (
 from outcry.features.crosschain.types.curves import ED25519
 from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
+from outcry.primitives.solana_keys import SolanaKey
 
 COMPUTE_UNITS_MAX: Final = 100_000  # of a transaction; the priority fee is paid for all
 PRIORITY_LAMPORTS_MAX: Final = 100_000  # if others pay more, a transaction may expire
