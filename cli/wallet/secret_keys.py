@@ -1,5 +1,7 @@
 """`outcry wallet passphrase`, `export-key` and `phrase`: the secrets of a wallet's file."""
 
+from typing import Annotated, Literal
+
 import typer
 
 from outcry.cli._connect import open_wallet
@@ -49,17 +51,27 @@ def export_key(
     wallet: WalletOption = WALLET_DEFAULT,
     yes: YesOption = False,
     as_json: JsonOption = False,
+    chain: Annotated[
+        Literal["evm", "solana"],
+        typer.Option(help="With solana: the key on Solana, for its wallets to import."),
+    ] = "evm",
 ) -> None:
     """Print the wallet's EVM private key. With it, outcry wallet import makes the wallet again."""
-    say("warning: anyone with this key can take all money of the wallet, and nobody can stop it")
+    from outcry.primitives.solana_keys import SolanaKey
+
+    money = "all money of the wallet" + (" on Solana" if chain == "solana" else "")
+    say(f"warning: anyone with this key can take {money}, and nobody can stop it")
     if not yes:
         confirm("Print it?")
     opened = open_wallet(wallet)
-    if opened.spending:
+    address, key = opened.address, "0x" + opened.evm.secret.hex()
+    if chain == "solana":
+        solana = SolanaKey(opened.evm)
+        address, key = solana.address, solana.export()
+    elif opened.spending:
         say(_WITHOUT_NOTES)
-    key = "0x" + opened.evm.secret.hex()
     if as_json:
-        print_json({"address": opened.address, "private_key": key})
+        print_json({"address": address, "private_key": key})
     else:
         typer.echo(key)
 

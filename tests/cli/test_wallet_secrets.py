@@ -12,6 +12,7 @@ import typer
 from outcry.client import Wallet
 from outcry.client.phrase import phrase_of
 from outcry.primitives.keystore import WrongPassphrase
+from outcry.primitives.solana_keys import SolanaKey
 
 
 @pytest.fixture
@@ -73,6 +74,12 @@ def test_a_full_disk_leaves_the_old_file(outcry, monkeypatch, tmp_path):
     assert "No space left" in done.err
     assert (tmp_path / "alice.json").read_bytes() == before
     assert [path.name for path in tmp_path.iterdir()] == ["alice.json"]
+
+
+def test_the_key_on_solana_is_exported_alone(outcry, wallet):
+    words = ("wallet", "export-key", "--chain", "solana", "--yes", "--json")
+    key, done = SolanaKey(wallet.evm), outcry(*words, "--wallet", "alice.json")
+    assert json.loads(done.out) == {"address": key.address, "private_key": key.export()}
 
 
 def test_an_exported_key_makes_the_wallet_again(outcry, outcry_process, wallet):
