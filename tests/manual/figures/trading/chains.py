@@ -2,9 +2,17 @@
 
 from outcry.client.evm.sending import SIGNED_ITEMS_MAX
 from outcry.features.crosschain.cli.chains import BALANCES_S_MAX
-from outcry.features.crosschain.client.chains import evm, evm_endpoints, settings
+from outcry.features.crosschain.client.chains import (
+    evm,
+    evm_endpoints,
+    settings,
+    solana,
+    solana_endpoints,
+)
 from outcry.features.crosschain.client.chains.presets import PRESETS
 from outcry.primitives.evm.sending import FEE_WEI_MAX
+
+_SOL_COST = solana.FEE_LAMPORTS_MAX + solana.WALLET_RENT_LAMPORTS
 
 FIGURES = [
     *(f"`{name}` | `{one['id']}`" for name, one in PRESETS.items()),
@@ -18,4 +26,9 @@ FIGURES = [
     f"more than {FEE_WEI_MAX // evm_endpoints.FEE_FACTOR // 10**9:,} gwei",
     f"up to {evm_endpoints.OVERSTATED_FACTOR_MAX} times",
     f"more than {evm.FUNDED_NONCE_MAX} transactions",
+    f"needs {_SOL_COST / 10**9} SOL",
+    f"or {(_SOL_COST + solana.TOKEN_RENT_LAMPORTS) / 10**9} SOL",
+    f"up to {solana.PRIORITY_LAMPORTS_MAX / 10**9} SOL",
+    f"is below {solana.WALLET_RENT_LAMPORTS / 10**9}",
+    f"not confirmed in {solana_endpoints.CONFIRMING_S_MAX:g} s",
 ]
