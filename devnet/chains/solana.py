@@ -23,8 +23,8 @@ from outcry.devnet.chains.solana_ledger import GENESIS_HASH, SLOT_S, USDC, Solan
 from outcry.devnet.chains.solana_rpc import SolanaEndpoint
 from outcry.features.crosschain.client.chains.base import ChainAsset, ChainSettings
 from outcry.primitives.runtime.durable import replace_file
-from outcry.settlement.embedded.server import HOST, EvmServer
-from outcry.settlement.evm import LOCAL_POLL_S
+from outcry.settlement.embedded.server import EvmServer
+from outcry.settlement.evm import serving
 
 FINALITY_SLOTS: Final = 5  # the public chain takes 32
 CHAIN_ID: Final = f"solana:{str(GENESIS_HASH)[:32]}"
@@ -45,13 +45,9 @@ class LocalSolana(NamedTuple):
 @contextmanager
 def local_solana(ledger: SolanaLedger, ports: Sequence[int] = (0, 0)) -> Iterator[LocalSolana]:
     """Serve a ledger in threads of this process, with an endpoint on each port."""
-    endpoints, urls = [SolanaEndpoint(ledger) for _ in ports], []
+    endpoints = [SolanaEndpoint(ledger) for _ in ports]
     with ExitStack() as stack:
-        for endpoint, port in zip(endpoints, ports, strict=True):
-            server = stack.enter_context(EvmServer(endpoint, port))
-            threading.Thread(target=server.serve_forever, args=(LOCAL_POLL_S,), daemon=True).start()
-            stack.callback(server.shutdown)
-            urls.append(f"http://{HOST}:{server.port}")
+        urls = [stack.enter_context(serving(one)) for one in map(EvmServer, endpoints, ports)]
         finality_s = (ledger.finality_slots or 1) * SLOT_S
         settings = ChainSettings("solana", CHAIN_ID, tuple(urls), ASSETS, finality_s)
         yield LocalSolana(ledger, endpoints, settings)
