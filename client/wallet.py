@@ -12,6 +12,8 @@ import secrets
 from pathlib import Path
 from typing import Any, Self
 
+from base58 import b58encode
+
 from outcry.client.faults import InvalidKey, WalletExists, WalletInvalid
 from outcry.client.pending import LockedNotes, Notes
 from outcry.exchange.envelope import Scope
@@ -145,6 +147,19 @@ class Wallet:
 
     def __repr__(self) -> str:
         return f"Wallet(address={self.address})"
+
+
+class SolanaKey:
+    """A wallet's key on Solana. It follows from the EVM key, and does not reveal that."""
+
+    def __init__(self, evm: EvmKey) -> None:
+        self._seed = digest("outcry/crosschain/solana-key/1", bytes(32), evm.secret)
+        self.signer = SigningKey(self._seed)
+        self.address = b58encode(self.signer.public).decode()
+
+    def export(self) -> str:
+        """The private key as Solana's wallets import it: seed and public key in base58."""
+        return b58encode(self._seed + self.signer.public).decode()
 
 
 def parse_address(text: str) -> bytes:

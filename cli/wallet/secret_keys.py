@@ -57,7 +57,7 @@ def export_key(
     ] = "evm",
 ) -> None:
     """Print the wallet's EVM private key. With it, outcry wallet import makes the wallet again."""
-    from outcry.primitives.solana_keys import SolanaKey
+    from outcry.client.wallet import SolanaKey
 
     money = "all money of the wallet" + (" on Solana" if chain == "solana" else "")
     say(f"warning: anyone with this key can take {money}, and nobody can stop it")

@@ -5,13 +5,13 @@ from collections.abc import Sequence
 import httpx
 
 from outcry.client import Wallet, parse_address
+from outcry.client.wallet import SolanaKey
 from outcry.devnet import traders
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.creation import DOLLAR_TOKEN
 from outcry.devnet.faults import OtherChainsFailed, OutsidePoolsFailed
 from outcry.devnet.outside.chain import WAIT_S_MAX, DevChain
 from outcry.features.crosschain.client.chains.settings import load_chains
-from outcry.features.crosschain.client.chains.solana_keys import SolanaKey
 from outcry.node.genesis.document import load_genesis
 from outcry.primitives.evm.calldata import calldata
 from outcry.routing.chain import ContractCall

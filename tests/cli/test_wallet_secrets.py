@@ -11,8 +11,8 @@ import typer
 
 from outcry.client import Wallet
 from outcry.client.phrase import phrase_of
+from outcry.client.wallet import SolanaKey
 from outcry.primitives.keystore import WrongPassphrase
-from outcry.primitives.solana_keys import SolanaKey
 
 
 @pytest.fixture

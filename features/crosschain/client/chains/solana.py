@@ -18,7 +18,7 @@ from solders.signature import Signature
 from solders.transaction import Transaction
 
 from outcry.client.evm.rpc import Rpc
-from outcry.client.wallet import Wallet
+from outcry.client.wallet import SolanaKey, Wallet
 from outcry.features.crosschain.client.chains.base import AssetAmount, ChainSettings, OtherChain
 from outcry.features.crosschain.client.chains.faults import ChainFundsShort, InvalidChainSettings
 from outcry.features.crosschain.client.chains.settings import find_asset
@@ -43,7 +43,6 @@ from outcry.features.crosschain.client.chains.solana_tokens import (
 from outcry.features.crosschain.types.curves import ED25519
 from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
-from outcry.primitives.solana_keys import SolanaKey
 
 COMPUTE_UNITS_MAX: Final = 100_000  # of a transaction; the priority fee is paid for all
 PRIORITY_LAMPORTS_MAX: Final = 100_000  # if others pay more, a transaction may expire

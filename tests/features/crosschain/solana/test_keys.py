@@ -1,7 +1,7 @@
 from solders.keypair import Keypair
 
+from outcry.client.wallet import SolanaKey
 from outcry.primitives.secp256k1 import EvmKey
-from outcry.primitives.solana_keys import SolanaKey
 
 
 def test_a_wallets_address_on_solana_never_changes():
