@@ -145,6 +145,7 @@ class Locks(StakedFeature, Custodian):
         penalty = lock.bond - solvers.slot_bond if outcome == "missed" else 0
         until_ms = context.time_ms + (SHARE_KEPT_MS if lock.share else CLOSED_KEPT_MS)
         ended = replace(lock, bond=solvers.slot_bond, kept_until_ms=until_ms)
+        ended = replace(ended, ended_ms=context.time_ms, penalty=penalty)
         self.change(ended, lock.status, source, penalty)
         self.reserve(terms.owner, terms.token, -terms.units)
         if lock.status == "taken":

@@ -44,6 +44,8 @@ class SwapLock(Record):
     share          the scalar with which it was taken, or taken back
     is_closed      whether the side that got the joint key has said that it needs it no more
     kept_until_ms  the block time at which the exchange forgets it, if it has ended
+    ended_ms       the block time of that end
+    penalty        what the trader got of the solver's bond then
     """
 
     id: Bytes32
@@ -57,6 +59,8 @@ class SwapLock(Record):
     share: Bytes32 | None = None
     is_closed: bool = False
     kept_until_ms: Unsigned = 0
+    ended_ms: Unsigned = 0
+    penalty: Unsigned = 0
 
     def turn(self, clock_ms: int) -> LockTurn:
         """The turn at a time of the locks' clock. A confirmation ends the first one early."""
