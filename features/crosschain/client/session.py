@@ -68,6 +68,7 @@ class SwapSession(trio.abc.AsyncResource):
         chains: Sequence[ChainSettings] | Path | str | None,
         turn_ms: int,
         on_progress: OnSwapProgress | None,
+        solver: bytes | None = None,
     ) -> None:
         if trader.address != trader.wallet.account:
             who = "a key for another owner's account" if trader.acts_for_others else "a subaccount"
@@ -77,7 +78,7 @@ class SwapSession(trio.abc.AsyncResource):
         if chains is None or isinstance(chains, Path | str):
             chains = load_chains(chains, trader.wallet._file)
         self._trader, self._viewer, self._listed = trader, CrosschainViewer(trader), chains
-        self._turn_ms, self._on_progress = turn_ms, on_progress
+        self._turn_ms, self._on_progress, self._solver = turn_ms, on_progress, solver
         self._journal = SwapJournal.of(trader.wallet, trader.network)
         self._opened: dict[str, OtherChain] = {}
 
@@ -129,6 +130,7 @@ class SwapSession(trio.abc.AsyncResource):
         failed = [one for one in self._journal.entries() if one.ended_s > since_s]
         avoided = {one.terms.solver for one in failed if not one.backs_out}
         solvers = [one for one in await self._viewer.sheets() if one.sheet.solver != own]
+        solvers = [one for one in solvers if self._solver in (None, one.sheet.solver)]
         return await ranked_quotes(intent, solvers, self._open(intent.chain), avoided)
 
     # ---- new swaps ----------------------------------------------------------------------------

@@ -29,18 +29,20 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
 
     _chains: Sequence[ChainSettings] | Path | str | None = None
     _turn_ms = SOLVER_TURN_MS
+    _solver: bytes | None = None
 
     def using(
         self,
         chains: Sequence[ChainSettings] | Path | str | None = None,
         *,
         turn_ms: int = SOLVER_TURN_MS,
+        solver: bytes | None = None,
     ) -> Self:
         """These methods with other chains than those of the commands, as a list or a file. Solvers
-        refuse another `turn_ms` than their own.
+        refuse another `turn_ms` than their own. With a `solver`, new swaps use only its quotes.
         """
         other = type(self)(self._client)
-        other._chains, other._turn_ms = chains, turn_ms
+        other._chains, other._turn_ms, other._solver = chains, turn_ms, solver
         return other
 
     async def quote_deposit(
@@ -163,7 +165,7 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
     def _session(self, on_progress: OnSwapProgress | None = None) -> SwapSession:
         from outcry.features.crosschain.client.session import SwapSession
 
-        return SwapSession(self._client, self._chains, self._turn_ms, on_progress)
+        return SwapSession(self._client, self._chains, self._turn_ms, on_progress, self._solver)
 
     async def _explain(self, action: Action, code: str, /) -> tuple[str, str] | None:
         if not isinstance(action, SetSolverBond) or code != InsufficientFunds.code:
