@@ -5,6 +5,7 @@ as on other development chains: nothing here has a value.
 """
 
 import socket
+import sys
 import threading
 import time
 from http import HTTPStatus
@@ -69,7 +70,7 @@ class EvmServer(ThreadingHTTPServer):
 
     def handle_error(self, request: Any, client_address: Any) -> None:  # noqa: ARG002
         """A connection that breaks costs itself only."""
-        log.info("connection_broke", exc_info=True)
+        log.info("connection_broke", fault=repr(sys.exception()))
 
 
 class _Handler(BaseHTTPRequestHandler):
