@@ -56,7 +56,7 @@ async def authorized(trader: "Trader") -> "Trader":
     account = await trader.account(wallet.account)
     if trader._is_insisting or _can_trade(account.key(wallet.trading.public)):
         return trader
-    if not account.authorization_sequence:
+    if account.authorization_sequence < 0:
         await trader.confirm(await trader.authorize())
         return trader
     seed = digest("outcry/crosschain/trading-key/1", trader.network, wallet.evm.secret)

@@ -21,6 +21,7 @@ async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, mak
         swap = await user.swaps.swap(quote, on_progress=heard.append)
     assert [*map(str, (quote.gets, quote.cost, swap.received))] == ["99 USD", "1 USD", "99 USD"]
     assert await user.money() == (99, 900)
+    assert (await user.client.account(user.client.address)).key(user.client.wallet.trading.public)
     assert (heard[0].state, heard[-1]) == ("requested", swap)
     assert user.journal.entries() == await user.swaps.pending() == []
 

@@ -98,13 +98,12 @@ async def test_a_lock_is_taken_back_without_its_chain_and_with_an_expired_key(us
     assert str(runner.swap.refunded) == "100 USD"
 
 
-async def test_a_revoked_key_stays_revoked(user, maker):
+async def test_a_limited_key_stays_limited(user, maker):
     client = user.client
-    for scope in Scope.TRADE, Scope(0):
-        await client.confirm(await client.authorize(scope))
+    await client.confirm(await client.authorize(Scope.CHAT))
     assert (await user.runner(await confirmed_deposit(user, maker)).run()).state == "completed"
     key = (await client.account(client.address)).key(client.wallet.trading.public)
-    assert not (key and key.scope)
+    assert key.scope == Scope.CHAT
 
 
 async def test_a_lock_is_not_closed_while_its_payment_lies_there(user, maker):
@@ -113,9 +112,7 @@ async def test_a_lock_is_not_closed_while_its_payment_lies_there(user, maker):
     runner = maker.runner(terms)
     with patch.object(maker.chain, "sweep", return_value=0), pytest.raises(PaymentNotSwept):
         await runner.step()
-    with patch.object(
-        maker.chain, "balance", side_effect=[0, STIPEND]
-    ):  # an endpoint lags at first
+    with patch.object(maker.chain, "balance", side_effect=[0, STIPEND]):  # an endpoint lags
         assert await moves(runner, runner) == "sweep done"
     assert await maker.money() == (900, 1_100)
     assert (await maker.lock(terms)).is_closed
