@@ -31,7 +31,7 @@ from outcry.features.crosschain.client.quoting import (
     within_cost,
 )
 from outcry.features.crosschain.client.runner import SwapRunner
-from outcry.features.crosschain.client.signing import authorized
+from outcry.features.crosschain.client.sending import authorized
 from outcry.features.crosschain.client.swaps import CrosschainAmount, CrosschainSwap, OnSwapProgress
 from outcry.features.crosschain.client.viewer import CrosschainViewer
 from outcry.features.crosschain.client.watch import STATE_AGE_MS_MAX, has_passed, machine_ms
@@ -243,8 +243,8 @@ class SwapSession(trio.abc.AsyncResource):
 
         async def run(*swaps: LockTerms) -> None:
             for terms in swaps:
-                swap = await self._runner(terms).run()
-                if terms in unfinished or swap.received or swap.refunded:
+                swap = await (runner := self._runner(terms)).run()
+                if terms in unfinished or runner.has_swept:
                     results[terms] = swap
 
         async with trio.open_nursery() as nursery:
