@@ -308,7 +308,8 @@ class Solver:
 
     async def _stop(self) -> None:
         quotes, unswept = "expire by themselves", set()
-        with trio.move_on_after(STOP_TIMEOUT_S, shield=True), self._guard("stopping"):
+        deadline = trio.current_time() + STOP_TIMEOUT_S
+        with trio.CancelScope(deadline=deadline, shield=True), self._guard("stopping"):
             unswept = {seen.lock.terms for seen in await self.pending()}
             await self._publish([])
             quotes = "are withdrawn"

@@ -212,6 +212,7 @@ async def test_a_trader_is_reminded_when_late_and_before_the_turn_ends(scene, tr
     assert ["outcry crosschain resume" in one.body.text for one in messages] == [True, True]
 
 
+@pytest.mark.full
 async def test_its_trading_key_is_renewed(scene, solver):
     await solver.confirm(await solver.authorize(valid_s=50))
     scene.node.advance(60, step=60)
