@@ -18,6 +18,7 @@ from outcry.cli._options import (
     wallet_passphrase,
 )
 from outcry.cli._output import instant, print_json, print_remarks, progress, say
+from outcry.cli._warnings import check_later, warn_by_node
 from outcry.cli._who import address_of, check_who
 
 if TYPE_CHECKING:
@@ -39,7 +40,9 @@ def open_wallet(path: Path) -> "Wallet":
         raise WalletInvalid(f"there is no wallet at {path}; create one with: outcry wallet new")
     given = wallet_passphrase()
     with progress("opening the wallet"):
-        return Wallet.load(path, given)
+        wallet = Wallet.load(path, given)
+    check_later(wallet)
+    return wallet
 
 
 def whose(address: str | None, account: str, wallet: Path) -> tuple[bytes, int]:
@@ -135,6 +138,7 @@ async def open_trader(
     async with Trader.connect(
         endpoints(node), wallet, evm=chain, network=known, on_busy=_print_busy
     ) as trader:
+        await warn_by_node(trader)
         if _VAULT_ENDPOINTS:
             yield trader.through_vault()
         elif not is_number(account):

@@ -21,6 +21,8 @@ LINE_S = 10.0  # between two progress lines if there is no terminal
 INSTANT_MS_MAX = 253_402_300_799_000  # the end of the year 9999; a key may expire later
 _STEP = 1_000  # from a unit of bytes to the next
 
+WARNINGS: list[str] = []  # those that this command has printed with `warn`
+
 
 def write_any_text() -> None:
     """Write UTF-8 to files and pipes, and a question mark for what a terminal cannot show.
@@ -35,6 +37,13 @@ def write_any_text() -> None:
 def say(message: str) -> None:
     """Print a remark or progress on standard error."""
     typer.echo(f"  {message}", err=True)
+
+
+def warn(lines: Sequence[str]) -> None:
+    """Print warnings on standard error. A result in JSON repeats them if it has "remarks"."""
+    WARNINGS.extend(lines)
+    for line in lines:
+        typer.echo(f"warning: {harmless(line)}", err=True)
 
 
 def confirm(question: str) -> None:
@@ -72,6 +81,8 @@ def print_json(value: Any) -> None:
     # Imported here: `outcry --help` prints no JSON.
     import msgspec
 
+    if WARNINGS and isinstance(value, dict) and "remarks" in value:
+        value = value | {"remarks": [*WARNINGS, *value["remarks"]]}
     text = msgspec.json.format(msgspec.json.encode(value, enc_hook=_encoded), indent=2)
     typer.echo(escaped(text.decode()))
 

@@ -74,6 +74,7 @@ def shown_account(
     """
     from outcry.cli._connect import open_wallet
     from outcry.cli._options import is_number
+    from outcry.cli._warnings import warn_by_node
 
     wanted = who or ("" if is_number(account) else account)
     if wanted:
@@ -81,6 +82,7 @@ def shown_account(
     own = b"" if wanted else open_wallet(wallet).account
 
     async def find(viewer: "Viewer") -> tuple[bytes, int]:
+        await warn_by_node(viewer)
         return (await address_of(viewer, wanted), 0) if wanted else (own, int(account))
 
     return find

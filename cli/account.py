@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli._all import amount_text, free_amount, left_behind
-from outcry.cli._connect import ask, open_wallet, send
+from outcry.cli._connect import ask, send
 from outcry.cli._elsewhere import money_elsewhere, outside_balances, remark_fields
 from outcry.cli._option_groups import (
     App,
@@ -24,7 +24,7 @@ from outcry.cli._options import (
     is_number,
 )
 from outcry.cli._output import instant, print_json, print_remarks, print_table
-from outcry.cli._who import address_of, bare, check_who, receiver_of, shown_account
+from outcry.cli._who import bare, check_who, receiver_of, shown_account
 from outcry.cli.parsing.group import HELP_WORDS, Group, meant
 from outcry.primitives.faults import Fault
 
@@ -101,12 +101,12 @@ def show(options: TraderOptions, address: ShownArgument = None) -> None:
 @app.command("list", epilog="Example: outcry account list")
 def list_accounts(options: OwnerOptions, address: OwnerArgument = None) -> None:
     """List all accounts of an owner, with their balances and margins."""
-    own = open_wallet(options.wallet).account if address is None else b""
     if address is not None:
         check_who(address)
+    find = shown_account(address, MAIN_ACCOUNT, options.wallet)
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        owner = own if address is None else await address_of(viewer, address)
+        owner, _ = await find(viewer)
         accounts = await viewer.accounts_of(owner)
         remarks = await outside_balances(viewer, accounts)
         return {"accounts": [_as_json(viewer, one) for one in accounts]} | remark_fields(remarks)
@@ -182,11 +182,10 @@ def take_name(
 
 
 def _show_name(options: OwnerOptions) -> None:
-
-    owner = open_wallet(options.wallet).account
+    find = shown_account(None, MAIN_ACCOUNT, options.wallet)
 
     async def work(viewer: "Viewer") -> "AccountView":
-        return await viewer.account(owner)
+        return await viewer.account((await find(viewer))[0])
 
     found = ask(options.node, work)
     kept = [{"name": item.name, "until": instant(item.until_ms)} for item in found.resting_names]

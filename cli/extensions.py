@@ -15,6 +15,7 @@ from outcry import features
 from outcry.cli._option_groups import App
 
 if TYPE_CHECKING:
+    from outcry.cli._other_chains import ChainTransfer, TransferOptions
     from outcry.cli.doctor.findings import Finding
     from outcry.cli.exits.holdings import ExitRequest, Holdings
     from outcry.cli.export.ledger import History, Owner
@@ -48,12 +49,14 @@ class Hook(Generic[F]):
 class Remark(NamedTuple):
     """A line of `text` about an account's money that is in `place`, and not among its balances.
 
-    `figures` say the same for programs.
+    `figures` say the same for programs. If the money is among the balances after all, `reserved`
+    has its units by token.
     """
 
     place: str
     text: str
     figures: dict[str, Any] | None = None
+    reserved: dict[int, int] | None = None
 
 
 balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Hook("remarks")
@@ -62,6 +65,12 @@ wallet_remarks: "Hook[Callable[[Wallet, Path, Path | None], Awaitable[list[Remar
     "chains"
 )
 """The remarks of `outcry wallet balance` on other chains, given `--wallet` and `--chains`."""
+node_warnings: "Hook[Callable[[Viewer, Wallet], Awaitable[list[str]]]]" = Hook("warnings")
+"""The warnings of each command about a wallet's deadlines. They raise nothing, and load little."""
+stored_warnings: "Hook[Callable[[Wallet], list[str]]]" = Hook("warnings")
+"""The same without a node."""
+chain_transfers: "Hook[Callable[[TransferOptions, ChainTransfer], None]]" = Hook("transfers")
+"""The one function behind `outcry wallet deposit --from` and `outcry withdraw --to-chain`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
@@ -75,6 +84,11 @@ export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")
 def subcommands(module: str) -> list[App]:
     """The `app` of each feature's `module`: "markets" for `outcry market`, and so on."""
     return [found.app for found in features.submodules("cli", module)]
+
+
+def reserved_in(remarks: list[Remark], token: int) -> int:
+    """The reserved units of a token that these remarks explain, and so are in no order."""
+    return sum(remark.reserved.get(token, 0) for remark in remarks if remark.reserved)
 
 
 async def remarks_on(viewer: "Viewer", address: bytes) -> list[Remark]:

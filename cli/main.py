@@ -13,6 +13,7 @@ import typer
 from outcry.cli._connect import speak_through_vault
 from outcry.cli._output import explain as explain
 from outcry.cli._output import write_any_text
+from outcry.cli._warnings import warn_at_end
 from outcry.cli.registry import Commands, all_commands
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.collector import collect_rarely
@@ -105,6 +106,7 @@ def _root(
         names = ", ".join(sorted(one.name for one in all_commands().values() if one.through_vault))
         raise typer.BadParameter(f"--through-vault works only with {names}; leave it out")
     speak_through_vault(through_vault)
+    context.call_on_close(warn_at_end)
 
 
 def exit_code(fault: Fault) -> int:

@@ -8,9 +8,10 @@ from outcry.cli._connect import as_viewer, money_may_be_left, open_trader, open_
 from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import EvmOption, YesOption
 from outcry.cli._output import confirm, if_unfinished, instant, print_json, say, waiting_may_end
+from outcry.cli._warnings import warn_by_node
 
 if TYPE_CHECKING:
-    from outcry.client import Wallet
+    from outcry.client import Viewer, Wallet
     from outcry.client.moving import Moved, Staying
 
 app = App()
@@ -85,8 +86,12 @@ def _find_staying(node: str, wallet: "Wallet") -> "list[Staying] | None":
     from outcry.client import moving
     from outcry.primitives.faults import Fault
 
+    async def work(viewer: "Viewer") -> "list[Staying]":
+        await warn_by_node(viewer)
+        return await moving.staying(viewer, wallet)
+
     try:
-        return as_viewer(node, lambda viewer: moving.staying(viewer, wallet))
+        return as_viewer(node, work)
     except Fault as fault:
         say(f"warning {fault.code}: {fault.told()[0]}")
         return None

@@ -9,6 +9,7 @@ from outcry.cli._connect import as_trader, ask, finish, sending_may_end, whose
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._options import JsonOption, passphrase
 from outcry.cli._output import confirm, instant, print_json, print_table, progress, say
+from outcry.cli._warnings import warn_by_node
 from outcry.features.credentials.cli.options import check_new
 from outcry.primitives.text.human_text import harmless
 
@@ -131,7 +132,12 @@ def claims(
 ) -> None:
     """List an owner's claims, and say why the newest showing waits or has failed."""
     owner, _ = whose(address, options.account, options.wallet)
-    _print_claims(ask(options.node, lambda viewer: viewer.credentials.claims_of(owner)), options)
+
+    async def work(viewer: "Viewer") -> "OwnerClaimsView":
+        await warn_by_node(viewer)
+        return await viewer.credentials.claims_of(owner)
+
+    _print_claims(ask(options.node, work), options)
 
 
 @app.command("required", epilog="Example: outcry credential required --json")

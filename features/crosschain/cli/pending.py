@@ -1,0 +1,69 @@
+"""Quick reading of an account's unfinished swaps, for commands that are about something else.
+
+The feature's types are loaded only if there is a swap, and no node can make these functions fail.
+"""
+
+import sys
+from contextlib import AbstractContextManager, nullcontext, suppress
+from typing import TYPE_CHECKING, Any, TypeVar
+
+import msgspec
+
+from outcry.client.faults import ClientFault
+from outcry.client.glance import TakesLonger
+from outcry.primitives.codec import UNDECODABLE
+
+if TYPE_CHECKING:
+    from outcry.client import Viewer, Wallet
+    from outcry.features.crosschain.client.answers import SeenLock
+    from outcry.features.crosschain.client.journal import SwapEntry
+
+ANSWER_S_MAX = 2.0  # then the command goes on without the answer
+PAGES_MAX = 4  # further locks are left out
+
+T = TypeVar("T")
+
+
+async def quick_answer(viewer: "Viewer", path: str, shape: type[T], **given: Any) -> T | None:
+    """A node's response; None if it is old, slow or wrong."""
+    deadline: AbstractContextManager[object] = nullcontext()  # a glance has its own
+    if (trio := sys.modules.get("trio")) and trio.lowlevel.in_trio_task():
+        deadline = trio.move_on_after(ANSWER_S_MAX)
+    with deadline, suppress(ClientFault, TakesLonger):
+        return await viewer._nodes.get(path, shape, **given)
+    return None
+
+
+async def told_locks(viewer: "Viewer", address: bytes) -> "list[SeenLock]":
+    """The locks for which an account may have to act, by one node's word."""
+    path, after, found = f"/v1/accounts/0x{address.hex()}/locks", None, {}
+    for _ in range(PAGES_MAX):
+        answer = await quick_answer(viewer, path, dict[str, Any], after=after)
+        if not (answer and answer.get("locks")):
+            break
+        from outcry.features.crosschain.client.answers import seen_lock
+        from outcry.features.crosschain.types.responses import PendingLocks
+
+        try:
+            page = msgspec.convert(answer, PendingLocks)
+        except UNDECODABLE:
+            break
+        told = (seen_lock(one.record, page.clock, viewer.network) for one in page.locks)
+        found |= {seen.lock.id: seen for seen in told if seen and address in seen.lock.pending_for}
+        if (after := page.next) is None:
+            break
+    return list(found.values())
+
+
+def stored_swaps(wallet: "Wallet") -> "dict[bytes, SwapEntry]":
+    """The trader's readable entries in a wallet's journal by their ids, of all networks."""
+    file, found = wallet._file, {}
+    with suppress(OSError):
+        for path in file.with_name(f"{file.name}.crosschain").glob("*.json") if file else ():
+            from outcry.features.crosschain.client.journal import ENTRY_BYTES_MAX, SwapEntry
+
+            with suppress(OSError, ValueError, *UNDECODABLE), path.open("rb") as stored:
+                entry = msgspec.json.decode(stored.read(ENTRY_BYTES_MAX), type=SwapEntry)
+                if entry.terms.trader == wallet.account:
+                    found[bytes.fromhex(path.stem)] = entry
+    return found
