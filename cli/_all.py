@@ -6,7 +6,7 @@ import typer
 
 from outcry.cli._connect import after_execution
 from outcry.cli._elsewhere import money_elsewhere, remark_fields
-from outcry.cli.extensions import Remark
+from outcry.cli.extensions import Remark, reserved_in
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -69,7 +69,8 @@ async def left_behind(trader: "Trader", token: str, amount: str) -> dict[str, An
             number, parameters = trader.known_tokens.find(token)
             account = await trader.account(trader.address)
             remarks = await money_elsewhere(trader, account)
-            if units := sum(item.reserved for item in account.all_balances if item.token == number):
+            held = sum(item.reserved for item in account.all_balances if item.token == number)
+            if (units := held - reserved_in(remarks, number)) > 0:
                 reserved = text(units, parameters)
                 line = f"{reserved} {parameters.symbol} stay reserved; see: outcry order list"
                 remarks.insert(0, Remark("orders", line, {"reserved": reserved}))

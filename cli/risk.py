@@ -12,7 +12,7 @@ from outcry.cli._options import ShownArgument
 from outcry.cli._output import print_json, print_table
 from outcry.cli._shares import ppm_percent
 from outcry.cli._who import shown_account
-from outcry.cli.extensions import Remark, remarks_on
+from outcry.cli.extensions import Remark, remarks_on, reserved_in
 
 if TYPE_CHECKING:
     from outcry.client import MeasureView, RiskView, Viewer
@@ -38,8 +38,9 @@ def risk(
 
     async def work(viewer: "Viewer") -> tuple[dict[str, Any], list[Remark]]:
         at = subaccount_address(viewer.network, *await find(viewer))
-        result = _as_json(viewer, await viewer.account_risk(at, reference=reference))
-        return result, await remarks_on(viewer, at)
+        found = await viewer.account_risk(at, reference=reference)
+        remarks = await remarks_on(viewer, at)
+        return _as_json(viewer, found, remarks), remarks
 
     result, remarks = ask(options.node, work)
     if options.as_json:
@@ -67,10 +68,11 @@ def risk(
     ]
     print_table("risk", ["measure", "figure>", "days"], rows)
     for remark in remarks:
-        typer.echo(f"these figures leave out {remark.place}; {remark.text}")
+        left_out = "" if remark.reserved else f"these figures leave out {remark.place}; "
+        typer.echo(left_out + remark.text)
 
 
-def _as_json(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
+def _as_json(viewer: "Viewer", found: "RiskView", remarks: list[Remark]) -> dict[str, Any]:
     from outcry.client import text
 
     tokens = viewer.known_tokens
@@ -79,13 +81,19 @@ def _as_json(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
     def worth(units: int | None) -> str | None:
         return None if units is None else text(units, reference)
 
+    holdings = (*found.holdings, *found.later_holdings)
+    not_ordered = sum(  # rounded up, as the node rounds only the sum
+        -(-item.value * reserved_in(remarks, item.token) // item.units)
+        for item in holdings
+        if item.value
+    )
     at_risk = found.value_at_risk.figure
     return {
         "address": found.address,
         "height": found.height,
         "reference": found.reference,
         "value": worth(found.value),
-        "in_orders": worth(found.in_orders),
+        "in_orders": worth(max(0, found.in_orders - not_ordered)),
         "exposure": worth(found.exposure),
         "holdings": [
             {
@@ -96,7 +104,7 @@ def _as_json(viewer: "Viewer", found: "RiskView") -> dict[str, Any]:
                 if item.share_ppm is None
                 else round(ppm_percent(item.share_ppm), _PERCENT_DIGITS),
             }
-            for item in (*found.holdings, *found.later_holdings)
+            for item in holdings
         ],
         "value_at_risk": {
             "loss": None if at_risk is None else worth(round(at_risk * found.value)),
