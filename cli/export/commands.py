@@ -104,7 +104,8 @@ def export(
         async with AsyncExitStack() as stack:
             viewer = await stack.enter_async_context(open_viewer(options.node))
             accounts = await viewer.accounts_of((await find(viewer))[0])
-            history = await _history(stack, viewer, accounts, chain_endpoints(evm) if evm else [])
+            chain = chain_endpoints(evm) if evm else []
+            history = await _history(stack, viewer, accounts, chain, options.wallet)
             file = stack.enter_context(_opened(output))
             table = _Table(file, span.zone, decimal_comma=decimal_comma, as_json=options.as_json)
             async for entry in history.entries:
@@ -154,7 +155,11 @@ def _moment(text: str, zone: tzinfo) -> int:
 
 
 async def _history(
-    stack: AsyncExitStack, viewer: "Viewer", accounts: "list[AccountView]", evm: list[str]
+    stack: AsyncExitStack,
+    viewer: "Viewer",
+    accounts: "list[AccountView]",
+    evm: list[str],
+    wallet: Path,
 ) -> ledger.History:
     """All entries of these accounts, newest first."""
     from outcry.client.evm.moves import chain_moves
@@ -170,7 +175,7 @@ async def _history(
     ]
     markets = list(viewer.symbols())
     for histories in export_histories:
-        for history in histories(ledger.Owner(viewer, known)):
+        for history in histories(ledger.Owner(viewer, known, wallet)):
             streams.append(history.entries)
             markets += history.markets
     if evm and known:

@@ -11,6 +11,7 @@ from collections.abc import AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass, replace
 from heapq import heapify, heappop, heapreplace
 from itertools import zip_longest
+from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
 if TYPE_CHECKING:
@@ -45,10 +46,14 @@ class Entry:
 
 
 class Owner(NamedTuple):
-    """The owner whose history is exported: the numbers of its `accounts`, by address."""
+    """The owner whose history is exported: the numbers of its `accounts`, by address.
+
+    Settings lie beside the file `wallet`.
+    """
 
     viewer: "Viewer"
     accounts: dict[bytes, str]
+    wallet: Path | None = None
 
 
 class History(NamedTuple):
