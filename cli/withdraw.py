@@ -16,8 +16,14 @@ from outcry.cli._connect import (
     say_done,
     sending_may_end,
 )
-from outcry.cli._option_groups import App, SendOptions
+from outcry.cli._option_groups import App
 from outcry.cli._options import AmountArgument, EvmOption, TokenArgument
+from outcry.cli._other_chains import (
+    ChainTransfer,
+    TransferOptions,
+    check_for_vault,
+    swap_with_chain,
+)
 from outcry.cli._output import instant, print_json, progress
 from outcry.cli._who import check_who, receiver_of
 
@@ -47,30 +53,54 @@ _FeeOption = Annotated[
 _AnotherOption = Annotated[
     bool, typer.Option("--another", help="Withdraw again although the same one was interrupted.")
 ]
+_ChainOption = Annotated[
+    str | None,
+    typer.Option(
+        "--to-chain", metavar="CHAIN", help="Withdraw to another chain, such as base, by a solver."
+    ),
+]
+_AssetOption = Annotated[
+    str | None,
+    typer.Option(
+        "--asset", help="With another chain: what to get there; default: the first that fits."
+    ),
+]
+_ReceiveOption = Annotated[
+    bool, typer.Option("--receive", help="Wait until the chain has paid the wallet; needs --evm.")
+]
 
 app = App()
 
 
-@app.command("withdraw", epilog="Example: outcry withdraw USD 250 --receive --evm URL")
+@app.command(
+    "withdraw",
+    epilog="Example: outcry withdraw USD 250 --receive --evm URL\n\n"
+    "To another chain: outcry withdraw USD 90 --to-chain base",
+)
 def withdraw(
-    options: SendOptions,
+    options: TransferOptions,
     token: TokenArgument,
     amount: AmountArgument,
     recipient: _RecipientOption = None,
     fee: _FeeOption = None,
-    receive: Annotated[
-        bool,
-        typer.Option("--receive", help="Wait until the chain has paid the wallet; needs --evm."),
-    ] = False,
+    receive: _ReceiveOption = False,
     another: _AnotherOption = False,
     evm: EvmOption = "",
+    chain: _ChainOption = None,
+    asset: _AssetOption = None,
 ) -> None:
     """Withdraw tokens to the chain. They are paid out after the next rollup block.
 
     From version 6 of the protocol on, you can repeat an interrupted command: it withdraws once.
+    With --to-chain it shows a solver's quote first, and must run until the money has arrived.
     """
     from outcry.cli._run import run
 
+    if chain is not None:
+        transfer = ChainTransfer("withdrawal", token, amount, chain, another, recipient, asset)
+        swap_with_chain(options, transfer, evm, {"--fee": fee is not None, "--receive": receive})
+        return
+    check_for_vault(options, "--to-chain", {"--asset": asset is not None})
     if recipient is not None:
         check_who(recipient)
     if receive:

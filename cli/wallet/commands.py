@@ -24,6 +24,12 @@ from outcry.cli._options import (
     days_in,
     is_number,
 )
+from outcry.cli._other_chains import (
+    ChainTransfer,
+    TransferOptions,
+    check_for_vault,
+    swap_with_chain,
+)
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.extensions import Remark, wallet_remarks
@@ -67,6 +73,12 @@ _WITHDRAWAL_STATES = {
     "payable": "payable: validators send it, or outcry wallet claim",
     "paid": "paid",
 }
+_FromOption = Annotated[
+    str | None,
+    typer.Option(
+        "--from", metavar="CHAIN", help="Deposit from another chain, such as solana, by a solver."
+    ),
+]
 DustOption = Annotated[
     bool,
     typer.Option("--dust", help="Also withdrawals of others to you that are not worth their gas."),
@@ -138,10 +150,12 @@ async def _balances(
 
 
 @app.command(
-    "deposit", epilog="Example: outcry wallet deposit USD 1000 --evm http://127.0.0.1:8545"
+    "deposit",
+    epilog="Example: outcry wallet deposit USD 1000 --evm http://127.0.0.1:8545\n\n"
+    "From another chain: outcry wallet deposit USDC 100 --from solana",
 )
 def deposit(
-    options: SendOptions,
+    options: TransferOptions,
     token: TokenArgument,
     amount: Annotated[
         str,
@@ -156,6 +170,7 @@ def deposit(
             "--another", help="Make another deposit, even if an equal one is still pending."
         ),
     ] = False,
+    chain: _FromOption = None,
 ) -> None:
     """Deposit tokens from the wallet into the exchange, and authorize the wallet's trading key.
 
@@ -165,6 +180,10 @@ def deposit(
     from outcry.cli._run import run
     from outcry.client.faults import ClientFault
 
+    if chain is not None:
+        swap_with_chain(options, ChainTransfer("deposit", token, amount, chain, another), evm, {})
+        return
+    check_for_vault(options, "--from", {})
     opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:

@@ -19,6 +19,7 @@ from outcry.exchange.types.actions import (
     SPAN_MS_MAX,
     SWITCH_MS_MAX,
 )
+from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX
 from outcry.features.names.rules import REST_MS
 from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, SLOW_MS_MAX
 
@@ -35,6 +36,7 @@ LIMITS = [
     ("order place", "slices", f"default: one every {NUMBERS[SLICE_S_DEFAULT]} seconds"),
     ("order place", "participate", f"at most {RATE_PPM_MAX // 10_000}%"),
     ("order cancel-after", "seconds", f"from {SWITCH_MS_MIN // 1_000} to {SWITCH_MS_MAX // 1_000}"),
+    ("withdraw", "max_cost", f"default: {COST_PERCENT_MAX}."),
     ("account name", "", f"reserved for you for {REST_MS // 86_400_000} days"),
     ("room open", "about", f"up to {ABOUT_CHARS_MAX} characters"),
     ("room open", "slow", f"at most {SLOW_MS_MAX // 3_600_000}h"),

@@ -102,7 +102,7 @@ def right_value(words, parameter, node):
     if form == "HOST:PORT":
         return urlsplit(node.url).netloc
     if name in ("light", "yes"):
-        return True
+        return None if words in (("withdraw",), ("wallet", "deposit")) else True  # needs a chain
     if not parameter.required and name not in ("price", "config"):
         return None
     if choices := parameter.type_descriptor.choices:
