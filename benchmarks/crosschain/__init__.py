@@ -1,0 +1,1 @@
+"""Benchmarks of swaps with other chains."""
