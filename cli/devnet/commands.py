@@ -189,7 +189,9 @@ def _stay_up(cluster: "Cluster", directory: Path, *, is_live: bool, detach: bool
     there = quote(str(directory))
     typer.echo(f'Act for alice in another terminal: eval "$(outcry devnet env --dir {there})"')
     if cluster.state.services:
-        typer.echo("There, deposit from another chain: outcry wallet deposit USDC 100 --from solana")
+        typer.echo(
+            "There, deposit from another chain: outcry wallet deposit USDC 100 --from solana"
+        )
         typer.echo("Or withdraw to one: outcry withdraw USD 100 --to-chain base")
     if is_live and trade_while_up(cluster):
         return

@@ -38,6 +38,9 @@ class Kill(NamedTuple):
     comeback: str
 
 
+EVERY_EFFECT = Kill("both", 0, "journal")
+
+
 class Outcome(NamedTuple):
     """Who has the locked money, and who has the payment: "owner", "payer" or "nobody"."""
 
@@ -68,7 +71,8 @@ class Side:
     def note(self, effect):
         """Count an effect, and die if it is the chosen one."""
         self.effects.append(effect)
-        if (kill := self.history.kill) and kill[:2] == (self.name, len(self.effects)):
+        kill = self.history.kill
+        if kill is EVERY_EFFECT or (kill and kill[:2] == (self.name, len(self.effects))):
             self.is_away = kill.comeback == "never"
             self.runner = self.move = None
             if kill.comeback != "journal":
@@ -156,7 +160,9 @@ class History:
             gas = 0 if direction == "deposit" else await own.transfer_cost(self.asset)
         here = direction, wallet.account, solver.address, USD, LOCKED
         there = own.settings.id, self.asset, str(PAYMENT), str(gas), own.address
-        return LockTerms(*here, *there, TURN_MS, self.node.time_ms + 30_000, secrets.token_bytes(32))
+        return LockTerms(
+            *here, *there, TURN_MS, self.node.time_ms + 30_000, secrets.token_bytes(32)
+        )
 
     def _fund(self, solver):
         chain, coin = self.chain, 10 ** self.chain.settings.assets[0].decimals
@@ -208,7 +214,9 @@ class History:
         def stored(journal, entry):
             before = journal.read(entry.terms)
             store(journal, entry)
-            names = [it for it in entry.__struct_fields__ if getattr(entry, it) != getattr(before, it)]
+            names = [
+                it for it in entry.__struct_fields__ if getattr(entry, it) != getattr(before, it)
+            ]
             self.acting.note(f"store {names[-1]}")
 
         async def executed(trader, sent, effect):

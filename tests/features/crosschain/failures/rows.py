@@ -155,7 +155,9 @@ class ShareLate(NoFailure):
             with pytest.raises(Fault) as refused:
                 await payer.trader.confirm(await payer.trader.batch([payer.share.take()]))
             assert refused.value.code == OutOfTurn.code
-            key = history.terms.curve.add_scalars(*(one.share.take().share for one in history.sides))
+            key = history.terms.curve.add_scalars(
+                *(one.share.take().share for one in history.sides)
+            )
             await owner.chain.sweep(key, history.asset, owner.chain.address)
 
 

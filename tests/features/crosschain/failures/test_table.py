@@ -10,32 +10,24 @@ import pytest
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.primitives.evm.balances import Balances
 from tests.features.crosschain.failures import rows
-from tests.features.crosschain.failures.history import LOCKED, USD, History, Kill
+from tests.features.crosschain.failures.history import EVERY_EFFECT, LOCKED, USD, History, Kill
 from tests.features.crosschain.failures.mishaps import list_freezable_token
 from tests.sizes import sized
 
 pytestmark = pytest.mark.long
 
 ROUTES = list(product(("deposit", "withdrawal"), ("base", "solana")))
-# In CI, failures take turns at the routes, and sides die only where money or a share is under way.
-CASES = [
+CASES = [  # in CI, the failures take turns at the routes
     (row, *route)
     for number, row in enumerate(rows.ROWS)
     for route in sized([ROUTES[number % 4]] if number else ROUTES, ROUTES)
 ]
 TELLING = {
-    rows.NoFailure: {
-        ("store signed", "journal"),
-        ("pay", "journal"),
-        ("pay gas", "phrase"),
-        ("confirm", "phrase"),
-        ("sweep", "phrase"),
-    },
-    rows.PaymentMissing: {("cancel", "never")},
-    rows.PaymentLate: {("pay", "phrase")},
-    rows.PayerVanishes: {("confirm", "never")},
-    rows.OwnerBacksOut: {("store is_taking", "journal")},
-    rows.ReorganisedBeforeFinality: {("pay", "phrase")},
+    (rows.NoFailure, "confirm", "phrase"),
+    (rows.NoFailure, "pay gas", "phrase"),
+    (rows.PaymentMissing, "cancel", "never"),
+    (rows.PaymentLate, "pay", "phrase"),
+    (rows.PayerVanishes, "confirm", "never"),
 }
 
 
@@ -45,12 +37,22 @@ def node(outcry_node):
 
 
 def kills(history):
-    """All kills in a history. If the journal is lost, a write to it makes no new case."""
-    for side, comeback in product(history.sides, ("journal", "phrase", "never")):
+    """The single kills in a history.
+
+    If the journal is lost, a write to it makes no new case. Nor does staying away after the lock's
+    end, since each side comes back at last.
+    """
+    row = type(history.row)
+    for side in history.sides:
         for count, effect in enumerate(side.effects, 1):
-            is_telling = (effect, comeback) in TELLING.get(type(history.row), ())
-            if sized(is_telling, comeback == "journal" or not effect.startswith("store")):
-                yield Kill(side.name, count, comeback)
+            is_new = {
+                "journal": row is rows.NoFailure,  # the others have `EVERY_EFFECT`
+                "phrase": not effect.startswith("store"),
+                "never": not effect.startswith(("store", "sweep", "close")),
+            }
+            for comeback in filter(is_new.get, is_new):
+                if sized((row, effect, comeback) in TELLING, full=True):
+                    yield Kill(side.name, count, comeback)
 
 
 async def check(history):
@@ -61,8 +63,10 @@ async def check(history):
         outcomes.append((outcome, [side.name for side in history.sides if side.is_away]))
         for side in history.sides:
             side.is_away = False
-    done = getattr(history, kill.side).effects[: kill.effects] if kill else []
-    death = f"{kill.side} after {kill.effects} ({done[-1]}), {kill.comeback}" if kill else "no kill"
+    done, death = [], "both after every effect, journal" if kill else "no kill"
+    if kill and kill.effects:
+        done = getattr(history, kill.side).effects[: kill.effects]
+        death = f"{kill.side} after {kill.effects} ({done[-1]}), {kill.comeback}"
     route = f"{history.terms.direction}, {history.chain.settings.name}"
     ends = "; once back, ".join("lock: {}, payment: {}".format(*one) for one, _ in outcomes)
     print(f"\n| {type(history.row).__name__} | {route} | {death} | {ends} |", end="")
@@ -74,14 +78,20 @@ async def check(history):
 
 
 @pytest.mark.parametrize(("row", "direction", "dev_chain"), CASES, indirect=["dev_chain"])
-async def test_who_has_what_in_the_end(node, solver, dev_chain, row, direction, tmp_path, monkeypatch):
+async def test_who_has_what_in_the_end(
+    node, solver, dev_chain, row, direction, tmp_path, monkeypatch
+):
     if issubclass(row, rows.FrozenBeforeConfirmation):
         list_freezable_token(dev_chain, monkeypatch)
-    async with History(node, dev_chain, tmp_path, row).opened(solver, direction) as whole:
-        await check(whole)
-    for kill in kills(whole):
-        async with History(node, dev_chain, tmp_path, row, kill).opened(solver, direction) as cut:
-            await check(cut)
+
+    async def played(kill):
+        async with History(node, dev_chain, tmp_path, row, kill).opened(solver, direction) as one:
+            await check(one)
+        return one
+
+    first = await played(sized(EVERY_EFFECT, None))
+    for kill in (*sized([], [EVERY_EFFECT]), *kills(first)):
+        await played(kill)
 
 
 class OutcryEnds(rows.NoFailure):
@@ -113,7 +123,9 @@ class OutcryEnds(rows.NoFailure):
 
 
 @pytest.mark.parametrize("is_taken", [True, False])
-@pytest.mark.parametrize(("direction", "dev_chain"), sized(ROUTES[3:], ROUTES), indirect=["dev_chain"])
+@pytest.mark.parametrize(
+    ("direction", "dev_chain"), sized(ROUTES[3:], ROUTES), indirect=["dev_chain"]
+)
 async def test_if_outcry_ends_a_lock_is_the_payers_once_confirmed(
     node, solver, dev_chain, direction, is_taken, tmp_path
 ):
