@@ -64,6 +64,7 @@ async def test_requests_at_once_do_not_get_the_same_stock(scene, trader):
     assert (await solver.publish()).quotes[1].units_max == pytest.approx(200 * USD, rel=0.01)
 
 
+@pytest.mark.full
 async def test_open_swaps_are_limited_by_trader_and_in_all(scene, trader):
     await scene.start(trader_swaps_max=1, open_usd_max=500)
     other = scene.node.wallet(USD=500)
@@ -189,6 +190,7 @@ async def test_a_deposit_that_was_taken_unpaid_is_not_hedged(hedged, trader):
     assert (len(hedged.said("missed")), await hedged.account.fills("XOM-USD")) == (1, [])
 
 
+@pytest.mark.full
 async def test_a_quote_does_not_hold_after_the_market_has_moved(hedged, trader):
     await trader.confirm(await trader.cancel_all())
     with pytest.raises(PairUnpriced):
