@@ -10,7 +10,7 @@ import typer
 
 from outcry.cli._connect import speaks_through_vault
 from outcry.cli._option_groups import SendOptions
-from outcry.cli._options import ChainsOption, YesOption
+from outcry.cli._options import ChainsOption
 from outcry.cli.extensions import chain_transfers
 
 
@@ -32,7 +32,7 @@ class _SolverOptions:
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="With another chain: only show the quote.")
     ] = False
-    yes: YesOption = False
+    yes: Annotated[bool, typer.Option("--yes", help="With another chain: do not ask.")] = False
 
 
 @dataclass(frozen=True)

@@ -75,7 +75,7 @@ app = App()
 @app.command(
     "withdraw",
     epilog="Example: outcry withdraw USD 250 --receive --evm URL\n\n"
-    "To another chain: outcry withdraw USD 90 --to-chain base",
+    "To another chain: outcry withdraw USD 100 --to-chain base",
 )
 def withdraw(
     options: TransferOptions,

@@ -119,7 +119,7 @@ def export(
 
     count = run(work)
     if not evm:
-        say("deposits and withdrawals are not included; to read them from the chain, add --evm URL")
+        say("the vault's deposits and withdrawals are not included; to read them, add --evm URL")
     if output is not None:
         say(f"{count} lines written to {output}")
 

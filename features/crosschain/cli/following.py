@@ -1,12 +1,13 @@
 """The progress and the results of swaps, for people and programs."""
 
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 import typer
 
-from outcry.cli._output import progress, say, warn
+from outcry.cli._output import progress, warn
 from outcry.primitives.faults import Fault
 from outcry.primitives.text.human_text import harmless
 
@@ -41,7 +42,7 @@ def following(trader: "Trader") -> "Iterator[OnSwapProgress]":
     def show(swap: "CrosschainSwap") -> None:
         newest[swap.id] = swap
         for line in _progress_lines(swap):
-            say(harmless(line))
+            print(f"  {harmless(line)}", file=sys.stderr)  # Rich puts this above its spinner
 
     try:
         with progress("swapping; keep this running"):

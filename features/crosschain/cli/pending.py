@@ -36,7 +36,8 @@ async def quick_answer(viewer: "Viewer", path: str, shape: type[T], **given: Any
 
 async def told_locks(viewer: "Viewer", address: bytes) -> "list[SeenLock]":
     """The locks for which an account may have to act, by one node's word."""
-    path, after, found = f"/v1/accounts/0x{address.hex()}/locks", None, {}
+    path, after = f"/v1/accounts/0x{address.hex()}/locks", None
+    found: dict[bytes, SeenLock] = {}
     for _ in range(PAGES_MAX):
         answer = await quick_answer(viewer, path, dict[str, Any], after=after)
         if not (answer and answer.get("locks")):

@@ -28,6 +28,7 @@ from outcry.features.crosschain.client.chains.settings import (
     load_chains,
     open_chain,
 )
+from outcry.features.crosschain.client.faults import NoSolverQuote
 from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote
 from outcry.features.crosschain.client.trader import CrosschainTrader
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS, TRADER_TURN_FACTOR
@@ -51,7 +52,7 @@ def transfer(options: TransferOptions, asked: ChainTransfer) -> None:
         swaps = trader.crosschain.using([chain], solver=solver)
         with progress("asking for quotes"):
             amount = await _amount(trader, asked, chain)
-            quote = await _quote(swaps, asked._replace(amount=amount), options.max_cost)
+            quote = await _quote(swaps, asked._replace(amount=amount), options)
         for line in _quote_lines(trader, quote):
             typer.echo(line, err=options.as_json)
         result = {"quote": _quote_fields(trader, quote), "state": "quoted", "remarks": []}
@@ -85,15 +86,20 @@ async def _amount(trader: Trader, asked: ChainTransfer, settings: ChainSettings)
 
 
 async def _quote(
-    swaps: CrosschainTrader, asked: ChainTransfer, max_cost: str | None
+    swaps: CrosschainTrader, asked: ChainTransfer, options: TransferOptions
 ) -> CrosschainQuote:
     what = asked.symbol, asked.amount, asked.chain
-    bound = COST_PERCENT_MAX if max_cost is None else max_cost
-    if asked.direction == "deposit":
-        return await swaps.quote_deposit(*what, max_cost=bound, another=asked.another)
-    return await swaps.quote_withdrawal(
-        *what, to=asked.to, asset=asked.asset, max_cost=bound, another=asked.another
-    )
+    bound = COST_PERCENT_MAX if options.max_cost is None else options.max_cost
+    try:
+        if asked.direction == "deposit":
+            return await swaps.quote_deposit(*what, max_cost=bound, another=asked.another)
+        return await swaps.quote_withdrawal(
+            *what, to=asked.to, asset=asked.asset, max_cost=bound, another=asked.another
+        )
+    except NoSolverQuote as fault:
+        if options.solver:
+            fault.add_note("only the one in --solver counts; for others: outcry crosschain quotes")
+        raise
 
 
 def _quote_fields(trader: Trader, quote: CrosschainQuote) -> dict[str, Any]:

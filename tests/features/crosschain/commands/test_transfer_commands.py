@@ -66,6 +66,7 @@ def test_quotes_and_solvers_are_listed_and_a_dearer_one_can_be_chosen(desk):
     assert address in desk("crosschain solvers").out
     assert desk(f"{WITHDRAW} --dry-run --json")["quote"]["solver"] != address
     assert desk(f"{WITHDRAW} --dry-run --json --solver {address}")["quote"]["solver"] == address
+    assert "in --solver" in desk(f"wallet deposit USDC 99 --from solana --solver {address}", 1).err
 
 
 def test_ctrl_c_says_what_is_open_and_cancel_undoes_it(desk):
