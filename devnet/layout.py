@@ -52,7 +52,7 @@ class TraderState(msgspec.Struct, kw_only=True):
 class ClusterState(msgspec.Struct, kw_only=True):
     """The whole of cluster.json. `evm_kind` is embedded or anvil.
 
-    `services` has the pid of each of the `SERVICES` that was ever started, or None if it is stopped.
+    `services` has the pid of each of the `SERVICES` that was ever started, None if it is stopped.
     """
 
     format: str = FORMAT

@@ -1,4 +1,4 @@
-"""Swaps with other chains by the real commands. The trader uses a gateway, the solver a validator."""
+"""Swaps with other chains by the real commands; trader and solver use different nodes."""
 
 import json
 import os
@@ -41,7 +41,8 @@ from outcry.client.synchronous import Trader
 wallet = Wallet.load(os.environ["OUTCRY_WALLET"], os.environ["OUTCRY_WALLET_PASSPHRASE"])
 with Trader.connect(os.environ["OUTCRY_NODE"], wallet) as trader:
     swaps, (direction, chain) = trader.crosschain.using(turn_ms={SHORT_TURN_MS}), sys.argv[1:]
-    swaps.deposit("USDC", 100, chain) if direction == "deposit" else swaps.withdraw("USD", 50, chain)
+    swap, symbol = (swaps.deposit, "USDC") if direction == "deposit" else (swaps.withdraw, "USD")
+    swap(symbol, 100, chain)
 """
 
 
@@ -68,7 +69,7 @@ def start_solver(cluster):
 
 
 class Newcomer(Terminal):
-    """The terminal of a new wallet with money on the chains, and if asked also in the exchange."""
+    """A new wallet on the gateway, with money on the chains, and if asked also in the exchange."""
 
     def __init__(self, cluster, viewer, *, has_account=False):
         self.wallet, self.viewer = Wallet.create(), viewer

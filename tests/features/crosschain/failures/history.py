@@ -1,7 +1,7 @@
 """One swap between two real runners, in which a side is killed right after one of its effects.
 
-An effect is a write to the journal, or a message that a node or an endpoint has got and whose answer
-the side has not heard yet. The sides step in turns. If neither gets further, the clock jumps.
+An effect is a write to the journal, or a message that a node or an endpoint has got and whose
+answer is still under way. The sides step in turns. If neither gets further, the clock jumps.
 """
 
 import secrets

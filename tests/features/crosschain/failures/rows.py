@@ -88,7 +88,7 @@ class PaymentMissing(NoFailure):
 class PaymentShort(NoFailure):
     usual, paid = UNDONE, PAYMENT - 1
 
-    def on_start(self, side, runner):
+    def on_start(self, side, _runner):
         pay = side.chain.pay
         side.chain.pay = lambda to, amount, *rest: pay(to, amount._replace(units=self.paid), *rest)
 
