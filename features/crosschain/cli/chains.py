@@ -6,8 +6,7 @@ from typing import TYPE_CHECKING
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
-from outcry.cli._options import ChainsOption as ChainsOption
+from outcry.cli._options import WALLET_DEFAULT, ChainsOption, JsonOption, WalletOption
 from outcry.cli._output import print_json, print_table
 from outcry.cli.extensions import Remark, wallet_remarks
 from outcry.features.crosschain.lib.locations import chains_path

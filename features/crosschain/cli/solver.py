@@ -10,8 +10,8 @@ import typer
 
 from outcry.cli._connect import as_trader, send
 from outcry.cli._option_groups import App, OwnerOptions, OwnerSendOptions
+from outcry.cli._options import ChainsOption
 from outcry.cli._output import instant, print_json, print_json_line, print_rows, progress
-from outcry.features.crosschain.cli.chains import ChainsOption
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader

@@ -6,9 +6,9 @@ import typer
 
 from outcry.cli._connect import as_trader, as_viewer
 from outcry.cli._option_groups import App, OwnerOptions
+from outcry.cli._options import ChainsOption
 from outcry.cli._output import print_json_line, say
 from outcry.cli._who import address_of
-from outcry.features.crosschain.cli.chains import ChainsOption
 
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer

@@ -32,7 +32,7 @@ from outcry.primitives.evm.gas import probe
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, EvmKey, checksum_address, point_address
 
 POLL_S_MAX = 0.5  # while a sweep waits for a block
-FUNDED_NONCE_MAX = 2  # a joint address that has sent more transactions gets no gas from the wallet
+JOINT_SENT_ITEMS_MAX = 2  # after more transactions, a joint address gets no gas from the wallet
 
 _RESERVED_BELOW = 1 << 16  # the zero address, precompiles and 0x...dEaD
 _STRANGER = checksum_address(keccak(b"outcry")[:ADDRESS_BYTES])  # receives simulated transfers
@@ -180,7 +180,7 @@ class EvmChain(OtherChain):
             return
         # If the other side has the key too, it could take the gas again and again.
         codes = await self._endpoints.each(lambda rpc: rpc.call("eth_getCode", address, "latest"))
-        if held.nonce > FUNDED_NONCE_MAX or any(code != "0x" for code in codes):
+        if held.nonce > JOINT_SENT_ITEMS_MAX or any(code != "0x" for code in codes):
             raise ChainFundsShort(
                 f"the joint address {address} was used before, and needs {coin.text(wanted)} "
                 f"{coin.symbol} on {self.settings.name} for gas"

@@ -21,7 +21,7 @@ ANSWER_S_MAX = 10.0  # then an endpoint counts as away
 OTHERS_S_MAX = 1.0  # likewise, after enough endpoints have answered
 AGREEING_S_MAX = 15.0  # then `EndpointsDisagree`
 POLL_S = 0.25
-OVERSTATED_FACTOR_MAX = 2  # one endpoint can raise a price or an estimate by this factor
+OVERSTATED_FACTOR = 2  # one endpoint can raise a price or an estimate by this factor
 FEE_FACTOR = 2  # the margin of a fee cap and of a data fee, of which only the real fee is paid
 FIXED_PRICE_PERCENT = 125  # the margin of a legacy transaction, which pays all of it
 PLAIN_GAS = 21_000  # of a transfer that runs no code, and so needs no margin
@@ -209,4 +209,4 @@ async def _prices(rpc: Rpc) -> EvmPrices:
 
 def _bounded(answers: Sequence[int]) -> int:
     """The highest answer, as far as the others support it."""
-    return min(max(answers), OVERSTATED_FACTOR_MAX * median_low(answers))
+    return min(max(answers), OVERSTATED_FACTOR * median_low(answers))

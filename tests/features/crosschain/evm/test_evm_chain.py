@@ -6,7 +6,7 @@ from outcry.client import Wallet
 from outcry.client.faults import ChainRefused, InvalidKey, Reverted
 from outcry.features.crosschain.client.chains import evm_endpoints, faults
 from outcry.features.crosschain.client.chains.base import ChainAsset
-from outcry.features.crosschain.client.chains.evm import FUNDED_NONCE_MAX
+from outcry.features.crosschain.client.chains.evm import JOINT_SENT_ITEMS_MAX
 from outcry.features.crosschain.types.curves import SECP256K1
 from outcry.primitives.evm.gas import OP_ORACLE
 from outcry.routing.chain import ContractCall
@@ -164,7 +164,7 @@ async def test_an_endpoint_that_lies_about_fees_costs_a_bounded_amount(scene):
 @long
 async def test_a_joint_address_that_was_emptied_gets_no_more_gas(scene):
     scene.mint(scene.joint, 100)
-    used = {scene.joint: hex(FUNDED_NONCE_MAX + 1)}
+    used = {scene.joint: hex(JOINT_SENT_ITEMS_MAX + 1)}
     scene.both_say(eth_getTransactionCount=lambda _, address, _block: used.get(address, "0x0"))
     with pytest.raises(faults.ChainFundsShort, match="used before"):
         await scene.sweep()
