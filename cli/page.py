@@ -7,9 +7,16 @@ import typer
 
 from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import NETWORK_VARIABLE, endpoints, known_network
+from outcry.cli._options import (
+    NETWORK_VARIABLE,
+    WALLET_DEFAULT,
+    WalletOption,
+    endpoints,
+    known_network,
+)
 from outcry.cli._output import print_json_line, say
 from outcry.cli.faults import NoPage, PagePortTaken
+from outcry.features.crosschain.cli.chains import ChainsOption
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -35,13 +42,18 @@ def page(
     only_hash: Annotated[
         bool, typer.Option("--hash", help="Print the page's SHA-256 and exit.")
     ] = False,
+    chains: ChainsOption = None,
+    wallet: WalletOption = WALLET_DEFAULT,
 ) -> None:
     """Serve the trading page on this machine, until Ctrl-C.
 
     Every node serves the page, but a dishonest one could change it. This one comes from your own
     installation, and asks nodes for data alone. Name two nodes: the page compares what they say.
+    It offers swaps with the EVM chains of your chains.toml; the wallet is not opened.
     """
     from outcry.cli._run import run
+    from outcry.features.crosschain.cli.page_chains import page_chains
+    from outcry.features.crosschain.client.chains.settings import load_chains
     from outcry.node.api.page import Start, installed_page
 
     installed = installed_page()
@@ -51,7 +63,8 @@ def page(
     if only_hash:
         _print_result({"sha256": digest}, digest, as_json=options.as_json)
         return
-    start = Start(endpoints(options.node), "0x" + ask(options.node, _network_of).hex())
+    listed = page_chains(load_chains(chains, wallet))
+    start = Start(endpoints(options.node), "0x" + ask(options.node, _network_of).hex(), listed)
     if known_network() is None:
         say(f"the network's id is a node's word; to be sure of it, set {NETWORK_VARIABLE}")
 

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Self
 import httpx
 import psutil
 
-from outcry.devnet import processes
+from outcry.devnet import chains, processes
 from outcry.devnet.faults import ClusterRunning, OutsidePoolsFailed, ProcessDied, UnknownNode
 from outcry.devnet.layout import ClusterState, Layout, NodeState
 from outcry.devnet.wiring import DIRECT, Wiring, forced_processes, write_configs
@@ -106,6 +106,14 @@ class Cluster:
             self._create(plan)
         if plan.has_outside_pools:
             self._open_outside_pools()
+        if plan.has_chains:
+            self.reserve_chain_ports()
+            self._repair_ports()
+
+    def reserve_chain_ports(self) -> None:
+        """Reserve the ports of the other chains: their former ones, if those are free."""
+        former = self.state.chain_ports or [0] * chains.ENDPOINTS
+        self.state.chain_ports = [*map(processes.reserve_again, former)]
 
     def start_nodes(self) -> None:
         """Start all nodes; returns when all answer. Errors: `ProcessDied`, `NotReadyInTime`."""

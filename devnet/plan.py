@@ -24,7 +24,8 @@ class Plan:
     It begins with that `version` of the protocol. Perpetual markets pay funding once in
     `funding_ms`, and their insurance begins with `insurance_usd` dollars.
 
-    If it `has_outside_pools`, its chain gets them at any start at which they are missing.
+    If it `has_outside_pools`, its chain gets them at any start at which they are missing. If it
+    `has_chains`, their ports are chosen before the nodes start, whose page lists them.
     """
 
     validators: int = 5
@@ -41,3 +42,4 @@ class Plan:
     funding_ms: int = MINUTE_MS
     insurance_usd: int = INSURANCE_USD
     has_outside_pools: bool = False
+    has_chains: bool = False

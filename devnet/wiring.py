@@ -97,7 +97,16 @@ def _directory(state: ClusterState) -> str:
         nodes=json.dumps([node.api for node in state.nodes]),
         faucet=f"{state.evm}/faucet" if state.evm and state.evm_kind == "embedded" else "",
         endpoints=json.dumps([state.evm] if state.evm else []),
-    )
+    ) + (_other_chain(state.chain_ports[:2]) if state.chain_ports else "")
+
+
+def _other_chain(ports: list[int]) -> str:
+    """The second EVM chain, as the page gets it."""
+    from outcry.devnet.chains import FINALITY_S, evm  # slow
+
+    urls = [f"http://127.0.0.1:{port}" for port in ports]
+    chain = _OTHER_CHAIN.format(evm.CHAIN_ID, json.dumps(urls), urls[0], FINALITY_S)
+    return chain + "".join(map(_ASSET.format, (evm.COIN, evm.USDC)))
 
 
 _DIRECTORY = """\
@@ -107,6 +116,23 @@ faucet = "{faucet}"
 [chain]
 name = "Outcry development chain"
 endpoints = {endpoints}
+"""
+
+_OTHER_CHAIN = """
+[[other_chains]]
+name = "base"
+id = {}
+endpoints = {}
+faucet = "{}/faucet"
+finality_s = {}
+"""
+
+_ASSET = """
+[[other_chains.assets]]
+symbol = "{0.symbol}"
+address = "{0.address}"
+decimals = {0.decimals}
+token = "{0.token}"
 """
 
 _CONFIG = """\

@@ -30,6 +30,7 @@ ADDRESS_CHARS_MAX: Final = 200  # so is one with a longer address
 NAME_CHARS_MAX: Final = 64  # or with a longer name of a chain or a coin
 SYMBOL_CHARS_MAX: Final = 12  # or with a longer symbol
 DECIMALS_MAX: Final = 36  # or with a coin that has more
+FINALITY_S_MAX: Final = 21_600  # or with a chain that takes longer
 KEY_CHARS_MIN: Final = 20  # a word of a path that is so long, and has a digit, counts as a key
 
 _ADDRESS: Final = re.compile(
@@ -55,12 +56,35 @@ class ChainSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     currency: Currency = Currency("Ether", "ETH")
 
 
+class ListedAsset(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A token, or with the `address` "" the coin, which is swapped for the exchange's `token`."""
+
+    symbol: Name
+    address: Annotated[str, msgspec.Meta(pattern=r"^(0x[0-9a-fA-F]{40})?$(?!\n)")]
+    decimals: Annotated[int, msgspec.Meta(ge=0, le=DECIMALS_MAX)]
+    token: Name
+
+
+class ListedChain(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """An EVM chain that the trading page swaps with, through solvers."""
+
+    name: Name
+    id: Annotated[int, msgspec.Meta(ge=1, lt=2**53)]
+    endpoints: Annotated[Addresses, msgspec.Meta(min_length=1)]
+    assets: list[ListedAsset]
+    finality_s: Annotated[float, msgspec.Meta(ge=0, le=FINALITY_S_MAX)]
+    confirmations: Annotated[int, msgspec.Meta(ge=0)] | None = None
+    currency: Currency = Currency("Ether", "ETH")
+    faucet: Address = ""
+
+
 class Directory(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The contents of `directory.toml`."""
 
     nodes: Addresses = []
     faucet: Address = ""
     chain: ChainSection = msgspec.field(default_factory=ChainSection)
+    other_chains: list[ListedChain] = []
 
 
 EMPTY: Final = Directory()
@@ -86,10 +110,18 @@ def load_directory(path: Path) -> Directory:
     return directory
 
 
+def is_public(address: str) -> bool:
+    """Whether a text is a web address that seems to hold no password or key."""
+    return not _trouble(address)
+
+
 def _addresses(directory: Directory) -> dict[str, str]:
     """All addresses, by where they stand."""
     lists = {"nodes": directory.nodes, "endpoints": directory.chain.endpoints}
     single = {"faucet": directory.faucet, "explorer": directory.chain.explorer}
+    for number, chain in enumerate(directory.other_chains, 1):
+        lists[f"other chain {number}"] = chain.endpoints
+        single[f"the faucet of other chain {number}"] = chain.faucet
     return {
         f"address {number} of {name}": address
         for name, addresses in lists.items()

@@ -176,7 +176,7 @@ def up(
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
-        cluster.up(replace(plan, silence_s=silence_s, deadline_s=deadline_s))
+        cluster.up(replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains))
         if has_chains:
             services.start_all(cluster, say)
         _show_cluster(cluster)
@@ -189,7 +189,9 @@ def _stay_up(cluster: "Cluster", directory: Path, *, is_live: bool, detach: bool
     there = quote(str(directory))
     typer.echo(f'Act for alice in another terminal: eval "$(outcry devnet env --dir {there})"')
     if cluster.state.services:
-        typer.echo("There, deposit from another chain: outcry wallet deposit USDC 100 --from solana")
+        typer.echo(
+            "There, deposit from another chain: outcry wallet deposit USDC 100 --from solana"
+        )
         typer.echo("Or withdraw to one: outcry withdraw USD 100 --to-chain base")
     if is_live and trade_while_up(cluster):
         return

@@ -9,13 +9,12 @@ import sys
 import threading
 from pathlib import Path
 
+from outcry.devnet.chains import FINALITY_S
 from outcry.devnet.chains.evm import DevEvm
 from outcry.devnet.chains.solana import local_solana
 from outcry.devnet.chains.solana_ledger import SLOT_S, SolanaLedger
 from outcry.features.crosschain.client.chains.settings import write_chains
 from outcry.settlement.evm import FRAMES_MAX, STACK_BYTES
-
-FINALITY_S = 2
 
 
 def serve(folder: Path, settings: Path, ports: list[int]) -> None:

@@ -8,7 +8,6 @@ import trio
 
 from outcry.client import Wallet
 from outcry.client.synchronous import Viewer
-from outcry.devnet import processes
 from outcry.devnet.chains import faucet
 from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.creation import DOLLAR_TOKEN, STAKE, STAKE_TOKEN
@@ -18,7 +17,6 @@ from outcry.devnet.traders import FUNDS_TOKENS, fund, open_traders, running_node
 from outcry.features.crosschain.types.actions import SetSolverBond
 from outcry.primitives.runtime.durable import replace_file
 
-ENDPOINTS = 4  # two for each chain
 _SOLVER = "cross-chain solver"
 _SETTINGS = b"swap_usd_max = 5000\nprices = { ETH = 3000, SOL = 150 }\n"
 _GIFTS = FUNDS_TOKENS // faucet.DOLLARS  # so that its stock is even
@@ -57,7 +55,7 @@ def start_chains(cluster: Cluster) -> None:
             raise OtherChainsFailed(
                 "this network is too old for other chains; start a new one with another --dir"
             )
-    state.chain_ports = [*map(processes.reserve_again, state.chain_ports or [0] * ENDPOINTS)]
+    cluster.reserve_chain_ports()
     layout.chains.unlink(missing_ok=True)
     arguments = layout.service("chains"), layout.chains, *state.chain_ports
     command = [sys.executable, "-m", "outcry.devnet.chains", *map(str, arguments)]

@@ -137,7 +137,7 @@ class Application:
                     for path, by_method in _by_path(ROUTES).items()
                 ),
                 WebSocketRoute(STREAM_PATH, self.streams.serve),
-                *installed_page().routes(Start()),
+                *installed_page().routes(Start(other_chains=directory.other_chains)),
             ],
             exception_handlers={HTTPException: self.middleware.refuse_http},
         )

@@ -20,6 +20,8 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
+from outcry.node.directory import ListedChain
+
 FOLDER: Final = Path(__file__).resolve().parent.parent / "page"
 INDEX: Final = "index.html"
 GZIP_BYTES_MIN: Final = 1_024  # shorter files are sent as they are
@@ -51,10 +53,11 @@ _NAMED_BY_HASH: Final = frozenset({".js", ".css", ".wasm"})  # so browsers may k
 
 
 class Start(msgspec.Struct, frozen=True):
-    """The page's startup settings: the nodes to ask instead of its server, and the network id."""
+    """The page's startup settings: nodes to ask instead of its server, network id, and chains."""
 
     nodes: Sequence[str] = ()
     network: str | None = None
+    other_chains: Sequence[ListedChain] = ()
 
 
 class Page:

@@ -9,6 +9,8 @@ import sys
 import httpx
 import pytest
 
+from outcry.features.crosschain.cli.page_chains import page_chains
+from outcry.features.crosschain.client.chains.settings import load_chains
 from outcry.node.api import page
 from tests.still_node import still_node
 
@@ -26,6 +28,7 @@ def test_the_page_is_served_until_ctrl_c():
             finally:
                 process.send_signal(signal.SIGINT)
     assert index == page.installed_page().files["index.html"]
+    assert start.pop("other_chains") == []
     assert start == {"nodes": [node.url], "network": "0x" + node.genesis.network_id().hex()}
     assert (told["sha256"], process.returncode) == (page.installed_page().digest(), 130)
 
@@ -52,3 +55,16 @@ def test_an_installation_without_the_page_says_how_to_get_it(outcry, monkeypatch
     assert done.code == 1
     assert "E428" in done.err
     assert "make setup" in done.err
+
+
+def test_the_page_gets_only_evm_chains_and_no_endpoint_with_a_key(tmp_path, capsys):
+    (tmp_path / "chains.toml").write_text("""
+        base.endpoints = ["https://a.example.org/?key=hidden", "https://b.example.org"]
+        ethereum.endpoints = ["https://a.example.org/?hidden", "https://me:hidden@b.example.org"]
+        solana.endpoints = ["https://a.example.org", "https://b.example.org"]
+    """)
+    [chain] = page_chains(load_chains(tmp_path / "chains.toml"))
+    assert (chain.id, chain.endpoints) == (8453, ["https://b.example.org"])
+    said = capsys.readouterr().err
+    assert "does not offer ethereum" in said
+    assert "hidden" not in said

@@ -33,7 +33,7 @@ async def told(folder, directory):
     return answer
 
 
-def devnet(folder, evm_kind="embedded"):
+def devnet(folder, evm_kind="embedded", **more):
     nodes = [
         NodeState(
             name=f"v{number}",
@@ -46,7 +46,7 @@ def devnet(folder, evm_kind="embedded"):
         )
         for number in range(2)
     ]
-    chain = {"chain_id": 1, "evm": "http://127.0.0.1:8545", "evm_kind": evm_kind}
+    chain = {"chain_id": 1, "evm": "http://127.0.0.1:8545", "evm_kind": evm_kind} | more
     state = ClusterState(network="", vault="", tokens={}, nodes=nodes, traders=[], **chain)
     layout = Layout(folder)
     for node in nodes:
@@ -119,3 +119,29 @@ def test_a_devnet_lists_its_nodes_its_chain_and_its_faucet(tmp_path, kind, fauce
     directory = load_directory(devnet(tmp_path, kind).node("v1") / DIRECTORY_NAME)
     assert directory.nodes == ["http://127.0.0.1:8001", "http://127.0.0.1:8002"]
     assert (directory.chain.endpoints, directory.faucet) == (["http://127.0.0.1:8545"], faucet)
+
+
+def example_of_other_chains():
+    return re.search(r"```toml\n(\[\[other_.*?)```", PAGES["docs/operations/settings.md"], re.S)[1]
+
+
+async def test_the_page_gets_the_other_chains_of_the_manuals_example(tmp_path):
+    directory = loaded(tmp_path, example_of_other_chains())
+    async with open_world(tmp_path) as world, trio.open_nursery() as nursery:
+        url = await nursery.start(serve_api, world.node, "127.0.0.1", 0, directory)
+        async with httpx.AsyncClient() as client:
+            [chain] = (await client.get(f"{url}/start.json")).json()["other_chains"]
+        nursery.cancel_scope.cancel()
+    assert (chain["id"], chain["assets"][0]["token"]) == (8453, "USD")
+
+
+def test_a_key_in_another_chains_endpoint_is_refused(tmp_path):
+    with pytest.raises(DirectoryInvalid, match="address 1 of other chain 1 seems to hold"):
+        loaded(tmp_path, example_of_other_chains().replace("base.org", f"base.org/{SECRET}"))
+
+
+@pytest.mark.long
+def test_a_development_network_lists_its_second_evm_chain(tmp_path):
+    layout = devnet(tmp_path, chain_ports=[9001, 9002, 9003, 9004])
+    [chain] = load_directory(layout.node("v1") / DIRECTORY_NAME).other_chains
+    assert chain.endpoints == ["http://127.0.0.1:9001", "http://127.0.0.1:9002"]

@@ -41,7 +41,11 @@ async def test_a_file_is_packed_for_those_who_ask(accepted, sent):
 
 async def test_the_page_is_told_which_nodes_to_ask():
     answer = await fetch(PAGE, "/start.json", Start(["https://one.example.org"], "0x12"))
-    assert answer.json() == {"nodes": ["https://one.example.org"], "network": "0x12"}
+    assert answer.json() == {
+        "nodes": ["https://one.example.org"],
+        "network": "0x12",
+        "other_chains": [],
+    }
 
 
 async def test_an_installation_without_the_page_says_so(tmp_path):
