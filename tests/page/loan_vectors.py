@@ -125,12 +125,14 @@ def story():
 
 
 def signed_proof(wires):
+    running, zeros = reduce(e.continued, wires, e.EMPTY_LOG), bytes(32)
+    return signed_state(PoolCounters(len(wires), running, zeros, [], zeros, []))
+
+
+def signed_state(counter):
     """By the founders of the second network of the other vectors, who never change."""
     network, zeros = geneses()[1].network_id(), bytes(32)
-    running = reduce(e.continued, wires, e.EMPTY_LOG)
-    counters = codec.encode(
-        [3, zeros, [1], PoolCounters(len(wires), running, zeros, [], zeros, [])]
-    )
+    counters = codec.encode([3, zeros, [1], counter])
     said = statement(0, 40, digest("outcry/state/1", network, zeros, zeros, counters))
     signatures = [
         {

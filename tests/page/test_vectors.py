@@ -16,6 +16,7 @@ from outcry.features.loans.types.actions import Bid, Deal
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.types.actions import Spend
 from tests.page import vector_files, vectors
+from tests.page.crosschain import vectors as swap_vectors
 from tests.page.notes import vectors as note_vectors
 from tests.page.shop import vectors as shop_vectors
 
@@ -48,7 +49,7 @@ def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vect
         *Loans.actions,
     }
     private = *note_vectors.ACTIONS, *note_vectors.story().actions
-    found = *vectors.ACTIONS.values(), *shop_vectors.ACTIONS, *private
+    found = *vectors.ACTIONS.values(), *shop_vectors.ACTIONS, *swap_vectors.ACTIONS, *private
     assert set(map(type, found)) == wanted | {Bid, Spend, Deal}
 
 

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from tests.features.funds.score import vectors as score_vectors
 from tests.page import chat_vectors, liquidity_vectors, loan_vectors, private_vectors, vectors
+from tests.page.crosschain import vectors as swap_vectors
 from tests.page.notes import vectors as note_vectors
 from tests.page.shop import vectors as shop_vectors
 
@@ -12,6 +13,7 @@ FOLDER = Path(__file__).resolve().parents[2] / "web" / "protocol" / "test"
 FILES = {
     "vectors.json": vectors.vectors,
     "chat/vectors.json": chat_vectors.vectors,
+    "crosschain/vectors.json": swap_vectors.vectors,
     "funds/vectors.json": score_vectors.vectors,
     "liquidity/vectors.json": liquidity_vectors.vectors,
     "loans/vectors.json": loan_vectors.vectors,

@@ -113,21 +113,21 @@ export class Chain {
   }
 
   async blockNumber(): Promise<bigint> {
-    return numberIn(await this.#read("eth_blockNumber"));
+    return numberIn(await this.read("eth_blockNumber"));
   }
 
   /** The time of a block, in seconds since 1970. */
   async time(block?: bigint): Promise<bigint> {
     const name = block === undefined ? "latest" : quantity(block);
-    return numberIn(field(await this.#read("eth_getBlockByNumber", name, false), "timestamp"));
+    return numberIn(field(await this.read("eth_getBlockByNumber", name, false), "timestamp"));
   }
 
   async balance(address: Hex): Promise<bigint> {
-    return numberIn(await this.#read("eth_getBalance", address, "latest"));
+    return numberIn(await this.read("eth_getBalance", address, "latest"));
   }
 
   async kindOf(address: Hex): Promise<AccountKind> {
-    const code = await this.#read("eth_getCode", address, "latest");
+    const code = await this.read("eth_getCode", address, "latest");
     if (typeof code !== "string" || !code.startsWith("0x")) throw new ChainFault("nonsense");
     if (code === "0x") return "plain";
     return DELEGATION.test(code) ? "delegated" : "contract";
@@ -138,7 +138,7 @@ export class Chain {
     if ((await this.kindOf(address)) === "plain") return true;
     const payment = { from: address, to: address, value: quantity(value) };
     try {
-      await this.#read("eth_call", payment, "latest");
+      await this.read("eth_call", payment, "latest");
       return true;
     } catch (error) {
       const { kind, detail } = ChainFault.of(error);
@@ -148,21 +148,21 @@ export class Chain {
   }
 
   async call({ to, data }: Call): Promise<Hex> {
-    return bytesIn(await this.#read("eth_call", { to, data }, "latest"));
+    return bytesIn(await this.read("eth_call", { to, data }, "latest"));
   }
 
   /** What the gas of a transaction would cost now, in the smallest unit of the chain's coin. */
   async gasCost(from: Hex, { to, data, value = 0n }: Call): Promise<bigint> {
     const [gas, price] = await Promise.all([
-      this.#read("eth_estimateGas", { from, to, data, value: quantity(value) }),
-      this.#read("eth_gasPrice"),
+      this.read("eth_estimateGas", { from, to, data, value: quantity(value) }),
+      this.read("eth_gasPrice"),
     ]);
     return numberIn(gas) * numberIn(price);
   }
 
   async logs(address: Hex, topics: readonly unknown[], from: bigint, to: bigint): Promise<Log[]> {
     const filter = { address, topics, fromBlock: quantity(from), toBlock: quantity(to) };
-    return listIn(await this.#read("eth_getLogs", filter)).map(logIn);
+    return listIn(await this.read("eth_getLogs", filter)).map(logIn);
   }
 
   /** How a transaction has ended, and what `contract` logged; null while it is in no block. */
@@ -170,7 +170,7 @@ export class Chain {
     transaction: string,
     contract?: Hex,
   ): Promise<{ isSuccess: boolean; logs: Log[] } | null> {
-    const found = await this.#read("eth_getTransactionReceipt", transaction);
+    const found = await this.read("eth_getTransactionReceipt", transaction);
     if (found === null) return null;
     const isWanted = (log: unknown) => bytesIn(field(log, "address")) === contract?.toLowerCase();
     const logs = listIn(field(found, "logs")).filter(isWanted).map(logIn);
@@ -196,7 +196,8 @@ export class Chain {
     if (!(await this.isCurrent())) throw new ChainFault("other_chain");
   }
 
-  async #read(method: string, ...params: unknown[]): Promise<unknown> {
+  /** The unchecked answer to a request that opens no pop-up. */
+  async read(method: string, ...params: unknown[]): Promise<unknown> {
     await this.#check();
     return this.#ask(method, params, READ_MS_MAX);
   }
