@@ -3,13 +3,27 @@
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { build, type Metafile } from "esbuild";
+import { build, type Metafile, type Plugin } from "esbuild";
 import { PROVING, proverFiles } from "./proving.ts";
 import { ownEncoders, ownStyles, prefetched } from "./splitting.ts";
 import words from "./src/texts.json" with { type: "json" };
 
 const MAIN = "src/main.tsx";
 const CHART_NOTICE = words["market.chart.notice"]; // its licence asks for it; its package lacks it
+
+/** tiny-secp256k1 imports its WebAssembly as a module, which esbuild cannot do. */
+const secp256k1Loader: Plugin = {
+  name: "secp256k1-loader",
+  setup(build) {
+    build.onLoad({ filter: /tiny-secp256k1.lib.wasm_loader/ }, () => ({
+      contents: `import file from "./secp256k1.wasm";
+        import * as random from "./rand.js";
+        const code = fetch(new URL(file, import.meta.url));
+        const { instance } = await WebAssembly.instantiateStreaming(code, { "./rand.js": random });
+        export default instance.exports;`,
+    }));
+  },
+};
 
 /** The names of the page's files, by when they are needed. */
 interface Files {
@@ -88,7 +102,7 @@ const { metafile, outputFiles } = await build({
   entryNames: "[name]-[hash]",
   chunkNames: "[name]-[hash]",
   assetNames: "[name]-[hash]",
-  plugins: [ownStyles, ownEncoders, proverFiles],
+  plugins: [ownStyles, ownEncoders, proverFiles, secp256k1Loader],
   outdir: "page",
 }).catch(() => process.exit(1)); // esbuild has said why
 empty(folder);

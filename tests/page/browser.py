@@ -48,7 +48,7 @@ def serious_faults(page):
 
 
 @contextmanager
-def served(folder, nodes):
+def served(folder, nodes, chains=()):
     """The address of a build, served as by `outcry page`, which asks these nodes."""
     told, scope = queue.Queue(), trio.CancelScope()
 
@@ -58,7 +58,7 @@ def served(folder, nodes):
     async def run():
         try:
             with scope:
-                await serve(Page.read(folder), Start(nodes), 0, announce)
+                await serve(Page.read(folder), Start(nodes, None, chains), 0, announce)
         except* LifespanFailureError:  # how the server reports that it was cancelled
             assert scope.cancel_called
 

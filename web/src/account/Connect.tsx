@@ -10,10 +10,9 @@ import { Written } from "../ui/Written.tsx";
 import { Problem, useAttempt } from "./attempt.tsx";
 import { Preparation } from "./builtin/Preparation.tsx";
 import { builtIn, isBuiltIn } from "./builtin/wallet.ts";
+import { ChainChoice } from "./ChainChoice.tsx";
 import { connect, watch } from "./connecting.ts";
-import { DepositForm } from "./DepositForm.tsx";
 import { expiresMs, KEY_DAYS, lacksKey } from "./key.ts";
-import { OnChain } from "./MoneyForm.tsx";
 import { accountNamed } from "./names.ts";
 import { enableTrading } from "./owner.ts";
 import { Successor } from "./Successor.tsx";
@@ -122,9 +121,7 @@ function FirstDeposit() {
   return (
     <Successor>
       <p>{t("account.connect.firstDeposit")}</p>
-      <OnChain>
-        <DepositForm />
-      </OnChain>
+      <ChainChoice kind="deposit" />
     </Successor>
   );
 }

@@ -16,7 +16,7 @@ const REFRESH_MS = 5_000;
 
 export function DepositForm() {
   const text = useSignal("");
-  const { account, vault } = presentOwner();
+  const { vault } = presentOwner();
   const token = presentToken();
   const read = async () => {
     const [held, hasGas] = await Promise.all([vault.held(token), vault.hasGas()]);
@@ -50,15 +50,15 @@ export function DepositForm() {
       {known?.hasGas === false && !isContract.value && (
         <p class="warning">{t("account.deposit.noGas")}</p>
       )}
-      {faucet && <Faucet url={faucet} account={account} onGiven={funds.again} />}
+      {faucet && <Faucet url={faucet} onGiven={funds.again} />}
     </MoneyForm>
   );
 }
 
-function Faucet({ url, account, onGiven }: { url: string; account: string; onGiven: () => void }) {
+export function Faucet({ url, onGiven }: { url: string; onGiven: () => void }) {
   const { isBusy, problem, run } = useAttempt();
   const ask = async () => {
-    await askFaucet(url, account);
+    await askFaucet(url, presentOwner().account);
     onGiven();
   };
   return (

@@ -3,11 +3,9 @@
 import { t } from "../app/texts.ts";
 import { Dialog } from "../ui/Dialog.tsx";
 import { Account } from "./Account.tsx";
+import { ChainChoice } from "./ChainChoice.tsx";
 import { Connect } from "./Connect.tsx";
-import { DepositForm } from "./DepositForm.tsx";
-import { OnChain } from "./MoneyForm.tsx";
 import { type AccountDialog, address, closeDialog, dialog, isContract, wallet } from "./session.ts";
-import { WithdrawForm } from "./WithdrawForm.tsx";
 
 export function Dialogs() {
   const shown = possible(dialog.value);
@@ -18,7 +16,7 @@ export function Dialogs() {
       {shown === "connect" && <Connect />}
       {shown === "account" && <Account key={owner} />}
       {(shown === "deposit" || shown === "withdraw") && (
-        <OnChain key={owner}>{shown === "deposit" ? <DepositForm /> : <WithdrawForm />}</OnChain>
+        <ChainChoice key={owner} kind={shown === "deposit" ? shown : "withdrawal"} />
       )}
     </Dialog>
   );

@@ -22,7 +22,9 @@ import { Successor } from "./Successor.tsx";
 import { chosenToken, closeDialog } from "./session.ts";
 import { isDraft, isUnderWay, type Kind, type Transfer, transfers, underWay } from "./transfers.ts";
 
-interface Props {
+type Unit = Pick<Token, "symbol" | "decimals">;
+
+interface Amount {
   kind: Kind;
   /** The amount as it is typed. */
   text: Signal<string>;
@@ -32,6 +34,9 @@ interface Props {
   reserve?: bigint;
   /** Why no more is available, if the usual advice would not help. */
   restriction?: string;
+}
+
+interface Props extends Amount {
   /** Why nothing can be sent now. */
   obstacle?: string;
   send: (token: Token, units: bigint, onBegun: (id: string) => void) => Promise<void>;
@@ -70,9 +75,16 @@ export function MoneyForm(props: Props) {
   if (shown.length > 0 && !isMore.value && !problem) {
     return <Sent kind={kind} shown={shown} onMore={showEmptyForm} />;
   }
+  const options = network.tokens.map(({ id, symbol }) => ({ value: id, label: symbol }));
   return (
     <form class="stack money-form" onSubmit={submit}>
-      <AmountFields {...props} token={token} mistake={mistake} />
+      <Choice
+        label={t("account.token")}
+        options={options}
+        value={token.id}
+        onValue={(id) => (chosenToken.value = id)}
+      />
+      <AmountField {...props} token={token} mistake={mistake} />
       {props.restriction && <p class="warning">{props.restriction}</p>}
       <dl class="facts">{facts}</dl>
       {!token.isFounding && (
@@ -93,27 +105,20 @@ export function MoneyForm(props: Props) {
   );
 }
 
-function AmountFields({
+export function AmountField({
   kind,
   text,
   available,
   reserve = 0n,
   token,
   mistake,
-}: Props & { token: Token; mistake: string }) {
-  const options = network.tokens.map(({ id, symbol }) => ({ value: id, label: symbol }));
+}: Amount & { token: Unit; mistake: string }) {
   const most = (available ?? 0n) - reserve;
-  const chooseMost = useMost(text, most, token.decimals, token.id);
+  const chooseMost = useMost(text, most, token.decimals, token.symbol);
   const sum =
     available === undefined ? "…" : `${amount(available, token.decimals)} ${token.symbol}`;
   return (
     <>
-      <Choice
-        label={t("account.token")}
-        options={options}
-        value={token.id}
-        onValue={(id) => (chosenToken.value = id)}
-      />
       <Field
         label={t("account.amount")}
         value={text.value}
@@ -186,7 +191,7 @@ export function OnChain({ children }: { children: ComponentChildren }) {
   );
 }
 
-function mistakeIn(props: Props, token: Token, units: bigint | null): string {
+export function mistakeIn(props: Amount, token: Unit, units: bigint | null): string {
   const { kind, text, available, restriction } = props;
   if (!text.value.trim()) return "";
   if (units === null || units < 0n) return t("account.amount.invalid", { places: token.decimals });

@@ -48,11 +48,14 @@ export function Problem({ text }: { text: string }) {
 }
 
 /** As `explain`, also for what wallets throw: their errors have numbers for codes. */
-export function explainFault(error: unknown): string {
+export function explainFault(
+  error: unknown,
+  chain = { name: chainName(), id: network.chainId },
+): string {
   if (!(error instanceof ChainFault) && typeof Object(error).code !== "number")
     return explain(error);
   const { kind, detail } = ChainFault.of(error);
   const own = `account.builtIn.fault.${kind}`;
   const name = isBuiltIn.peek() && hasText(own) ? own : (`account.fault.${kind}` as const);
-  return t(name, { chain: chainName(), id: network.chainId, detail });
+  return t(name, { chain: chain.name, id: chain.id, detail });
 }

@@ -13,9 +13,11 @@ import type {
   Eip1193,
   Trader,
 } from "@outcry/protocol";
+import type { ChainSettings } from "@outcry/protocol/crosschain";
 import { batch, computed, effect, signal, untracked } from "@preact/signals";
 import { network, stream } from "../app/connection.ts";
 import { notify } from "../app/notices.ts";
+import { remembered } from "../app/remembered.ts";
 import { t } from "../app/texts.ts";
 
 export type AccountNews = AccountSnapshot | AccountUpdate;
@@ -53,6 +55,14 @@ export const grants = signal<ReadonlyMap<string, Grant>>(new Map());
 export const dialog = signal<AccountDialog | null>(null);
 /** The token with which the dialogs for money begin, by its id. */
 export const chosenToken = signal<number | null>(null);
+/** Likewise the chain; null for the vault's. */
+export const chosenChain = signal<ChainSettings | null>(null);
+/** The last account that had a swap to finish. It is warned even if its wallet is locked. */
+export const swapper = remembered(
+  `swapper.${network.id}`,
+  "",
+  (found) => typeof found === "string",
+);
 
 /** Show the next step towards trading: a wallet, the first deposit, or a key. */
 export function askToConnect(): void {

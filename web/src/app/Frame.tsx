@@ -1,11 +1,12 @@
 // What is around every page: the top bar and the notices.
 
 import { AccountButton } from "../account/AccountButton.tsx";
-import { wallet } from "../account/session.ts";
+import { swapper, wallet } from "../account/session.ts";
 import { ProofDialog } from "../trust/ProofButton.tsx";
 import { SecondOpinion } from "../trust/SecondOpinion.tsx";
 import { Guarded } from "../ui/Guarded.tsx";
 import { lazy } from "../ui/lazy.tsx";
+import { useLoaded } from "../ui/loading.tsx";
 import { Written } from "../ui/Written.tsx";
 import { ShopCount } from "./Counts.tsx";
 import { chosenTheme, theme } from "./display.ts";
@@ -33,6 +34,7 @@ export function Frame() {
   return (
     <>
       <TopBar />
+      {(wallet.value || swapper.value) && <SwapWarning />}
       <ProofDialog />
       <main class={`page-${route.value}`}>
         <Guarded key={route.value}>
@@ -42,6 +44,12 @@ export function Frame() {
       <Notices />
     </>
   );
+}
+
+/** Loading it also continues this browser's swaps with other chains. */
+function SwapWarning() {
+  const loaded = useLoaded(() => import("../crosschain/Warning.tsx"), []).value;
+  return loaded ? <loaded.Warning /> : null;
 }
 
 function TopBar() {

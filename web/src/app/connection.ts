@@ -10,6 +10,7 @@ import {
   Stream,
   type Topic,
 } from "@outcry/protocol";
+import type { ChainSettings } from "@outcry/protocol/crosschain";
 import { signal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
 import { explain, notify } from "./notices.ts";
@@ -20,6 +21,8 @@ import { t } from "./texts.ts";
 interface Start {
   nodes: string[];
   network: string | null;
+  /** The EVM chains to swap with. No other node, and no solver, has a say in them. */
+  other_chains: ChainSettings[];
 }
 
 const RETRY_MS = 3_000;
@@ -35,7 +38,7 @@ export const addedNodes = remembered<string[]>(
 export const isLive = signal(false);
 /** What a node's operator has published: other nodes, and the EVM chain's public endpoints. */
 export const directory = signal<DirectoryView | null>(null);
-export const { api, network } = await reach();
+export const { api, network, otherChains } = await reach();
 export const stream = new Stream(api, (live) => {
   isLive.value = live;
   if (live && !directory.peek()) void readNews();
@@ -60,7 +63,7 @@ export function useTopic<T>(topic: Topic | null, hear: (data: T, isSnapshot: boo
   }, [JSON.stringify(topic)]);
 }
 
-async function reach(): Promise<{ api: Api; network: Network }> {
+async function reach(): Promise<{ api: Api; network: Network; otherChains: ChainSettings[] }> {
   for (;;) {
     try {
       const deadline = AbortSignal.timeout(START_MS_MAX);
@@ -69,7 +72,7 @@ async function reach(): Promise<{ api: Api; network: Network }> {
       const api = new Api(start.nodes.length > 0 ? start.nodes : [own]);
       const network = await Network.open(api, start.network ?? undefined);
       api.add(addedNodes.value);
-      return { api, network };
+      return { api, network, otherChains: start.other_chains };
     } catch (error) {
       const sentences = [t("app.start.failed"), explain(error), t("app.start.again")];
       document.querySelector(".starting")?.replaceChildren(sentences.join("\n"));

@@ -16,7 +16,13 @@ def constant(path: str, name: str) -> int:
     return int(found[1])
 
 
+SWAPS = "protocol/src/crosschain/"
 FIGURES = [
+    f"expire after {constant(SWAPS + 'quotes.ts', 'REQUEST_MS') // 60_000} minutes",
+    f"not paid {constant(SWAPS + 'policy.ts', 'PATIENCE_MS') // 60_000} minutes after",
+    f"address for {constant(SWAPS + 'runner.ts', 'WATCHED_MS') // 86_400_000} days",
+    f"up to {constant(SWAPS + 'chain.ts', 'ENDPOINTS_MAX')} listed ones",
+    f"account to {constant(SWAPS + 'pending.ts', 'NODES_MAX')} nodes",
     f"http://{HOST}:{PORT_DEFAULT}/",
     f"trade and chat for {constant('src/account/key.ts', 'KEY_DAYS')} days",
     f"loaded, up to {constant('src/market/chart/candles.ts', 'CANDLES_MAX'):,}.",

@@ -3,18 +3,28 @@
 
 import { type Eip1193, hex, newSecret } from "@outcry/protocol";
 import { computed } from "@preact/signals";
-import { directory, network } from "../../app/connection.ts";
+import { directory, network, otherChains } from "../../app/connection.ts";
 import { remembered } from "../../app/remembered.ts";
 import { t } from "../../app/texts.ts";
 import { isSecret } from "../key.ts";
 import { wallet } from "../session.ts";
-import type { Offered } from "../wallets.ts";
+import type { Offered, Provider } from "../wallets.ts";
 
 let opened: Eip1193 | undefined;
+let onChain: ((id: number) => void) | undefined;
 
-const provider: Eip1193 = {
+const provider: Provider = {
+  on(event, listener) {
+    if (event === "chainChanged") onChain = listener;
+  },
   async request(call) {
     const { developmentWallet, readOnly } = await import("@outcry/protocol/vault");
+    if (call.method === "wallet_switchEthereumChain") {
+      const id = Number(Object(call.params)[0].chainId);
+      const url = otherChains.find((one) => one.id === id)?.endpoints[0] ?? endpoint.peek();
+      opened = developmentWallet(secret(), id, readOnly(url));
+      return onChain?.(id);
+    }
     opened ??= developmentWallet(secret(), network.chainId, readOnly(endpoint.peek()));
     return opened.request(call);
   },
