@@ -176,7 +176,7 @@ def up(
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
-        cluster.up(replace(plan, silence_s=silence_s, deadline_s=deadline_s))
+        cluster.up(replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains))
         if has_chains:
             services.start_all(cluster, say)
         _show_cluster(cluster)
