@@ -9,10 +9,11 @@ import trio
 from outcry.client import Wallet
 from outcry.client.synchronous import Viewer
 from outcry.devnet.chains import faucet
-from outcry.devnet.cluster import Cluster, Progress
+from outcry.devnet.cluster import NODE_READY_MS, Cluster, Progress
 from outcry.devnet.creation import DOLLAR_TOKEN, STAKE, STAKE_TOKEN
 from outcry.devnet.environment import variables
-from outcry.devnet.faults import OtherChainsFailed
+from outcry.devnet.faults import NotReadyInTime, OtherChainsFailed, ProcessDied
+from outcry.devnet.processes import wait_until
 from outcry.devnet.traders import FUNDS_TOKENS, fund, open_traders, running_nodes, wallet_of
 from outcry.features.crosschain.types.actions import SetSolverBond
 from outcry.primitives.runtime.durable import replace_file
@@ -33,13 +34,16 @@ def check_installed() -> None:
 def start_all(cluster: Cluster, progress: Progress) -> None:
     """Start both, and at first give money to the funded accounts.
 
-    Errors: those of `start_chains` and `start_solver`.
+    Errors: those of `start_chains`.
     """
     start_chains(cluster)
     if not cluster.layout.solver.exists():
         progress("funding the accounts on the other chains")
         faucet.give(cluster, [Wallet.from_hex(one.evm_secret) for one in cluster.state.traders])
-    start_solver(cluster, progress)
+    try:
+        start_solver(cluster, progress)
+    except (ProcessDied, NotReadyInTime) as fault:  # a new bond or stock needs the network
+        progress(f"going on without the solver's quotes: {fault}")
 
 
 def start_chains(cluster: Cluster) -> None:
@@ -51,6 +55,10 @@ def start_chains(cluster: Cluster) -> None:
     check_installed()
     cluster.check_stopped("chains")
     with Viewer.connect(running_nodes(cluster)) as viewer:
+        log = cluster.log(state.nodes[0].name)  # the first block brings the protocol's features
+        wait_until(
+            lambda: viewer.status().height > 0, cluster.is_running, "a block", log, NODE_READY_MS
+        )
         if not viewer.crosschain.solvers().bond_min:
             raise OtherChainsFailed(
                 "this network is too old for other chains; start a new one with another --dir"
