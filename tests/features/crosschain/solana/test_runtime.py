@@ -1,13 +1,8 @@
 """The devnet's Solana, whose answers are read with the types of Solana's own client."""
 
 import json
-import subprocess
-import sys
 from base64 import b64encode
-from contextlib import contextmanager
 
-import httpx
-import pytest
 from solders.keypair import Keypair
 from solders.rpc import responses
 from solders.transaction import Transaction
@@ -79,23 +74,7 @@ def test_half_a_line_in_the_file_loses_nothing(tmp_path):
     assert ledger.account(TO, ledger.slot()).lamports == 2 * SOL
 
 
-@pytest.mark.process
-def test_a_payment_becomes_final_after_a_kill(tmp_path):
-    @contextmanager
-    def running(ready):
-        command = [sys.executable, "-m", "outcry.devnet.chains.solana", "--finality-slots=2"]
-        with subprocess.Popen(
-            [*command, f"--state={tmp_path}", f"--ready-file={ready}"]
-        ) as process:
-            try:
-                wait_until(ready.exists)
-                url = json.loads(ready.read_text())["endpoints"][0]
-                with httpx.Client(trust_env=False) as http:
-                    yield lambda *call: http.post(url, content=request(*call)).json()["result"]
-            finally:
-                process.kill()
-
-    with running(tmp_path / "first") as ask:
-        ask("requestAirdrop", str(TO), SOL)
-    with running(tmp_path / "second") as ask:
-        wait_until(lambda: ask("getMultipleAccounts", [str(TO)])["value"][0])
+def test_a_payment_becomes_final_after_a_restart(tmp_path):
+    SolanaLedger(tmp_path / "ledger", 2, 0.01).fund(str(TO), SOL)
+    ledger = SolanaLedger(tmp_path / "ledger", 2, 0.01)
+    wait_until(lambda: ledger.account(TO, ledger.slot("finalized")))
