@@ -10,10 +10,11 @@ import threading
 from pathlib import Path
 
 from outcry.devnet.chains import FINALITY_S
-from outcry.devnet.chains.evm import DevEvm
+from outcry.devnet.chains.evm import CHAIN_ID, local_base
 from outcry.devnet.chains.solana import local_solana
 from outcry.devnet.chains.solana_ledger import SLOT_S, SolanaLedger
 from outcry.features.crosschain.client.chains.settings import write_chains
+from outcry.settlement.embedded.chain import EmbeddedChain
 from outcry.settlement.evm import FRAMES_MAX, STACK_BYTES
 
 
@@ -21,9 +22,11 @@ def serve(folder: Path, settings: Path, ports: list[int]) -> None:
     """Serve the EVM chain on two ports, and Solana on two more."""
     sys.setrecursionlimit(FRAMES_MAX)
     threading.stack_size(STACK_BYTES)
+    evm = EmbeddedChain(folder, CHAIN_ID)
+    evm.finality_s = FINALITY_S
     ledger = SolanaLedger(folder / "solana.jsonl", round(FINALITY_S / SLOT_S), SLOT_S)
-    with DevEvm(folder, FINALITY_S, ports[:2]) as base, local_solana(ledger, ports[2:]) as solana:
-        write_chains(settings, [base.settings, solana.settings])
+    with local_base(evm, ports[:2]) as base, local_solana(ledger, ports[2:]) as solana:
+        write_chains(settings, [base, solana.settings])
         threading.Event().wait()
 
 

@@ -14,9 +14,9 @@ from outcry.testing import local_node
 
 @pytest.fixture(scope="session")
 def shared_base(tmp_path_factory):
-    from outcry.devnet.chains.evm import DevEvm
+    from tests.features.crosschain.dev_evm import dev_evm
 
-    with DevEvm(tmp_path_factory.mktemp("base"), 0) as chain:
+    with dev_evm(tmp_path_factory.mktemp("base")) as chain:
         yield chain
 
 

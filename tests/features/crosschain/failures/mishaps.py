@@ -9,11 +9,11 @@ from solders.pubkey import Pubkey
 from solders.token import ID as TOKEN_PROGRAM
 from solders.transaction import Transaction
 
-from outcry.devnet.chains.evm import DevEvm
 from outcry.devnet.chains.solana_ledger import ISSUER, USDC
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.routing.chain import ContractCall, from_hex
+from tests.features.crosschain.dev_evm import DevEvm
 from tests.features.crosschain.evm.scene import _issued
 
 FREEZE_ACCOUNT = bytes([10])
@@ -51,7 +51,7 @@ def _rewind(embedded, header):
 def list_freezable_token(chain, monkeypatch):
     """Replace the EVM chain's USDC by a token that its issuer can freeze, as Solana's is."""
     if isinstance(chain, DevEvm):
-        created = chain._minter.transact(ContractCall(b"", _issued()))["contractAddress"]
+        created = chain.minter.transact(ContractCall(b"", _issued()))["contractAddress"]
         coin, token = chain.settings.assets
         token = replace(token, address=checksum_address(from_hex(created)))
         monkeypatch.setattr(chain, "settings", replace(chain.settings, assets=(coin, token)))
@@ -60,7 +60,7 @@ def list_freezable_token(chain, monkeypatch):
 def freeze(chain, address):
     if isinstance(chain, DevEvm):
         token = from_hex(chain.settings.assets[1].address)
-        chain._minter.transact(ContractCall(token, calldata("behave(address,uint256)", address, 0)))
+        chain.minter.transact(ContractCall(token, calldata("behave(address,uint256)", address, 0)))
         return
     ledger, issuer = chain.ledger, ISSUER.pubkey()
     keys = USDC.account(Pubkey.from_string(address)), USDC.mint, issuer

@@ -6,7 +6,7 @@ import inspect
 from outcry.cli.devnet import commands as cli
 from outcry.cli.devnet import crash
 from outcry.cli.devnet.participation import participation
-from outcry.devnet.chains.__main__ import FINALITY_S
+from outcry.devnet.chains import FINALITY_S
 from outcry.devnet.chains.evm import CHAIN_ID
 from outcry.devnet.chains.faucet import COINS, DOLLARS
 from outcry.devnet.crash import CrashPlan, crowd
