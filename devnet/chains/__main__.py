@@ -17,13 +17,15 @@ from outcry.features.crosschain.client.chains.settings import write_chains
 from outcry.settlement.embedded.chain import EmbeddedChain
 from outcry.settlement.evm import FRAMES_MAX, STACK_BYTES
 
+TIP_WEI = 10**6  # as on a rollup; at Ethereum's prices, a swap of 100 USD costs too much
+
 
 def serve(folder: Path, settings: Path, ports: list[int]) -> None:
     """Serve the EVM chain on two ports, and Solana on two more."""
     sys.setrecursionlimit(FRAMES_MAX)
     threading.stack_size(STACK_BYTES)
     evm = EmbeddedChain(folder, CHAIN_ID)
-    evm.finality_s = FINALITY_S
+    evm.finality_s, evm.tip_wei = FINALITY_S, TIP_WEI
     ledger = SolanaLedger(folder / "solana.jsonl", round(FINALITY_S / SLOT_S), SLOT_S)
     with local_base(evm, ports[:2]) as base, local_solana(ledger, ports[2:]) as solana:
         write_chains(settings, [base, solana.settings])

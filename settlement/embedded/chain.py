@@ -113,7 +113,8 @@ def _fast_prague() -> type[PragueVM]:
 class EmbeddedChain:
     """The chain in one directory. Every method may be called from any thread.
 
-    A block is `finalized` when `finality_s` have passed since it was mined.
+    A block is `finalized` when `finality_s` have passed since it was mined. Senders are told to
+    tip `tip_wei`.
     """
 
     def __init__(self, directory: Path, chain_id: int) -> None:
@@ -143,7 +144,7 @@ class EmbeddedChain:
         genesis = backend.chain.get_canonical_block_by_number(0)
         self._lock = threading.Lock()
         self._ahead_s = 0
-        self.finality_s = 0.0
+        self.finality_s, self.tip_wei = 0.0, TIP_WEI
         self._mined_s: deque[float] = deque(maxlen=UNFINALIZED_BLOCKS_MAX)
         self._calls: OrderedDict[Any, bytes | Reverted] = OrderedDict()
         self.store = EvmStore(directory, f"chain {chain_id} genesis {genesis.hash.hex()[:16]}")

@@ -16,7 +16,6 @@ from outcry.primitives.codec import UNDECODABLE
 from outcry.settlement._json_nesting import is_shallow
 from outcry.settlement.embedded.chain import (
     CALL_GAS_MAX,
-    TIP_WEI,
     CallRequest,
     EmbeddedChain,
     Refused,
@@ -119,8 +118,8 @@ class Rpc(JsonRpc):
             "eth_syncing": lambda _: False,
             "eth_accounts": lambda _: [data(a) for a in chain.accounts],
             "eth_blockNumber": lambda _: quantity(chain.head_number),
-            "eth_gasPrice": lambda _: quantity(chain.next_base_fee + TIP_WEI),
-            "eth_maxPriorityFeePerGas": lambda _: quantity(TIP_WEI),
+            "eth_gasPrice": lambda _: quantity(chain.next_base_fee + chain.tip_wei),
+            "eth_maxPriorityFeePerGas": lambda _: quantity(chain.tip_wei),
             "eth_feeHistory": self._fee_history,
             "eth_getBlockByNumber": self._block_by_number,
             "eth_getBlockByHash": self._block_by_hash,
@@ -190,7 +189,7 @@ class Rpc(JsonRpc):
             ],
         }
         if percentiles:
-            history["reward"] = [[quantity(TIP_WEI)] * len(percentiles) for _ in blocks]
+            history["reward"] = [[quantity(self._chain.tip_wei)] * len(percentiles) for _ in blocks]
         return history
 
     def _increase_time(self, params: list[Any]) -> int:

@@ -31,7 +31,7 @@ pytestmark = pytest.mark.cluster
 GIFT = faucet.DOLLARS * 10**6
 COMMANDS = {
     "deposit": "wallet deposit USDC 100 --from {} --yes",
-    "withdrawal": "withdraw USD 50 --to-chain {} --yes",
+    "withdrawal": "withdraw USD 90 --to-chain {} --yes",
 }
 SHORT_TURN_MS = 16_000
 WITH_SHORT_TURNS = f"""
