@@ -8,17 +8,16 @@ import trio
 
 from outcry.client import Wallet
 from outcry.client.synchronous import Viewer
-from outcry.devnet import processes
 from outcry.devnet.chains import faucet
-from outcry.devnet.cluster import Cluster, Progress
+from outcry.devnet.cluster import NODE_READY_MS, Cluster, Progress
 from outcry.devnet.creation import DOLLAR_TOKEN, STAKE, STAKE_TOKEN
 from outcry.devnet.environment import variables
-from outcry.devnet.faults import OtherChainsFailed
+from outcry.devnet.faults import NotReadyInTime, OtherChainsFailed, ProcessDied
+from outcry.devnet.processes import wait_until
 from outcry.devnet.traders import FUNDS_TOKENS, fund, open_traders, running_nodes, wallet_of
 from outcry.features.crosschain.types.actions import SetSolverBond
 from outcry.primitives.runtime.durable import replace_file
 
-ENDPOINTS = 4  # two for each chain
 _SOLVER = "cross-chain solver"
 _SETTINGS = b"swap_usd_max = 5000\nprices = { ETH = 3000, SOL = 150 }\n"
 _GIFTS = FUNDS_TOKENS // faucet.DOLLARS  # so that its stock is even
@@ -35,13 +34,16 @@ def check_installed() -> None:
 def start_all(cluster: Cluster, progress: Progress) -> None:
     """Start both, and at first give money to the funded accounts.
 
-    Errors: those of `start_chains` and `start_solver`.
+    Errors: those of `start_chains`.
     """
     start_chains(cluster)
     if not cluster.layout.solver.exists():
         progress("funding the accounts on the other chains")
         faucet.give(cluster, [Wallet.from_hex(one.evm_secret) for one in cluster.state.traders])
-    start_solver(cluster, progress)
+    try:
+        start_solver(cluster, progress)
+    except (ProcessDied, NotReadyInTime) as fault:  # a new bond or stock needs the network
+        progress(f"going on without the solver's quotes: {fault}")
 
 
 def start_chains(cluster: Cluster) -> None:
@@ -53,11 +55,15 @@ def start_chains(cluster: Cluster) -> None:
     check_installed()
     cluster.check_stopped("chains")
     with Viewer.connect(running_nodes(cluster)) as viewer:
+        log = cluster.log(state.nodes[0].name)  # the first block brings the protocol's features
+        wait_until(
+            lambda: viewer.status().height > 0, cluster.is_running, "a block", log, NODE_READY_MS
+        )
         if not viewer.crosschain.solvers().bond_min:
             raise OtherChainsFailed(
                 "this network is too old for other chains; start a new one with another --dir"
             )
-    state.chain_ports = [*map(processes.reserve_again, state.chain_ports or [0] * ENDPOINTS)]
+    cluster.reserve_chain_ports()
     layout.chains.unlink(missing_ok=True)
     arguments = layout.service("chains"), layout.chains, *state.chain_ports
     command = [sys.executable, "-m", "outcry.devnet.chains", *map(str, arguments)]

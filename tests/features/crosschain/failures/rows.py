@@ -88,7 +88,7 @@ class PaymentMissing(NoFailure):
 class PaymentShort(NoFailure):
     usual, paid = UNDONE, PAYMENT - 1
 
-    def on_start(self, side, runner):
+    def on_start(self, side, _runner):
         pay = side.chain.pay
         side.chain.pay = lambda to, amount, *rest: pay(to, amount._replace(units=self.paid), *rest)
 
@@ -155,7 +155,9 @@ class ShareLate(NoFailure):
             with pytest.raises(Fault) as refused:
                 await payer.trader.confirm(await payer.trader.batch([payer.share.take()]))
             assert refused.value.code == OutOfTurn.code
-            key = history.terms.curve.add_scalars(*(one.share.take().share for one in history.sides))
+            key = history.terms.curve.add_scalars(
+                *(one.share.take().share for one in history.sides)
+            )
             await owner.chain.sweep(key, history.asset, owner.chain.address)
 
 
