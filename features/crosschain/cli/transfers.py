@@ -21,13 +21,8 @@ from outcry.features.crosschain.cli.following import (
 )
 from outcry.features.crosschain.cli.reports import solver_fields
 from outcry.features.crosschain.cli.warnings import short_id, time_text
-from outcry.features.crosschain.client.chains.base import ChainSettings
-from outcry.features.crosschain.client.chains.settings import (
-    find_asset,
-    find_chain,
-    load_chains,
-    open_chain,
-)
+from outcry.features.crosschain.client.chains.base import ChainSettings, find_asset
+from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
 from outcry.features.crosschain.client.faults import NoSolverQuote
 from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote
 from outcry.features.crosschain.client.trader import CrosschainTrader

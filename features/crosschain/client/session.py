@@ -14,14 +14,9 @@ from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults
 from outcry.features.crosschain.client.answers import SeenLock
-from outcry.features.crosschain.client.chains.base import ChainSettings, OtherChain
+from outcry.features.crosschain.client.chains.base import ChainSettings, OtherChain, find_asset
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
-from outcry.features.crosschain.client.chains.settings import (
-    find_asset,
-    find_chain,
-    load_chains,
-    open_chain,
-)
+from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.client.quoting import (
     CrosschainIntent,

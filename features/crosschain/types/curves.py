@@ -14,7 +14,7 @@ from nacl import bindings as sodium
 from outcry.primitives import ed25519
 
 SCALAR_BYTES: Final = 32
-_COMPRESSED_BYTES: Final = 33
+COMPRESSED_BYTES: Final = 33
 _NONCE: Final = b"outcry/crosschain/nonce/1"
 
 
@@ -75,7 +75,7 @@ class Secp256k1Curve:
     def verify(self, point: bytes, message: bytes, signature: bytes) -> bool:
         from coincurve import PublicKeyXOnly
 
-        if len(point) != _COMPRESSED_BYTES or point[0] not in (2, 3):
+        if len(point) != COMPRESSED_BYTES or point[0] not in (2, 3):
             return False
         try:
             return bool(PublicKeyXOnly(point[1:]).verify(signature, message))

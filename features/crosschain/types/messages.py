@@ -8,6 +8,7 @@ from outcry.features.crosschain.types.terms import LockRequest
 from outcry.primitives import secp256k1
 from outcry.primitives.codec import Bytes32, Bytes65, Record
 from outcry.primitives.hashing import digest
+from outcry.primitives.secp256k1 import SIGNATURE_BYTES
 
 RECORD_BYTES_MAX: Final = 8_192  # of an encoded message, sheet or lock; larger: E002
 
@@ -21,7 +22,7 @@ class RelayedRequest(Record, tag="request"):
     trader's, if the consent does not: see `OtherChain.prove_address`."""
 
     request: LockRequest
-    address_proof: Annotated[bytes, msgspec.Meta(max_length=65)]
+    address_proof: Annotated[bytes, msgspec.Meta(max_length=SIGNATURE_BYTES)]
 
 
 class RelayedRefusal(Record, tag="refusal"):

@@ -8,7 +8,12 @@ import msgspec
 from outcry.exchange.types.actions import TokenId
 from outcry.exchange.types.genesis import Token, Units
 from outcry.exchange.types.service_prices import DOLLAR
-from outcry.features.crosschain.types.curves import KeyCurve, curve_of
+from outcry.features.crosschain.types.curves import (
+    COMPRESSED_BYTES,
+    SCALAR_BYTES,
+    KeyCurve,
+    curve_of,
+)
 from outcry.primitives import codec, secp256k1
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Bytes65, Record, Unsigned
 from outcry.primitives.evm.eip712 import Domain, TypedMessage
@@ -31,7 +36,7 @@ ChainAddress = Annotated[str, msgspec.Meta(pattern=r"^[a-zA-Z0-9]{0,64}$(?!\n)")
 """An address as its chain writes it, with EIP-55 on EVM chains. As an asset, "" is the coin."""
 ChainUnits = Annotated[str, msgspec.Meta(pattern=r"^(0|[1-9][0-9]{0,37})$(?!\n)")]
 """Units on another chain, in decimal digits: they can have more than 64 bits."""
-CurvePoint = Annotated[bytes, msgspec.Meta(min_length=32, max_length=33)]
+CurvePoint = Annotated[bytes, msgspec.Meta(min_length=SCALAR_BYTES, max_length=COMPRESSED_BYTES)]
 
 CONSENT: Final = TypedMessage(
     "CrosschainSwap",

@@ -6,11 +6,14 @@ from typing import NamedTuple
 
 import msgspec
 
+from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
+from outcry.primitives.text.wording import listed, quoted
+
 
 class ChainAsset(msgspec.Struct, frozen=True):
     """A listed token at `address`, or with "" the chain's coin. Swaps use no others.
 
-    `token` is the symbol in the exchange that it is usually swapped for, such as USD for USDC.
+    `token` is the symbol in the exchange that counts as worth the same, such as USD for USDC.
     """
 
     symbol: str
@@ -104,3 +107,22 @@ class OtherChain(ABC):
     @abstractmethod
     async def aclose(self) -> None:
         """Close the connections."""
+
+
+def find_asset(chain: ChainSettings, name: str) -> ChainAsset:
+    """The asset with this address, as terms write it, or symbol. Errors: `AssetNotListed`."""
+    for asset in chain.assets:
+        if name == asset.address or name.upper() == asset.symbol.upper():
+            return asset
+    symbols = listed([asset.symbol for asset in chain.assets])
+    raise AssetNotListed(f"your settings have no {quoted(name)} on {chain.name}, only {symbols}")
+
+
+def check_funds(chain: ChainSettings, address: str, asset: str, held: int, needed: int) -> None:
+    """Check that an address has enough units of an asset. Errors: `ChainFundsShort`."""
+    if held < needed:
+        kind = find_asset(chain, asset)
+        raise ChainFundsShort(
+            f"{address} has {kind.text(held)} {kind.symbol} on {chain.name}, "
+            f"and needs {kind.text(needed)}"
+        )

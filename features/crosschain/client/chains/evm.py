@@ -9,7 +9,12 @@ import trio
 from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.faults import InvalidKey, Reverted
 from outcry.client.wallet import Wallet, parse_address
-from outcry.features.crosschain.client.chains.base import AssetAmount, ChainSettings, OtherChain
+from outcry.features.crosschain.client.chains.base import (
+    AssetAmount,
+    ChainSettings,
+    OtherChain,
+    find_asset,
+)
 from outcry.features.crosschain.client.chains.evm_endpoints import (
     EvmEndpoints,
     EvmTransfer,
@@ -24,7 +29,6 @@ from outcry.features.crosschain.client.chains.faults import (
     InvalidChainSettings,
     SweepPending,
 )
-from outcry.features.crosschain.client.chains.settings import find_asset
 from outcry.primitives.evm import sending
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import selector

@@ -1,34 +1,25 @@
-"""Reads an EVM chain from all its endpoints at once, and trusts none of them alone."""
+"""Reads balances and prices from all endpoints of an EVM chain, and sends to all of them."""
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from hashlib import shake_128
 from statistics import median_low
-from typing import Any, NamedTuple, TypeVar
-
-import trio
+from typing import Any, NamedTuple
 
 from outcry.client.evm.rpc import SEND, Rpc, integer
-from outcry.client.faults import ChainRefused, ClientFault, Reverted, WrongChain
+from outcry.client.faults import ChainRefused, Reverted
 from outcry.features.crosschain.client.chains.base import ChainSettings
-from outcry.features.crosschain.client.chains.faults import EndpointsDisagree, TooFewEndpoints
+from outcry.features.crosschain.client.chains.endpoints import ChainEndpoints
 from outcry.primitives.evm.calldata import calldata, selector
-from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.evm.gas import OP_ORACLE, gas_limit
 from outcry.primitives.evm.refusals import is_nonce_taken
 from outcry.primitives.evm.sending import FEE, FEE_WEI_MAX, TIP
 
-ANSWER_S_MAX = 10.0  # then an endpoint counts as away
-OTHERS_S_MAX = 1.0  # likewise, after enough endpoints have answered
-AGREEING_S_MAX = 15.0  # then `EndpointsDisagree`
-POLL_S = 0.25
 OVERSTATED_FACTOR = 2  # one endpoint can raise a price or an estimate by this factor
 FEE_FACTOR = 2  # the margin of a fee cap and of a data fee, of which only the real fee is paid
 FIXED_PRICE_PERCENT = 125  # the margin of a legacy transaction, which pays all of it
 PLAIN_GAS = 21_000  # of a transfer that runs no code, and so needs no margin
 
 _SAMPLE = shake_128().digest(192)  # as long as a token transfer, and incompressible
-
-T = TypeVar("T")
 
 
 class EvmTransfer(NamedTuple):
@@ -75,37 +66,12 @@ class EvmPrices(NamedTuple):
         return gas * FEE_FACTOR * self.price + self.data_fee
 
 
-class EvmEndpoints:
-    """The endpoints of one chain. Errors of all coroutines: `TooFewEndpoints`."""
+class EvmEndpoints(ChainEndpoints):
+    """The endpoints of an EVM chain."""
 
     def __init__(self, settings: ChainSettings) -> None:
-        self._settings = settings
         self.chain_id = int(settings.id.removeprefix("eip155:"))
-        self._rpcs = [Rpc([url], self.chain_id) for url in dict.fromkeys(settings.endpoints)]
-
-    async def aclose(self) -> None:
-        """Close the connections."""
-        for rpc in self._rpcs:
-            await rpc.aclose()
-
-    async def each(self, ask: Callable[[Rpc], Awaitable[T]]) -> list[T]:
-        """The answers of two or more endpoints. Errors: `Reverted` if two say so instead."""
-        answers, faults = await self._gather(ask, enough=2)
-        if len(answers) >= 2:
-            return answers
-        reverts = [fault for fault in faults.values() if isinstance(fault, Reverted)]
-        raise reverts[0] if len(reverts) >= 2 else self._too_few(faults)
-
-    async def agreed(self, what: str, ask: Callable[[Rpc], Awaitable[T]]) -> T:
-        """Ask until most endpoints give one answer. Errors: `EndpointsDisagree`."""
-        deadline = trio.current_time() + AGREEING_S_MAX
-        while True:
-            answers = await self.each(ask)
-            if 2 * answers.count(answer := max(answers, key=answers.count)) > len(answers):
-                return answer
-            if trio.current_time() >= deadline:
-                raise EndpointsDisagree(f"the endpoints of {self._settings.name} differ on {what}")
-            await trio.sleep(POLL_S)
+        super().__init__(settings, lambda url: Rpc([url], self.chain_id))
 
     async def send(self, raw: bytes) -> bool:
         """Give all endpoints a transaction; False if its nonce is taken. Errors: `ChainRefused`."""
@@ -145,38 +111,6 @@ class EvmEndpoints:
         if transfer.asset:
             await self.each(lambda rpc: transfer.simulate(rpc, sender))
         return await self.gas(transfer.fields() | {"from": sender})
-
-    async def _gather(
-        self, ask: Callable[[Rpc], Awaitable[T]], enough: int
-    ) -> tuple[list[T], dict[Rpc, ClientFault | None]]:
-        """The answers, and the other endpoints' faults: None for those that are too slow."""
-        answers: list[T] = []
-        faults: dict[Rpc, ClientFault | None] = dict.fromkeys(self._rpcs)
-
-        async def hear(rpc: Rpc) -> None:
-            try:
-                answers.append(await ask(rpc))
-            except ClientFault as fault:
-                faults[rpc] = fault
-                return
-            del faults[rpc]
-            if len(answers) == enough:
-                limit.deadline = trio.current_time() + OTHERS_S_MAX
-
-        with trio.move_on_after(ANSWER_S_MAX) as limit:
-            async with trio.open_nursery() as nursery:
-                for rpc in self._rpcs:
-                    nursery.start_soon(hear, rpc)
-        return answers, faults
-
-    def _too_few(self, faults: dict[Rpc, ClientFault | None]) -> TooFewEndpoints:
-        def reason(fault: ClientFault | None) -> str:
-            if isinstance(fault, WrongChain):
-                return f"it serves chain {fault.found}, not {self.chain_id}"
-            return fault.told()[0].replace(";", ",") if fault else f"nothing in {ANSWER_S_MAX:g} s"
-
-        reasons = "".join(f", {shown(rpc.urls[0])}: {reason(one)}" for rpc, one in faults.items())
-        return TooFewEndpoints(f"fewer than two endpoints of {self._settings.name} answer{reasons}")
 
 
 async def read_number(rpc: Rpc, contract: str, data: bytes, block: str = "latest") -> int | None:

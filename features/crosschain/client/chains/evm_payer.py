@@ -14,15 +14,13 @@ from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.evm.sending import SIGNED_ITEMS_MAX
 from outcry.client.faults import Reverted
 from outcry.client.wallet import Wallet
-from outcry.features.crosschain.client.chains.base import ChainSettings
+from outcry.features.crosschain.client.chains.base import ChainSettings, check_funds
 from outcry.features.crosschain.client.chains.evm_endpoints import (
     EvmEndpoints,
     EvmTransfer,
     read_balance,
     read_nonce,
 )
-from outcry.features.crosschain.client.chains.faults import ChainFundsShort
-from outcry.features.crosschain.client.chains.settings import find_asset
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.sending import FEE, REPLACEMENT_PERCENT, TIP, outbid
 
@@ -127,13 +125,9 @@ class EvmPayer:
         return stages.pop() if len(stages) == 1 else _Stage.PENDING
 
     async def _require(self, asset: str, units: int) -> None:
-        address, listed = self._wallet.address, find_asset(self._settings, asset)
+        address = self._wallet.address
         held = max(await self._endpoints.each(lambda rpc: read_balance(rpc, address, asset)))
-        if held < units:
-            raise ChainFundsShort(
-                f"{address} has {listed.text(held)} {listed.symbol} on {self._settings.name}, "
-                f"and needs {listed.text(units)}"
-            )
+        check_funds(self._settings, address, asset, held, units)
 
     async def _sign(
         self, transfer: EvmTransfer, numbers: dict[str, int], keep: Callable[[bytes], None]

@@ -18,11 +18,7 @@ from msgspec import Meta
 from outcry.client.faults import InvalidKey
 from outcry.client.wallet import Wallet, parse_address
 from outcry.features.crosschain.client.chains.base import ChainAsset, ChainSettings, OtherChain
-from outcry.features.crosschain.client.chains.faults import (
-    AssetNotListed,
-    ChainNotListed,
-    InvalidChainSettings,
-)
+from outcry.features.crosschain.client.chains.faults import ChainNotListed, InvalidChainSettings
 from outcry.features.crosschain.client.chains.presets import PRESETS
 from outcry.features.crosschain.client.chains.solana_faults import require_solders
 from outcry.features.crosschain.lib.locations import chains_path
@@ -108,15 +104,6 @@ def find_chain(chains: Sequence[ChainSettings], name: str) -> ChainSettings:
             return chain
     others = f"only {listed([chain.name for chain in chains])}" if chains else "nor any other"
     raise ChainNotListed(f"your settings have no chain {quoted(name)}, {others}")
-
-
-def find_asset(chain: ChainSettings, name: str) -> ChainAsset:
-    """The asset with this address, as terms write it, or symbol. Errors: `AssetNotListed`."""
-    for asset in chain.assets:
-        if name == asset.address or name.upper() == asset.symbol.upper():
-            return asset
-    symbols = listed([asset.symbol for asset in chain.assets])
-    raise AssetNotListed(f"your settings have no {quoted(name)} on {chain.name}, only {symbols}")
 
 
 def open_chain(settings: ChainSettings, wallet: Wallet) -> OtherChain:

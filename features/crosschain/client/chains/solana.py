@@ -19,9 +19,14 @@ from solders.transaction import Transaction
 
 from outcry.client.evm.rpc import Rpc
 from outcry.client.wallet import SolanaKey, Wallet
-from outcry.features.crosschain.client.chains.base import AssetAmount, ChainSettings, OtherChain
-from outcry.features.crosschain.client.chains.faults import ChainFundsShort, InvalidChainSettings
-from outcry.features.crosschain.client.chains.settings import find_asset
+from outcry.features.crosschain.client.chains.base import (
+    AssetAmount,
+    ChainSettings,
+    OtherChain,
+    check_funds,
+    find_asset,
+)
+from outcry.features.crosschain.client.chains.faults import InvalidChainSettings
 from outcry.features.crosschain.client.chains.solana_endpoints import SolanaEndpoints
 from outcry.features.crosschain.client.chains.solana_faults import (
     BelowRentExemption,
@@ -194,12 +199,7 @@ class SolanaChain(OtherChain):
         return [holding_of(owner, token, accounts) for owner in owners]
 
     def _check_funds(self, asset: str, held: int, needed: int) -> None:
-        if held < needed:
-            listed = find_asset(self.settings, asset)
-            raise ChainFundsShort(
-                f"{self.address} has {listed.text(held)} {listed.symbol} on {self.settings.name}, "
-                f"and needs {listed.text(needed)}"
-            )
+        check_funds(self.settings, self.address, asset, held, needed)
 
     async def _token(self, asset: str) -> SplToken | None:
         """The listed token at an address, checked once against its mint; None for SOL."""

@@ -17,7 +17,7 @@ from solders.transaction import Transaction
 from outcry.client.evm.rpc import Rpc
 from outcry.client.faults import ChainRefused, ChainUnreachable, NodeMisbehaved
 from outcry.features.crosschain.client.chains.base import ChainSettings
-from outcry.features.crosschain.client.chains.evm_endpoints import EvmEndpoints
+from outcry.features.crosschain.client.chains.endpoints import ChainEndpoints
 from outcry.features.crosschain.client.chains.faults import (
     InvalidChainSettings,
     SweepPending,
@@ -88,12 +88,11 @@ class _SolanaRpc(Rpc):
             raise InvalidChainSettings(f"its genesis hash is not that of {self._chain}")
 
 
-class SolanaEndpoints(EvmEndpoints):
-    """The endpoints of one chain. Errors of all coroutines: `TooFewEndpoints`."""
+class SolanaEndpoints(ChainEndpoints):
+    """The endpoints of Solana."""
 
     def __init__(self, settings: ChainSettings) -> None:
-        self._settings = settings
-        self._rpcs = [_SolanaRpc(url, settings.id) for url in dict.fromkeys(settings.endpoints)]
+        super().__init__(settings, lambda url: _SolanaRpc(url, settings.id))
         self._slots: dict[tuple[Rpc, str], tuple[int, float]] = {}
 
     async def accounts(

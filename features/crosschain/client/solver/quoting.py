@@ -17,8 +17,8 @@ from outcry.client.trader import Trader
 from outcry.exchange.types.genesis import Token, margin_token
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.amm.client.faults import NoRoute
-from outcry.features.crosschain.client.chains.base import ChainAsset, OtherChain
-from outcry.features.crosschain.client.chains.settings import find_asset, find_chain
+from outcry.features.crosschain.client.chains.base import ChainAsset, OtherChain, find_asset
+from outcry.features.crosschain.client.chains.settings import find_chain
 from outcry.features.crosschain.client.solver.faults import PairUnpriced
 from outcry.features.crosschain.client.solver.settings import SolverSettings
 from outcry.features.crosschain.types.quotes import SolverQuote

@@ -3,13 +3,9 @@
 import pytest
 
 from outcry.features.crosschain.client.chains import faults
+from outcry.features.crosschain.client.chains.base import find_asset
 from outcry.features.crosschain.client.chains.presets import PRESETS
-from outcry.features.crosschain.client.chains.settings import (
-    find_asset,
-    find_chain,
-    load_chains,
-    write_chains,
-)
+from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, write_chains
 
 URLS = "https://one.example.org/SECRET", "https://two.example.org/SECRET"
 ENDPOINTS = f"endpoints = {list(URLS)}\n"

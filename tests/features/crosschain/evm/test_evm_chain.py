@@ -4,7 +4,8 @@ import pytest
 
 from outcry.client import Wallet
 from outcry.client.faults import ChainRefused, InvalidKey, Reverted
-from outcry.features.crosschain.client.chains import evm_endpoints, faults
+from outcry.features.crosschain.client.chains import endpoints as chain_endpoints
+from outcry.features.crosschain.client.chains import faults
 from outcry.features.crosschain.client.chains.base import ChainAsset
 from outcry.features.crosschain.client.chains.evm import JOINT_SENT_ITEMS_MAX
 from outcry.features.crosschain.types.curves import SECP256K1
@@ -172,7 +173,7 @@ async def test_a_joint_address_that_was_emptied_gets_no_more_gas(scene):
 
 @long
 async def test_one_endpoint_can_neither_end_a_sweep_nor_choose_a_nonce(scene, monkeypatch):
-    monkeypatch.setattr(evm_endpoints, "AGREEING_S_MAX", 0)
+    monkeypatch.setattr(chain_endpoints, "AGREEING_S_MAX", 0)
     scene.transact(ContractCall(scene.key.account, value=STIPEND))
     scene.endpoints[0].lies = {"eth_getBalance": "0x0"}
     with pytest.raises(faults.EndpointsDisagree):

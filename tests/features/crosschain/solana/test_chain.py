@@ -15,7 +15,8 @@ from solders.token import ID as TOKEN_PROGRAM
 from outcry.client.evm import rpc
 from outcry.client.wallet import Wallet
 from outcry.devnet.chains.solana_ledger import BLOCKHASH_SLOTS_MAX, ISSUER, SOL, USDC
-from outcry.features.crosschain.client.chains import evm_endpoints, solana_endpoints
+from outcry.features.crosschain.client.chains import endpoints as chain_endpoints
+from outcry.features.crosschain.client.chains import solana_endpoints
 from outcry.features.crosschain.client.chains.base import AssetAmount, ChainAsset
 from outcry.features.crosschain.client.chains.faults import (
     AssetNotListed,
@@ -254,7 +255,7 @@ async def test_a_limited_unhealthy_or_lagging_endpoint_is_asked_again(
 
 
 async def test_a_lagging_endpoint_makes_no_sweep_look_done(served, chain, monkeypatch):
-    monkeypatch.setattr(evm_endpoints, "AGREEING_S_MAX", 0)
+    monkeypatch.setattr(chain_endpoints, "AGREEING_S_MAX", 0)
     await pay(chain)
     served.endpoints[0].slots_behind = 1
     with pytest.raises(EndpointsDisagree):
