@@ -27,7 +27,7 @@ class PairUnpriced(ClientFault, code="E082"):
 class SolverLedgerUnusable(LocalFault, code="E083"):
     """The file with a solver's answers cannot be read or written."""
 
-    advice = "check the disk, if the file is damaged, move it away, and open swaps still continue"
+    advice = "check the disk, or move a damaged file away: open swaps continue without it"
 
 
 class SolverRunning(LocalFault, code="E084"):
