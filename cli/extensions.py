@@ -15,10 +15,10 @@ from outcry import features
 from outcry.cli._option_groups import App
 
 if TYPE_CHECKING:
-    from outcry.cli._other_chains import ChainTransfer, TransferOptions
     from outcry.cli.doctor.findings import Finding
     from outcry.cli.exits.holdings import ExitRequest, Holdings
     from outcry.cli.export.ledger import History, Owner
+    from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
     from outcry.client import Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config

@@ -18,14 +18,14 @@ from outcry.cli._connect import (
 )
 from outcry.cli._option_groups import App
 from outcry.cli._options import AmountArgument, EvmOption, TokenArgument
-from outcry.cli._other_chains import (
+from outcry.cli._output import instant, print_json, progress
+from outcry.cli._who import check_who, receiver_of
+from outcry.cli.wallet.other_chains import (
     ChainTransfer,
     TransferOptions,
     check_for_vault,
     swap_with_chain,
 )
-from outcry.cli._output import instant, print_json, progress
-from outcry.cli._who import check_who, receiver_of
 
 if TYPE_CHECKING:
     from outcry.answers.settlement import ClaimView

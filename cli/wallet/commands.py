@@ -24,18 +24,18 @@ from outcry.cli._options import (
     days_in,
     is_number,
 )
-from outcry.cli._other_chains import (
-    ChainTransfer,
-    TransferOptions,
-    check_for_vault,
-    swap_with_chain,
-)
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.extensions import Remark, wallet_remarks
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
+from outcry.cli.wallet.other_chains import (
+    ChainTransfer,
+    TransferOptions,
+    check_for_vault,
+    swap_with_chain,
+)
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 
 if TYPE_CHECKING:
