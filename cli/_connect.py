@@ -1,4 +1,4 @@
-"""Opens a wallet and connects a client from a command's options."""
+"""Opens a wallet and connects a client from a command's options, and warns of deadlines."""
 
 import time
 from collections.abc import AsyncIterator, Iterator
@@ -17,9 +17,9 @@ from outcry.cli._options import (
     known_network,
     wallet_passphrase,
 )
-from outcry.cli._output import instant, print_json, print_remarks, progress, say
-from outcry.cli._warnings import check_later, warn_by_node
+from outcry.cli._output import WARNINGS, instant, print_json, print_remarks, progress, say, warn
 from outcry.cli._who import address_of, check_who
+from outcry.cli.extensions import node_warnings, stored_warnings
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from outcry.client import RefusedByNode, Submission, Trader, Viewer, Wallet
 
 T = TypeVar("T")
+
+_UNCHECKED: "list[Wallet]" = []  # the opened wallet, until its warnings are printed
 
 
 def open_wallet(path: Path) -> "Wallet":
@@ -43,6 +45,30 @@ def open_wallet(path: Path) -> "Wallet":
         wallet = Wallet.load(path, given)
     check_later(wallet)
     return wallet
+
+
+def check_later(wallet: "Wallet | None") -> None:
+    """Have this command warn of a wallet's deadlines, or of none."""
+    _UNCHECKED[:] = [wallet] if wallet else []
+
+
+async def warn_by_node(viewer: "Viewer") -> None:
+    """Print the warnings about the opened wallet, unless that was done.
+
+    This names its account to the node. In a private payment that would reveal the payer, so only
+    commands that name the account anyway call it.
+    """
+    if _UNCHECKED:
+        wallet = _UNCHECKED.pop()
+        warn([line for find in node_warnings for line in await find(viewer, wallet)])
+
+
+def warn_at_end() -> None:
+    """Print the warnings in the opened wallet's files, unless a node was asked."""
+    if _UNCHECKED:
+        wallet = _UNCHECKED.pop()
+        warn([line for find in stored_warnings for line in find(wallet)])
+    WARNINGS.clear()
 
 
 def whose(address: str | None, account: str, wallet: Path) -> tuple[bytes, int]:

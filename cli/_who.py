@@ -72,9 +72,8 @@ def shown_account(
 
     Errors: those of `open_wallet`, if it has to be opened; `InvalidKey`.
     """
-    from outcry.cli._connect import open_wallet
+    from outcry.cli._connect import open_wallet, warn_by_node
     from outcry.cli._options import is_number
-    from outcry.cli._warnings import warn_by_node
 
     wanted = who or ("" if is_number(account) else account)
     if wanted:

@@ -4,11 +4,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import as_viewer, money_may_be_left, open_trader, open_wallet
+from outcry.cli._connect import as_viewer, money_may_be_left, open_trader, open_wallet, warn_by_node
 from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import EvmOption, YesOption
 from outcry.cli._output import confirm, if_unfinished, instant, print_json, say, waiting_may_end
-from outcry.cli._warnings import warn_by_node
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet

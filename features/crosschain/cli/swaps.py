@@ -7,11 +7,10 @@ from typing import TYPE_CHECKING, Annotated, TypeAlias
 
 import typer
 
-from outcry.cli._connect import as_trader, open_trader, open_wallet
+from outcry.cli._connect import as_trader, check_later, open_trader, open_wallet, warn_by_node
 from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import ChainsOption
 from outcry.cli._output import print_json, print_table
-from outcry.cli._warnings import check_later, warn_by_node
 from outcry.features.crosschain.cli.following import following, result_line, swap_fields
 
 if TYPE_CHECKING:
