@@ -8,10 +8,10 @@ import typer
 
 from outcry.cli._all import free_amount, is_all, left_behind
 from outcry.cli._connect import as_trader
-from outcry.cli._other_chains import ChainTransfer, TransferOptions
 from outcry.cli._output import confirm, print_json, print_remarks, progress
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.extensions import chain_transfers
+from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
 from outcry.client import Trader
 from outcry.features.crosschain.cli.following import (
     amount_fields,
@@ -21,13 +21,8 @@ from outcry.features.crosschain.cli.following import (
 )
 from outcry.features.crosschain.cli.reports import solver_fields
 from outcry.features.crosschain.cli.warnings import short_id, time_text
-from outcry.features.crosschain.client.chains.base import ChainSettings
-from outcry.features.crosschain.client.chains.settings import (
-    find_asset,
-    find_chain,
-    load_chains,
-    open_chain,
-)
+from outcry.features.crosschain.client.chains.base import ChainSettings, find_asset
+from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
 from outcry.features.crosschain.client.faults import NoSolverQuote
 from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote
 from outcry.features.crosschain.client.trader import CrosschainTrader
