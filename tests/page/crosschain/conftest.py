@@ -83,7 +83,7 @@ def node(folder):
 
 
 @pytest.fixture(scope="module")
-def cluster(node, folder):
+def cluster(node, folder):  # noqa: ARG001
     return Cluster(folder)
 
 
@@ -101,9 +101,9 @@ def solver(node, shared_base):
 
 
 @pytest.fixture(scope="module")
-def address_of(node, shared_base, solver):
+def address_of(node, solver):
     """The page lists one endpoint, so it needs the wallet's."""
-    [chain] = page_chains([shared_base.settings])
+    [chain] = page_chains([solver.chain.settings])
     chain = replace(chain, endpoints=chain.endpoints[:1], faucet=f"{chain.endpoints[0]}/faucet")
     build = Path(os.environ.get("OUTCRY_PAGE_FOLDER", FOLDER))
     with served(build, [node.url], [chain]) as url:

@@ -6,11 +6,14 @@ import time
 import pytest
 from playwright.sync_api import expect
 
-from outcry.client import parse_address
+from outcry.client import Wallet, parse_address
+from outcry.client.synchronous import Trader
 from outcry.devnet.chains.evm import CHAIN_ID, USDC
+from outcry.features.crosschain.client.chains.settings import write_chains
 from outcry.features.crosschain.lib.shares import KeyShare
 from tests.page.browser import PHONE, WAIT_MS, serious_faults
 from tests.page.wallet import NAME, install
+from tests.page.wallets.test_built_in import choose_built_in
 
 PAY, SWITCH = "eth_sendTransaction", "wallet_switchEthereumChain"
 ARRIVED, UNDONE = "The money has arrived.", "The swap was undone"
@@ -66,6 +69,9 @@ def test_a_visitor_without_an_account_deposits_on_a_phone(visit, wallet, base, s
     expect(dialog(page)).to_contain_text("Your wallet has less than this: 500 USDC")
     fill(page, "0.000001")
     expect(dialog(page)).to_contain_text("No solver quotes this amount")
+    fill(page, "5")
+    expect(dialog(page).get_by_label("I accept a cost of")).not_to_be_checked()
+    expect(dialog(page).locator("[type=submit]")).to_be_disabled()
     fill(page, "100")
     expect(dialog(page)).to_contain_text("0 missed")
     assert serious_faults(page) == []
@@ -94,7 +100,7 @@ def test_a_withdrawal_waits_for_finality_and_goes_on_after_a_reload(page, wallet
 
 
 def test_a_withdrawal_without_a_payment_is_taken_back(page, wallet, solver, monkeypatch):
-    async def lose(to, amount, signed, keep):
+    async def lose(_to, _amount, signed, keep):
         if not signed:
             keep(b"never sent")
 
@@ -159,3 +165,40 @@ def test_a_page_without_the_chain_or_the_wallet_still_warns(page, sign_in, node,
     wallet.is_permitted = False
     other.reload()
     expect(warning(other)).to_contain_text("100 USD to another chain")
+
+
+@pytest.mark.full
+def test_the_sdk_finishes_a_withdrawal_of_the_page(page, node, wallet, base, tmp_path, monkeypatch):
+    base.finality_s = math.inf
+    begin(page, "Withdraw")
+    expect(dialog(page)).to_contain_text("That takes about")
+    page.close()
+    base.finality_s = 0
+    write_chains(tmp_path / "chains.toml", [base.settings])
+    monkeypatch.setenv("OUTCRY_CHAINS", str(tmp_path / "chains.toml"))
+    with Trader.connect(node.url, Wallet.from_hex(wallet.secret)) as trader:
+        trader.crosschain.resume()
+    assert usdc(base, wallet) > 590
+
+
+@pytest.mark.full
+@pytest.mark.usefixtures("base")
+def test_the_built_in_wallet_deposits_what_the_faucet_gives(visit):
+    page = visit()
+    choose_built_in(page)
+    expect(dialog(page)).to_be_hidden()
+    click(page.get_by_role("banner"), "Deposit")
+    fill(page, "100")
+    expect(dialog(page)).to_contain_text("no coins for gas")
+    click(dialog(page), "Get test tokens")
+    click(dialog(page), "Deposit USDC")
+    expect(dialog(page)).to_contain_text(ARRIVED)
+
+
+@pytest.mark.full
+def test_a_solvers_refusal_is_explained(page, wallet, solver, monkeypatch):
+    monkeypatch.setattr(solver.chain, "is_proven", lambda *_: False)
+    begin(page, "Deposit")
+    expect(dialog(page)).to_contain_text("The solver does not take these terms")
+    expect(warning(page)).to_be_hidden()
+    assert PAY not in wallet.asked()

@@ -1,4 +1,4 @@
-"""A swap's keys, messages, proofs and moves as Python has them, for web/protocol/test/crosschain."""
+"""A swap's keys, proofs and moves as Python has them, for web/protocol/test/crosschain."""
 
 from itertools import product
 
@@ -49,7 +49,7 @@ def wire(record):
 
 
 def moves():
-    """For each lock, the first letters of its moves: by time, side, payment, paying, backing out."""
+    """The first letters of each lock's moves, by time, side, payment, paying, backing out."""
     quarters = [250, 500, 750, 1_000, 1_750, 3_500, 5_250, 6_250, 7_000, 7_750, 8_000, 8_750]
     ends = [*quarters, 9_000, 13_250, 15_000]
     times = [(5 + end - early, 0, age) for end in ends for early, age in ((1, 0), (0, 0))]

@@ -34,7 +34,7 @@ import { caipId, sum } from "./wording.ts";
 
 const REFRESH_MS = 5_000;
 const OVERHEAD_MS = 10_000; // of a swap, beside the other chain's finality
-const COST_PPM_MAX = 10_000; // more: the cost is shown as a warning
+const COST_PPM_MAX = 30_000; // a higher cost has to be accepted, again whenever it rises
 
 interface Props {
   kind: Direction;
@@ -74,9 +74,13 @@ function AssetForm({ kind, chain, asset, onBegun }: Props & { asset: ChainAsset 
   const offer = units && !mistake && !loaded.error ? bestOffer(quotes, units) : undefined;
   const isUnquoted = loaded.value && !offer && (quotes.length === 0 || Boolean(units && !mistake));
   const margin = !isDeposit && crossMargin.value;
+  const acceptedPpm = useSignal(COST_PPM_MAX);
+  const costPpm = offer ? costOf(offer, asset).ppm : 0;
+  const isAccepted = costPpm <= acceptedPpm.value;
+  const toggle = () => (acceptedPpm.value = isAccepted ? COST_PPM_MAX : costPpm);
   const submit = (event: Event) => {
     event.preventDefault();
-    if (!offer) return;
+    if (!offer || !isAccepted) return;
     void run(async () => {
       await carryOutAll(isDeposit ? [] : drawing(token, offer.units), () => begin(offer));
       // The lock opens a visitor's account, after which the first steps would replace this view.
@@ -88,13 +92,19 @@ function AssetForm({ kind, chain, asset, onBegun }: Props & { asset: ChainAsset 
     <form class="stack money-form" onSubmit={submit}>
       <AmountField {...field} reserve={reserve} token={sent} mistake={mistake} />
       {offer && <OfferFacts offer={offer} chain={chain} asset={asset} bondToken={bondToken} />}
+      {costPpm > COST_PPM_MAX && (
+        <label class="row warning">
+          <input type="checkbox" checked={isAccepted} onChange={toggle} />
+          {t("crosschain.cost.accept", { cost: percent(costPpm) })}
+        </label>
+      )}
       {isUnquoted && <p class="warning">{rangeOf(quotes, token)}</p>}
       {isDeposit && gas?.coin === 0n && <p class="warning">{t("account.deposit.noGas")}</p>}
       {margin && <NearerLiquidation margin={margin} units={drawnUnits(token.id, units ?? 0n)} />}
       <p class="muted">{t(`crosschain.${kind}.about`, { chain: chain.name })}</p>
       {isDeposit && chain.faucet && <Faucet url={chain.faucet} onGiven={loaded.again} />}
       <Problem text={problem || (loaded.error ? explainFault(loaded.error, chain) : "")} />
-      <button type="submit" class="primary" disabled={isBusy || !offer}>
+      <button type="submit" class="primary" disabled={isBusy || !offer || !isAccepted}>
         {t(isBusy ? "account.inWallet" : `account.${kind}.send`, { symbol: sent.symbol })}
       </button>
     </form>
@@ -108,13 +118,10 @@ interface OfferProps {
   bondToken: Token | undefined;
 }
 
-/** The cost counts one of the asset as one of its token. */
 function OfferFacts({ offer, chain, asset, bondToken }: OfferProps) {
   const { address, bond, completed, cancelled, missed, unconfirmed } = offer.solver;
   const [token, isDeposit] = [tokenOf(offer.token), offer.direction === "deposit"];
-  const paid = (offer.payment * 10n ** BigInt(token.decimals)) / 10n ** BigInt(asset.decimals);
-  const [sent, got] = isDeposit ? [paid, offer.units] : [offer.units, paid];
-  const costPpm = (PPM * Number(sent - got)) / Number(sent || 1n);
+  const cost = costOf(offer, asset);
   return (
     <dl class="facts">
       <dt>{t("crosschain.received")}</dt>
@@ -122,8 +129,8 @@ function OfferFacts({ offer, chain, asset, bondToken }: OfferProps) {
         <strong>{sum(offer.received, isDeposit ? token : asset)}</strong>
       </dd>
       <dt>{t("crosschain.cost")}</dt>
-      <dd class={costPpm > COST_PPM_MAX ? "warning" : ""}>
-        {`${sum(sent - got, token)} (${percent(costPpm)})`}
+      <dd class={cost.ppm > COST_PPM_MAX ? "warning" : ""}>
+        {`${sum(cost.units, token)} (${percent(cost.ppm)})`}
       </dd>
       <dt>{t("account.expected")}</dt>
       <dd>{t("account.about", { time: span(1_000 * chain.finality_s + OVERHEAD_MS) })}</dd>
@@ -141,6 +148,13 @@ function OfferFacts({ offer, chain, asset, bondToken }: OfferProps) {
       </dd>
     </dl>
   );
+}
+
+/** The cost in the token, with one of the asset counted as one of that. */
+function costOf({ direction, token, units, payment }: Offer, asset: ChainAsset) {
+  const paid = (payment * 10n ** BigInt(tokenOf(token).decimals)) / 10n ** BigInt(asset.decimals);
+  const [sent, got] = direction === "deposit" ? [paid, units] : [units, paid];
+  return { units: sent - got, ppm: (PPM * Number(sent - got)) / Number(sent || 1n) };
 }
 
 async function load(direction: Direction, chain: ChainSettings, asset: ChainAsset) {

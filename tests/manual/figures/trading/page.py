@@ -18,6 +18,7 @@ def constant(path: str, name: str) -> int:
 
 SWAPS = "protocol/src/crosschain/"
 FIGURES = [
+    f"it is over {constant('src/crosschain/SwapForm.tsx', 'COST_PPM_MAX') // 10_000}%",
     f"expire after {constant(SWAPS + 'quotes.ts', 'REQUEST_MS') // 60_000} minutes",
     f"not paid {constant(SWAPS + 'policy.ts', 'PATIENCE_MS') // 60_000} minutes after",
     f"address for {constant(SWAPS + 'runner.ts', 'WATCHED_MS') // 86_400_000} days",

@@ -168,7 +168,8 @@ export class SwapRunner {
     const sent = hex(encode(action));
     if (sent === this.#lastSent) this.#nodes.changeNode();
     this.#lastSent = sent;
-    const { code, message, next } = await trader.outcome(await trader.submit([action]));
-    if (code) throw new Refused(code, message, next);
+    const outcome = await trader.outcome(await trader.submit([action]));
+    const code = outcome.code || outcome.rejections[0]?.[1];
+    if (code) throw new Refused(code, "the exchange has refused a step", "wait for the next try");
   }
 }

@@ -26,7 +26,7 @@ function deposit(answer: () => Promise<unknown> = async () => {}) {
   const trader = {
     submit: ([[kind, , step]]: [Action]) =>
       sent.push(kind === encoders.KIND.takeLock ? "take" : step),
-    outcome: () => ({}),
+    outcome: () => ({ rejections: [] }),
   };
   const tab = () => new SwapRunner(share, journal, nodes as never, chain as never);
   const runner = tab();
