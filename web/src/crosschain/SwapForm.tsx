@@ -34,7 +34,7 @@ import { caipId, sum } from "./wording.ts";
 
 const REFRESH_MS = 5_000;
 const OVERHEAD_MS = 10_000; // of a swap, beside the other chain's finality
-const COST_PPM_MAX = 30_000; // a higher cost has to be accepted, again whenever it rises
+const COST_PPM_MAX = 20_000; // a higher cost has to be accepted, again whenever it rises
 
 interface Props {
   kind: Direction;
