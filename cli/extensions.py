@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config
+    from outcry.node.directory import ListedChain
     from outcry.settlement.pool_exit import PoolExit
 
 F = TypeVar("F", bound=Callable[..., object])
@@ -71,6 +72,8 @@ stored_warnings: "Hook[Callable[[Wallet], list[str]]]" = Hook("warnings")
 """The same without a node."""
 chain_transfers: "Hook[Callable[[TransferOptions, ChainTransfer], None]]" = Hook("transfers")
 """The one function behind `outcry wallet deposit --from` and `outcry withdraw --to-chain`."""
+page_listings: "Hook[Callable[[Path, Path | None], list[ListedChain]]]" = Hook("page_chains")
+"""The other chains that `outcry page` offers, given `--wallet` and `--chains`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")

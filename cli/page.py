@@ -10,13 +10,13 @@ from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import (
     NETWORK_VARIABLE,
     WALLET_DEFAULT,
+    ChainsOption,
     WalletOption,
     endpoints,
     known_network,
 )
 from outcry.cli._output import print_json_line, say
 from outcry.cli.faults import NoPage, PagePortTaken
-from outcry.features.crosschain.cli.chains import ChainsOption
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -52,8 +52,7 @@ def page(
     It offers swaps with the EVM chains of your chains.toml; the wallet is not opened.
     """
     from outcry.cli._run import run
-    from outcry.features.crosschain.cli.page_chains import page_chains
-    from outcry.features.crosschain.client.chains.settings import load_chains
+    from outcry.cli.extensions import page_listings
     from outcry.node.api.page import Start, installed_page
 
     installed = installed_page()
@@ -63,7 +62,7 @@ def page(
     if only_hash:
         _print_result({"sha256": digest}, digest, as_json=options.as_json)
         return
-    listed = page_chains(load_chains(chains, wallet))
+    listed = [chain for find in page_listings for chain in find(wallet, chains)]
     start = Start(endpoints(options.node), "0x" + ask(options.node, _network_of).hex(), listed)
     if known_network() is None:
         say(f"the network's id is a node's word; to be sure of it, set {NETWORK_VARIABLE}")

@@ -9,8 +9,7 @@ import sys
 import httpx
 import pytest
 
-from outcry.features.crosschain.cli.page_chains import page_chains
-from outcry.features.crosschain.client.chains.settings import load_chains
+from outcry.features.crosschain.cli.page_chains import load_page_chains
 from outcry.node.api import page
 from tests.still_node import still_node
 
@@ -63,7 +62,7 @@ def test_the_page_gets_only_evm_chains_and_no_endpoint_with_a_key(tmp_path, caps
         ethereum.endpoints = ["https://a.example.org/?hidden", "https://me:hidden@b.example.org"]
         solana.endpoints = ["https://a.example.org", "https://b.example.org"]
     """)
-    [chain] = page_chains(load_chains(tmp_path / "chains.toml"))
+    [chain] = load_page_chains(tmp_path / "wallet.json", tmp_path / "chains.toml")
     assert (chain.id, chain.endpoints) == (8453, ["https://b.example.org"])
     said = capsys.readouterr().err
     assert "does not offer ethereum" in said

@@ -1,12 +1,21 @@
 """The chains of a user's settings, as `outcry page` gives them to the browser."""
 
 from collections.abc import Sequence
+from pathlib import Path
 
 from outcry.cli._output import say
+from outcry.cli.extensions import page_listings
 from outcry.features.crosschain.client.chains.base import ChainSettings
+from outcry.features.crosschain.client.chains.settings import load_chains
 from outcry.node.directory import Currency, ListedAsset, ListedChain, is_public
 
 _EVM = "eip155:"
+
+
+@page_listings.add
+def load_page_chains(wallet: Path, chains: Path | None) -> list[ListedChain]:
+    """The `page_chains` of the user's file. Errors: `InvalidChainSettings`."""
+    return page_chains(load_chains(chains, wallet))
 
 
 def page_chains(chains: Sequence[ChainSettings]) -> list[ListedChain]:
