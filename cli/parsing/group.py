@@ -43,7 +43,7 @@ OTHER_NAMES = {
     "page": ("ui", "web"),
     "validator join": ("stake",),
     "validator leave": ("unstake",),
-    "devnet faucet": ("airdrop",),
+    "devnet faucet": ("faucet", "airdrop"),
     "--version": ("version",),
 }
 """The names that other programs have for our commands."""

@@ -1,0 +1,25 @@
+"""What keeps the other chains and the solver of a development network from starting."""
+
+import pytest
+
+from outcry.devnet.chains import services
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.faults import OtherChainsFailed
+from tests.cli.conftest import outcry  # noqa: F401
+
+
+def test_without_solanas_runtime_nothing_starts(outcry, tmp_path, monkeypatch):  # noqa: F811
+    monkeypatch.setattr(services, "find_spec", lambda _: None)
+    done = outcry("devnet", "up", "--chains", "--detach", "--dir", str(tmp_path / "new"))
+    assert "outcry[solana]" in done.err
+    assert not (tmp_path / "new" / "evm").exists()
+
+
+@pytest.mark.outcry(version=5)
+def test_an_old_network_gets_no_chains_and_so_no_solver(outcry_node, monkeypatch):
+    monkeypatch.setattr(services, "running_nodes", lambda _: [outcry_node.url])
+    cluster = Cluster(outcry_node.log.parents[2])
+    with pytest.raises(OtherChainsFailed, match="too old"):
+        services.start_chains(cluster)
+    with pytest.raises(OtherChainsFailed, match="start chains"):
+        services.start_solver(cluster, print)
