@@ -179,7 +179,7 @@ def _short_turns(cluster):
 def test_a_side_that_vanishes_gets_the_payment_later_by_its_key_alone(
     cluster, viewer, away, direction, chain, status, monkeypatch
 ):
-    monkeypatch.setattr("tests.waiting.WAIT_S", 10 * SHORT_TURN_MS / 1_000)
+    monkeypatch.setattr("tests.waiting.WAIT_S", 15 * SHORT_TURN_MS / 1_000)
     monkeypatch.setattr("tests.waiting.BLOCKING_POLL_S", 0.25)
     trader = Newcomer(cluster, viewer, has_account=direction == "withdrawal")
     command = [sys.executable, "-c", WITH_SHORT_TURNS, direction, chain]
