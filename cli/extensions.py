@@ -18,9 +18,11 @@ if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
     from outcry.cli.exits.holdings import ExitRequest, Holdings
     from outcry.cli.export.ledger import History, Owner
-    from outcry.client import Viewer
+    from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
+    from outcry.client import Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config
+    from outcry.node.directory import ListedChain
     from outcry.settlement.pool_exit import PoolExit
 
 F = TypeVar("F", bound=Callable[..., object])
@@ -48,16 +50,30 @@ class Hook(Generic[F]):
 class Remark(NamedTuple):
     """A line of `text` about an account's money that is in `place`, and not among its balances.
 
-    `figures` say the same for programs.
+    `figures` say the same for programs. If the money is among the balances after all, `reserved`
+    has its units by token.
     """
 
     place: str
     text: str
     figures: dict[str, Any] | None = None
+    reserved: dict[int, int] | None = None
 
 
 balance_remarks: "Hook[Callable[[Viewer, bytes], Awaitable[list[Remark]]]]" = Hook("remarks")
 """The remarks on an account below `outcry account`, `outcry wallet balance` and `outcry risk`."""
+wallet_remarks: "Hook[Callable[[Wallet, Path, Path | None], Awaitable[list[Remark]]]]" = Hook(
+    "chains"
+)
+"""The remarks of `outcry wallet balance` on other chains, given `--wallet` and `--chains`."""
+node_warnings: "Hook[Callable[[Viewer, Wallet], Awaitable[list[str]]]]" = Hook("warnings")
+"""The warnings of each command about a wallet's deadlines. They raise nothing, and load little."""
+stored_warnings: "Hook[Callable[[Wallet], list[str]]]" = Hook("warnings")
+"""The same without a node."""
+chain_transfers: "Hook[Callable[[TransferOptions, ChainTransfer], None]]" = Hook("transfers")
+"""The one function behind `outcry wallet deposit --from` and `outcry withdraw --to-chain`."""
+page_listings: "Hook[Callable[[Path, Path | None], list[ListedChain]]]" = Hook("page_chains")
+"""The other chains that `outcry page` offers, given `--wallet` and `--chains`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
@@ -71,6 +87,11 @@ export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")
 def subcommands(module: str) -> list[App]:
     """The `app` of each feature's `module`: "markets" for `outcry market`, and so on."""
     return [found.app for found in features.submodules("cli", module)]
+
+
+def reserved_in(remarks: list[Remark], token: int) -> int:
+    """The reserved units of a token that these remarks explain, and so are in no order."""
+    return sum(remark.reserved.get(token, 0) for remark in remarks if remark.reserved)
 
 
 async def remarks_on(viewer: "Viewer", address: bytes) -> list[Remark]:

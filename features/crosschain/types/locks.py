@@ -13,6 +13,9 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest
 
+LOCKS_PER_BOND: Final = 1_000  # that the least bond keeps in the state
+PENALTY_PARTS: Final = 100  # a missed turn costs one such part of the lock's value
+
 COUNTER: Final = "locks"
 """The state root's counters have [`COUNTER`, root of the locks' leaves, clock, block time]."""
 
@@ -41,6 +44,8 @@ class SwapLock(Record):
     share          the scalar with which it was taken, or taken back
     is_closed      whether the side that got the joint key has said that it needs it no more
     kept_until_ms  the block time at which the exchange forgets it, if it has ended
+    ended_ms       the block time of that end
+    penalty        what the trader got of the solver's bond then
     """
 
     id: Bytes32
@@ -54,6 +59,8 @@ class SwapLock(Record):
     share: Bytes32 | None = None
     is_closed: bool = False
     kept_until_ms: Unsigned = 0
+    ended_ms: Unsigned = 0
+    penalty: Unsigned = 0
 
     def turn(self, clock_ms: int) -> LockTurn:
         """The turn at a time of the locks' clock. A confirmation ends the first one early."""
@@ -89,6 +96,11 @@ class SwapLock(Record):
             return self.terms.owner, self.terms.payer
         holder = self.key_holder
         return () if holder is None or self.is_closed else (self.terms.account(holder),)
+
+    @property
+    def revision(self) -> int:
+        """A number that is 2 when it opens, and grows with each change."""
+        return 2 + (self.decision != "undecided") + (self.status != "open") + self.is_closed
 
     def leaf(self, network: bytes) -> bytes:
         """Its leaf in the Merkle tree of all locks."""
