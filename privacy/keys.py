@@ -6,9 +6,8 @@
 The file has the compiled rows, too: so no process describes a circuit in order to prove.
 """
 
-import time
-from collections.abc import Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
+from collections.abc import Mapping
+from contextlib import suppress
 from functools import cache, cached_property
 from hashlib import sha256
 from pathlib import Path
@@ -19,8 +18,7 @@ from outcry.primitives.codec import Bytes32, Record
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.notes.keys import FILE_BYTES_MAX, NO_CEREMONY, VerifyingKeys
 from outcry.primitives.runtime.durable import replace_file
-from outcry.primitives.runtime.locking import try_lock
-from outcry.privacy.cache import cache_folder
+from outcry.privacy.cache import cache_folder, turn_at
 from outcry.privacy.circuit.statement import ClaimT, SecretsT, Statement
 from outcry.privacy.groth16.faults import KeysDiffer as KeysDiffer
 from outcry.privacy.groth16.faults import KeysUnusable as KeysUnusable
@@ -29,7 +27,6 @@ from outcry.privacy.groth16.proving_key import ProvingKey
 from outcry.privacy.groth16.setup import Trapdoor, derive
 from outcry.privacy.statements import STATEMENTS
 
-LOCK_POLL_S: Final = 0.1  # while another process derives the keys
 DEVELOPMENT_TRAPDOOR: Final = Trapdoor.from_seed(b"outcry/notes/development/1")
 
 
@@ -150,7 +147,7 @@ def kept_keys(verifying: VerifyingKeys) -> ProvingKeys | None:
 def _development() -> ProvingKeys:
     expected = development_keys()
     path = kept_at(expected)
-    with _turn_at(path):
+    with turn_at(path):
         with suppress(KeysUnusable):
             return ProvingKeys.load(path, expected)
         keys = ProvingKeys.derived(DEVELOPMENT_TRAPDOOR)
@@ -159,15 +156,3 @@ def _development() -> ProvingKeys:
         with suppress(OSError):  # without a cache, the next process derives them again
             keys.save(path)
         return keys
-
-
-@contextmanager
-def _turn_at(path: Path) -> Iterator[None]:
-    """Wait while another process is making this file, if its folder can be written at all."""
-    with ExitStack() as held:
-        with suppress(OSError):
-            path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            lock = held.enter_context(path.with_suffix(".lock").open("ab"))
-            while not try_lock(lock.fileno()):
-                time.sleep(LOCK_POLL_S)
-        yield

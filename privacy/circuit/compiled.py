@@ -104,10 +104,10 @@ class Compiled(Record):
         return codec.encode(self)
 
     @classmethod
-    def decode(cls, stored: bytes) -> Self:
-        """Errors: ValueError."""
+    def decode(cls, stored: bytes, bytes_max: int = COMPILED_BYTES_MAX) -> Self:
+        """Read stored rows. Errors: ValueError."""
         try:
-            return codec.decode(cls, stored, bytes_max=COMPILED_BYTES_MAX)
+            return codec.decode(cls, stored, bytes_max=bytes_max)
         except (codec.Malformed, codec.Oversized) as fault:
             raise ValueError(f"these are no compiled rows: {fault.sentence}") from None
 

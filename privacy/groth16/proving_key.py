@@ -49,7 +49,7 @@ class ProvingKey(Record):
 
     def circuit(self) -> Compiled:
         """The rows, decoded. Errors: ValueError, also if they need other numbers of points."""
-        compiled = Compiled.decode(self.rows)
+        compiled = Compiled.decode(self.rows, len(self.rows))  # the key's file has a limit
         private = compiled.wires - compiled.inputs - 1
         needed = compiled.wires, compiled.wires, private, Domain.covering(compiled.rows).size - 1
         held = G1.count(self.a), G2.count(self.b), G1.count(self.private), G1.count(self.quotient)

@@ -8,13 +8,16 @@ Keys that guard money come from `privacy.ceremony`, where nobody learns these se
 import hashlib
 from collections.abc import Sequence
 from itertools import accumulate, repeat
-from typing import NamedTuple, Self
+from typing import Final, NamedTuple, Self
 
-from outcry.primitives.bn254.curve import G1, G2
+from outcry.primitives.bn254.curve import G1, G2, Group
 from outcry.primitives.bn254.domain import Domain
 from outcry.primitives.bn254.field import ORDER, from_word, pack_scalars, unpack_scalars
 from outcry.privacy.circuit import Compiled, Matrix
+from outcry.privacy.groth16.prover import OnProgress
 from outcry.privacy.groth16.proving_key import ProvingKey
+
+DERIVING_STEPS: Final = 4  # one for each list of points
 
 
 class Trapdoor(NamedTuple):
@@ -33,7 +36,9 @@ class Trapdoor(NamedTuple):
         return cls._make(1 + from_word(hashed) % (ORDER - 1) for hashed in hashes)
 
 
-def derive(compiled: Compiled, trapdoor: Trapdoor) -> ProvingKey:
+def derive(
+    compiled: Compiled, trapdoor: Trapdoor, on_progress: OnProgress | None = None
+) -> ProvingKey:
     """The key for these rows; it contains the verifying key."""
     tau, alpha, beta, gamma, delta = trapdoor
     domain = Domain.covering(compiled.rows)
@@ -46,15 +51,19 @@ def derive(compiled: Compiled, trapdoor: Trapdoor) -> ProvingKey:
     joined = [beta * x + alpha * y + z for x, y, z in zip(a, b, c, strict=True)]
     public, private = joined[: compiled.inputs + 1], joined[compiled.inputs + 1 :]
 
-    anchors = _in_g1([alpha]) + G2.multiples(G2.generator, [beta, gamma, delta])
-    return ProvingKey(
-        rows=compiled.encode(),
-        verifying=anchors + _in_g1(public, pow(gamma, -1, ORDER)),
-        a=_in_g1(a),
-        b=G2.multiples(G2.generator, b),
-        private=_in_g1(private, pow(delta, -1, ORDER)),
-        quotient=_in_g1(powers[:-1], vanishing * pow(delta, -1, ORDER)),
-    )
+    anchors = _multiples(G1, [alpha]) + _multiples(G2, [beta, gamma, delta])
+    verifying = anchors + _multiples(G1, public, pow(gamma, -1, ORDER))
+    points = []
+    for group, scalars, factor in (
+        (G1, a, 1),
+        (G2, b, 1),
+        (G1, private, pow(delta, -1, ORDER)),
+        (G1, powers[:-1], vanishing * pow(delta, -1, ORDER)),
+    ):
+        points.append(_multiples(group, scalars, factor))
+        if on_progress:
+            on_progress(len(points), DERIVING_STEPS)
+    return ProvingKey(compiled.encode(), verifying, *points)
 
 
 def _at_tau(compiled: Compiled, matrix: Matrix, weights: Sequence[int]) -> list[int]:
@@ -65,5 +74,5 @@ def _at_tau(compiled: Compiled, matrix: Matrix, weights: Sequence[int]) -> list[
     return values
 
 
-def _in_g1(scalars: Sequence[int], factor: int = 1) -> bytes:
-    return G1.multiples(G1.multiply(G1.generator, factor), scalars)
+def _multiples(group: Group, scalars: Sequence[int], factor: int = 1) -> bytes:
+    return group.multiples(group.multiply(group.generator, factor), scalars)
