@@ -2,8 +2,8 @@
 
    Python sees what is marked EXPORT, and calls it through `kernel.call`: arguments are pointers
    and size_t, the result is an int. Numbers cross in 32 bytes: as words, the highest byte first,
-   or as u256, the lowest first. Any number of threads may call at once. Nothing takes constant
-   time. */
+   or as u256, the lowest first. Any number of threads may call at once. Only babyjubjub.c takes
+   constant time. */
 #pragma once
 
 #include <stdbool.h>

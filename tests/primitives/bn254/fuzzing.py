@@ -14,7 +14,7 @@ from pathlib import Path
 from random import Random
 
 from outcry.primitives import groth16
-from outcry.primitives.bn254 import building, pairing
+from outcry.primitives.bn254 import babyjubjub, building, pairing
 from outcry.primitives.bn254.curve import G1, G2, Bases, Group
 from outcry.primitives.bn254.domain import Domain
 from outcry.primitives.bn254.field import ORDER, PRIME, pack_scalars, to_word, unpack_scalars
@@ -104,6 +104,14 @@ def hashes(chance: Random) -> Iterator[bytes]:
     yield from map(to_word, (tree.root, poseidon(*scalars(chance, chance.randint(1, 7)))))
 
 
+def signatures(chance: Random) -> Iterator[bytes]:
+    message, factor = scalar(chance), scalar(chance)
+    key, r, s = signature = babyjubjub.JubjubKey(chance.randbytes(32)).sign(message)
+    assert babyjubjub.verify(message, signature)
+    assert babyjubjub.add(babyjubjub.multiply(r, factor), babyjubjub.multiply(r, 1 - factor)) == r
+    yield from map(to_word, (*key, *r, s))
+
+
 def damaged(chance: Random, data: bytes) -> bytes:
     bit = chance.randrange(8 * len(data))
     return (int.from_bytes(data) ^ 1 << bit).to_bytes(len(data))
@@ -134,7 +142,7 @@ def fuzz(seed: int, rounds: int) -> str:
         for group in (G1, G2):
             results += products(chance, group, chance.choice(COUNTS))
             strangers(chance, group)
-        results += (*edges(chance), *polynomials(chance), *hashes(chance))
+        results += (*edges(chance), *polynomials(chance), *hashes(chance), *signatures(chance))
         pairings(chance)
         proofs(chance)
     return sha256(b"".join(results)).hexdigest()
