@@ -7,6 +7,7 @@ from tests.features.funds.score import vectors as score_vectors
 from tests.page import chat_vectors, liquidity_vectors, loan_vectors, private_vectors, vectors
 from tests.page.notes import vectors as note_vectors
 from tests.page.shop import vectors as shop_vectors
+from tests.page.states import vectors as state_vectors
 
 FOLDER = Path(__file__).resolve().parents[2] / "web" / "protocol" / "test"
 FILES = {
@@ -18,6 +19,7 @@ FILES = {
     "notes/vectors.json": note_vectors.vectors,
     "private/vectors.json": private_vectors.vectors,
     "shop/vectors.json": shop_vectors.vectors,
+    "states/vectors.json": state_vectors.vectors,
 }
 
 if __name__ == "__main__":
