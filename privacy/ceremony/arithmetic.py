@@ -5,17 +5,20 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from itertools import accumulate, repeat
 from secrets import randbits
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, TypeVar
 
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.curve import G1, G2, Group
 from outcry.primitives.bn254.domain import Domain
 from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.bn254.pairing import product_is_one
+from outcry.primitives.bn254.pairing import in_g2, product_is_one
 from outcry.primitives.runtime.processors import usable_processors
 
 PIECE_POINTS_MAX: Final = 1_024  # of one call of the kernel; an interruption waits for it
+SUM_POINTS_MAX: Final = 1 << 16  # the same for sums of products, which gain from length
 WEIGHT_BITS: Final = 128  # wrong points pass a check of their weighted sum once in 2^128
+
+T = TypeVar("T")
 
 Meter = Callable[[str, int], AbstractContextManager[Callable[[int], None]]]
 """A progress callback: takes a task and its step count, returns a callback for the steps done."""
@@ -68,7 +71,7 @@ def butterflies(group: Group, first: bytes, second: bytes) -> Butterflies:
 
 
 class Multiplier:
-    """A multiplier of curve points, which counts each product as a step of progress."""
+    """A multiplier of curve points, which counts each point as a step of progress."""
 
     def __init__(self, pool: ThreadPoolExecutor, on_progress: Callable[[int], None]) -> None:
         self._pool = pool
@@ -77,17 +80,31 @@ class Multiplier:
 
     def each(self, group: Group, points: bytes, scalars: Sequence[int]) -> bytes:
         """Each point times its own scalar."""
+        return b"".join(
+            self._in_pieces(
+                lambda i, j: group.multiply_each(cut(group, points, i, j), scalars[i:j]),
+                len(scalars),
+                PIECE_POINTS_MAX,
+            )
+        )
 
-        def piece(start: int) -> bytes:
-            stop = start + PIECE_POINTS_MAX
-            return group.multiply_each(cut(group, points, start, stop), scalars[start:stop])
+    def sum(self, group: Group, points: bytes, scalars: Sequence[int]) -> bytes:
+        """The sum of each scalar times its point. Further points are left out."""
+        return group.add(
+            *self._in_pieces(
+                lambda i, j: group.sum_of_products(cut(group, points, i, j), scalars[i:j]),
+                len(scalars),
+                SUM_POINTS_MAX,
+            )
+        )
 
-        pieces = []
-        for products in self._pool.map(piece, range(0, len(scalars), PIECE_POINTS_MAX)):
-            pieces.append(products)
-            self._done += group.count(products)
-            self._on_progress(self._done)
-        return b"".join(pieces)
+    def check_g2(self, points: bytes) -> None:
+        """Raise ValueError unless all these points are in G2."""
+        count = G2.count(points)
+        if not all(
+            self._in_pieces(lambda *at: in_g2(cut(G2, points, *at)), count, PIECE_POINTS_MAX)
+        ):
+            raise ValueError("a point is not in G2")
 
     def all(self, group: Group, points: bytes, scalar: int) -> bytes:
         """Each point times the same scalar."""
@@ -108,6 +125,16 @@ class Multiplier:
             turned = self.each(group, b"".join(runs[1::2]), repeated)
             points = b"".join(butterflies(group, b"".join(runs[::2]), turned))
         return points
+
+    def _in_pieces(self, work: Callable[[int, int], T], count: int, length: int) -> Iterator[T]:
+        """The results of `work` for the start and the stop of each piece of `count` points."""
+        starts = range(0, count, length)
+        stops = [min(start + length, count) for start in starts]
+        results = self._pool.map(work, starts, stops)
+        for start, stop, result in zip(starts, stops, results, strict=True):
+            self._done += stop - start
+            self._on_progress(self._done)
+            yield result
 
 
 def lagrange_steps(domain: Domain) -> int:

@@ -17,7 +17,7 @@ from outcry.primitives.hashing import DIGEST_BYTES, digest
 from outcry.primitives.notes.keys import NO_CEREMONY
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.privacy.ceremony import keys as second_round
-from outcry.privacy.ceremony.arithmetic import Meter, unmetered
+from outcry.privacy.ceremony.arithmetic import Meter, multiplying, unmetered
 from outcry.privacy.ceremony.contributions import Chain, Contribution, fresh_secret
 from outcry.privacy.ceremony.faults import (
     ContributorMissing,
@@ -112,9 +112,8 @@ class Ceremony(Record):
         if list(self.plan.statements.items()) != list(_hashes(circuits).items()):
             raise OtherStatements("the ceremony is for other statements than this release has")
         standing = self.standing()
-        with meter("checking the powers", 1) as on_progress, _blaming("the first round's powers"):
-            self.powers.check(_size(circuits), standing.first.marks)
-            on_progress(1)
+        with _blaming("the first round's powers"):
+            self.powers.check(_size(circuits), standing.first.marks, meter)
         if standing.second:
             self._check_keys(circuits, standing.second.marks, meter)
         return standing
@@ -164,11 +163,11 @@ class Ceremony(Record):
     def _check_keys(self, circuits: Circuits, marks: Sequence[bytes], meter: Meter) -> None:
         if len(self.keys) != len(circuits):
             raise PointsWrong(f"the second round has {len(self.keys)} keys, not {len(circuits)}")
-        with meter("checking the keys", len(circuits)) as on_progress:
-            for place, (name, circuit) in enumerate(circuits.items()):
+        steps = sum(map(second_round.checking_steps, circuits.values()))
+        with multiplying(meter, "checking the keys", steps) as multiplier:
+            for (name, circuit), key, mark in zip(circuits.items(), self.keys, marks, strict=True):
                 with _blaming(f"the key of the statement {name!r}"):
-                    second_round.check(self.keys[place], circuit, self.powers, marks[place])
-                on_progress(place + 1)
+                    second_round.check(key, circuit, self.powers, mark, multiplier)
 
 
 def _hashes(circuits: Circuits) -> dict[str, bytes]:

@@ -2,14 +2,15 @@
 
     keys = derive(circuits, powers, meter)           # delta is 1; so is gamma, and stays so
     keys = times(keys, deltas, meter)
-    check(key, circuit, powers, mark)
+    check(key, circuit, powers, mark, multiplier)
 
 Deriving takes a product of a point for each entry of the rows. Checking does not repeat that: it
 gives the wires random values, and compares the key's sums with what the powers give for them.
 """
 
-from collections.abc import Iterable, Sequence
-from itertools import accumulate, pairwise
+from collections import defaultdict
+from collections.abc import Sequence
+from itertools import islice
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -17,7 +18,6 @@ from msgspec.structs import replace
 from outcry.primitives.bn254.curve import G1, G2, Group
 from outcry.primitives.bn254.domain import Domain
 from outcry.primitives.bn254.field import ORDER, pack_scalars, unpack_scalars
-from outcry.primitives.bn254.pairing import in_g2
 from outcry.privacy.ceremony.arithmetic import (
     Meter,
     Multiplier,
@@ -33,6 +33,8 @@ from outcry.privacy.ceremony.powers import Powers
 from outcry.privacy.circuit import Compiled, Matrix
 from outcry.privacy.circuit.compiled import unpack_indices
 from outcry.privacy.groth16.proving_key import ProvingKey
+
+BATCH_ENTRIES_MAX: Final = 1 << 16  # of a matrix are in memory as points at once
 
 _PUBLIC_AT: Final = G1.point_bytes + 3 * G2.point_bytes  # in a verifying key
 
@@ -87,7 +89,9 @@ def times(
         )
 
 
-def check(key: ProvingKey, circuit: Compiled, powers: Powers, mark: bytes) -> None:
+def check(
+    key: ProvingKey, circuit: Compiled, powers: Powers, mark: bytes, multiplier: Multiplier
+) -> None:
     """Refuse any key but the one of these right `powers` whose delta has this `mark` in G1.
 
     Errors: ValueError, which says why.
@@ -98,26 +102,34 @@ def check(key: ProvingKey, circuit: Compiled, powers: Powers, mark: bytes) -> No
     delta, public = key.anchors.delta, key.verifying[_PUBLIC_AT:]
     if key.verifying != _verifying(powers, delta, public) or G1.count(public) != 1 + circuit.inputs:
         raise ValueError("its verifying key does not fit the first round, or the claim")
-    if not in_g2(delta + key.b):
-        raise ValueError("a point is not in G2")
+    multiplier.check_g2(delta + key.b)
     if not is_same_secret(mark, delta):
         raise ValueError("it has another delta than the contributions")
-    _check_wires(key, circuit, powers)
-    _check_quotient(key, Domain.covering(circuit.rows), powers)
+    _check_wires(key, circuit, powers, multiplier)
+    _check_quotient(key, Domain.covering(circuit.rows), powers, multiplier)
+
+
+def checking_steps(circuit: Compiled) -> int:
+    """The points that `check` counts: for G2, for the wires, and for the quotient."""
+    wires, size = circuit.wires, Domain.covering(circuit.rows).size
+    return (wires + 1) + (3 * wires + 5 * size) + (3 * size - 2)
 
 
 def _derived(circuit: Compiled, powers: Powers, rows: _Rows, multiplier: Multiplier) -> ProvingKey:
     def by_wire(group: Group, *parts: tuple[Matrix, bytes]) -> bytes:
         """For each wire, the sum of its factors in each matrix times the points of their rows."""
-        points: list[list[bytes]] = [[] for _ in range(circuit.wires)]
-        factors: list[list[int]] = [[] for _ in range(circuit.wires)]
+        sums = [group.infinity] * circuit.wires
         for matrix, of_rows in parts:
-            for row, wire, factor in circuit.terms(matrix):
-                points[wire].append(cut(group, of_rows, row, row + 1))
-                factors[wire].append(factor)
-        flat = [factor for of_wire in factors for factor in of_wire]
-        products = multiplier.each(group, b"".join(map(b"".join, points)), flat)
-        return _sums(group, products, map(len, factors))
+            terms = circuit.terms(matrix)
+            while batch := list(islice(terms, BATCH_ENTRIES_MAX)):
+                points = b"".join([cut(group, of_rows, row, row + 1) for row, _, _ in batch])
+                products = multiplier.each(group, points, [factor for _, _, factor in batch])
+                added = defaultdict(list)
+                for place, (_, wire, _) in enumerate(batch):
+                    added[wire].append(cut(group, products, place, place + 1))
+                for wire, own in added.items():
+                    sums[wire] = group.add(sums[wire], b"".join(own))
+        return b"".join(sums)
 
     joined = by_wire(G1, (circuit.a, rows.beta), (circuit.b, rows.alpha), (circuit.c, rows.tau))
     size, public = G1.count(rows.tau), cut(G1, joined, 0, 1 + circuit.inputs)
@@ -132,11 +144,6 @@ def _derived(circuit: Compiled, powers: Powers, rows: _Rows, multiplier: Multipl
     )
 
 
-def _sums(group: Group, points: bytes, counts: Iterable[int]) -> bytes:
-    bounds = pairwise(accumulate(counts, initial=0))
-    return b"".join(group.add(cut(group, points, start, stop)) for start, stop in bounds)
-
-
 def _verifying(powers: Powers, delta: bytes, public: bytes) -> bytes:
     return cut(G1, powers.alpha, 0, 1) + powers.beta_in_g2 + G2.generator + delta + public
 
@@ -145,27 +152,34 @@ def _with_delta(verifying: bytes, delta: bytes) -> bytes:
     return verifying[: _PUBLIC_AT - len(delta)] + delta + verifying[_PUBLIC_AT:]
 
 
-def _check_wires(key: ProvingKey, circuit: Compiled, powers: Powers) -> None:
+def _check_wires(
+    key: ProvingKey, circuit: Compiled, powers: Powers, multiplier: Multiplier
+) -> None:
     wires = random_weights(circuit.wires)
     a, b, c = (_polynomial(circuit, matrix, wires) for matrix in (circuit.a, circuit.b, circuit.c))
-    if G1.sum_of_products(key.a, wires) != _at_tau(G1, powers.tau, a):
+    if multiplier.sum(G1, key.a, wires) != multiplier.sum(G1, powers.tau, a):
         raise ValueError("its points for A are wrong")
-    if G2.sum_of_products(key.b, wires) != _at_tau(G2, powers.tau_in_g2, b):
+    if multiplier.sum(G2, key.b, wires) != multiplier.sum(G2, powers.tau_in_g2, b):
         raise ValueError("its points for B are wrong")
     joined = G1.add(
-        _at_tau(G1, powers.beta, a), _at_tau(G1, powers.alpha, b), _at_tau(G1, powers.tau, c)
+        multiplier.sum(G1, powers.beta, a),
+        multiplier.sum(G1, powers.alpha, b),
+        multiplier.sum(G1, powers.tau, c),
     )
-    public = G1.sum_of_products(key.verifying[_PUBLIC_AT:], wires[: 1 + circuit.inputs])
-    private = G1.sum_of_products(key.private, wires[1 + circuit.inputs :])
+    public = multiplier.sum(G1, key.verifying[_PUBLIC_AT:], wires[: 1 + circuit.inputs])
+    private = multiplier.sum(G1, key.private, wires[1 + circuit.inputs :])
     if not is_multiple(G1.add(joined, G1.negate(public)), private, key.anchors.delta):
         raise ValueError("its points for the claim or for the other wires are wrong")
 
 
-def _check_quotient(key: ProvingKey, domain: Domain, powers: Powers) -> None:
+def _check_quotient(
+    key: ProvingKey, domain: Domain, powers: Powers, multiplier: Multiplier
+) -> None:
     weights = random_weights(domain.size - 1)
     times_vanishing = [*(-weight for weight in weights), 0, *weights]  # times X^size - 1
-    divided = G1.sum_of_products(key.quotient, weights)
-    if not is_multiple(_at_tau(G1, powers.tau, times_vanishing), divided, key.anchors.delta):
+    divided = multiplier.sum(G1, key.quotient, weights)
+    whole = multiplier.sum(G1, powers.tau, times_vanishing)
+    if not is_multiple(whole, divided, key.anchors.delta):
         raise ValueError("its points for the quotient are wrong")
 
 
@@ -176,7 +190,3 @@ def _polynomial(circuit: Compiled, matrix: Matrix, wires: Sequence[int]) -> list
         values[row] += factor * wires[wire]
     packed = pack_scalars(value % ORDER for value in values)
     return unpack_scalars(Domain.covering(circuit.rows).interpolate(packed))
-
-
-def _at_tau(group: Group, powers: bytes, coefficients: Sequence[int]) -> bytes:
-    return group.sum_of_products(cut(group, powers, 0, len(coefficients)), coefficients)

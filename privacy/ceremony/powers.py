@@ -7,10 +7,11 @@ from collections.abc import Sequence
 from typing import Final, Self
 
 from outcry.primitives.bn254.curve import G1, G2, Group
-from outcry.primitives.bn254.pairing import in_g2, product_is_one
+from outcry.primitives.bn254.pairing import product_is_one
 from outcry.primitives.codec import Record
 from outcry.privacy.ceremony.arithmetic import (
     Meter,
+    Multiplier,
     cut,
     is_multiple,
     is_same_secret,
@@ -57,15 +58,19 @@ class Powers(Record):
                 G2.multiply(self.beta_in_g2, beta),
             )
 
-    def check(self, size: int, marks: Sequence[bytes]) -> None:
+    def check(self, size: int, marks: Sequence[bytes], meter: Meter) -> None:
         """Refuse all points but those for this `size` whose `SECRETS` have these `marks` in G1.
 
         Errors: ValueError, which says why.
         """
         if self._lengths() != self.of_one(size)._lengths():
             raise ValueError(f"they are not as many as a domain of {size} needs")
-        if not in_g2(self.tau_in_g2 + self.beta_in_g2):
-            raise ValueError("a point is not in G2")
+        neighbours = 5 * (size - 1)
+        with multiplying(meter, "checking the powers", size + 1 + 2 * neighbours) as multiplier:
+            self._check_points(marks, multiplier)
+
+    def _check_points(self, marks: Sequence[bytes], multiplier: Multiplier) -> None:
+        multiplier.check_g2(self.tau_in_g2 + self.beta_in_g2)
         tau, alpha, beta = marks
         if not (
             self.tau.startswith(G1.generator + tau)
@@ -75,11 +80,11 @@ class Powers(Record):
             and is_same_secret(beta, self.beta_in_g2)
         ):
             raise ValueError("they have other secrets than the contributions")
-        lower, higher = _neighbours(G2, self.tau_in_g2)
+        lower, higher = _neighbours(G2, self.tau_in_g2, multiplier)
         if not product_is_one([(G1.negate(tau), lower), (G1.generator, higher)]):
             raise ValueError("those in G2 are not powers of tau")
         for points in (self.tau, self.alpha, self.beta):
-            lower, higher = _neighbours(G1, points)
+            lower, higher = _neighbours(G1, points, multiplier)
             if not is_multiple(higher, lower, cut(G2, self.tau_in_g2, 1, 2)):
                 raise ValueError("those in G1 are not powers of tau")
 
@@ -87,8 +92,8 @@ class Powers(Record):
         return list(map(len, (self.tau, self.alpha, self.beta, self.tau_in_g2, self.beta_in_g2)))
 
 
-def _neighbours(group: Group, points: bytes) -> tuple[bytes, bytes]:
+def _neighbours(group: Group, points: bytes, multiplier: Multiplier) -> tuple[bytes, bytes]:
     """A random sum of all points but the last, and the same sum of the points that follow them."""
     weights = random_weights(group.count(points) - 1)
-    lower, higher = points[: -group.point_bytes], points[group.point_bytes :]
-    return group.sum_of_products(lower, weights), group.sum_of_products(higher, weights)
+    higher = points[group.point_bytes :]
+    return multiplier.sum(group, points, weights), multiplier.sum(group, higher, weights)

@@ -65,6 +65,8 @@ def test_the_keys_are_those_that_one_machine_makes_of_the_products_of_all_secret
     secrets = [pow(7, 1_000 + number, ORDER) for number in range(14)]
     monkeypatch.setattr(steps, "fresh_secret", iter(secrets).__next__)
     monkeypatch.setattr(arithmetic, "PIECE_POINTS_MAX", 5)
+    monkeypatch.setattr(arithmetic, "SUM_POINTS_MAX", 7)
+    monkeypatch.setattr(second, "BATCH_ENTRIES_MAX", 6)
     ceremony = Ceremony.begin(CIRCUITS).joined(CIRCUITS, ALICE).joined(CIRCUITS, BOB)
     ceremony = ceremony.advanced(CIRCUITS).joined(CIRCUITS, ALICE).joined(CIRCUITS, BOB)
 
