@@ -94,9 +94,9 @@ class Event:
 
 
 class LogReader:
-    """The logs of the contract at `address` (0x hex)."""
+    """The logs of the contract at `address` (0x hex), or of several."""
 
-    def __init__(self, web3: Web3, address: str) -> None:
+    def __init__(self, web3: Web3, address: str | list[str]) -> None:
         self._web3 = web3
         self._address = address
         self._spans = LogSpans()

@@ -14,7 +14,17 @@ import msgspec
 from outcry.primitives.evm.calldata import calldata
 from outcry.settlement.faults import ArtifactUnreadable
 
-CONTRACTS = ("Claimed", "FundExit", "Pool", "TestToken", "Trial", "Vault")
+STATE_CONTRACTS = (
+    "StatesFactory",  # creates the others, in this order
+    "Verifier",
+    "TokenRegistry",
+    "Burner",
+    "ListOperators",
+    "StakeOperators",
+    "Blocks",
+    "States",
+)
+CONTRACTS = ("Claimed", "FundExit", "Pool", "TestToken", "Trial", "Vault", *STATE_CONTRACTS)
 FIRST_VAULT = "Vault1"  # has no source any more, and never changes: networks run on it
 DIRECTORY = "artifacts"
 

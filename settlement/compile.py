@@ -4,6 +4,7 @@ Vyper is needed here and in tests only, so it is imported inside. Its output is 
 for one version, one EVM version and one source.
 """
 
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -59,14 +60,20 @@ def compile_contract(source: Path) -> Artifact:
     )
 
 
-def main() -> None:
-    """Compile every contract of the package and replace its artifact."""
-    for name in artifacts.CONTRACTS:
-        artifact = compile_contract(ROOM / "contracts" / f"{name}.vy")
+def source_of(name: str) -> Path:
+    """The `.vy` file of one of this package's contracts."""
+    folder = ROOM / "states" if name in artifacts.STATE_CONTRACTS else ROOM
+    return folder / "contracts" / f"{name}.vy"
+
+
+def main(*names: str) -> None:
+    """Compile these contracts, or all of the package, and replace their artifacts."""
+    for name in names or artifacts.CONTRACTS:
+        artifact = compile_contract(source_of(name))
         target = ROOM / artifacts.DIRECTORY / f"{name}.json"
         replace_file(target, artifacts.encode(artifact))
         log.info("contract_compiled", contract=name, code_bytes=len(artifact.bytecode) // 2 - 1)
 
 
 if __name__ == "__main__":
-    main()
+    main(*sys.argv[1:])

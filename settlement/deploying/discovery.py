@@ -42,7 +42,7 @@ def discover(web3: Web3, vault: str) -> Deployment:
             _token(web3, number, checksum_address(bytes.fromhex(address[2:])), scale)
             for number, (address, scale) in enumerate(zip(tokens, scales, strict=True))
         ],
-        block=_own_block(web3, view(web3, vault, "created()(uint256)")),
+        block=own_block(web3, view(web3, vault, "created()(uint256)")),
     )
 
 
@@ -61,7 +61,11 @@ def later_token(web3: Web3, vault: str, number: int) -> TokenDeployment | None:
     if not isinstance(found, str):
         return None
     address, scale = decoded(["address", "uint256"], found)
-    contract = checksum_address(bytes.fromhex(address[2:]))
+    return described_token(web3, number, checksum_address(bytes.fromhex(address[2:])), scale)
+
+
+def described_token(web3: Web3, number: int, contract: str, scale: int) -> TokenDeployment:
+    """A token as its contract describes it, or else by its number. Errors: `ChainUnreachable`."""
     try:
         return _token(web3, number, contract, scale)
     except ChainContradiction:  # a broken contract must not keep other tokens in the vault
@@ -79,7 +83,7 @@ def _ask_token(web3: Web3, vault: str, number: int) -> str | RpcRefused:
         raise ChainContradiction(f"the endpoint does not show token {number}: {fault}") from None
 
 
-def _own_block(web3: Web3, reported_block: int) -> int:
+def own_block(web3: Web3, reported_block: int) -> int:
     """The first block in which contracts see the number `reported_block`.
 
     It is that very block, but on Arbitrum: there contracts see the parent chain's number, and each

@@ -22,7 +22,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._calls import address_created
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view, view_if_there
-from outcry.settlement.deploying.discovery import discover, is_registered
+from outcry.settlement.deploying.discovery import discover, is_registered, own_block
 from outcry.settlement.deploying.preparation import VAULT_VERSION, vault_creation
 from outcry.settlement.deploying.trial import unsound_tokens
 from outcry.settlement.deployment import Deployment
@@ -105,6 +105,15 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
             and is_registered(web3, deployment.vault, len(deployment.tokens) + 1),
             version=version,
         )
+
+
+def creation_block(web3: Web3, contract: str, reported_block: int, creation: bytes) -> int | None:
+    """The block in which a transaction with this `creation` has made the contract, if one has.
+
+    `reported_block` is the number that its constructor saw. Errors: those of `inspect`.
+    """
+    placed = _placed(web3, Deployment(0, contract, [], own_block(web3, reported_block)))
+    return placed.block if _is_made_by(web3, placed, creation) else None
 
 
 def _read(web3: Web3, number: int) -> _Block:

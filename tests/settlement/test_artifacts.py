@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from outcry.settlement import artifacts
-from outcry.settlement.compile import COMPILER_VERSION, ROOM, compile_contract
+from outcry.settlement.compile import COMPILER_VERSION, ROOM, compile_contract, source_of
 from outcry.settlement.deploying.preparation import vault_creation
 from outcry.settlement.faults import ArtifactUnreadable, CompilerMissing
 
@@ -16,14 +16,14 @@ from outcry.settlement.faults import ArtifactUnreadable, CompilerMissing
 @pytest.mark.parametrize("name", artifacts.CONTRACTS)
 @pytest.mark.long
 def test_an_artifact_is_its_source_compiled_byte_for_byte(name):
-    compiled = compile_contract(ROOM / "contracts" / f"{name}.vy")
+    compiled = compile_contract(source_of(name))
     committed = (ROOM / artifacts.DIRECTORY / f"{name}.json").read_bytes()
     assert artifacts.encode(compiled) == committed, "run: python -m outcry.settlement.compile"
     assert artifacts.load(name) == compiled
 
 
 def test_every_contract_of_the_room_has_an_artifact():
-    sources = {path.stem for path in (ROOM / "contracts").glob("[A-Z]*.vy")}  # others are modules
+    sources = {path.stem for path in ROOM.rglob("[A-Z]*.vy")}  # others are modules
     files = {path.stem for path in (ROOM / artifacts.DIRECTORY).glob("*.json")}
     assert sources == files - {artifacts.FIRST_VAULT} == set(artifacts.CONTRACTS)
 
