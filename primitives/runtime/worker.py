@@ -39,7 +39,7 @@ def work(prepare: Prepare) -> None:
 
 
 def _serve(questions: BinaryIO, answers: BinaryIO, prepare: Prepare) -> None:
-    setup = _read(questions)
+    setup = read_frame(questions)
     handler = None if setup is None else prepare(setup)
     if handler is None:
         return
@@ -47,13 +47,13 @@ def _serve(questions: BinaryIO, answers: BinaryIO, prepare: Prepare) -> None:
     while True:
         answers.write(framed(found))
         answers.flush()
-        question = _read(questions)
+        question = read_frame(questions)
         if question is None:
             return
         found = [handler(item) for item in msgspec.msgpack.decode(question, type=list[bytes])]
 
 
-def _read(questions: BinaryIO) -> bytes | None:
+def read_frame(questions: BinaryIO) -> bytes | None:
     """The next message; None if the parent has ended, also in the middle of one."""
     head = questions.read(LENGTH.size)
     if len(head) < LENGTH.size:
