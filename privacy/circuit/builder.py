@@ -15,7 +15,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from itertools import accumulate
+from itertools import accumulate, chain
 from typing import Final, NamedTuple, TypeAlias
 
 from outcry.primitives.bn254.field import ORDER, pack_scalars
@@ -62,12 +62,20 @@ class _Row(NamedTuple):
     target: int = 0
 
 
+class _Run(NamedTuple):
+    """Consecutive rows, and for each wire that they name its number in the whole circuit."""
+
+    rows: list[_Row]
+    wires: Sequence[int] | None = None
+
+
 class Circuit:
     """A circuit under construction. Errors: ValueError for a name that is used twice."""
 
     def __init__(self, inputs: int) -> None:
         self._wires, self._prefix = 1, ""
-        self._rows: list[_Row] = []
+        self._runs: list[_Run] = []
+        self._rows: list[_Row] = []  # those after the runs
         self._secrets: dict[str, int] = {}
         self._guards: dict[str, compiled.Guard] = {}
         self.inputs: Final = [self._value(self._new_wire()) for _ in range(inputs)]
@@ -81,10 +89,8 @@ class Circuit:
 
     def secret(self, name: str) -> Value:
         """A scalar that the prover chooses freely."""
-        if (name := self._prefix + name) in self._secrets:
-            raise ValueError(f"two secrets are called {name!r}")
-        self._secrets[name] = self._new_wire()
-        return self._value(self._secrets[name])
+        self._name_secret(name, wire := self._new_wire())
+        return self._value(wire)
 
     def secrets(self, name: str, count: int) -> list[Value]:
         """The secrets `name 0`, `name 1`, ...; see `numbered`."""
@@ -122,7 +128,7 @@ class Circuit:
         """What a value of another circuit is for these inputs. Its rows are copied, which is far
         quicker than describing them again. That circuit may have nothing but products."""
         source = formula.circuit
-        if source._secrets or source._guards or len(arguments) != len(source.inputs):
+        if source._secrets or source._guards or source._runs or len(arguments) != len(source.inputs):
             raise ValueError("a formula takes one argument for each input, and only computes")
         given = [1, *arguments]
         shift = self._wires - len(given)
@@ -138,6 +144,28 @@ class Circuit:
             self._rows.append(_Row(moved(a), moved(b), moved(c), step, target + shift))
         self._wires = source._wires + shift
         return Value(self, moved(formula.terms))
+
+    def include(self, results: Sequence[Value], arguments: Sequence[Value]) -> list[Value]:
+        """What values of another circuit are for these inputs, with its secrets and guards.
+
+        It equals describing that part again, but stores and compiles its rows only once.
+        """
+        part = results[0].circuit
+        wires = [_ONE, *dict.fromkeys(wire for one in arguments for wire in self._terms(one))]
+        is_plain = [one.terms for one in arguments] == [{wire: 1} for wire in wires[1:]]
+        if part._runs or not is_plain or len(arguments) != len(part.inputs):
+            raise ValueError("a part takes a different wire for each input, and has no parts")
+        wires += [self._new_wire() for _ in range(len(wires), part._wires)]
+        for name, wire in part._secrets.items():
+            self._name_secret(name, wires[wire])
+        for guard in part._guards.values():
+            self._name_guard(guard.name, guard.start, guard.stop)
+        self._runs += _Run(self._rows), _Run(part._rows, wires)
+        self._rows = []
+        return [
+            Value(self, {wires[wire]: factor for wire, factor in part._terms(one).items()})
+            for one in results
+        ]
 
     # ---- guards -------------------------------------------------------------------------------
 
@@ -181,25 +209,36 @@ class Circuit:
         make up for: so a proof is bound also to an input that no guard looks at.
         """
         rows = self._rows + [_Row({wire: 1}, {}, {}) for wire in range(1 + len(self.inputs))]
-        places = {1: 0, ORDER - 1: 1}
+        runs, places = [*self._runs, _Run(rows)], {1: 0, ORDER - 1: 1}
+        targets = (_renumbered([row.target for row in run.rows], run) for run in runs)
         return compiled.Compiled(
             inputs=len(self.inputs),
             wires=self._wires,
-            a=_matrix([row.a for row in rows], places),
-            b=_matrix([row.b for row in rows], places),
-            c=_matrix([row.c for row in rows], places),
+            a=_matrix(runs, "a", places),
+            b=_matrix(runs, "b", places),
+            c=_matrix(runs, "c", places),
             coefficients=pack_scalars(places),
-            steps=bytes(row.step for row in rows),
-            targets=compiled.pack_indices([row.target for row in rows]),
+            steps=bytes(row.step for run in runs for row in run.rows),
+            targets=b"".join(targets),
             secrets=dict(self._secrets),
             guards=list(self._guards.values()),
         )
 
     def _guard(self, name: str, *rows: _Row) -> None:
+        self._name_guard(name, 0, len(rows))
+        self._rows += rows
+
+    def _name_guard(self, name: str, start: int, stop: int) -> None:
+        """Name some of the rows that are added next."""
         if (name := self._prefix + name) in self._guards:
             raise ValueError(f"two guards are called {name!r}")
-        self._guards[name] = compiled.Guard(name, len(self._rows), len(self._rows) + len(rows))
-        self._rows += rows
+        before = len(self._rows) + sum(len(run.rows) for run in self._runs)
+        self._guards[name] = compiled.Guard(name, before + start, before + stop)
+
+    def _name_secret(self, name: str, wire: int) -> None:
+        if (name := self._prefix + name) in self._secrets:
+            raise ValueError(f"two secrets are called {name!r}")
+        self._secrets[name] = wire
 
     def _new_wire(self) -> int:
         self._wires += 1
@@ -221,11 +260,27 @@ def numbered(name: str, scalars: Sequence[int]) -> dict[str, int]:
     return {f"{name} {number}": scalar for number, scalar in enumerate(scalars)}
 
 
-def _matrix(rows: list[Terms], places: dict[int, int]) -> compiled.Matrix:
-    """Factors that are not in `places` yet are added to it."""
-    factors = [places.setdefault(factor, len(places)) for row in rows for factor in row.values()]
+def _matrix(runs: list[_Run], side: str, places: dict[int, int]) -> compiled.Matrix:
+    """One side of all rows. Factors that are not in `places` yet are added to it."""
+    distinct = {id(run.rows): run.rows for run in runs}
+    flat = {
+        key: _flattened([getattr(row, side) for row in rows], places)
+        for key, rows in distinct.items()
+    }
+    lengths, wires, factors = zip(*(flat[id(run.rows)] for run in runs), strict=True)
     return compiled.Matrix(
-        starts=compiled.pack_indices([0, *accumulate(map(len, rows))]),
-        wires=compiled.pack_indices([wire for row in rows for wire in row]),
-        coefficients=compiled.pack_indices(factors),
+        starts=compiled.pack_indices([0, *accumulate(chain(*lengths))]),
+        wires=b"".join(map(_renumbered, wires, runs)),
+        coefficients=b"".join(factors),
     )
+
+
+def _flattened(rows: list[Terms], places: dict[int, int]) -> tuple[list[int], list[int], bytes]:
+    """The length of each row, the wire of each entry, and the packed places of their factors."""
+    factors = [places.setdefault(factor, len(places)) for row in rows for factor in row.values()]
+    return [*map(len, rows)], [*chain(*rows)], compiled.pack_indices(factors)
+
+
+def _renumbered(wires: list[int], run: _Run) -> bytes:
+    numbers = run.wires
+    return compiled.pack_indices([numbers[wire] for wire in wires] if numbers else wires)

@@ -112,8 +112,8 @@ class Compiled(Record):
             raise ValueError(f"these are no compiled rows: {fault.sentence}") from None
 
     def _check_matrix(self, matrix: Matrix, factors: int) -> None:
-        starts, wires = unpack_indices(matrix.starts), unpack_indices(matrix.wires)
-        places = unpack_indices(matrix.coefficients)
+        starts, wires = unpack_indices(matrix.starts), _indices(matrix.wires)
+        places = _indices(matrix.coefficients)
         if len(starts) != self.rows + 1 or starts != sorted(starts):
             raise ValueError("a matrix has not one start for each row, in order")
         if starts[0] != 0 or not starts[-1] == len(wires) == len(places):
@@ -141,6 +141,11 @@ def pack_indices(indices: Sequence[int]) -> bytes:
 
 def unpack_indices(packed: bytes) -> list[int]:
     """What `pack_indices` was given. Errors: ValueError."""
+    return _indices(packed).tolist()
+
+
+def _indices(packed: bytes) -> memoryview:
+    """The numbers without a copy. Like the kernel, this needs a little-endian processor."""
     if len(packed) % _INDEX_BYTES:
         raise ValueError(f"{len(packed)} bytes are no array of indices")
-    return list(struct.unpack(f"<{len(packed) // _INDEX_BYTES}I", packed))
+    return memoryview(packed).cast("I")

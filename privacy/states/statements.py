@@ -8,7 +8,7 @@ from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import HEAD
 from outcry.privacy.circuit import Statement, gadgets
 from outcry.privacy.circuit.builder import Circuit
-from outcry.privacy.states.slot import describe_slot, slot_secrets
+from outcry.privacy.states.slot import SlotResult, describe_slot, slot_secrets
 
 _TOKEN_BITS: Final = HEAD["sells"]
 
@@ -19,12 +19,17 @@ def piece_statement(size: int) -> Statement[PieceClaim, PieceSecrets]:
     return Statement(f"piece of {size}", 3, partial(_describe_piece, size), _piece_secrets)
 
 
+@cache
+def _slot() -> SlotResult:
+    return describe_slot(*Circuit(inputs=3).inputs)
+
+
 def _describe_piece(size: int, circuit: Circuit) -> None:
     point, digest, value = circuit.inputs
     domain, time_s, root = scalars = [circuit.secret(name) for name in ("domain", "time", "root")]
     for number in range(size):
         with circuit.named(f"slot {number}: "):
-            root, word, extra = describe_slot(domain, time_s, root)
+            root, word, extra = circuit.include(_slot(), (domain, time_s, root))
         scalars += [word, extra]
     scalars.append(root)
     hashed = domain

@@ -88,7 +88,7 @@ def serve(handler: Callable[..., bytes]) -> None:
     def answer(number: int, arguments: list[object]) -> None:
         try:
             result = handler(*arguments)
-        except Exception as error:  # guard: the parent logs and counts it as a wrong answer
+        except Exception as error:  # noqa: BLE001  # guard: the pool logs and counts it
             result = repr(error).encode()
         with turn, suppress(BrokenPipeError):
             answers.write(framed((number, result)))

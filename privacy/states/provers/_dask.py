@@ -34,7 +34,7 @@ def prove_piece(request: bytes) -> str:
         from outcry.privacy.states.provers._worker import answer
 
         return answer(request).hex()
-    except Exception as error:  # guard: the operator logs and counts it as a wrong answer
+    except Exception as error:  # noqa: BLE001  # guard: the pool logs and counts it
         return repr(error).encode().hex()
 
 
