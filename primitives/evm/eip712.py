@@ -55,7 +55,12 @@ class Domain:
 
 def vault_separator(chain_id: int, vault: bytes) -> bytes:
     """The domain of what owners sign for the contract that holds the money."""
-    encoded = keccak(b"Outcry vault") + word(chain_id) + word(vault)
+    return contract_separator("Outcry vault", chain_id, vault)
+
+
+def contract_separator(name: str, chain_id: int, contract: bytes) -> bytes:
+    """The domain of what owners sign for the contract with this name and address."""
+    encoded = keccak(name.encode()) + word(chain_id) + word(contract)
     return keccak(_type_hash("EIP712Domain", _VAULT_TYPE) + encoded)
 
 
