@@ -1,22 +1,29 @@
-"""`outcry ceremony`: validators make the keys of private payments, in turn."""
+"""`outcry ceremony`: contributors make the keys of private payments or of proven states."""
 
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
-from outcry.cli._output import check_target, counted, print_json, print_table, say
+from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
+from outcry.cli._output import check_folder, check_target, counted, print_json, print_table, say
+from outcry.cli.exits.vault import RpcOption
 
 if TYPE_CHECKING:
     from outcry.primitives.notes.keys import VerifyingKeys
-    from outcry.privacy.ceremony import Circuits, Standing
+    from outcry.primitives.states.keys import StateKeys
+    from outcry.privacy.ceremony import Ceremony, Circuits, Standing
 
 KEYS_SUFFIX = ".keys"
+OUTSIDERS = (
+    "the guarantee of proven states is empty if only validators or operators contribute; anybody "
+    "with a wallet can join both rounds"
+)
 
 app = App(
-    help="Make the keys of private payments together, so that nobody can forge notes.",
+    help="Make the keys of private payments or proven states together, so that nobody can forge.",
     no_args_is_help=True,
     epilog="Example: outcry ceremony join pool.ceremony",
 )
@@ -25,18 +32,36 @@ FileArgument = Annotated[Path, typer.Argument(metavar="FILE", help="The ceremony
 
 
 @app.command("begin", epilog="Example: outcry ceremony begin pool.ceremony")
-def begin(file: FileArgument, as_json: JsonOption = False) -> None:
+def begin(
+    file: FileArgument,
+    pieces: Annotated[
+        str | None,
+        typer.Option(
+            "--states",
+            metavar="SIZES",
+            help="Make the keys of proven states, for pieces of 11 or 11,47 slots; 1 to rehearse.",
+        ),
+    ] = None,
+    as_json: JsonOption = False,
+) -> None:
     """Write the file that contributors pass from one to the next.
 
     It holds no secret, so anybody can begin. It goes round twice: everybody joins, somebody
     advances it, everybody joins again, and then each can finish it.
-    """
-    from outcry.privacy.ceremony import Ceremony, files
 
+    For proven states, invite outsiders: the guarantee is empty if only validators or operators
+    contribute.
+    """
+    from outcry.privacy.ceremony import Ceremony, files, states
+
+    choices = {",".join(map(str, sizes)): sizes for sizes in states.PIECE_SIZES}
+    if pieces is not None and pieces not in choices:
+        raise typer.BadParameter(f"--states: give {' or '.join(choices)}")
     check_target(file)
-    ceremony = Ceremony.begin(_circuits())
+    circuits = states.circuits_of(choices[pieces], counted) if pieces else _circuits()
+    ceremony = Ceremony.begin(circuits)
     files.create(file, ceremony)
-    _report(file, ceremony.standing(), {}, as_json=as_json)
+    _report(file, ceremony, {}, as_json=as_json)
 
 
 @app.command("join", epilog="Example: outcry ceremony join pool.ceremony --wallet operator.json")
@@ -45,7 +70,7 @@ def join(
 ) -> None:
     """Check the ceremony so far, and add secrets of your own to the present round.
 
-    The wallet's account signs the contribution; use that of your validator's operator. The secrets
+    Anybody can join. The wallet only signs; if you run a validator, use its operator's. The secrets
     are drawn here and written nowhere. If this is interrupted, the file is unchanged: repeat it.
     """
     from outcry.cli._connect import open_wallet
@@ -57,9 +82,8 @@ def join(
     account = checksum_address(key.address)
     if before.second and key.address not in before.first.receipts:
         say(f"warning: {account} is not in the first round, so you have to trust somebody who is")
-    joined = files.change(file, lambda ceremony: ceremony.joined(_circuits(), key, counted))
-    standing = joined.standing()
-    _report(file, standing, {"receipt": _hex(standing.present.running)}, as_json=as_json)
+    joined = files.change(file, lambda old: old.joined(_circuits_of(old), key, counted))
+    _report(file, joined, {"receipt": _hex(joined.standing().present.running)}, as_json=as_json)
 
 
 @app.command("advance", epilog="Example: outcry ceremony advance pool.ceremony")
@@ -74,8 +98,8 @@ def advance(file: FileArgument, as_json: JsonOption = False) -> None:
     before = files.read(file).standing()
     if not before.second and before.first.receipts and not before.is_enough:
         say("warning: with one contributor in a round, the keys are for development networks only")
-    advanced = files.change(file, lambda ceremony: ceremony.advanced(_circuits(), counted))
-    _report(file, advanced.standing(), {}, as_json=as_json)
+    advanced = files.change(file, lambda old: old.advanced(_circuits_of(old), counted))
+    _report(file, advanced, {}, as_json=as_json)
 
 
 @app.command("status", epilog="Example: outcry ceremony status pool.ceremony")
@@ -86,7 +110,7 @@ def status(file: FileArgument, as_json: JsonOption = False) -> None:
     """
     from outcry.privacy.ceremony import files
 
-    _report(file, files.read(file).standing(), {}, as_json=as_json)
+    _report(file, files.read(file), {}, as_json=as_json)
 
 
 @app.command("verify", epilog="Example: outcry ceremony verify pool.ceremony --keys pool.keys")
@@ -94,7 +118,7 @@ def verify(
     file: FileArgument,
     keys: Annotated[
         Path | None,
-        typer.Option("--keys", metavar="FILE", help="Refuse unless these keys are its result."),
+        typer.Option("--keys", metavar="PATH", help="Refuse unless these keys are its result."),
     ] = None,
     contributors: Annotated[
         list[str] | None,
@@ -104,6 +128,23 @@ def verify(
             help="Refuse unless this account has contributed to both rounds. Can be repeated.",
         ),
     ] = None,
+    receipts: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--receipt",
+            metavar="HASH",
+            help="Refuse unless it has this contribution, and so all before. Can be repeated.",
+        ),
+    ] = None,
+    contracts: Annotated[
+        str | None,
+        typer.Option(
+            "--contracts",
+            metavar="ADDRESS",
+            help="Refuse unless these contracts of proven states have its keys. Needs --rpc.",
+        ),
+    ] = None,
+    rpc: RpcOption = "",
     as_json: JsonOption = False,
 ) -> None:
     """Check every contribution and every point.
@@ -112,19 +153,26 @@ def verify(
     account, and others that you trust, with --contributor.
     """
     from outcry.client import parse_address
-    from outcry.privacy.ceremony import files
+    from outcry.privacy.ceremony import files, states
 
     expected = [parse_address(text) for text in contributors or ()]
+    hashes = [_receipt(text) for text in receipts or ()]
     ceremony = files.read(file)
     standing = ceremony.standing()
     for account in expected:
         standing.expect(account)
+    for receipt in hashes:
+        standing.expect_receipt(receipt)
     facts = {"verified": "every contribution and every point"}
-    if keys is None:
-        ceremony.check(_circuits(), counted)
-    else:
+    if keys is None and contracts is None:
+        ceremony.check(_circuits_of(ceremony), counted)
+    elif states.sizes_of(ceremony):
+        facts |= _compare_states(ceremony, keys, contracts, rpc)
+    elif keys and contracts is None:
         facts |= _of_keys(keys, files.compare_keys(keys, ceremony, _circuits(), counted))
-    _report(file, standing, facts, as_json=as_json)
+    else:
+        raise typer.BadParameter(f"--contracts: {file} is no ceremony for proven states")
+    _report(file, ceremony, facts, as_json=as_json)
 
 
 @app.command("finish", epilog="Example: outcry ceremony finish pool.ceremony --keys pool.keys")
@@ -134,24 +182,73 @@ def finish(
         Path | None,
         typer.Option(
             "--keys",
-            metavar="FILE",
+            metavar="PATH",
             help=f"Where to write the keys. Default: beside the ceremony, ending in {KEYS_SUFFIX}.",
         ),
     ] = None,
     as_json: JsonOption = False,
 ) -> None:
-    """Check everything, and write the file of keys that a network needs.
+    """Check everything, and write the keys: a file for the pool, a folder for proven states.
 
     The ceremony's file stays as it is, and everybody who finishes it gets the same keys.
     """
-    from outcry.privacy.ceremony import files
+    from outcry.privacy.ceremony import files, states
 
     ceremony = files.read(file)
     target = keys or file.with_suffix(KEYS_SUFFIX)
-    check_target(target)
-    result = ceremony.result(_circuits(), counted)
-    files.write_keys(target, result)
-    _report(file, ceremony.standing(), _of_keys(target, result.verifying), as_json=as_json)
+    if states.sizes_of(ceremony):
+        check_folder(target)
+        made, contents = states.result_of(ceremony, counted)
+        files.write_folder(target, contents)
+        facts = {"keys": str(target), **_of_state_keys(made)}
+    else:
+        check_target(target)
+        result = ceremony.result(_circuits(), counted)
+        files.write_keys(target, result)
+        facts = _of_keys(target, result.verifying)
+    _report(file, ceremony, facts, as_json=as_json)
+
+
+def _compare_states(
+    ceremony: "Ceremony", folder: Path | None, contracts: str | None, rpc: str
+) -> dict[str, str]:
+    """Check that a folder, deployed contracts or both have the keys of a ceremony."""
+    from outcry.privacy.ceremony import files, states
+    from outcry.privacy.ceremony.faults import NotItsVerifier
+
+    deployed = None if contracts is None else _deployed_keys(rpc, contracts)
+    made, contents = states.result_of(ceremony, counted)
+    facts = _of_state_keys(made)
+    if folder is not None:
+        files.compare_folder(folder, contents)
+        facts["keys"] = str(folder)
+    if contracts is not None:
+        if deployed != made:
+            raise NotItsVerifier(f"the keys of {contracts} are not the result of this ceremony")
+        facts["contracts"] = contracts
+    return facts
+
+
+def _deployed_keys(rpc: str, contracts: str) -> "StateKeys":
+    """The keys of the `Verifier`, after a check of all contracts' code and wiring."""
+    from outcry.cli._run import quiet_logs
+    from outcry.client import parse_address
+    from outcry.settlement.states.connection import EvmConnection
+    from outcry.settlement.states.deployment import verify_states
+
+    if not rpc:
+        raise typer.BadParameter("--contracts: name their chain with --rpc")
+    quiet_logs()
+    address = parse_address(contracts)
+    with EvmConnection(chain_endpoints(rpc)) as chain:
+        return verify_states(chain, address).plan.keys
+
+
+def _circuits_of(ceremony: "Ceremony") -> "Circuits":
+    from outcry.privacy.ceremony import states
+
+    sizes = states.sizes_of(ceremony)
+    return states.circuits_of(sizes, counted) if sizes else _circuits()
 
 
 def _circuits() -> "Circuits":
@@ -164,17 +261,36 @@ def _hex(hashed: bytes) -> str:
     return "0x" + hashed.hex()
 
 
+def _receipt(text: str) -> bytes:
+    if not re.fullmatch("(0x)?[0-9a-fA-F]{64}", text):
+        raise typer.BadParameter("--receipt: give the 64 hexadecimal digits that join has printed")
+    return bytes.fromhex(text.removeprefix("0x"))
+
+
 def _of_keys(path: Path, keys: "VerifyingKeys") -> dict[str, str]:
+    return {"keys": str(path), "sha256": _hex(keys.proving), "networks": _networks(keys.ceremony)}
+
+
+def _of_state_keys(keys: "StateKeys") -> dict[str, str]:
+    pieces = {f"piece_{size}": _hex(keys.pieces[size].file) for size in sorted(keys.pieces)}
+    return {"exit": _hex(keys.exit.file), **pieces, "networks": _networks(keys.ceremony)}
+
+
+def _networks(label: bytes) -> str:
     from outcry.primitives.notes.keys import NO_CEREMONY
 
-    networks = "development only" if keys.ceremony == NO_CEREMONY else "any"
-    return {"keys": str(path), "sha256": _hex(keys.proving), "networks": networks}
+    return "development only" if label == NO_CEREMONY else "any"
 
 
-def _report(file: Path, standing: "Standing", facts: dict[str, str], *, as_json: bool) -> None:
+def _report(file: Path, ceremony: "Ceremony", facts: dict[str, str], *, as_json: bool) -> None:
     """Print the contributions, further `facts`, and the next step."""
     from outcry.primitives.secp256k1 import checksum_address
+    from outcry.privacy.ceremony.states import sizes_of
 
+    standing = ceremony.standing()
+    if sizes := sizes_of(ceremony):
+        facts = {"states": ",".join(map(str, sizes)), **facts}
+        say(f"note: {OUTSIDERS}")
     rounds = [standing.first, *([standing.second] if standing.second else [])]
     rows = [
         {"round": number, "account": checksum_address(account), "receipt": _hex(receipt)}
@@ -190,19 +306,24 @@ def _report(file: Path, standing: "Standing", facts: dict[str, str], *, as_json:
         print_table("Contributions", ["round>", "account", "receipt"], cells)
     for name, value in result.items():
         typer.echo(f"{name:<9} {value}")
-    typer.echo(f"next: {_next_step(file, standing, facts.get('keys'))}", err=True)
+    typer.echo(f"next: {_next_step(file, standing, facts)}", err=True)
 
 
-def _next_step(file: Path, standing: "Standing", keys: str | None) -> str:
+def _next_step(file: Path, standing: "Standing", facts: dict[str, str]) -> str:
     from outcry.privacy.ceremony import CONTRIBUTORS_MIN
 
+    keys = facts.get("keys")
     joining = (
         f"pass the file to each contributor in turn, who runs: outcry ceremony join {file.name}"
     )
+    if "contracts" in facts:
+        return "deposit there only if you trust a contributor of each round"
     if standing.second and len(standing.first.receipts) < CONTRIBUTORS_MIN and keys:
         return f"for a network with money, begin again with {CONTRIBUTORS_MIN} contributors or more"
     if len(standing.present.receipts) < CONTRIBUTORS_MIN:
         return joining
+    if keys and "states" in facts:
+        return f"publish the file and the folder, then: outcry state deploy --keys {keys}"
     if keys:
         return f"publish both files, and vote with: outcry vote pool {keys}"
     ending = "finish" if standing.second else "advance"

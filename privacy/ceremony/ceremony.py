@@ -24,6 +24,7 @@ from outcry.privacy.ceremony.faults import (
     OtherStatements,
     OutOfTurn,
     PointsWrong,
+    ReceiptMissing,
 )
 from outcry.privacy.ceremony.powers import SECRETS, Powers
 from outcry.privacy.circuit import Compiled
@@ -77,6 +78,13 @@ class Standing(NamedTuple):
                 raise ContributorMissing(
                     f"the {name} round has no contribution by {checksum_address(account)}"
                 )
+
+    def expect_receipt(self, receipt: bytes) -> None:
+        """Raise `ReceiptMissing` unless it has this contribution, and so all before that."""
+        if receipt not in (*self.first.receipts.values(), *self.present.receipts.values()):
+            raise ReceiptMissing(
+                f"the ceremony has no contribution with the receipt 0x{receipt.hex()}"
+            )
 
 
 class Ceremony(Record):
@@ -153,12 +161,16 @@ class Ceremony(Record):
         return advanced
 
     def result(self, circuits: Circuits, meter: Meter = unmetered) -> ProvingKeys:
-        """The keys, labelled with the ceremony's hash if each round had `CONTRIBUTORS_MIN`."""
+        """The keys of the pool, with their `label`."""
+        label = self.label(circuits, meter)
+        return ProvingKeys(label, dict(zip(circuits, self.keys, strict=True)))
+
+    def label(self, circuits: Circuits, meter: Meter = unmetered) -> bytes:
+        """The hash of the finished ceremony if each round had `CONTRIBUTORS_MIN`, else zeros."""
         if not self.first or not self.second:
             raise OutOfTurn("the ceremony has no keys until each round has a contribution")
         standing = self.check(circuits, meter)
-        label = standing.present.running if standing.is_enough else NO_CEREMONY
-        return ProvingKeys(label, dict(zip(circuits, self.keys, strict=True)))
+        return standing.present.running if standing.is_enough else NO_CEREMONY
 
     def _check_keys(self, circuits: Circuits, marks: Sequence[bytes], meter: Meter) -> None:
         if len(self.keys) != len(circuits):

@@ -11,6 +11,8 @@ RemoteFault
   OutOfTurn           E151  this step is not the next one
   ContributorMissing  E152  somebody who is expected has not contributed to both rounds
   NotItsKeys          E153  a file of keys is not its result
+  ReceiptMissing      E821  it does not go on from the contribution with this receipt
+  NotItsVerifier      E822  deployed contracts have other keys than its result
 """
 
 from pathlib import Path
@@ -67,10 +69,24 @@ class OutOfTurn(RemoteFault, code="E151"):
 class ContributorMissing(RemoteFault, code="E152"):
     """An expected account has not contributed to both rounds of the ceremony."""
 
-    advice = "do not vote for these keys before you know why"
+    advice = "do not vote for these keys or rely on them before you know why"
 
 
 class NotItsKeys(RemoteFault, code="E153"):
     """A file of keys is not the result of this ceremony."""
 
-    advice = "do not vote for that file, and make the right one with outcry ceremony finish"
+    advice = (
+        "do not vote for that file or use it, and make the right one with outcry ceremony finish"
+    )
+
+
+class ReceiptMissing(RemoteFault, code="E821"):
+    """The ceremony lacks the contribution with this receipt."""
+
+    advice = "do not use this file, and go on from a copy that has the contribution"
+
+
+class NotItsVerifier(RemoteFault, code="E822"):
+    """The contracts of proven states have other keys than the result of this ceremony."""
+
+    advice = "deposit nothing there until you have verified the ceremony that made their keys"

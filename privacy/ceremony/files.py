@@ -7,7 +7,7 @@
 The file is replaced at once, after all work is done. So a step that is killed has changed nothing.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Final
@@ -15,7 +15,7 @@ from typing import Final
 from outcry.primitives import codec
 from outcry.primitives.formats import WRITTEN_LATER, is_later
 from outcry.primitives.notes.keys import VerifyingKeys
-from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.durable import replace_file, replacing
 from outcry.primitives.runtime.locking import FileLock
 from outcry.privacy.ceremony.arithmetic import Meter
 from outcry.privacy.ceremony.ceremony import Ceremony, Circuits
@@ -25,10 +25,13 @@ from outcry.privacy.ceremony.faults import (
     CeremonyUnusable,
     NotItsKeys,
 )
+from outcry.privacy.ceremony.states import sizes_of
 from outcry.privacy.keys import ProvingKeys
 
 FORMAT: Final = "outcry/ceremony/1"
 FILE_BYTES_MAX: Final = 128 << 20  # a longer file is refused with E145
+STATES_FORMAT: Final = "outcry/states/ceremony/1"
+STATES_FILE_BYTES_MAX: Final = 1 << 30  # the same for proven states
 
 _FORMAT_BYTES_MAX: Final = 64  # of the first line are read
 
@@ -43,15 +46,16 @@ def create(path: Path, ceremony: Ceremony) -> None:
 
 def read(path: Path) -> Ceremony:
     """What the file says; nothing is checked but its form. Errors: `CeremonyUnusable`."""
+    limits = {FORMAT: FILE_BYTES_MAX, STATES_FORMAT: STATES_FILE_BYTES_MAX}
     with _explained(path, "read"), path.open("rb") as file:
         found = file.readline(_FORMAT_BYTES_MAX).decode(errors="replace").strip()
-        if is_later(found, FORMAT):
+        if any(is_later(found, known) for known in limits):
             raise CeremonyUnusable(f"{path} {WRITTEN_LATER}")
-        if found != FORMAT:
+        if found not in limits:
             raise CeremonyUnusable(f"{path} is not the file of a ceremony")
-        content = file.read(FILE_BYTES_MAX + 1)
+        content = file.read(limits[found] + 1)
     try:
-        return codec.decode(Ceremony, content, bytes_max=FILE_BYTES_MAX)
+        return codec.decode(Ceremony, content, bytes_max=limits[found])
     except (codec.Malformed, codec.Oversized):
         raise CeremonyUnusable(f"{path} is damaged, or was not copied to its end") from None
 
@@ -74,12 +78,22 @@ def write_keys(path: Path, keys: ProvingKeys) -> None:
 
     Errors: `CeremonyExists` if the file holds something else; `CeremonyUnusable`.
     """
-    content = keys.to_bytes()
-    with _explained(path, "written"):
-        if not path.exists():
-            replace_file(path, content)
-        elif path.stat().st_size != len(content) or path.read_bytes() != content:
-            raise CeremonyExists(path)
+    _write_once(path, keys.to_bytes())
+
+
+def write_folder(folder: Path, contents: Mapping[str, bytes]) -> None:
+    """Write the keys of proven states, by their files' names. Errors: those of `write_keys`."""
+    with _explained(folder, "written"):
+        folder.mkdir(parents=True, exist_ok=True)
+    for name, content in contents.items():
+        _write_once(folder / name, content)
+
+
+def compare_folder(folder: Path, contents: Mapping[str, bytes]) -> None:
+    """Check that a folder has these files. Errors: `NotItsKeys`, `CeremonyUnusable`."""
+    for name, content in contents.items():
+        if not _holds(folder / name, content):
+            raise NotItsKeys(f"{folder / name} is not the result of this ceremony")
 
 
 def compare_keys(path: Path, ceremony: Ceremony, circuits: Circuits, meter: Meter) -> VerifyingKeys:
@@ -94,8 +108,22 @@ def compare_keys(path: Path, ceremony: Ceremony, circuits: Circuits, meter: Mete
 
 
 def _write(path: Path, ceremony: Ceremony) -> None:
+    with _explained(path, "written"), replacing(path) as file:
+        file.write(f"{STATES_FORMAT if sizes_of(ceremony) else FORMAT}\n".encode())
+        file.write(codec.encode(ceremony))
+
+
+def _write_once(path: Path, content: bytes) -> None:
     with _explained(path, "written"):
-        replace_file(path, f"{FORMAT}\n".encode() + codec.encode(ceremony))
+        if not path.exists():
+            replace_file(path, content)
+        elif not _holds(path, content):
+            raise CeremonyExists(path)
+
+
+def _holds(path: Path, content: bytes) -> bool:
+    with _explained(path, "read"):
+        return path.stat().st_size == len(content) and path.read_bytes() == content
 
 
 @contextmanager

@@ -1,0 +1,57 @@
+"""The second set of statements: the exit and the pieces of proven states.
+
+    ceremony = Ceremony.begin(circuits_of([11, 47]))
+    keys, contents = result_of(ceremony)        # after both rounds
+
+Such a ceremony shares no secret and no file with that of the pool.
+"""
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from outcry.primitives import codec
+from outcry.primitives.states.blocks import LARGE_PIECE, SMALL_PIECE
+from outcry.primitives.states.keys import EXIT_SIZE, StateKeys
+from outcry.privacy.ceremony.arithmetic import Meter, unmetered
+from outcry.privacy.ceremony.ceremony import Ceremony, Circuits
+from outcry.privacy.states.keys import key_file, statement_of
+
+PIECE_SIZES: Final = ((SMALL_PIECE,), (SMALL_PIECE, LARGE_PIECE), (1,))  # others: refused with E148
+VERIFYING_FILE: Final = "verifying.keys"
+
+
+class StatesResult(NamedTuple):
+    """The `keys` for a `Verifier`, and the `contents` of their folder by the names of its files."""
+
+    keys: StateKeys
+    contents: dict[str, bytes]
+
+
+def sizes_of(ceremony: Ceremony) -> tuple[int, ...]:
+    """The sizes of its pieces; none unless it is for proven states."""
+    for sizes in PIECE_SIZES:
+        if [*ceremony.plan.statements] == [statement_of(one).name for one in (EXIT_SIZE, *sizes)]:
+            return sizes
+    return ()
+
+
+def circuits_of(sizes: Sequence[int], meter: Meter = unmetered) -> Circuits:
+    """Compile the exit, and pieces of these sizes."""
+    circuits = {}
+    with meter("compiling the statements", 1 + len(sizes)) as on_progress:
+        for statement in map(statement_of, (EXIT_SIZE, *sizes)):
+            circuits[statement.name] = statement.compile()
+            on_progress(len(circuits))
+    return circuits
+
+
+def result_of(ceremony: Ceremony, meter: Meter = unmetered) -> StatesResult:
+    """Check a ceremony for proven states, and give its keys. Errors: those of `Ceremony.label`."""
+    sizes = sizes_of(ceremony)
+    label, each, contents = ceremony.label(circuits_of(sizes, meter), meter), [], {}
+    for size, proving in zip((EXIT_SIZE, *sizes), ceremony.keys, strict=True):
+        key, content = key_file(size, proving)
+        each.append(key)
+        contents["exit.key" if size == EXIT_SIZE else f"piece-{size}.key"] = content
+    keys = StateKeys(label, each[0], each[1], each[-1])
+    return StatesResult(keys, contents | {VERIFYING_FILE: codec.encode(keys)})

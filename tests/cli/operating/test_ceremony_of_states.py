@@ -1,0 +1,153 @@
+"""`outcry ceremony` for proven states, as outsiders go through it."""
+
+import json
+from pathlib import Path
+
+import pytest
+from msgspec.structs import replace
+
+from outcry.client import Wallet
+from outcry.primitives import codec, groth16
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.primitives.states.keys import StateKeys
+from outcry.primitives.states.slots import Target
+from outcry.privacy.ceremony import Ceremony, files, states
+from outcry.privacy.circuit import Statement
+from outcry.privacy.groth16.prover import Prover
+from outcry.privacy.states.keys import keep_key, load_key, statement_of
+from outcry.privacy.states.statements import ExitClaim
+from outcry.settlement.evm import local_chain
+from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE
+from tests.states.world import USD, deployed_world
+
+pytestmark = pytest.mark.long
+
+FILE, FOLDER = Path("states.ceremony"), Path("states.keys")
+
+
+def tiny_statement(size):
+    """A few rows, with the name and the inputs of the real one."""
+
+    def describe(circuit):
+        x = circuit.secret("x")
+        circuit.equal("the inputs add up", x * x + size, sum(circuit.inputs))
+
+    return Statement(statement_of(size).name, 3, describe, lambda _claim, x: {"x": x})
+
+
+@pytest.fixture
+def tiny(monkeypatch):
+    monkeypatch.setattr(states, "statement_of", tiny_statement)
+
+
+@pytest.fixture
+def ceremony(outcry):
+    """Runs a command on `FILE`, in a folder with three wallets."""
+    for name, key in (("alice", ALICE), ("bob", BOB), ("eve", EVE)):
+        Wallet.from_hex(key.secret.hex()).save(name, "secret", light=True)
+
+    def run(command, *words, code=0):
+        done = outcry("ceremony", command, str(FILE), *map(str, words))
+        assert done.code == code, done.err
+        return json.loads(done.out) if "--json" in words else done
+
+    return run
+
+
+def finished(ceremony, sizes):
+    """The keys after both rounds, in which each step has asked for outsiders."""
+    joins = [("join", "--wallet", name) for name in ("alice", "bob")]
+    for step in (("begin", "--states", sizes), *joins, ("advance",), *joins, ("finish",)):
+        assert "empty if only validators or operators contribute" in ceremony(*step).err
+    return codec.decode(StateKeys, (FOLDER / states.VERIFYING_FILE).read_bytes(), bytes_max=9_999)
+
+
+def proves(key, name, claim, secrets):
+    prover = Prover(load_key(key, FOLDER / name))
+    proof = prover.prove(states.statement_of(key.size), claim, secrets)
+    return groth16.verify(key.verifying, proof, claim)
+
+
+@pytest.mark.usefixtures("tiny")
+def test_the_result_is_a_folder_of_keys_that_prove(ceremony):
+    keys = finished(ceremony, "11,47")
+    for key, name in zip(keys.each, ("exit.key", "piece-11.key", "piece-47.key"), strict=True):
+        assert proves(key, name, [4, 5, key.size], 3)
+    told = ceremony("verify", "--keys", FOLDER, "--json")
+    assert (told["states"], told["networks"]) == ("11,47", "any")
+    assert (told["hash"][2:], told["exit"][2:]) == (keys.ceremony.hex(), keys.exit.file.hex())
+
+    (FOLDER / "exit.key").unlink()
+    assert "E145" in ceremony("verify", "--keys", FOLDER, code=1).err
+    assert "outcry state deploy" in ceremony("finish").err
+    (FOLDER / "exit.key").write_bytes(b"something else")
+    assert "E153" in ceremony("verify", "--keys", FOLDER, code=1).err
+    assert "E146" in ceremony("finish", code=1).err
+
+
+@pytest.mark.usefixtures("tiny")
+def test_a_receipt_shows_that_a_contribution_was_dropped(ceremony):
+    ceremony("begin", "--states", "11")
+    older = FILE.read_bytes()
+    receipt = ceremony("join", "--wallet", "alice", "--json")["receipt"]
+    ceremony("advance")
+    ceremony("verify", "--receipt", receipt)
+    FILE.write_bytes(older)
+    ceremony("join", "--wallet", "eve")
+    assert "E821" in ceremony("verify", "--receipt", receipt, code=1).err
+    assert "64 hexadecimal" in ceremony("verify", "--receipt", receipt[:-1], code=2).err
+
+
+def test_neither_an_option_nor_a_file_has_other_sizes_compiled(ceremony, monkeypatch):
+    monkeypatch.setattr("outcry.cli.operating.ceremony._circuits", lambda: CIRCUITS)
+    for sizes in ("", "47", "1000000"):
+        assert "11,47" in ceremony("begin", "--states", sizes, code=2).err
+    rows = CIRCUITS["opening"]
+    files.create(FILE, Ceremony.begin({"exit": rows, "piece of 1000000": rows}))
+    assert "E148" in ceremony("verify", code=1).err
+    assert "no ceremony for proven" in ceremony("verify", "--contracts", "", code=2).err
+
+
+@pytest.mark.usefixtures("tiny")
+def test_its_file_has_a_limit_of_its_own(ceremony, monkeypatch):
+    ceremony("begin", "--states", "11")
+    monkeypatch.setattr(files, "FILE_BYTES_MAX", 100)
+    ceremony("status")
+    monkeypatch.setattr(files, "STATES_FILE_BYTES_MAX", 100)
+    assert "E145" in ceremony("status", code=1).err
+
+
+@pytest.mark.usefixtures("tiny")
+def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, tmp_path):
+    keys = finished(ceremony, "11")
+    with local_chain(tmp_path / "chain") as url, deployed_world(url, tmp_path, keys) as world:
+        address = checksum_address(world.address)
+        asked = "verify", "--contracts", address, "--rpc", url, "--contributor"
+        assert ceremony(*asked, checksum_address(BOB.address), "--json")["contracts"] == address
+        assert "E152" in ceremony(*asked, checksum_address(EVE.address), code=1).err
+        ceremony("join", "--wallet", "eve")
+        assert "E822" in ceremony(*asked, checksum_address(BOB.address), code=1).err
+    assert "--rpc" in ceremony("verify", "--contracts", address, code=2).err
+
+
+@pytest.mark.usefixtures("tiny")
+def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeypatch):
+    keys = finished(ceremony, "11")
+    forged = replace(keys, large=replace(keys.large, verifying=keys.exit.verifying))
+    monkeypatch.setattr("outcry.cli.operating.ceremony._deployed_keys", lambda *_: forged)
+    assert "E822" in ceremony("verify", "--contracts", "0x" + "11" * 20, code=1).err
+
+
+@pytest.mark.full
+def test_a_ceremony_for_the_real_statements_ends_in_proofs(ceremony, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    keys = finished(ceremony, "1")
+    keep_key(keys.small, FOLDER / "piece-1.key")
+    with local_chain(tmp_path / "chain") as url, deployed_world(url, tmp_path, keys) as world:
+        account = world.open(world.alice, USD, 1_000)
+        order = world.order(world.alice, USD, USD, 10, 10, target=Target.WALLET)
+        world.prove(world.commit([*world.inbox(), world.alice.fill(order, 10, 10)]), is_real=True)
+        ledger = world.history().ledger
+    claim = ExitClaim.of(ledger, account, USD)
+    assert claim.units == 990
+    assert proves(keys.exit, "exit.key", claim, ledger)
