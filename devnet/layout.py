@@ -7,6 +7,7 @@ devnet-state/
   steering.json        what simulated prices obey, if anybody has steered them
   routing.toml         the settings of swaps over the outside pools; tokens.json lists their tokens
   evm/                 the chain's state
+  states/              the address and the transactions of `outcry state deploy`
   nodes/v0/            config.toml, directory.toml, keys.json, data/, node.log
   traders/alice.json   funded accounts with their EVM keys
 """

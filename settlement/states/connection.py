@@ -28,6 +28,7 @@ from outcry.settlement._reading import (
 )
 from outcry.settlement._sender import Receipt, Sender, Sent
 from outcry.settlement._signing import TransactionKey
+from outcry.settlement.deploying.discovery import COIN_DECIMALS
 from outcry.settlement.faults import (
     ChainContradiction,
     ChainUnreachable,
@@ -137,6 +138,10 @@ class EvmConnection(Closing):
     def erc20(self, token: bytes) -> BoundContract:
         """A token's contract."""
         return BoundContract(self.web3, "TestToken", token)
+
+    def decimals(self, token: bytes) -> int:
+        """The decimals of a token or the `COIN` on the chain."""
+        return COIN_DECIMALS if token == COIN else int(self.erc20(token).read("decimals"))
 
     def balance(self, token: bytes, holder: bytes) -> int:
         """What an address has of a token or the `COIN`, in its smallest unit."""
