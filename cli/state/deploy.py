@@ -60,7 +60,8 @@ def deploy(
     with EvmConnection(endpoints, secret) as plain:
         decimals, folder = plain.decimals(stake), options.records(plain) / "deployment"
         amounts = [amount_in(one, decimals) for one in (state_fee, token_fee, seat_stake, bond)]
-        plan = StatesPlan(chosen, stake, *(*amounts, amount_in(inbox_fee, COIN_DECIMALS)))
+        amounts.append(amount_in(inbox_fee, COIN_DECIMALS))
+        plan = StatesPlan(chosen, stake, *amounts)
         plan.check_keys(plain.chain_id)
         if local:
             local.fund(plain.sender.address)

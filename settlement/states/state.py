@@ -216,7 +216,7 @@ class StateContract:
         return self._entering("rekey", account, key)
 
     def force_withdrawal(self, account: int, token: int) -> StateCall:
-        """Demand a whole balance. It offers the highest fee if the sender has twice as much, so
+        """Demand a whole balance. It offers the highest fee, up to half the sender's coins, so
         that no change of the fee keeps it out. The contract returns the rest."""
         call = self._entering("force_withdrawal", account, token)
         affordable = self.chain.balance(COIN, self.chain.sender.address) // 2
