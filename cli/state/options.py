@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from outcry.settlement.states.connection import EvmConnection, StateCall
     from outcry.settlement.states.state import StateContract
 
-STATE_MAX = 2**32  # a higher number: wrong use
+STATES_MAX = 2**32  # a higher number: wrong use
 COIN_DECIMALS = 18
 _EXACT = Context(prec=60, traps=[Inexact])  # an amount with more digits: wrong use
 
@@ -153,7 +153,7 @@ class StateOptions(ContractOptions):
             "--state",
             envvar="OUTCRY_STATE",
             min=0,
-            max=STATE_MAX,
+            max=STATES_MAX,
             help="The state's number; default: 1 on a devnet.",
         ),
     ] = None

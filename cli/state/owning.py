@@ -9,7 +9,7 @@ from outcry.cli._options import YesOption
 from outcry.cli._output import confirm
 from outcry.cli.state.options import (
     COIN_DECIMALS,
-    STATE_MAX,
+    STATES_MAX,
     ContractOptions,
     StateOptions,
     address_in,
@@ -33,10 +33,10 @@ def register(
     bond: Annotated[str, typer.Option(help="Stake tokens that each operator posts.")] = "1000",
     fee_max: Annotated[str, typer.Option(help="Most coins for an inbox entry.")] = "0.001",
     operators: Annotated[
-        str, typer.Option(help="Who can commit: list, stake, or the address of a contract.")
+        str, typer.Option(help="Their kind: list, stake, or the address of a contract.")
     ] = "list",
     fee_account: Annotated[
-        str, typer.Option(metavar="ADDRESS", help="Who gets the fees; default: you.")
+        str, typer.Option(metavar="ADDRESS", help="The receiver of fees; default: you.")
     ] = "",
     yes: YesOption = False,
 ) -> None:
@@ -128,7 +128,7 @@ def fee(
 @app.command("share", epilog="Example: outcry state share 2 --state 1")
 def share(
     options: StateOptions,
-    other: Annotated[int, typer.Argument(min=0, max=STATE_MAX, help="The other state's number.")],
+    other: Annotated[int, typer.Argument(min=0, max=STATES_MAX, help="The other state's number.")],
     end: Annotated[bool, typer.Option("--end", help="End the consent.")] = False,
 ) -> None:
     """Consent to sharing orders with another state, whose owner has to consent too."""
