@@ -9,6 +9,7 @@ devnet-state/
   evm/                 the chain's state
   chains.toml          with --chains: the settings of the other chains, whose state is in chains/
   solver/              with --chains: solver.toml, solver.log
+  states/              the address and the transactions of `outcry state deploy`
   nodes/v0/            config.toml, directory.toml, keys.json, data/, node.log
   traders/alice.json   funded accounts with their EVM keys
 """

@@ -17,13 +17,14 @@ from outcry.primitives.hashing import DIGEST_BYTES, digest
 from outcry.primitives.notes.keys import NO_CEREMONY
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.privacy.ceremony import keys as second_round
-from outcry.privacy.ceremony.arithmetic import Meter, unmetered
+from outcry.privacy.ceremony.arithmetic import Meter, multiplying, unmetered
 from outcry.privacy.ceremony.contributions import Chain, Contribution, fresh_secret
 from outcry.privacy.ceremony.faults import (
     ContributorMissing,
     OtherStatements,
     OutOfTurn,
     PointsWrong,
+    ReceiptMissing,
 )
 from outcry.privacy.ceremony.powers import SECRETS, Powers
 from outcry.privacy.circuit import Compiled
@@ -78,6 +79,13 @@ class Standing(NamedTuple):
                     f"the {name} round has no contribution by {checksum_address(account)}"
                 )
 
+    def expect_receipt(self, receipt: bytes) -> None:
+        """Raise `ReceiptMissing` unless it has this contribution, and so all before that."""
+        if receipt not in (*self.first.receipts.values(), *self.present.receipts.values()):
+            raise ReceiptMissing(
+                f"the ceremony has no contribution with the receipt 0x{receipt.hex()}"
+            )
+
 
 class Ceremony(Record):
     """A trusted set-up: all contributions and the points after the last; no `keys` in round one.
@@ -112,9 +120,8 @@ class Ceremony(Record):
         if list(self.plan.statements.items()) != list(_hashes(circuits).items()):
             raise OtherStatements("the ceremony is for other statements than this release has")
         standing = self.standing()
-        with meter("checking the powers", 1) as on_progress, _blaming("the first round's powers"):
-            self.powers.check(_size(circuits), standing.first.marks)
-            on_progress(1)
+        with _blaming("the first round's powers"):
+            self.powers.check(_size(circuits), standing.first.marks, meter)
         if standing.second:
             self._check_keys(circuits, standing.second.marks, meter)
         return standing
@@ -154,21 +161,25 @@ class Ceremony(Record):
         return advanced
 
     def result(self, circuits: Circuits, meter: Meter = unmetered) -> ProvingKeys:
-        """The keys, labelled with the ceremony's hash if each round had `CONTRIBUTORS_MIN`."""
+        """The keys of the pool, with their `label`."""
+        label = self.label(circuits, meter)
+        return ProvingKeys(label, dict(zip(circuits, self.keys, strict=True)))
+
+    def label(self, circuits: Circuits, meter: Meter = unmetered) -> bytes:
+        """The hash of the finished ceremony if each round had `CONTRIBUTORS_MIN`, else zeros."""
         if not self.first or not self.second:
             raise OutOfTurn("the ceremony has no keys until each round has a contribution")
         standing = self.check(circuits, meter)
-        label = standing.present.running if standing.is_enough else NO_CEREMONY
-        return ProvingKeys(label, dict(zip(circuits, self.keys, strict=True)))
+        return standing.present.running if standing.is_enough else NO_CEREMONY
 
     def _check_keys(self, circuits: Circuits, marks: Sequence[bytes], meter: Meter) -> None:
         if len(self.keys) != len(circuits):
             raise PointsWrong(f"the second round has {len(self.keys)} keys, not {len(circuits)}")
-        with meter("checking the keys", len(circuits)) as on_progress:
-            for place, (name, circuit) in enumerate(circuits.items()):
+        steps = sum(map(second_round.checking_steps, circuits.values()))
+        with multiplying(meter, "checking the keys", steps) as multiplier:
+            for (name, circuit), key, mark in zip(circuits.items(), self.keys, marks, strict=True):
                 with _blaming(f"the key of the statement {name!r}"):
-                    second_round.check(self.keys[place], circuit, self.powers, marks[place])
-                on_progress(place + 1)
+                    second_round.check(key, circuit, self.powers, mark, multiplier)
 
 
 def _hashes(circuits: Circuits) -> dict[str, bytes]:
