@@ -139,9 +139,9 @@ def verify(
     contracts: Annotated[
         str | None,
         typer.Option(
-            "--contracts",
+            "--contract",
             metavar="ADDRESS",
-            help="Refuse unless these contracts of proven states have its keys. Needs --rpc.",
+            help="Refuse unless the contract States at this address uses its keys. Needs --rpc.",
         ),
     ] = None,
     rpc: RpcOption = "",
@@ -171,7 +171,7 @@ def verify(
     elif keys and contracts is None:
         facts |= _of_keys(keys, files.compare_keys(keys, ceremony, _circuits(), counted))
     else:
-        raise typer.BadParameter(f"--contracts: {file} is no ceremony for proven states")
+        raise typer.BadParameter(f"--contract: {file} is no ceremony for proven states")
     _report(file, ceremony, facts, as_json=as_json)
 
 
@@ -225,7 +225,7 @@ def _compare_states(
     if contracts is not None:
         if deployed != made:
             raise NotItsVerifier(f"the keys of {contracts} are not the result of this ceremony")
-        facts["contracts"] = contracts
+        facts["contract"] = contracts
     return facts
 
 
@@ -237,7 +237,7 @@ def _deployed_keys(rpc: str, contracts: str) -> "StateKeys":
     from outcry.settlement.states.deployment import verify_states
 
     if not rpc:
-        raise typer.BadParameter("--contracts: name their chain with --rpc")
+        raise typer.BadParameter("--contract: name its chain with --rpc")
     quiet_logs()
     address = parse_address(contracts)
     with EvmConnection(chain_endpoints(rpc)) as chain:
@@ -316,7 +316,7 @@ def _next_step(file: Path, standing: "Standing", facts: dict[str, str]) -> str:
     joining = (
         f"pass the file to each contributor in turn, who runs: outcry ceremony join {file.name}"
     )
-    if "contracts" in facts:
+    if "contract" in facts:
         return "deposit there only if you trust a contributor of each round"
     if standing.second and len(standing.first.receipts) < CONTRIBUTORS_MIN and keys:
         return f"for a network with money, begin again with {CONTRIBUTORS_MIN} contributors or more"

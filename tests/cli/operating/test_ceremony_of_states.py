@@ -105,7 +105,7 @@ def test_neither_an_option_nor_a_file_has_other_sizes_compiled(ceremony, monkeyp
     rows = CIRCUITS["opening"]
     files.create(FILE, Ceremony.begin({"exit": rows, "piece of 1000000": rows}))
     assert "E148" in ceremony("verify", code=1).err
-    assert "no ceremony for proven" in ceremony("verify", "--contracts", "", code=2).err
+    assert "no ceremony for proven" in ceremony("verify", "--contract", "", code=2).err
 
 
 @pytest.mark.usefixtures("tiny")
@@ -122,12 +122,12 @@ def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, tmp_pat
     keys = finished(ceremony, "11")
     with local_chain(tmp_path / "chain") as url, deployed_world(url, tmp_path, keys) as world:
         address = checksum_address(world.address)
-        asked = "verify", "--contracts", address, "--rpc", url, "--contributor"
-        assert ceremony(*asked, checksum_address(BOB.address), "--json")["contracts"] == address
+        asked = "verify", "--contract", address, "--rpc", url, "--contributor"
+        assert ceremony(*asked, checksum_address(BOB.address), "--json")["contract"] == address
         assert "E152" in ceremony(*asked, checksum_address(EVE.address), code=1).err
         ceremony("join", "--wallet", "eve")
         assert "E822" in ceremony(*asked, checksum_address(BOB.address), code=1).err
-    assert "--rpc" in ceremony("verify", "--contracts", address, code=2).err
+    assert "--rpc" in ceremony("verify", "--contract", address, code=2).err
 
 
 @pytest.mark.usefixtures("tiny")
@@ -135,7 +135,7 @@ def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeyp
     keys = finished(ceremony, "11")
     forged = replace(keys, large=replace(keys.large, verifying=keys.exit.verifying))
     monkeypatch.setattr("outcry.cli.operating.ceremony._deployed_keys", lambda *_: forged)
-    assert "E822" in ceremony("verify", "--contracts", "0x" + "11" * 20, code=1).err
+    assert "E822" in ceremony("verify", "--contract", "0x" + "11" * 20, code=1).err
 
 
 @pytest.mark.full
