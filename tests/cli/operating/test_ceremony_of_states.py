@@ -16,7 +16,10 @@ from outcry.privacy.circuit import Statement
 from outcry.privacy.groth16.prover import Prover
 from outcry.privacy.states.keys import keep_key, load_key, statement_of
 from outcry.privacy.states.statements import ExitClaim
+from outcry.settlement import dev_key
 from outcry.settlement.evm import local_chain
+from outcry.settlement.states.connection import EvmConnection, StateCall
+from outcry.settlement.states.deployment import creation_code
 from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE
 from tests.states.world import USD, deployed_world
 
@@ -118,10 +121,15 @@ def test_its_file_has_a_limit_of_its_own(ceremony, monkeypatch):
 
 
 @pytest.mark.usefixtures("tiny")
-def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, tmp_path):
-    keys = finished(ceremony, "11")
-    with local_chain(tmp_path / "chain") as url, deployed_world(url, tmp_path, keys) as world:
-        address = checksum_address(world.address)
+def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, outcry, tmp_path):
+    finished(ceremony, "11")
+    Wallet.from_hex(dev_key(0).hex()).save("deployer", "secret", light=True)
+    with local_chain(tmp_path / "chain") as url, EvmConnection([url], dev_key(0)) as chain:
+        token = chain.send(StateCall(None, creation_code("TestToken", "X", "X", 18))).contract
+        options = f"--keys {FOLDER} --evm {url} --stake-token 0x{token.hex()} --wallet deployer"
+        done = outcry("state", "deploy", *options.split(), "--yes", "--json")
+        assert done.code == 0, done.err
+        address = json.loads(done.out)["contract"]
         asked = "verify", "--contract", address, "--rpc", url, "--contributor"
         assert ceremony(*asked, checksum_address(BOB.address), "--json")["contract"] == address
         assert "E152" in ceremony(*asked, checksum_address(EVE.address), code=1).err
