@@ -8,9 +8,10 @@ the curve raises ValueError. The curve of G2 also has points outside the group, 
 mean nothing here: check those of others with `pairing.in_g2` first. Nothing takes constant time.
 """
 
+import mmap
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
-from mmap import ACCESS_COPY, mmap
 from typing import Final
 
 from outcry.primitives.bn254 import kernel
@@ -96,7 +97,9 @@ class Bases:
         self._group = group
         self._count = group.count(points)
         # Unlike a bytearray this begins with a cache line, so that no point lies across two.
-        self._prepared = mmap(-1, 2 * len(points) or 1, access=ACCESS_COPY)
+        self._prepared = mmap.mmap(-1, 2 * len(points) or 1, access=mmap.ACCESS_COPY)
+        with suppress(AttributeError, OSError):  # only Linux has them; sums read at random
+            self._prepared.madvise(mmap.MADV_HUGEPAGE)
         group._call("prepare", self._prepared, points, self._count)
 
     def sum_of_products(self, packed: bytes, share: int = 0, shares: int = 1) -> bytes:

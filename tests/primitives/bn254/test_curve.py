@@ -79,6 +79,14 @@ def test_a_sum_larger_than_the_cache_is_right_also_in_one_bucket(group, shares):
         assert group.add(*parts) == group.multiply(group.generator, total)
 
 
+@pytest.mark.long
+def test_a_sum_with_the_widest_digits_is_right_at_their_edges():
+    scalars = [*EDGES, 2**15, -(2**15), 2**31 - 2**15, *Random(3).sample(range(2**62), 9)]
+    points, idle = G1.multiples(G1.generator, scalars), 100_000
+    found = G1.sum_of_products(points + G1.generator * idle, scalars + [0] * idle)
+    assert found == G1.multiply(G1.generator, sum(k * k for k in scalars))
+
+
 @both
 def test_what_is_no_point_is_refused_everywhere(group):
     one, half = group.generator, group.point_bytes // 2

@@ -5,7 +5,7 @@
    for each place, and nothing else. */
 
 enum {
-    DIGIT_BITS_MAX = 15, /* a digit fits into 16 bits with its sign */
+    DIGIT_BITS_MAX = 16, /* eight places; seven would need eight times the buckets */
     HEAP_TERMS = 8192,   /* about so many are added up together: their sums stay in the cache */
     TERMS_AHEAD = 48,    /* so many are on their way from memory */
 };
@@ -21,7 +21,7 @@ typedef struct {
     size_t count;
     const G(point) *points;
     half *factors;      /* one for each point */
-    int16_t *digits;    /* of the factors, at the present place */
+    int32_t *digits;    /* of the factors, at the present place */
     term *terms;        /* room for the heaps' terms */
     heap *heaps;        /* one for each bucket */
     G(point) *buckets;  /* buckets[i] is for the digit i + 1 */
@@ -71,7 +71,7 @@ static void fill_buckets(sorter *s, int place) {
     size_t buckets = (size_t)1 << (s->digit_bits - 1);
     memset(s->heaps, 0, buckets * sizeof *s->heaps);
     for (size_t i = 0; i < s->count; i++) {
-        int digit = s->digits[i] = (int16_t)digit_of(s->factors[i], place, s->digit_bits);
+        int digit = s->digits[i] = digit_of(s->factors[i], place, s->digit_bits);
         if (digit) s->heaps[abs(digit) - 1].count++;
     }
     term *room = s->terms;
