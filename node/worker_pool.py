@@ -9,19 +9,15 @@ time: the node does by itself whatever they leave unanswered, and everything whi
 worker that ends or hangs is replaced. `primitives.runtime.worker` is their side.
 """
 
-import os
-import subprocess
-import sys
 from collections import deque
-from collections.abc import AsyncIterator, Sequence
-from contextlib import asynccontextmanager
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import cast
 
 import msgspec
 import structlog
 import trio
 
+from outcry.primitives.runtime.children import module_command, started_child
 from outcry.primitives.runtime.worker import LENGTH, Findings, framed
 
 log = structlog.get_logger(__name__)
@@ -47,7 +43,7 @@ class Job:
 
     @property
     def command(self) -> tuple[str, ...]:
-        return sys.executable, "-P", "-m", self.module
+        return module_command(self.module)
 
 
 @dataclass(slots=True)
@@ -88,10 +84,10 @@ class WorkerPool:
         """Have one worker run until cancelled, and another one after it if it fails."""
         while True:
             try:
-                async with _started(self._job) as process:
+                async with started_child(self._job.command) as pipes:
                     with trio.fail_after(START_S_MAX):
-                        await _ask(process, setup)
-                    await self._employ(process)
+                        await _ask(pipes, setup)
+                    await self._employ(pipes)
             except _FAILURES as error:
                 log.warning(
                     "worker_failed",
@@ -101,7 +97,7 @@ class WorkerPool:
                 )
             await trio.sleep(RESTART_PAUSE_S)
 
-    async def _employ(self, process: trio.Process) -> None:
+    async def _employ(self, pipes: trio.abc.Stream) -> None:
         """Give a worker its turns. If it fails, nobody is left waiting for it."""
         turn: list[_Part] = []
         self.running += 1
@@ -112,7 +108,7 @@ class WorkerPool:
                 turn = self._next_turn()
                 items = [item for part in turn for item in part.items]
                 with trio.fail_after(self._job.answer_s_max or ANSWER_S_MAX):
-                    found = iter(await _ask(process, items))
+                    found = iter(await _ask(pipes, items))
                 for part in turn:
                     part.found = [next(found, None) for _ in part.items]
                     part.done.set()
@@ -133,40 +129,9 @@ class WorkerPool:
         return turn
 
 
-def worker_environment() -> dict[str, str]:
-    """The node's environment without its passphrases."""
-    return {name: value for name, value in os.environ.items() if "PASSPHRASE" not in name}
-
-
-@asynccontextmanager
-async def _started(job: Job) -> AsyncIterator[trio.Process]:
-    """A worker's process, which gets neither passphrases nor the signals of the node's terminal.
-
-    Errors: OSError.
-    """
-    process = await trio.lowlevel.open_process(
-        job.command,
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        env=worker_environment(),
-        start_new_session=True,
-    )
-    try:
-        yield process
-    finally:
-        process.kill()
-        with trio.CancelScope(shield=True):
-            await _pipes(process).aclose()
-            await process.wait()
-
-
-def _pipes(process: trio.Process) -> trio.abc.Stream:
-    return cast(trio.abc.Stream, process.stdio)
-
-
-async def _ask(process: trio.Process, question: object) -> Findings:
+async def _ask(pipes: trio.abc.Stream, question: object) -> Findings:
     """Errors: EOFError, `trio.BrokenResourceError`, `msgspec.DecodeError`."""
-    pipes, answer = _pipes(process), b""
+    answer = b""
     await pipes.send_all(framed(question))
     while len(answer) < LENGTH.size or len(answer) < LENGTH.size + LENGTH.unpack_from(answer)[0]:
         data = await pipes.receive_some()

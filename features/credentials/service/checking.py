@@ -12,7 +12,7 @@ from outcry.features.credentials.lib import scheme, verifier
 from outcry.features.credentials.lib.presentations import presentation_of
 from outcry.features.credentials.rules.showings import Showing
 from outcry.features.credentials.types.reports import ShowingVerdict
-from outcry.node.worker_pool import worker_environment
+from outcry.primitives.runtime.children import worker_environment
 
 log = structlog.get_logger(__name__)
 
