@@ -11,6 +11,7 @@ groth16     the prover, and keys from known secrets
 keys        the proving keys of a network, and their file
 cache       where a user's programs keep them
 ceremony    keys whose secrets nobody knows
+states      the statements, keys and provers of proven states
 checks      the worker that checks proofs for a node
 """
 

@@ -128,7 +128,12 @@ class Circuit:
         """What a value of another circuit is for these inputs. Its rows are copied, which is far
         quicker than describing them again. That circuit may have nothing but products."""
         source = formula.circuit
-        if source._secrets or source._guards or source._runs or len(arguments) != len(source.inputs):
+        if (
+            source._secrets
+            or source._guards
+            or source._runs
+            or len(arguments) != len(source.inputs)
+        ):
             raise ValueError("a formula takes one argument for each input, and only computes")
         given = [1, *arguments]
         shift = self._wires - len(given)
@@ -151,7 +156,7 @@ class Circuit:
         It equals describing that part again, but stores and compiles its rows only once.
         """
         part = results[0].circuit
-        wires = [_ONE, *dict.fromkeys(wire for one in arguments for wire in self._terms(one))]
+        wires = [*dict.fromkeys(chain([_ONE], *map(self._terms, arguments)))]
         is_plain = [one.terms for one in arguments] == [{wire: 1} for wire in wires[1:]]
         if part._runs or not is_plain or len(arguments) != len(part.inputs):
             raise ValueError("a part takes a different wire for each input, and has no parts")

@@ -70,8 +70,8 @@ class Child:
 
 @asynccontextmanager
 async def open_child(module: str, *arguments: str) -> AsyncIterator[Child]:
-    """Run a module of this package. If it fails, the body ends with a group of `FAILURES`."""
-    command = module_command(f"{__package__}.{module}", *arguments)
+    """Run a module. If it fails, the body ends with a group of `FAILURES`."""
+    command = module_command(module, *arguments)
     async with started_child(command) as pipes, trio.open_nursery() as nursery:
         child = Child(pipes)
         nursery.start_soon(child._write)

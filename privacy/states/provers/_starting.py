@@ -57,7 +57,7 @@ async def open_provers(
 
 
 async def _use_process(provers: Provers) -> None:
-    async with open_child("_worker") as child:
+    async with open_child("outcry.privacy.states.provers._worker") as child:
         await provers.use(child.call)
 
 
@@ -70,7 +70,7 @@ class _Cluster:
     async def follow(self) -> None:
         """Use its workers. Errors: `ProversUnreachable` until it was reached, then `FAILURES`."""
         try:
-            async with open_child("_dask", self._address) as child:
+            async with open_child("outcry.privacy.states.provers._dask", self._address) as child:
                 await self._follow(child)
         except ExceptionGroup as group:
             if self.reached.is_set() or not group.subgroup(FAILURES):

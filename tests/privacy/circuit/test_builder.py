@@ -153,3 +153,31 @@ def test_a_description_that_could_mislead_is_refused(misuse):
 def test_a_description_cannot_branch_on_a_value():
     with pytest.raises(TypeError, match="use a guard"):
         bool(Circuit(1).inputs[0])
+
+
+def describe_step(start, factor):
+    circuit = start.circuit
+    bits = circuit.fits("x is small", circuit.secret("x") + 3, 2)
+    return circuit.product(7 * start, factor, plus=bits[1]), bits[0] - 5 * start
+
+
+def test_an_included_part_has_the_rows_of_its_description():
+    def chained(step):
+        circuit = Circuit(2)
+        factor, total = circuit.inputs
+        for number in range(3):
+            with circuit.named(f"{number}: "):
+                total, other = step(total, factor)
+                circuit.nonzero("the other is not 0", other * (11 + number))
+        return circuit.compile()
+
+    part = describe_step(*Circuit(2).inputs)
+    assert chained(lambda *given: given[0].circuit.include(part, given)) == chained(describe_step)
+
+
+def test_a_part_takes_only_different_single_wires():
+    part, circuit = describe_step(*Circuit(2).inputs), Circuit(2)
+    x, y = circuit.inputs
+    for arguments in ([x], [x, x], [x, 2 * y], [x, x + y], [x, 0 * y + 1]):
+        with pytest.raises(ValueError, match="a different wire"):
+            circuit.include(part, arguments)
