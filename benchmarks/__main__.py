@@ -55,7 +55,7 @@ MINUTES = {  # that each part takes on two cores
     "cluster": 6,
     "workers": 2,
     "proofs": 1,
-    "proving": 2,
+    "proving": 4,
     "browser": 1,
     "notes": 1,
     "loans": 1,

@@ -1,7 +1,8 @@
 """What it costs to prove a trade: `python -m benchmarks.states.proving [--size 47]`.
 
 Every slot is a signed fill. Keys are derived once, and stay in the user's cache. The comparison of
-Dask workers measures the time waited, so it needs two idle cores.
+Dask workers measures the time waited, so it needs two idle cores. Most of a run goes into
+giving the key to zksnake, which is not counted: about 15 seconds for each slot.
 """
 
 import argparse
@@ -29,9 +30,9 @@ from outcry.privacy.states.keys import derived_file, keep_key, load_key
 from outcry.privacy.states.provers import open_provers
 from outcry.privacy.states.statements import piece_statement
 from tests.privacy.states.pieces import fills
-from tests.waiting import until
 
 RUNS = 3
+LOADING_S_MAX = 300
 SLOTS_PER_TRADE = 1.06  # after netting, in the flows of `support.workload`
 
 
@@ -101,7 +102,9 @@ async def dask_row(key: StatementKey, runs: int) -> Row:
 
             async def waited_s(workers: int) -> float:
                 cluster.scale(workers)
-                await until(lambda: provers.statistics().workers == workers)
+                with trio.fail_after(LOADING_S_MAX):
+                    while provers.statistics().workers < workers:
+                        await trio.sleep(0.1)
                 began = time.perf_counter()
                 await provers.prove(claims, pieces)
                 return time.perf_counter() - began
