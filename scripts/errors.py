@@ -35,7 +35,8 @@ LOADED_BY = {
     "client": "client",
     "cli": "cli",
 }
-NOT_OF_NODES = ("client", "routing", "cli", "devnet", "testing")  # no API has their faults
+# No API of a node has their faults.
+NOT_OF_NODES = ("client", "routing", "states", "cli", "devnet", "testing")
 INTRODUCTION = """\
 # Errors
 
