@@ -20,6 +20,7 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement._inbox import ChainEntry as ChainEntry
     from outcry.settlement._inbox import ChainView as ChainView
     from outcry.settlement._reading import BlockId as BlockId
+    from outcry.settlement._sender import Call as Call
     from outcry.settlement._sender import Receipt as Receipt
     from outcry.settlement.chain import Chain as Chain
     from outcry.settlement.chain import ChainStatistics as ChainStatistics

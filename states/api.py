@@ -95,7 +95,7 @@ class OperatorTerms(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     markets: tuple[StateMarket, ...]
     fee_units: tuple[Annotated[int, msgspec.Meta(ge=0)], ...]
-    wallets: tuple[int, ...] = ()
+    wallets: tuple[Annotated[int, msgspec.Meta(ge=1)], ...] = ()
     wallet_ppm: Annotated[int, msgspec.Meta(ge=0, le=500_000)] = 0
 
 

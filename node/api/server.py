@@ -374,6 +374,10 @@ class Port:
             log.info("api_listening", url=self.url)
             task_status.started(self.url)
 
+    async def serve_other(self, application: ASGIApp, proxies: Proxies) -> None:
+        """Serve an application that is not a node's until cancelled."""
+        await self._serve(Server(application, proxies, Shares("unread bytes", UNREAD_BYTES_MAX)))
+
     async def _serve(self, server: Server) -> None:
         """One server at a time; connections wait in the kernel for the next one."""
         async with self._turn:

@@ -2,8 +2,11 @@
 
 netting    puts slots into blocks, without I/O
 sequencer  checks and matches orders, without I/O
+terms      reads markets and fees from a file
 store      orders and blocks on disk
 desk       joins sequencer and store, and answers queries
-operator   follows the chain, commits, proves and claims
+drafts     builds blocks, and compares them with the chain
+calls      the transactions and reads on the chain
+operator   the steps: follow, build, commit, prove, claim
 server     the HTTP API
 """
