@@ -6,6 +6,7 @@ from typing import Final
 
 import structlog
 
+from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.states.blocks import StateBlock
 from outcry.primitives.states.slots import Target
@@ -54,10 +55,11 @@ class OperatorCalls:
 
     def commit(self, block: StateBlock) -> None:
         """Commit a block, by the same transaction however often this is called."""
-        record = self._folder / f"commit-{block.hash().hex()}.json"
+        call = self._state.commit(block, self._runs(block))
+        record = self._folder / f"commit-{keccak(call.data).hex()}.json"
         for earlier in set(self._folder.glob("commit-*.json")) - {record}:
             earlier.unlink()
-        self._chain.send(self._state.commit(block, self._runs(block)), record)
+        self._chain.send(call, record)
 
     def prove(self, number: int, block: StateBlock, proofs: Sequence[bytes]) -> None:
         """Send a block's proofs, unless it is proved."""
@@ -95,10 +97,8 @@ class OperatorCalls:
 
     def _runs(self, block: StateBlock) -> list[AuthoredRun]:
         """A run over all words, if any names the operator as author: nobody can reuse a part."""
-        runs = []
-        for author in {slot.other for slot, _ in block.slots() if slot.target != Target.PAYEE} - {
-            0
-        }:
+        runs, others = [], {slot.other for slot, _ in block.slots() if slot.target != Target.PAYEE}
+        for author in others - {0}:
             nonce = self._state.author_nonce(author) + 1
             signature = self._wallet.sign(run_digest(self._state, author, block.words, nonce))
             runs.append(AuthoredRun(author, 0, len(block.words), nonce, signature))

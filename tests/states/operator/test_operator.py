@@ -91,6 +91,9 @@ def test_the_contract_takes_authored_pulled_and_forced_slots(world, rig):
     rig.send(alice, world.order(alice, USD, USD, 15, 10, target=Target.PAYEE, other=bob.account))
     bob.send(bob.state.force_withdrawal(bob.account, USD))
     before = world.units(bob.address, USD)
+    rig.take("follow", "build", "commit")
+    with pytest.raises(TransactionReverted, match="other parent"):  # with the author's next nonce
+        rig.take("commit")
     rig.take(*STEPS)
     assert world.units(bob.address, USD) == before + 3_996 + 10
     rig.restart()
