@@ -63,11 +63,10 @@ def random_step(traffic: Traffic, random: Random) -> None:
 @pytest.mark.parametrize("seed", range(sized(2, 40)))
 def test_every_block_of_random_traffic_satisfies_circuit_and_sums(seed: int) -> None:
     traffic, random = Traffic((40, 6)[seed % 2], units=1_500), Random(seed)
-    for _ in range(150):
+    while traffic.sequencer.engine.books[0].trades < 20:
         with suppress(RemoteFault):
             random_step(traffic, random)
     assert traffic.proved()
-    assert traffic.sequencer.engine.books[0].trades > 10
 
 
 def test_the_signed_amounts_give_back_price_and_size() -> None:
