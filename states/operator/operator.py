@@ -1,6 +1,6 @@
 """The steps of an operator: follow the chain, build, commit, prove, and claim payouts.
 
-    with StateOperator(state, wallet, terms, OperatorSettings(folder), say) as operator:
+    with StateOperator(state, wallet, terms, settings, say) as operator:
         await operator.start()
         await operator.run(provers)
 
@@ -55,7 +55,7 @@ class OperatorSettings(NamedTuple):
     """A block is cut after `block_s`. The inbox is read `confirmations` chain blocks late."""
 
     folder: Path
-    block_s: float = 60
+    block_s: float
     confirmations: int = 0
 
 

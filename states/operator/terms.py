@@ -1,11 +1,14 @@
-"""Reads an operator's markets and fees from a file."""
+"""An operator's markets and fees, from a file or for a devnet."""
 
+from collections.abc import Sequence
 from pathlib import Path
 
 import msgspec
 
 from outcry.primitives.codec import UNDECODABLE
+from outcry.settlement.deployment import TokenDeployment
 from outcry.states.api import OperatorTerms
+from outcry.states.markets import STEP_UNITS_MIN, StateMarket
 from outcry.states.operator.faults import OperatorTermsInvalid
 
 
@@ -23,3 +26,24 @@ def read_terms(path: Path, tokens: int) -> OperatorTerms:
     if (token := max([len(terms.fee_units) - 1, *map(max, pairs)])) >= tokens:
         raise OperatorTermsInvalid(f"{path}: the state lists no token {token}")
     return terms
+
+
+def devnet_terms(tokens: Sequence[TokenDeployment]) -> OperatorTerms:
+    """A market in USD, or else in the first token, for each other one, with small fees."""
+    quote = next((at for at, token in enumerate(tokens) if token.symbol == "USD"), 0)
+    units = [10**token.decimals for token in tokens]
+    markets = (
+        StateMarket(
+            f"{token.symbol}-{tokens[quote].symbol}",
+            base,
+            quote,
+            lot_units=max(STEP_UNITS_MIN, units[base] // 100),
+            tick_units=max(STEP_UNITS_MIN, units[quote] // 100_000),
+            maker_ppm=200,
+            taker_ppm=1_000,
+            minimum_units=units[quote],
+        )
+        for base, token in enumerate(tokens)
+        if base != quote
+    )
+    return OperatorTerms(tuple(markets), tuple(one // 10_000 for one in units))

@@ -14,7 +14,7 @@ from outcry.node.api.server import open_port
 from outcry.states.api import SignedStateOrder, StateCancellation
 from outcry.states.operator import server
 from outcry.states.operator.faults import OperatorTermsInvalid
-from outcry.states.operator.terms import read_terms
+from outcry.states.operator.terms import devnet_terms, read_terms
 from tests.states.operator.rig import MARKET
 
 pytestmark = pytest.mark.long
@@ -68,3 +68,9 @@ def test_the_manuals_terms_are_read_and_wrong_ones_refused(tmp_path, wrong):
     path.write_text(text.replace("base = 1", wrong))
     with pytest.raises(OperatorTermsInvalid):
         read_terms(path, 2)
+
+
+def test_a_devnet_has_a_market_in_usd_for_each_other_token(world):
+    terms = devnet_terms(world.state.tokens()[::-1])
+    assert [market.symbol for market in terms.markets] == ["ETH-USD", "XOM-USD"]
+    assert msgspec.json.decode(msgspec.json.encode(terms), type=type(terms)) == terms
