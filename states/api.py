@@ -27,6 +27,7 @@ _Scalar = Annotated[str, msgspec.Meta(pattern=r"^0x[0-9a-f]{1,64}\Z")]
 _Signature = tuple[_Scalar, _Scalar, _Scalar, _Scalar, _Scalar]  # the key, the nonce's point, s
 StateLifetime = Literal["gtc", "ioc", "post_only"]
 FillState = Literal["matched", "committed", "proved", "final", "void"]
+StateOrderState = Literal["open", "closed"] | FillState
 
 
 class _Signed(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -145,7 +146,7 @@ class StateOrderView(msgspec.Struct, frozen=True):
 
     head: _Scalar
     terms: _Scalar
-    state: Literal["open", "closed"] | FillState
+    state: StateOrderState
     lots: int
     reason: str
     fills: list[StateFill]

@@ -357,4 +357,4 @@ class StateOperator(Closing):
 
 async def _in_thread(work: Callable[[*Ts], T], *arguments: *Ts) -> T:
     """Do blocking work, for which a shutdown does not wait."""
-    return await trio.to_thread.run_sync(work, *arguments, abandon_on_cancel=True)
+    return await trio.to_thread.run_sync(work, *arguments, abandon_on_cancel=True)  # type: ignore[call-arg]

@@ -13,7 +13,7 @@ from msgspec.json import decode, encode
 from outcry.primitives.states.blocks import AuthorizedSlot, PieceSecrets, StateBlock
 from outcry.primitives.states.ledger import HISTORY_PLACES
 from outcry.primitives.states.slots import HEAD, pack
-from outcry.states.api import FillState, StateFill, StateOrderView
+from outcry.states.api import FillState, StateFill, StateOrderState, StateOrderView
 from outcry.states.operator.faults import OperatorDataUnusable
 from outcry.states.operator.netting import BlockDraft
 from outcry.states.operator.sequencer import TakenOrder
@@ -206,9 +206,9 @@ class OperatorStore:
             consent, lots, reason = taken.consent, taken.lots, taken.reason
         if consent is None:
             return None
-        state = "open" if lots else fills[-1].state if fills else "closed"
+        last: StateOrderState = "open" if lots else fills[-1].state if fills else "closed"
         head, terms = hex(pack(consent.slot, HEAD)), hex(consent.terms)
-        return StateOrderView(head, terms, state, lots, reason, fills)
+        return StateOrderView(head, terms, last, lots, reason, fills)
 
     def _blocks(self, condition: str, *values: Any) -> list[OwnBlock]:
         rows = self._read(f"SELECT * FROM blocks WHERE {condition} ORDER BY +number", *values)
