@@ -84,9 +84,9 @@ class StateBlock(NamedTuple):
 
     def hash(self) -> bytes:
         """The Keccak hash of its fields, as the ABI encodes them."""
-        import eth_abi  # slow to import
+        from eth_abi.abi import encode  # slow to import
 
-        return keccak(eth_abi.encode([*["uint256"] * 3, *["uint256[]"] * 2, "uint256[2][]"], self))
+        return keccak(encode([*["uint256"] * 3, *["uint256[]"] * 2, "uint256[2][]"], self))
 
     def claims(self) -> list[PieceClaim]:
         """The public inputs of its pieces, as the contract computes them."""

@@ -18,7 +18,7 @@ Layout = Mapping[str, int]
 HEAD: Final[Layout] = {
     "number": 32, "fence": 24, "other": 24, "buys": 8, "sells": 8, "account": 24, "target": 2,
 }  # fmt: skip
-"""What is both signed and published."""
+"""The fields that are both signed and published."""
 TERMS: Final[Layout] = {"most": 63, "least": 63, "since": 32, "until": 32, "whole": 1}
 WORD: Final[Layout] = {"sold": 63, "got": 63, **HEAD, "source": 2}
 
