@@ -3,7 +3,7 @@
 from typing import Final, NamedTuple, TypeVar
 
 from outcry.client.envelopes.proofs import is_leaf, signed_counter
-from outcry.features.crosschain.types.locks import COUNTER, LockTurn, SwapLock
+from outcry.features.crosschain.types.locks import COUNTER, LockGap, LockTurn, SwapLock
 from outcry.features.crosschain.types.messages import RECORD_BYTES_MAX
 from outcry.features.crosschain.types.quotes import QuoteSheet
 from outcry.features.crosschain.types.responses import LockClockView, LockProofView, SolverView
@@ -64,7 +64,21 @@ def verified_lock(
     counter = signed_counter(view.state, validators, network, COUNTER)
     if lock is None or lock.id != lock_id or counter is None:
         raise ValueError("it is not about this lock")
-    root, clock_ms, time_ms = counter
+    root, clock_ms, time_ms, _ = counter
     if not is_leaf(root, view.index, lock.leaf(network), view.path):
         raise ValueError("the lock is not in that state")
     return SeenLock(lock, clock_ms, time_ms, view.state.proof.height)
+
+
+def verified_absence(
+    view: LockProofView, lock_id: bytes, validators: ValidatorSet, network: bytes
+) -> int:
+    """The block time of a state without a lock. Errors: ValueError unless the proof shows that."""
+    gap = decoded(LockGap, view.record)
+    counter = signed_counter(view.state, validators, network, COUNTER)
+    if gap is None or not gap.low < lock_id < gap.high or counter is None:
+        raise ValueError("it does not exclude this lock")
+    *_, time_ms, root = counter
+    if not is_leaf(root, view.index, gap.leaf(network), view.path):
+        raise ValueError("the gap is not in that state")
+    return int(time_ms)

@@ -11,7 +11,12 @@ from outcry.client.namespace import Namespace
 from outcry.client.transport.http import EACH_TIMEOUT_S
 from outcry.features.crosschain.client.answers import QuotingSolver as QuotingSolver
 from outcry.features.crosschain.client.answers import SeenLock as SeenLock
-from outcry.features.crosschain.client.answers import decoded, seen_lock, verified_lock
+from outcry.features.crosschain.client.answers import (
+    decoded,
+    seen_lock,
+    verified_absence,
+    verified_lock,
+)
 from outcry.features.crosschain.types import queries
 from outcry.features.crosschain.types.errors import UnknownLock
 from outcry.features.crosschain.types.locks import SwapLock
@@ -102,6 +107,21 @@ class CrosschainViewer(Namespace):
             client._nodes.demote(endpoint)
         self._check_answered(faults)
         return max(proven, key=lambda seen: seen.height, default=None)
+
+    async def proven_absence(self, lock_id: bytes, *, since_ms: int = 0) -> int | None:
+        """The block time of a signed state without this lock, from `since_ms` on; None if no node
+        proves one. After its terms have expired, such a lock was never opened, or is forgotten.
+        """
+        client = self._client
+        asked = {"lock": _hex(lock_id), "since_ms": since_ms + queries.SIGNED_EVERY_MS}
+        for endpoint in client.endpoints:
+            with suppress(ClientFault, ValueError):
+                if view := await self._ask(endpoint, queries.ABSENCE_PROOF, **asked):
+                    validators = await client.validators_proven()
+                    time_ms = verified_absence(view, lock_id, validators, client.network)
+                    if time_ms >= since_ms:
+                        return time_ms
+        return None
 
     async def pending_locks(self, address: bytes) -> list[SeenLock]:
         """The locks for which an account may still have to act, by the word of any node."""

@@ -209,8 +209,9 @@ class Locks(StakedFeature, Custodian):
         return reserved
 
     def counters(self) -> tuple[object, ...]:
-        proven = COUNTER, self.table.tree.root, self.clock_ms, self.context.time_ms
-        return (proven,) if self.table.slots else ()
+        table = self.table
+        proven = COUNTER, table.tree.root, self.clock_ms, self.context.time_ms, table.gaps.root
+        return (proven,) if self.solvers.records else ()
 
     def record(self) -> LocksRecord | None:
         records, sheets = list(self.solvers.records.values()), list(self.solvers.sheets.values())

@@ -35,7 +35,7 @@ class LockRecorder(Recorder):
     def wants_checkpoint(self, record: ChainRecord, exchange: Exchange) -> bool:
         """Whether a lock has changed, or the proofs of locks need a later time."""
         context, locks = exchange.context, exchange.context.get(Locks)
-        if locks is None or not locks.table.places:
+        if locks is None or not locks.solvers.records:
             return False
         return bool(record.locks) or context.before_ms < signed_since(context.time_ms)
 

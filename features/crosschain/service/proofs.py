@@ -1,6 +1,7 @@
-"""Proofs of locks under the state roots that validators have signed."""
+"""Proofs of locks, and of their absence, under the state roots that validators have signed."""
 
 from collections import deque
+from collections.abc import Callable
 from typing import Final, NamedTuple
 
 import trio
@@ -13,6 +14,7 @@ from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.routes.account_state import account_proof, hexed_path, with_signatures
 from outcry.node.api.texts import hexed
 from outcry.primitives import codec
+from outcry.primitives.merkle import MerkleTree
 
 STATES_ITEMS_MAX: Final = 16  # older ones prove nothing to later requests
 LOOK_S: Final = 0.02  # between two looks for signatures
@@ -37,25 +39,32 @@ class LockProofs:
         proof = account_proof(self._node, exchange.genesis.fee_account)  # is always there
         self._states.append(_State(table.tree.root, exchange.time_ms, proof))
 
-    async def prove(self, table: LockTable, lock_id: bytes, since_ms: int) -> LockProofView:
-        """A lock as it is now or later, in the newest signed state; it waits for the first one.
+    async def prove(
+        self,
+        table: LockTable,
+        tree: MerkleTree,
+        find: Callable[[], tuple[int, codec.Record]],
+        since_ms: int,
+    ) -> LockProofView:
+        """A leaf as `find` gives it now or later, in the newest signed state; it waits for one.
 
         Any state will do, because a gateway does not get the signatures of each.
-        Errors: `UnknownLock`.
+        Errors: those of `find`.
         """
         node, since_ms = self._node, signed_since(min(since_ms, self._node.time_ms()))
         candidates = {}
         while True:
-            lock, slot = table.find(lock_id), table.places[lock_id]
+            index, record = find()
             for root, time_ms, proof in self._states:
                 if (
                     proof.height not in candidates
                     and root == table.tree.root
                     and time_ms >= since_ms
                 ):
-                    candidates[proof.height] = proof, lock, table.tree.proof(slot)
-            for proof, lock, path in reversed(candidates.values()):
+                    candidates[proof.height] = proof, record, index, tree.proof(index)
+            for proof, record, index, path in reversed(candidates.values()):
                 if signed := with_signatures(node, proof):
-                    return LockProofView(signed, hexed(codec.encode(lock)), slot, hexed_path(path))
+                    wire = hexed(codec.encode(record))
+                    return LockProofView(signed, wire, index, hexed_path(path))
             node.want_blocks()
             await trio.sleep(LOOK_S)

@@ -1,5 +1,6 @@
 """Routes about solvers, locks and the relay. A network without them answers with empty lists."""
 
+from functools import partial
 from heapq import nsmallest
 from typing import Final
 
@@ -7,6 +8,7 @@ import trio
 
 from outcry.answers.queries import Nothing
 from outcry.features.crosschain.rules import Locks
+from outcry.features.crosschain.rules.table import LockTable
 from outcry.features.crosschain.service.service import CrosschainService
 from outcry.features.crosschain.service.views import clock_view, lock_view, solver_view
 from outcry.features.crosschain.types import queries, responses
@@ -63,10 +65,23 @@ async def _find_lock(call: Call[queries.LockQuery, Nothing], lock_id: bytes) -> 
 
 async def prove_lock(call: Call[queries.LockProofQuery, Nothing]) -> responses.LockProofView:
     """A lock in a signed state. Errors: `UnknownLock`."""
-    query, proofs = call.parameters, call.node.service(CrosschainService).proofs
-    if (locks := call.node.exchange.context.get(Locks)) is None:
+    proofs, table = call.node.service(CrosschainService).proofs, _table(call)
+    find = partial(table.placed, unhexed(call.parameters.lock))
+    return await proofs.prove(table, table.tree, find, call.parameters.since_ms)
+
+
+async def prove_absence(call: Call[queries.LockProofQuery, Nothing]) -> responses.LockProofView:
+    """The gap that has an id, or that ends with it if the lock exists. Errors: `UnknownLock`."""
+    proofs, table = call.node.service(CrosschainService).proofs, _table(call)
+    find = partial(table.gap_below, unhexed(call.parameters.lock))
+    return await proofs.prove(table, table.gaps, find, call.parameters.since_ms)
+
+
+def _table(call: Call[queries.LockProofQuery, Nothing]) -> LockTable:
+    locks = call.node.exchange.context.get(Locks)
+    if locks is None or not locks.solvers.records:
         raise UnknownLock("this network has no cross-chain swaps; ask a node of the lock's network")
-    return await proofs.prove(locks.table, unhexed(query.lock), query.since_ms)
+    return locks.table
 
 
 async def list_pending_locks(
@@ -131,6 +146,7 @@ ROUTES = [
     Route.of(queries.REQUESTS, list_solver_requests),
     Route.of(queries.LOCK, read_lock),
     Route.of(queries.LOCK_PROOF, prove_lock),
+    Route.of(queries.ABSENCE_PROOF, prove_absence),
     Route.of(queries.PENDING, list_pending_locks),
     Route.of(queries.HISTORY, list_lock_history),
     Route(

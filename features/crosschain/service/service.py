@@ -47,7 +47,7 @@ class CrosschainService(Service):
 
     def at_checkpoint(self, record: ChainRecord) -> None:
         locks = self._node.exchange.context.get(Locks)
-        if locks is not None and locks.table.places:
+        if locks is not None and locks.solvers.records:
             self.proofs.keep_state(locks.table)
         for row in record.locks:
             self.mailbox.answer(row.lock)

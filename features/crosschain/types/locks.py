@@ -17,7 +17,7 @@ LOCKS_PER_BOND: Final = 1_000  # that the least bond keeps in the state
 PENALTY_PARTS: Final = 100  # a missed turn costs one such part of the lock's value
 
 COUNTER: Final = "locks"
-"""The state root's counters have [`COUNTER`, root of the locks' leaves, clock, block time]."""
+"""The state root's counters have [`COUNTER`, root of locks, clock, block time, root of gaps]."""
 
 _TURNS: Final[tuple[LockSide, ...]] = ("owner", "payer", "owner")
 
@@ -105,6 +105,17 @@ class SwapLock(Record):
     def leaf(self, network: bytes) -> bytes:
         """Its leaf in the Merkle tree of all locks."""
         return digest("outcry/crosschain/leaf/1", network, codec.encode(self))
+
+
+class LockGap(Record):
+    """Two neighbours among the sorted ids of all locks, which prove that none lies between them."""
+
+    low: bytes
+    high: bytes
+
+    def leaf(self, network: bytes) -> bytes:
+        """Its leaf in the Merkle tree of all gaps."""
+        return digest("outcry/crosschain/gap/1", network, codec.encode(self))
 
 
 class SolverRecord(Record):

@@ -10,7 +10,7 @@ from outcry.features.crosschain.types import responses
 
 PAGE_ITEMS_MAX: Final = 100  # more in one request: E401
 WAIT_MS_MAX: Final = 5_000  # a longer wait: E401
-SIGNED_EVERY_MS: Final = 1_000  # while there are locks, the first root of each such span is signed
+SIGNED_EVERY_MS: Final = 1_000  # once there is a solver, the first root of each span is signed
 REFUSED_REVISION: Final = 1  # that of a refusal: above no answer, and below any lock
 
 PageLimit = Annotated[int, msgspec.Meta(ge=1, le=PAGE_ITEMS_MAX)]
@@ -91,6 +91,12 @@ LOCK = Query(
 LOCK_PROOF = Query(
     "/v1/crosschain/locks/{lock}/signed-proof",
     "A lock in a state that the validators have signed",
+    responses.LockProofView,
+    LockProofQuery,
+)
+ABSENCE_PROOF = Query(
+    "/v1/crosschain/locks/{lock}/absence-proof",
+    "The ids next to a lock's id in a state that the validators have signed",
     responses.LockProofView,
     LockProofQuery,
 )

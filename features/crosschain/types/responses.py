@@ -113,10 +113,10 @@ class LockHistory(msgspec.Struct, frozen=True):
 
 
 class LockProofView(msgspec.Struct, frozen=True):
-    """A proof that the `SwapLock` with the msgpack `record` is in a signed `state`.
+    """A proof that the `SwapLock` or `LockGap` with the msgpack `record` is in a signed `state`.
 
-    The state's counters have ["locks", root, clock, block time]. The digest of `record`, under
-    "outcry/crosschain/leaf/1" and the network, is leaf `index` below that root, by `path`.
+    The state's counters have ["locks", root of locks, clock, block time, root of gaps]. The
+    record's digest is leaf `index` below its root, by `path`.
     """
 
     state: SignedProofView

@@ -226,3 +226,17 @@ def test_a_share_is_kept_until_its_holder_closes_the_lock_or_for_long(world):
     assert table.places[world.opened().id] == 0
     world.wait(SHARE_KEPT_MS)
     assert kept.id not in table.places
+
+
+def test_only_ids_without_a_lock_are_in_a_gap_also_after_a_restart(world):
+    swaps, table = [], world.locks.table
+    for number in range(17):  # the tree gets a second level
+        swaps.append(world.opened())
+        if number % 2 == 0:
+            swaps[-1].send("payer", "return")
+    world.wait(CLOSED_KEPT_MS)
+    for number, swap in enumerate(swaps):
+        index, gap = table.gap_below(swap.id)
+        assert (gap.low < swap.id < gap.high) == (number % 2 == 0)
+        assert merkle.verify(table.gaps.root, index, gap.leaf(NETWORK), table.gaps.proof(index))
+    assert restored(world.exchange).root_parts == world.exchange.root_parts
