@@ -11,6 +11,7 @@ ClientFault
 LocalFault
   SwapJournalUnwritable E072
   SwapJournalInUse      E073
+  SwapClockAhead        E074
 """
 
 from outcry.client.faults import ClientFault
@@ -78,3 +79,9 @@ class SwapJournalInUse(LocalFault, code="E073"):
     """Another program is working on the same cross-chain swap."""
 
     advice = "let it finish, and look at outcry crosschain list"
+
+
+class SwapClockAhead(LocalFault, code="E074"):
+    """The machine's clock is so far ahead of the blocks that a new swap would be undone as late."""
+
+    advice = "correct your machine's clock, or use a node that has the newest blocks"

@@ -18,6 +18,7 @@ from weakref import WeakKeyDictionary
 import msgspec
 
 from outcry.client.wallet import Wallet
+from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.faults import SwapJournalInUse, SwapJournalUnwritable
 from outcry.features.crosschain.lib.policy import Paying
 from outcry.features.crosschain.types.terms import LockTerms
@@ -30,6 +31,14 @@ ENDED_KEPT_S: Final = 30 * 86_400  # then the entry of a failed swap is removed
 _FORMAT: Final = "outcry/crosschain-swap/1"
 
 
+class UnfinalSweep(msgspec.Struct, frozen=True):
+    """A sweep for an ended lock `to` an address, which should be final at the time `due_ms`."""
+
+    seen: SeenLock
+    to: str
+    due_ms: int
+
+
 class SwapEntry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """One side's memory of a swap. It has no secrets.
 
@@ -39,6 +48,9 @@ class SwapEntry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     is_taking    whether a node may have its key share
     has_arrived  whether the whole payment was at the joint address before a sweep
     swept        the units of the asset that its sweeps have brought
+    is_diverted  whether they went to the wallet instead of a withdrawal's receiver
+    unfinal      its last sweep, while a reorganisation could undo that
+    has_failed   whether it has ended without bringing the trader what the terms say
     ended_s      the machine's time at which it ended, or 0
     """
 
@@ -51,6 +63,9 @@ class SwapEntry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     is_taking: bool = False
     has_arrived: bool = False
     swept: int = 0
+    is_diverted: bool = False
+    unfinal: UnfinalSweep | None = None
+    has_failed: bool = False
     ended_s: float = 0
 
 
@@ -80,6 +95,14 @@ class SwapJournal:
         found = map(self._load, self.folder.glob("*.json")) if self.folder else ()
         entries = [*filter(None, found), *self._memory.values()]
         return sorted(entries, key=lambda entry: entry.terms.expires_ms)
+
+    def unfinished(self) -> list[LockTerms]:
+        """The swaps that have not ended."""
+        return [one.terms for one in self.entries() if not one.ended_s]
+
+    def unfinal(self) -> list[LockTerms]:
+        """The ended swaps whose sweeps are not known to be final."""
+        return [one.terms for one in self.entries() if one.ended_s and one.unfinal]
 
     def begin(self, terms: LockTerms) -> SwapEntry:
         """Store a swap that has no lock yet as unpaid, unless it has an entry, even a damaged one.
@@ -116,7 +139,7 @@ class SwapJournal:
     def prune(self) -> None:
         """Forget the swaps that ended long ago."""
         for entry in self.entries():
-            if 0 < entry.ended_s < time.time() - ENDED_KEPT_S:
+            if 0 < entry.ended_s < time.time() - ENDED_KEPT_S and not entry.unfinal:
                 self.remove(entry.terms)
 
     @contextmanager

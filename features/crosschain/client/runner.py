@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Final
 import trio
 from msgspec.structs import replace
 
-from outcry.client.faults import ClientFault, NodeMisbehaved
+from outcry.client.faults import ClientFault, NodeMisbehaved, RefusedByNode
+from outcry.exchange.types.pauses import ActionPaused
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.chains.base import AssetAmount, OtherChain
 from outcry.features.crosschain.client.faults import (
@@ -21,7 +22,7 @@ from outcry.features.crosschain.client.faults import (
     SwapJournalInUse,
     SwapJournalUnwritable,
 )
-from outcry.features.crosschain.client.journal import SwapJournal
+from outcry.features.crosschain.client.journal import SwapJournal, UnfinalSweep
 from outcry.features.crosschain.client.sending import StepSender, authorized
 from outcry.features.crosschain.client.swaps import (
     CrosschainAmount,
@@ -55,6 +56,7 @@ AWAITING_PAUSE_S_MAX: Final = 1.5  # while the owner expects the payment or its 
 ANSWER_S: Final = 2.0  # one step waits so long for the solver's answer
 CHAIN_DEADLINE_S: Final = 20.0  # to read the payment; then it is unknown
 STEP_DEADLINE_S: Final = 180.0  # then the step begins again, with new evidence
+SWEEP_FINALITIES: Final = 2  # after so many times the usual finality, a sweep is checked
 
 _UNPAID: Final = (Paying.UNSIGNED, Paying.DECLINED)
 _UNSEEN: Final = (Payment.UNKNOWN, Payment.MISSING)
@@ -90,7 +92,7 @@ class SwapRunner:
         self.refusal: RefusalReason | None = None
 
     def back_out(self) -> None:
-        """Undo the swap if that is still possible. Other programs of this journal follow."""
+        """Undo the swap, or else sweep to the wallet itself. Programs of this journal follow."""
         self._note(backs_out=True)
 
     async def run(self) -> CrosschainSwap:
@@ -120,7 +122,7 @@ class SwapRunner:
         self._fault = None
         self._read_entry()
         try:
-            await self._watch.refresh(was_opened=self._entry.is_opened)
+            await self._watch.refresh()
         except ClientFault:
             if self._is_taking():
                 await self._take()
@@ -133,6 +135,24 @@ class SwapRunner:
             self._note(is_opened=True)
         move = SwapMove.TAKE if self._is_taking() else await self._decide(seen)
         return await self._act(move, seen.lock)
+
+    async def check_sweep(self) -> None:
+        """Repeat an ended swap's sweep if it is due and was undone; forget it once it is final.
+
+        It needs no node. Errors: those of the chain.
+        """
+        chain, sweep, terms = self._chain, self._entry.unfinal, self.terms
+        if chain is None or sweep is None or self._watch.now_ms < sweep.due_ms:
+            return
+        self._watch.seen, lock = sweep.seen, sweep.seen.lock
+        units = await chain.sweep(self._share.joint_key(lock), terms.asset, sweep.to)
+        left = await chain.balance(chain.address_of(lock.joint_point), terms.asset, final=True)
+        self._is_emptied, self.has_swept = True, bool(units)
+        if units or 2 * left >= int(terms.payment):
+            self._note(swept=units or self._entry.swept, unfinal=self._unfinal(chain, sweep.to))
+        else:
+            self._note(unfinal=None)
+            self._finish()
 
     @property
     def swap(self) -> CrosschainSwap:
@@ -147,6 +167,10 @@ class SwapRunner:
         payment = CrosschainAmount.of(int(terms.payment), asset)
         swept = CrosschainAmount.of(self._entry.swept, asset) if self._entry.swept else None
         status, is_owner = seen.lock.status if seen else "open", self._share.side == "owner"
+        received = (swept if is_owner else locked) if status == "taken" else None
+        refunded = None if status in ("open", "taken") else (locked if is_owner else swept)
+        if self._entry.is_diverted:
+            received, refunded = None, swept
         return CrosschainSwap(
             id=self._share.lock_id,
             terms=terms,
@@ -155,8 +179,8 @@ class SwapRunner:
             gives=locked if is_owner else payment,
             gets=payment if is_owner else locked,
             seen=seen,
-            received=(swept if is_owner else locked) if status == "taken" else None,
-            refunded=None if status in ("open", "taken") else (locked if is_owner else swept),
+            received=received,
+            refunded=refunded,
             fault=self._fault,
         )
 
@@ -173,7 +197,7 @@ class SwapRunner:
             return "paid" if self._payment in (Payment.PENDING, Payment.FINAL) else "locked"
         if lock.key_holder == self._share.side and not (self._is_emptied or lock.is_closed):
             return "unswept"
-        if lock.status != "taken":
+        if lock.status != "taken" or entry.is_diverted:
             return "cancelled"
         return "completed" if self._share.side == "payer" or self._has_arrived(lock) else "unpaid"
 
@@ -297,18 +321,41 @@ class SwapRunner:
         if is_payer and self._entry.paying is Paying.UNSIGNED:
             with suppress(SwapJournalUnwritable):
                 self._decline()
+        named = terms.address if self._is_trader and not is_payer else chain.address
+        receiver = chain.address if self._entry.backs_out else named
         if (held := await chain.balance(joint, terms.asset)) >= payment:
-            self._note(has_arrived=True)
-        receiver = terms.address if self._is_trader and not is_payer else chain.address
+            self._note(has_arrived=True, is_diverted=receiver != named)
         if units := await chain.sweep(self._share.joint_key(lock), terms.asset, receiver):
-            swept, self.has_swept = self._entry.swept + units, True
-            self._note(swept=swept, has_arrived=self._entry.has_arrived or swept >= payment)
+            entry = self._entry
+            is_extra = entry.ended_s and not entry.has_failed  # the payment was reported before
+            swept, self.has_swept = units + (0 if is_extra else entry.swept), True
+            self._note(
+                swept=swept,
+                has_arrived=entry.has_arrived or swept >= payment,
+                is_diverted=receiver != named,
+                unfinal=self._unfinal(chain, receiver),
+            )
         elif held and (terms.asset or 2 * held >= payment):  # less of the coin may be dust
             raise PaymentNotSwept(f"the payment still lies at {joint} on {chain.settings.name}")
         is_last = self._has_arrived(lock) or (is_payer and self._entry.paying is Paying.DECLINED)
         if is_last and not lock.is_closed and not self._watch.is_gone:
-            await self._sender.send(self._share.step(lock, "close"))
+            if self._has_arrived(lock) and not self._entry.unfinal:  # an earlier program has swept
+                self._note(unfinal=self._unfinal(chain, receiver))
+            await self._close(lock)
         self._is_emptied = True
+
+    def _unfinal(self, chain: OtherChain, to: str) -> UnfinalSweep:
+        assert self._watch.seen, "a sweep follows a lock's end"
+        wait_ms = round(SWEEP_FINALITIES * chain.settings.finality_s * 1_000)
+        return UnfinalSweep(self._watch.seen, to, self._watch.now_ms + wait_ms)
+
+    async def _close(self, lock: SwapLock) -> None:
+        """Free the solver's bond. In a pause the lock stays pending, and a later run closes it."""
+        try:
+            await self._sender.send(self._share.step(lock, "close"))
+        except RefusedByNode as refused:
+            if refused.code != ActionPaused.code:
+                raise
 
     async def _take(self) -> None:
         await self._sender.send(self._share.take(), lambda: self._note(is_taking=True))
@@ -316,10 +363,11 @@ class SwapRunner:
     # ---- the journal --------------------------------------------------------------------------
 
     def _finish(self) -> SwapMove:
-        """End the swap. A trader keeps the entry of a failed one, to avoid its solver."""
+        """End the swap. Its entry stays to check its sweep, or to avoid a solver that failed."""
         self._is_done = True
-        if self._is_trader and self.swap.state != "completed":
-            self._note(ended_s=self._entry.ended_s or time.time())
+        has_failed = self._is_trader and self.swap.state != "completed"
+        if has_failed or self._entry.unfinal:
+            self._note(has_failed=has_failed, ended_s=self._entry.ended_s or time.time())
         else:
             self._journal.remove(self.terms)
         return SwapMove.DONE

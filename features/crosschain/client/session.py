@@ -3,12 +3,14 @@
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 import trio
 
 from outcry.client import amounts
+from outcry.client._beside import beside
 from outcry.client.amounts import Amount
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.exchange.types.faults import InsufficientFunds
@@ -34,7 +36,12 @@ from outcry.features.crosschain.client.runner import SwapRunner
 from outcry.features.crosschain.client.sending import authorized
 from outcry.features.crosschain.client.swaps import CrosschainAmount, CrosschainSwap, OnSwapProgress
 from outcry.features.crosschain.client.viewer import CrosschainViewer
-from outcry.features.crosschain.client.watch import STATE_AGE_MS_MAX, has_passed, machine_ms
+from outcry.features.crosschain.client.watch import (
+    STATE_AGE_MS_MAX,
+    check_clock,
+    has_passed,
+    machine_ms,
+)
 from outcry.features.crosschain.lib.shares import KeyShare
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS, LockTerms
 from outcry.primitives.faults import Fault
@@ -127,8 +134,8 @@ class SwapSession(trio.abc.AsyncResource):
 
     async def _quotes(self, intent: CrosschainIntent) -> list[CrosschainQuote]:
         since_s, own = time.time() - AVOIDED_S, self._trader.address
-        failed = [one for one in self._journal.entries() if one.ended_s > since_s]
-        avoided = {one.terms.solver for one in failed if not one.backs_out}
+        ended = [one for one in self._journal.entries() if one.ended_s > since_s]
+        avoided = {one.terms.solver for one in ended if one.has_failed and not one.backs_out}
         solvers = [one for one in await self._viewer.sheets() if one.sheet.solver != own]
         solvers = [one for one in solvers if self._solver in (None, one.sheet.solver)]
         return await ranked_quotes(intent, solvers, self._open(intent.chain), avoided)
@@ -149,7 +156,8 @@ class SwapSession(trio.abc.AsyncResource):
             terms = quote.terms(self._trader.address, self._turn_ms, await self._expiry())
             with self._journal.holding(terms):
                 self._journal.begin(terms)
-                swap = await (runner := self._runner(terms)).run()
+                async with beside(partial(self._check_sweeps, {})):
+                    swap = await (runner := self._runner(terms)).run()
             if swap.state != "expired" or self._journal.read(terms).backs_out:
                 return _completed(swap)
             failures[terms.solver] = _REFUSALS[runner.refusal]
@@ -222,6 +230,7 @@ class SwapSession(trio.abc.AsyncResource):
     async def _expiry(self) -> int:
         """When new terms expire. With a false time, a solver could open them on a later day."""
         told_ms = (await self._trader.status()).time_ms
+        check_clock(told_ms)
         if not await has_passed(self._trader, told_ms - 2 * STATE_AGE_MS_MAX):
             raise NodeMisbehaved(self._trader.endpoints[0], "a time that it does not prove")
         return min(max(told_ms, machine_ms()), told_ms + STATE_AGE_MS_MAX) + REQUEST_MS
@@ -237,7 +246,7 @@ class SwapSession(trio.abc.AsyncResource):
 
     async def resume(self, swap_id: bytes | None, *, past: bool) -> list[CrosschainSwap]:
         """Run unfinished swaps side by side, as each has deadlines, and past ones in turn."""
-        unfinished, results = await self._unfinished(), {}
+        unfinished, results = await self._unfinished(), dict[LockTerms, CrosschainSwap]()
         ended = [one for one in await self._sweepable() if one not in unfinished] if past else []
         chosen = self._chosen([*unfinished, *ended], swap_id)
 
@@ -251,7 +260,17 @@ class SwapSession(trio.abc.AsyncResource):
             for terms in unfinished.keys() & chosen:
                 nursery.start_soon(run, terms)
             nursery.start_soon(run, *(terms for terms in chosen if terms not in unfinished))
-        return [results[terms] for terms in chosen if terms in results]
+        if swap_id is None:
+            await self._check_sweeps(results)
+        return sorted(results.values(), key=lambda swap: swap.terms.expires_ms)
+
+    async def _check_sweeps(self, results: dict[LockTerms, CrosschainSwap]) -> None:
+        """Repeat the sweeps that a reorganisation has undone, and add their swaps to `results`."""
+        for runner in map(self._runner, self._journal.unfinal()):
+            with suppress(Fault):  # the next call tries again
+                await runner.check_sweep()
+            if runner.has_swept:
+                results[runner.terms] = runner.swap
 
     async def cancel(self, swap_id: bytes) -> CrosschainSwap:
         """Back out of a swap, and run it to its end."""
@@ -270,8 +289,7 @@ class SwapSession(trio.abc.AsyncResource):
         return [lock.terms for lock in locks if lock.key_holder == lock.terms.side(own)]
 
     def _begun(self) -> list[LockTerms]:
-        entries, own = self._journal.entries(), self._trader.address
-        return [one.terms for one in entries if not one.ended_s and one.terms.trader == own]
+        return [one for one in self._journal.unfinished() if one.trader == self._trader.address]
 
     def _is_own(self, seen: SeenLock) -> bool:
         """Whether the wallet has agreed to a lock's terms: no node can invent its point."""

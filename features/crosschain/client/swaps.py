@@ -21,7 +21,7 @@ CrosschainState = Literal[
     "cancelling",
     "unswept",  # this side has the joint key, and has still to move the payment
     "completed",
-    "cancelled",  # the owner has the locked money again, and the payer what has arrived so far
+    "cancelled",  # each side has its money again, or the wallet has another receiver's payment
     "unpaid",  # the payer has taken this side's lock, and the whole payment has not arrived
     "expired",  # no lock was opened
     "forgotten",  # it ended so long ago that no node knows how

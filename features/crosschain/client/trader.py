@@ -157,7 +157,8 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         self, swap_id: bytes, *, on_progress: OnSwapProgress | None = None
     ) -> CrosschainSwap:
         """Undo a pending swap, and wait for its end. If it is paid already, it may complete
-        instead: see the result's `state`. Errors: `NoPendingSwap`.
+        instead: see the result's `state`. A withdrawal's payment then goes to your own address,
+        not to another receiver. Errors: `NoPendingSwap`.
         """
         async with self._session(on_progress) as session:
             return await session.cancel(swap_id)

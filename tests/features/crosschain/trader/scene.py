@@ -1,5 +1,6 @@
 """A trader and a scripted solver on the devnet's Solana, and a node that lies."""
 
+import json
 import secrets
 from contextlib import asynccontextmanager
 
@@ -7,6 +8,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client._beside import beside
+from outcry.client.faults import RefusedByNode
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.client.runner import SwapRunner
 from outcry.features.crosschain.lib.shares import KeyShare
@@ -14,6 +16,7 @@ from outcry.features.crosschain.types.actions import OpenLock, PublishQuotes
 from outcry.features.crosschain.types.messages import RelayedRefusal, refusal_digest
 from outcry.features.crosschain.types.quotes import QuoteSheet, SolverQuote
 from outcry.features.crosschain.types.terms import LockTerms
+from outcry.primitives import codec
 
 ONE = 10**6
 STIPEND = 4_000_000
@@ -57,7 +60,7 @@ class Side:
         free = {one.token: one.free for one in await self.client.balances()}
         return free[self.token] / ONE, self.dev.balance(self.chain.address, self.asset) / ONE
 
-    def begin(self, direction, solver):
+    def begin(self, direction, solver, **fields):
         terms = some_terms(
             direction=direction,
             trader=self.client.address,
@@ -72,8 +75,7 @@ class Side:
             turn_ms=TURN_S * 1_000,
             expires_ms=self.node.time_ms + 300_000,
         )
-        self.journal.begin(terms)
-        return terms
+        return self.journal.begin(replace(terms, **fields)).terms
 
     def request(self, terms):
         client = self.client
@@ -140,6 +142,25 @@ def lie(side, answer, honest=0):
         return await (answer(path, ask) if endpoint.endswith("liar") else ask())
 
     nodes._attempt = answered
+
+
+def showing(lock, instead_of):
+    """A node's answers with this lock in the place of a true one."""
+    true, false = (codec.encode(one).hex().encode() for one in (instead_of, lock))
+
+    async def answer(path, ask):
+        return (await ask(path.replace(lock.id.hex(), instead_of.id.hex()))).replace(true, false)
+
+    return answer
+
+
+async def hiding(path, ask):
+    """A node's answers without any lock."""
+    if "/locks" not in path or "absence" in path:
+        return await ask()
+    if path.endswith("proof"):
+        raise RefusedByNode("E031", "no such lock", status=404)
+    return json.dumps(json.loads(await ask()) | {"lock": None, "locks": []}).encode()
 
 
 async def moves(*runners):

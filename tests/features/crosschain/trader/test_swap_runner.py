@@ -15,8 +15,15 @@ from outcry.features.crosschain.client import journal
 from outcry.features.crosschain.client.faults import PaymentNotSwept, SwapJournalUnwritable
 from outcry.features.crosschain.client.runner import SwapRunner, payment_of
 from outcry.features.crosschain.lib.policy import Payment
-from outcry.primitives import codec
-from tests.features.crosschain.trader.scene import ONE, STIPEND, TURN_S, lie, moves, some_terms
+from tests.features.crosschain.trader.scene import (
+    ONE,
+    STIPEND,
+    TURN_S,
+    lie,
+    moves,
+    showing,
+    some_terms,
+)
 
 pytestmark = pytest.mark.long
 
@@ -31,16 +38,6 @@ async def confirmed_deposit(user, maker):
     terms = await user.opened("deposit", maker)
     assert await moves(user.runner(terms), maker.runner(terms)) == "pay confirm"
     return terms
-
-
-def showing(lock, instead_of):
-    """A node's answers with this lock in the place of a true one."""
-    true, false = (codec.encode(one).hex().encode() for one in (instead_of, lock))
-
-    async def answer(path, ask):
-        return (await ask(path.replace(lock.id.hex(), instead_of.id.hex()))).replace(true, false)
-
-    return answer
 
 
 async def test_a_full_disk_stops_a_payment_but_no_take(user, maker, tmp_path):

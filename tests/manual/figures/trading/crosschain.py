@@ -5,6 +5,7 @@ from math import ceil
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX
 from outcry.features.crosschain.client.session import REQUEST_MS
+from outcry.features.crosschain.client.watch import CLOCK_AHEAD_MS_MAX
 from outcry.features.crosschain.lib.policy import PATIENCE_MS
 from outcry.features.crosschain.rules.feature import OPEN_LOCKS_ITEMS_MAX
 from outcry.features.crosschain.rules.locks import SHARE_KEPT_MS
@@ -21,6 +22,7 @@ FIGURES = [
     f"by default {COST_PERCENT_MAX}%",
     f"at most ${terms.LOCK_MICRODOLLARS_MAX // DOLLAR:,}, and",
     f"you can have {OPEN_LOCKS_ITEMS_MAX} open locks",
+    f"over {CLOCK_AHEAD_MS_MAX // 1_000} s ahead",
     f"A solver has {REQUEST_MS // 1_000} s to accept",
     f"after {_SOLVERS} day if it is unconfirmed",
     f"get {100 // PENALTY_PARTS}% of its value",
