@@ -11,8 +11,9 @@ from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.crosschain.client.solver.ledger import AcceptedSwap, SolverLedger
 from outcry.features.crosschain.client.solver.quoting import PairState, QuotedPair, Quoter
 from outcry.features.crosschain.client.solver.settings import SolverSettings
+from outcry.features.crosschain.client.watch import check_clock
 from outcry.features.crosschain.types.locks import LOCKS_PER_BOND, PENALTY_PARTS
-from outcry.features.crosschain.types.messages import RefusalReason, RelayedRequest
+from outcry.features.crosschain.types.messages import RefusalReason
 from outcry.features.crosschain.types.quotes import QuoteSheet, SolverQuote
 from outcry.features.crosschain.types.responses import SolverList
 from outcry.features.crosschain.types.terms import ACCOUNT_FEE, LOCK_FEE, LockTerms
@@ -49,17 +50,15 @@ class RequestChecks:
         swaps = before | self._ledger.open_swaps()
         return state.less(opened | {swap.terms for swap in swaps.values()}, opened)
 
-    async def accept(
-        self, relayed: RelayedRequest, pairs: Iterable[QuotedPair], own: SolverList
-    ) -> None:
+    async def accept(self, terms: LockTerms, pairs: Iterable[QuotedPair], own: SolverList) -> None:
         """Store a signed request as an open swap; `own` is the solver's record.
 
-        Errors: `RequestDeclined`; those of `Quoter.read`.
+        Errors: `RequestDeclined`, `SwapClockAhead`; those of `Quoter.read`.
         """
-        terms = relayed.request.terms
+        check_clock(own.time_ms)
         if (pair := next((one for one in pairs if one.has(terms)), None)) is None:
             raise RequestDeclined("terms", "this pair is not quoted")
-        self._check_terms(relayed, pair, own.time_ms)
+        self._check_terms(terms, pair, own.time_ms)
         is_returning = self._ledger.is_returning(terms.trader)
         self._check_counts(terms, own.time_ms, is_returning=is_returning)
         await self._check_funds(terms, pair)
@@ -73,7 +72,7 @@ class RequestChecks:
         gain, cost = float(state.gain_usd(terms)), float(state.cost_usd(terms.direction))
         if terms.units > state.capacity(terms.direction):
             raise RequestDeclined("stock", "there is too little stock or gas")
-        if 2 * gain < cost:  # estimates of gas have that margin
+        if gain < state.spent_usd(terms):
             raise RequestDeclined("price", "the market or the gas price has moved since the quote")
         lock_id, value = terms.lock_id(self._trader.network), float(terms.units * state.unit_usd)
         swap = AcceptedSwap(lock_id, terms, value, cost, is_returning, gain - cost)
@@ -81,25 +80,16 @@ class RequestChecks:
         self._check_value(swap, own, dollar_units)
         self._ledger.accept(swap)
 
-    def _check_terms(self, relayed: RelayedRequest, pair: QuotedPair, now_ms: int) -> None:
-        terms = relayed.request.terms
+    def _check_terms(self, terms: LockTerms, pair: QuotedPair, now_ms: int) -> None:
         if terms.turn_ms != self._settings.turn_ms:
             raise RequestDeclined("terms", f"its turn_ms is {terms.turn_ms}")
         if terms.expires_ms - now_ms < ANSWER_MS_MIN:
             raise RequestDeclined("terms", "it expires too soon")
-        if not self._has_address(relayed, pair):
-            raise RequestDeclined("terms", "its address is invalid, or not proven")
+        if not _is_address(terms.address, pair):
+            raise RequestDeclined("terms", "its address is invalid")
         quotes = [one for sheet in self.sheets if sheet.expires_ms > now_ms for one in sheet.quotes]
         if not any(pair.has(quote) and _is_offered(terms, quote) for quote in quotes):
             raise RequestDeclined("price", "no quote offers its amounts and its gas stipend")
-
-    def _has_address(self, relayed: RelayedRequest, pair: QuotedPair) -> bool:
-        terms, chain = relayed.request.terms, pair.chain
-        proof = terms.trader, terms.lock_id(self._trader.network), relayed.address_proof
-        with suppress(InvalidKey):
-            if chain.parse_address(terms.address) == terms.address:
-                return terms.direction == "withdrawal" or chain.is_proven(terms.address, *proof)
-        return False
 
     def _check_counts(self, terms: LockTerms, now_ms: int, *, is_returning: bool) -> None:
         """Limit a trader's open swaps, and those that all traders of its kind can abandon."""
@@ -140,6 +130,12 @@ class RequestChecks:
         )
         if not any(one.bound + needed <= share * one.bond for one in own.solvers):
             raise RequestDeclined("limit", f"locks would bind over {share:.0%} of the bond")
+
+
+def _is_address(text: str, pair: QuotedPair) -> bool:
+    with suppress(InvalidKey):
+        return pair.chain.parse_address(text) == text
+    return False
 
 
 def _is_offered(terms: LockTerms, quote: SolverQuote) -> bool:

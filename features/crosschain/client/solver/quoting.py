@@ -28,6 +28,7 @@ ASSUMED_PRICES: Final = {"ETH": 5_000, "SOL": 300}  # in dollars; for fees and l
 PROBE_DOLLARS: Final = 100  # a token's price is that of buying for so much
 BOOK_GAP_PERCENT_MAX: Final = 5  # between buying and selling; with more, a book gives no price
 SWAP_TRANSFERS_MAX: Final = 3  # for which each open swap keeps gas: payment, stipend and sweep
+GAS_SPENT: Final = Fraction(3, 4)  # at most, of a chain's `transfer_cost`; the rest is its margin
 REBALANCE_BELOW_PERCENT: Final = 20  # of a pair's stock on one side
 
 
@@ -127,6 +128,12 @@ class PairState:
         """A swap's fees and gas: for an account and a sweep, or for a payment and its stipend."""
         other = Fraction(ACCOUNT_FEE, DOLLAR) if direction == "deposit" else self.gas_usd
         return Fraction(LOCK_FEE, DOLLAR) + self.gas_usd + other
+
+    def spent_usd(self, terms: LockTerms) -> Fraction:
+        """What a swap really costs: its fees, its whole stipend, and gas without the margin."""
+        fees = LOCK_FEE + (ACCOUNT_FEE if terms.direction == "deposit" else 0)
+        transfers = GAS_SPENT + Fraction(int(terms.gas), max(1, self.gas))
+        return Fraction(fees, DOLLAR) + transfers * self.gas_usd
 
     def gain_usd(self, terms: LockTerms) -> Fraction:
         """What the solver gets less what it gives, at these prices and before its costs."""

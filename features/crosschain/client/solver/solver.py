@@ -9,8 +9,9 @@ from typing import Any, Final, NamedTuple
 import trio
 from msgspec.structs import replace
 
-from outcry.client.faults import ClientFault
+from outcry.client.faults import ClientFault, RefusedByNode
 from outcry.client.trader import Trader
+from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.amm.types.actions import Convert
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.chains.base import OtherChain
@@ -24,8 +25,10 @@ from outcry.features.crosschain.client.solver.ledger import AcceptedSwap, Solver
 from outcry.features.crosschain.client.solver.quoting import PairState, QuotedPair, find_pairs
 from outcry.features.crosschain.client.solver.settings import SolverSettings
 from outcry.features.crosschain.client.swaps import CrosschainSwap
+from outcry.features.crosschain.client.watch import LockWatch
 from outcry.features.crosschain.lib.shares import KeyShare
 from outcry.features.crosschain.types.actions import OpenLock, PublishQuotes
+from outcry.features.crosschain.types.errors import LockAboveCap
 from outcry.features.crosschain.types.messages import (
     RefusalReason,
     RelayedRefusal,
@@ -51,7 +54,7 @@ REQUESTS_PER_S: Final = 5  # of each returning trader, and of all new ones; more
 RATES_ITEMS_MAX: Final = 256  # traders with a rate of their own; the oldest is forgotten
 REPEAT_S: Final = 600  # the same error or advice is reported once in such a span
 SAID_ITEMS_MAX: Final = 1_024  # of those; older ones can come again sooner
-UNOPENED_MS: Final = 30_000  # after its terms have expired, a swap without a lock has ended
+HEARD_ITEMS_MAX: Final = 16_384  # requests whose copies spend no rate
 
 
 class SolverReport(NamedTuple):
@@ -92,6 +95,7 @@ class Solver:
         self._reminders = SwapReminders([chain.settings for chain in chains])
         self._rates = RateTable(REQUESTS_PER_S, RATES_ITEMS_MAX)
         self._said = SeenKeys(SAID_ITEMS_MAX)
+        self._heard = SeenKeys(HEARD_ITEMS_MAX)
         self._carried: set[LockTerms] = set()
         self._published: QuoteSheet | None = None
         self._cursor = 0
@@ -107,6 +111,7 @@ class Solver:
                     repeat("locks", partial(self._resume, nursery), LOCKS_INTERVAL_S)
                     repeat("quotes", self.publish, QUOTE_INTERVAL_S)
                     repeat("requests", partial(self._listen, nursery), LISTEN_INTERVAL_S)
+                    repeat("sweeps", self.check_sweeps, QUOTE_INTERVAL_S)
                     repeat("reminders", self.remind, QUOTE_INTERVAL_S)
             finally:
                 await self._stop()
@@ -160,11 +165,15 @@ class Solver:
         return await self._answer(relayed) if self._is_signed(relayed) else None
 
     def _is_signed(self, relayed: RelayedRequest) -> bool:
+        """Whether the trader and a deposit's source have signed. Any node can spoil a copy."""
         trader, terms = self._trader, relayed.request.terms
+        source = self._chains.get(terms.chain) if terms.direction == "deposit" else None
+        proof = terms.address, terms.trader, self._id(terms), relayed.address_proof
         return (
             terms.solver == trader.address != terms.trader
             and terms.token in trader.known_tokens
             and relayed.request.is_signed(trader.genesis.domain(), trader.known_tokens[terms.token])
+            and (source is None or source.is_proven(*proof))
         )
 
     async def _answer(self, relayed: RelayedRequest) -> SwapRunner | RefusalReason | None:
@@ -175,7 +184,7 @@ class Solver:
         # A lock that the ledger lacks is from another machine, which may have paid.
         if await trader.crosschain.lock(lock_id) or not self.ledger.claim(lock_id, terms):
             return None
-        if declined := await self._check(relayed, own):
+        if declined := await self._check(terms, own):
             reason = declined.reason
             self._say("refused", str(declined), lock=_hex(lock_id), reason=reason)
             signature = trader.wallet.evm.sign(refusal_digest(trader.network, lock_id, reason))
@@ -185,15 +194,21 @@ class Solver:
         self.journal.begin(terms)
         share = KeyShare(trader.network, trader.wallet.evm, terms).proven()
         fee_max = await trader.pricing.fee_max(LOCK_FEE + ACCOUNT_FEE)
-        await trader.confirm(await trader.batch([OpenLock(relayed.request, share, fee_max)]))
+        try:
+            await trader.confirm(await trader.batch([OpenLock(relayed.request, share, fee_max)]))
+        except RefusedByNode as refused:
+            is_unfunded = terms.direction == "withdrawal" and refused.code == InsufficientFunds.code
+            if is_unfunded or refused.code == LockAboveCap.code:  # the trader can cause these
+                self.ledger.end(lock_id, "abandoned", 0)
+            raise
         self._checks.opened.add(terms)
         self._say("opened", f"a {terms.direction} of {_hex(terms.trader)}", lock=_hex(lock_id))
         return self.runner(terms)
 
-    async def _check(self, relayed: RelayedRequest, own: SolverList) -> RequestDeclined | None:
+    async def _check(self, terms: LockTerms, own: SolverList) -> RequestDeclined | None:
         with self._guard("a request"), trio.fail_after(READ_TIMEOUT_S):
             try:
-                await self._checks.accept(relayed, self.pairs, own)
+                await self._checks.accept(terms, self.pairs, own)
             except RequestDeclined as declined:
                 return declined
             except PairUnpriced as fault:
@@ -207,8 +222,10 @@ class Solver:
             trader.address, after=self._cursor
         )
         for relayed in filter(self._is_signed, requests):
-            sender = relayed.request.terms.trader
-            if self._rates.take(self.ledger.is_returning(sender) and sender, trio.current_time()):
+            terms = relayed.request.terms
+            sender = self.ledger.is_returning(terms.trader) and terms.trader
+            if not self._heard.has(terms) and self._rates.take(sender, trio.current_time()):
+                self._heard.add(terms)
                 nursery.start_soon(self._serve, relayed)
 
     async def _serve(self, relayed: RelayedRequest) -> None:
@@ -240,7 +257,7 @@ class Solver:
         for swap in self.ledger.open_swaps().values():
             if swap.terms not in self._checks.opened:
                 with self._guard(f"swap {_hex(swap.id)}"):
-                    await self._settle(swap, now_ms)
+                    await self._settle(swap)
 
     async def remind(self) -> None:
         """Send the direct messages that are due."""
@@ -251,7 +268,16 @@ class Solver:
                 await self._reminders.send(reminder, self._trader, self._device)
                 self._say("reminded", _hex(reminder.trader), lock=_hex(reminder.lock))
 
+    async def check_sweeps(self) -> None:
+        """Repeat the sweeps that a reorganisation has undone."""
+        for terms in self.journal.unfinal():
+            with self._guard(f"swap {_hex(self._id(terms))}"):
+                await self.runner(terms).check_sweep()
+
     async def _resume(self, nursery: trio.Nursery) -> None:
+        for terms in self.journal.unfinished():  # a node can hide their locks
+            if terms.solver == self._trader.address:
+                nursery.start_soon(self._carry, terms)
         for seen in await self.pending():
             nursery.start_soon(self._carry, seen.lock.terms)
         await self.settle()
@@ -266,15 +292,12 @@ class Solver:
                 await trio.sleep(REPEAT_S)  # it stays pending if a late payment can still come
             self._carried.remove(terms)
 
-    async def _settle(self, swap: AcceptedSwap, now_ms: int) -> None:
-        locks = self._trader.crosschain
+    async def _settle(self, swap: AcceptedSwap) -> None:
         pair = next((one for one in self.pairs if one.has(swap.terms)), None)
-        proven = await locks.proven_lock(swap.id, since_ms=now_ms)
-        seen = proven or await locks.lock(swap.id)  # the exchange may have forgotten it
-        if seen is None:
-            if now_ms > swap.terms.expires_ms + UNOPENED_MS:
+        await (watch := LockWatch(self._trader, swap.terms)).refresh()
+        if (seen := watch.seen) is None:
+            if watch.is_gone:
                 self._end(swap, "expired", 0)
-                self.journal.remove(swap.terms)
         elif seen.lock.status == "open":
             return
         elif seen.lock.status != "taken":
@@ -282,9 +305,8 @@ class Solver:
         elif swap.terms.direction == "deposit" and seen.lock.decision != "confirmed":
             self._end(swap, "missed", -swap.cost)
         elif pair and pair.hedge is not None:
-            hedge = Hedge(self._trader, pair, swap.terms)
-            conversion = await hedge.plan(self.settings.hedge_loss_percent) if proven else None
-            await self._hedge(swap, hedge, conversion)
+            hedge, loss = Hedge(self._trader, pair, swap.terms), self.settings.hedge_loss_percent
+            await self._hedge(swap, hedge, None if watch.is_gone else await hedge.plan(loss))
         else:
             self._end(swap, "completed", swap.profit)
 

@@ -26,7 +26,7 @@ async def test_each_flaw_of_a_request_has_its_reason(scene, trader):
         ("withdrawal", {"asset": STRANGER}, "terms"),
         ("withdrawal", {"turn_ms": 1_000}, "terms"),
         ("withdrawal", {"address": "nowhere"}, "terms"),
-        ("deposit", {"address": STRANGER}, "terms"),
+        ("deposit", {"address": STRANGER}, None),
         ("withdrawal", {"payment": str(100 * USD)}, "price"),
         ("withdrawal", {"gas": str(10**17)}, "price"),
         ("deposit", {"units": 100 * USD}, "price"),
