@@ -15,13 +15,14 @@ from outcry import features
 from outcry.cli._option_groups import App
 
 if TYPE_CHECKING:
-    from outcry.cli._other_chains import ChainTransfer, TransferOptions
     from outcry.cli.doctor.findings import Finding
     from outcry.cli.exits.holdings import ExitRequest, Holdings
     from outcry.cli.export.ledger import History, Owner
+    from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
     from outcry.client import Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config
+    from outcry.node.directory import ListedChain
     from outcry.settlement.pool_exit import PoolExit
 
 F = TypeVar("F", bound=Callable[..., object])
@@ -71,6 +72,8 @@ stored_warnings: "Hook[Callable[[Wallet], list[str]]]" = Hook("warnings")
 """The same without a node."""
 chain_transfers: "Hook[Callable[[TransferOptions, ChainTransfer], None]]" = Hook("transfers")
 """The one function behind `outcry wallet deposit --from` and `outcry withdraw --to-chain`."""
+page_listings: "Hook[Callable[[Path, Path | None], list[ListedChain]]]" = Hook("page_chains")
+"""The other chains that `outcry page` offers, given `--wallet` and `--chains`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
