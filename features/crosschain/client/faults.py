@@ -82,6 +82,6 @@ class SwapJournalInUse(LocalFault, code="E073"):
 
 
 class SwapClockAhead(LocalFault, code="E074"):
-    """The machine's clock is so far ahead of the blocks that a new swap would be undone as late."""
+    """Your clock is so far ahead of the blocks that a swap would be undone."""
 
     advice = "correct your machine's clock, or use a node that has the newest blocks"
