@@ -83,7 +83,7 @@ def commit(given: slots.Block, credential: Bytes[CREDENTIAL_BYTES_MAX]):
     size: uint256 = self._size(len(given.words), len(given.ends))
     before: uint256[2] = self._check_parent(given.state, given.parent, given.time)
     found: slots.Summary = slots.publish(given, before[0] + 1, before[1], [], 0)
-    self._store(given.state, given.time, given.ends[len(given.ends) - 1][0], size, found, credential)
+    self._store(given.state, given.time, size, found, credential)
 
 
 @external
@@ -112,6 +112,7 @@ def share(
     """
     @notice Commit and prove blocks of two states whose sums balance only with the `flows`.
     @dev Both become final at once, or a revert of one would leave the other without its money.
+        Operator contracts get a hash that covers the flows, which could take a block's fees.
     """
     for flow: slots.Flow in flows:
         taker: uint256 = 1 - flow.giver
@@ -125,12 +126,11 @@ def share(
     for side: uint256 in range(2):
         state: uint256 = given[side].state
         assert self.final[state] == self.last[state], "earlier blocks not final"
-        pieces: uint256 = len(given[side].ends)
-        size: uint256 = self._size(len(given[side].words), pieces)
+        size: uint256 = self._size(len(given[side].words), len(given[side].ends))
         before: uint256[2] = self._check_parent(state, given[side].parent, given[side].time)
         found: slots.Summary = slots.publish(given[side], before[0] + 1, before[1], flows, side)
-        root: uint256 = given[side].ends[pieces - 1][0]
-        self._store(state, given[side].time, root, size, found, credentials[side])
+        found.hash = keccak256(abi_encode(found.hash, given[1 - side].state, side, flows))
+        self._store(state, given[side].time, size, found, credentials[side])
         self._prove(state, before[0] + 1, size, found.claims, proofs[side])
 
 
@@ -184,7 +184,6 @@ def _check_parent(state: uint256, root: uint256, time: uint256) -> uint256[2]:
 def _store(
     state: uint256,
     time: uint256,
-    root: uint256,
     size: uint256,
     found: slots.Summary,
     credential: Bytes[CREDENTIAL_BYTES_MAX],
@@ -204,12 +203,15 @@ def _store(
         packed = packed << 32 | convert(convert(field, uint32), uint256)
     self.last[state] += 1
     self.blocks[state][self.last[state]] = Stored(
-        root=root,
+        root=found.root,
         claims=keccak256(abi_encode(size, found.claims)),
         payouts=found.payouts,
         packed=packed,
     )
-    assert extcall Operators(operators).admits(state, msg.sender, found.hash, credential), "no operator"
+    is_admitted: bool = extcall Operators(operators).admits(
+        state, msg.sender, found.hash, credential
+    )
+    assert is_admitted, "no operator"
 
 
 @internal
@@ -233,7 +235,7 @@ def _prove(
     log Proved(state=state, number=number, final=final)
 
 
-# ---- bonds ----------------------------------------------------------------------------------------
+# ---- bonds ---------------------------------------------------------------------------------------
 
 
 @external
@@ -263,7 +265,7 @@ def pay_owed(receiver: address):
     assets.pay(STAKE_TOKEN, receiver, amount)
 
 
-# ---- for `States` ---------------------------------------------------------------------------------
+# ---- for `States` --------------------------------------------------------------------------------
 
 
 @external

@@ -5,18 +5,18 @@
 @license Apache-2.0
 @notice It has no owner and no upgrade. It pays what a final block of `Blocks` says, and in
     withdrawal mode the balances of the last final root.
-@dev Amounts are units; a token's scale turns them into its smallest unit. A call that writes to an
-    inbox takes the state's fee in the coin for each entry, and returns the rest.
+@dev A call that writes to an inbox takes the state's fee in the coin for each entry, and returns
+    the rest.
 """
 
 import assets
+import custody
 import groth16
 import layout
 import signatures
 
-interface Registry:
-    def token(id: uint256) -> (address, uint256): view
-    def burn_ppm(id: uint256) -> uint256: view
+initializes: custody
+exports: custody.__interface__
 
 interface Blocks:
     def final_block(state: uint256) -> (uint256, uint256, bool): view
@@ -43,11 +43,6 @@ struct State:
 event StateRegistered:
     state: indexed(uint256)
     terms: Terms
-
-event TokenListed:
-    state: indexed(uint256)
-    token: uint256
-    id: uint256
 
 event AccountOpened:
     state: indexed(uint256)
@@ -84,7 +79,6 @@ PULL: constant(bytes32) = keccak256(
 
 BLOCKS: public(immutable(Blocks))
 VERIFIER: public(immutable(Verifier))
-REGISTRY: public(immutable(Registry))
 BURNER: public(immutable(address))
 STAKE_TOKEN: public(immutable(address))
 STATE_FEE: public(immutable(uint256))
@@ -95,8 +89,6 @@ nonces: public(HashMap[address, uint256])  # of `open_for`
 inbox_fees: public(HashMap[address, uint256])  # by fee account
 
 # All of these are by state first.
-_tokens: HashMap[uint256, DynArray[uint256, 256]]  # their ids in the registry
-held: public(HashMap[uint256, uint256[256]])
 owners: public(HashMap[uint256, HashMap[uint256, address]])  # account 0 is the fee account's
 entries: public(HashMap[uint256, HashMap[uint256, uint256]])  # the words that their slots must have
 entry_keys: public(HashMap[uint256, HashMap[uint256, uint256]])
@@ -110,7 +102,7 @@ has_exited: public(HashMap[uint256, HashMap[uint256, bool]])  # by 256 * account
 def __init__(
     blocks: Blocks,
     verifier: Verifier,
-    registry: Registry,
+    registry: custody.Registry,
     burner: address,
     stake_token: address,
     state_fee: uint256,
@@ -121,9 +113,9 @@ def __init__(
     """
     @param operators With `bond` and `inbox_fee`, those of the open state 0, which has no owner.
     """
+    custody.__init__(registry)
     BLOCKS = blocks
     VERIFIER = verifier
-    REGISTRY = registry
     BURNER = burner
     STAKE_TOKEN = stake_token
     STATE_FEE = state_fee
@@ -133,7 +125,7 @@ def __init__(
     self.states[0].fee = inbox_fee
 
 
-# ---- states ---------------------------------------------------------------------------------------
+# ---- states --------------------------------------------------------------------------------------
 
 
 @external
@@ -166,10 +158,7 @@ def list_token(state: uint256, id: uint256):
         assets.take(STAKE_TOKEN, msg.sender, assets.BURNT, STATE_FEE)
     else:
         self._check_owner(state)
-    assert (staticcall REGISTRY.token(id))[1] != 0, "token not registered"
-    assert id not in self._tokens[state], "token listed"
-    log TokenListed(state=state, token=len(self._tokens[state]), id=id)
-    self._tokens[state].append(id)
+    custody.add_token(state, id)
 
 
 @external
@@ -221,7 +210,7 @@ def _check_owner(state: uint256):
     assert msg.sender == self.states[state].terms.owner, "not the state's owner"
 
 
-# ---- the inbox ------------------------------------------------------------------------------------
+# ---- the inbox -----------------------------------------------------------------------------------
 
 
 @external
@@ -307,10 +296,9 @@ def pull(
     account: uint256 = self._account_in(head)
     owner: address = self.owners[state][account]
     token: uint256 = head >> (layout.SELLS_AT - layout.NUMBER_AT) & layout.TOKEN
-    contract: address = empty(address)
-    amount: uint256 = 0
-    contract, amount = self._amount(state, token, terms & layout.UNITS)
-    message: bytes32 = keccak256(abi_encode(PULL, state, contract, amount, head, terms, hash))
+    amount: custody.Amount = custody.amount(state, token, terms & layout.UNITS)
+    assert amount.contract != assets.COIN, "coin cannot be pulled"  # the sender would pay it
+    message: bytes32 = keccak256(abi_encode(PULL, state, amount, head, terms, hash))
     signatures.check(owner, message, signature)
     assert block.timestamp <= terms >> layout.UNTIL_AT & layout.TIME, "order expired"
     cost: uint256 = self._deposit(state, account, token, terms & layout.UNITS, owner)
@@ -335,7 +323,8 @@ def _register_order(state: uint256, head: uint256, terms: uint256, hash: uint256
 @internal
 @view
 def _check_account(state: uint256, account: uint256, owner: address):
-    assert owner != empty(address) and owner == self.owners[state][account], "not the account's owner"
+    stored: address = self.owners[state][account]
+    assert stored != empty(address) and owner == stored, "not the account's owner"
 
 
 @internal
@@ -360,24 +349,13 @@ def _rekey(state: uint256, account: uint256, key: uint256) -> uint256:
 def _deposit(
     state: uint256, account: uint256, token: uint256, units: uint256, payer: address
 ) -> uint256:
-    contract: address = empty(address)
-    amount: uint256 = 0
-    contract, amount = self._amount(state, token, units)
-    self._hold(state, token, units)
+    amount: custody.Amount = custody.amount(state, token, units)
+    custody.hold(state, token, units)
     cost: uint256 = self._enter(state, layout.DEPOSIT, layout.credit(account, token, units), 0)
-    if contract == assets.COIN:
-        return cost + amount
-    assets.take(contract, payer, self, amount)
+    if amount.contract == assets.COIN:
+        return cost + amount.value
+    assets.take(amount.contract, payer, self, amount.value)
     return cost
-
-
-@internal
-def _hold(state: uint256, token: uint256, units: uint256):
-    """
-    @dev Every balance must fit into the slot of a forced withdrawal.
-    """
-    self.held[state][token] += units
-    assert self.held[state][token] <= layout.UNITS, "state full"
 
 
 @internal
@@ -409,7 +387,7 @@ def _charge(cost: uint256):
         assets.pay(assets.COIN, msg.sender, msg.value - cost)
 
 
-# ---- payments, which anybody can ask for ------------------------------------------------------------
+# ---- payments, which anybody can ask for ---------------------------------------------------------
 
 
 @external
@@ -484,28 +462,13 @@ def _pay(state: uint256, word: uint256):
     if word >> layout.KIND_AT != layout.BURN:
         receiver = self.owners[state][word >> layout.ACCOUNT_AT & layout.ACCOUNT]
     if units != 0:
-        self._release(state, token, units)
-        contract: address = empty(address)
-        amount: uint256 = 0
-        contract, amount = self._amount(state, token, units)
+        custody.release(state, token, units)
+        amount: custody.Amount = custody.amount(state, token, units)
         log Paid(state=state, receiver=receiver, token=token, units=units)
-        assets.pay(contract, receiver, amount)
+        assets.pay(amount.contract, receiver, amount.value)
 
 
-@internal
-def _release(state: uint256, token: uint256, units: uint256):
-    assert units <= self.held[state][token], "more than the state holds"
-    self.held[state][token] = unsafe_sub(self.held[state][token], units)
-
-
-@internal
-@view
-def _amount(state: uint256, token: uint256, units: uint256) -> (address, uint256):
-    found: (address, uint256) = staticcall REGISTRY.token(self._tokens[state][token])
-    return found[0], units * found[1]
-
-
-# ---- for `Blocks` ---------------------------------------------------------------------------------
+# ---- for `Blocks` --------------------------------------------------------------------------------
 
 
 @external
@@ -516,21 +479,9 @@ def move(state: uint256, token: uint256, other: uint256, others_token: uint256, 
     """
     assert msg.sender == BLOCKS.address, "not the blocks"
     assert self.shares_with[state][other] and self.shares_with[other][state], "no sharing"
-    assert self._tokens[state][token] == self._tokens[other][others_token], "other token"
-    self._release(state, token, units)
-    self._hold(other, others_token, units)
-
-
-@external
-@view
-def tokens(state: uint256) -> DynArray[uint256, 256]:
-    return self._tokens[state]
-
-
-@external
-@view
-def burn_ppm(state: uint256, token: uint256) -> uint256:
-    return staticcall REGISTRY.burn_ppm(self._tokens[state][token])
+    assert custody.ids[state][token] == custody.ids[other][others_token], "other token"
+    custody.release(state, token, units)
+    custody.hold(other, others_token, units)
 
 
 @external
@@ -539,4 +490,5 @@ def operation(state: uint256) -> (address, uint256, bool):
     """
     @return The operators' contract, their bond, and whether the state is closed.
     """
-    return self.states[state].terms.operators, self.states[state].terms.bond, self.states[state].is_closed
+    operators: address = self.states[state].terms.operators
+    return operators, self.states[state].terms.bond, self.states[state].is_closed

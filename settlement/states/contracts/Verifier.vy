@@ -17,7 +17,9 @@ FILES: public(immutable(bytes32[3]))  # the SHA-256 of each proving key
 
 
 @deploy
-def __init__(small: uint256, large: uint256, keys: uint256[22][3], ceremony: bytes32, files: bytes32[3]):
+def __init__(
+    small: uint256, large: uint256, keys: uint256[22][3], ceremony: bytes32, files: bytes32[3]
+):
     """
     @param keys For the exit and both sizes. Without a large size, give the small one twice.
     """

@@ -54,6 +54,7 @@ struct Flow:
 
 struct Summary:
     hash: bytes32
+    root: uint256
     claims: DynArray[uint256[3], PIECES_MAX]
     consumed: uint256
     payouts: bytes32  # their running hash
@@ -70,6 +71,11 @@ event Payout:
 DATA_BYTES_MAX: constant(uint256) = 32 * (9 + SLOTS_MAX + EXTRAS_MAX + 2 * PIECES_MAX)
 RUN: constant(bytes32) = keccak256("Run(uint256 state,uint256 author,bytes32 words,uint256 nonce)")
 ORDER: constant(uint256) = groth16.ORDER
+CREDIT_MASK: constant(uint256) = (
+    layout.ACCOUNT << layout.ACCOUNT_AT
+    | layout.TOKEN << layout.BUYS_AT
+    | layout.UNITS << layout.GOT_AT
+)
 PLAIN_MASK: constant(uint256) = 1023 << layout.KIND_AT | layout.ACCOUNT << layout.OTHER_AT
 PLAIN_FILL: constant(uint256) = layout.FILL << layout.KIND_AT  # signed, and without an author
 
@@ -89,7 +95,11 @@ def __init__(states: States):
 
 @internal
 def publish(
-    given: Block, number: uint256, consumed: uint256, flows: DynArray[Flow, FLOWS_MAX], side: uint256
+    given: Block,
+    number: uint256,
+    consumed: uint256,
+    flows: DynArray[Flow, FLOWS_MAX],
+    side: uint256,
 ) -> Summary:
     """
     @notice Check and log a block of whole pieces, after `consumed` entries of the inbox.
@@ -101,7 +111,10 @@ def publish(
         domain, given.time, given.parent, given.words, given.extras, given.ends
     )
     log Committed(state=state, number=number, data=data)
-    found: Summary = Summary(hash=keccak256(data), claims=[], consumed=consumed, payouts=empty(bytes32))
+    found: Summary = empty(Summary)
+    found.hash = keccak256(data)
+    found.root = given.parent
+    found.consumed = consumed
     point: uint256 = convert(found.hash, uint256) % ORDER
     square: uint256 = uint256_mulmod(point, point, ORDER)
 
@@ -116,14 +129,14 @@ def publish(
 
     sums: uint256[256] = empty(uint256[256])
     size: uint256 = len(given.words) // len(given.ends)
-    root: uint256 = given.parent
     extras: uint256 = 0
     payee_at: uint256 = SLOTS_MAX
     for end: uint256[2] in given.ends:
         assert end[0] < ORDER, "root is no scalar"
         # By Horner's rule; `value` is multiplied by the point already.
-        value: uint256 = uint256_mulmod(uint256_mulmod(domain, point, ORDER) + given.time, point, ORDER)
-        value = uint256_mulmod(value + root, point, ORDER)
+        value: uint256 = 0
+        for scalar: uint256 in [domain, given.time, found.root]:
+            value = uint256_mulmod(value + scalar, point, ORDER)
         first: uint256 = len(found.claims) * size
         for at: uint256 in range(first, first + size, bound=PIECE_SLOTS_MAX):
             word: uint256 = given.words[at]
@@ -142,8 +155,7 @@ def publish(
                     extras += 1
                     value += uint256_mulmod(extra, point, ORDER)
                 if kind & 3 == layout.WALLET:
-                    account: uint256 = word >> layout.ACCOUNT_AT & layout.ACCOUNT
-                    found.payouts = self._pay(state, found.payouts, layout.credit(account, buys, got))
+                    found.payouts = self._pay(state, found.payouts, word & CREDIT_MASK)
                 if kind >= layout.DEPOSIT:
                     self._check_entry(state, found.consumed, word, extra)
                     found.consumed += 1
@@ -152,15 +164,16 @@ def publish(
                 other: uint256 = word >> layout.OTHER_AT & layout.ACCOUNT
                 if kind & 3 == layout.PAYEE:
                     payee_at = at + 1
-                    assert given.words[payee_at] == layout.credit(other, buys, got), "payee not paid"
+                    credit: uint256 = layout.credit(other, buys, got)
+                    assert given.words[payee_at] == credit, "payee not paid"
                     assert staticcall STATES.owners(state, other) != empty(address), "no such payee"
                 elif other != 0:
                     assert authored[at // 256] >> at % 256 & 1 == 1, "author has not signed"
             sells: uint256 = word >> layout.SELLS_AT & layout.TOKEN
             sums[sells] = unsafe_add(sums[sells], word & layout.UNITS)
             sums[buys] = unsafe_add(sums[buys], got << GOT)
-        root = end[0]
-        found.claims.append([point, end[1], (value + root) % ORDER])
+        found.root = end[0]
+        found.claims.append([point, end[1], (value + found.root) % ORDER])
 
     for flow: Flow in flows:
         sums[flow.tokens[side]] += flow.units << (GOT if flow.giver == side else 0)
@@ -188,8 +201,8 @@ def _check_order(state: uint256, word: uint256, hash: uint256):
     kind: uint256 = word >> layout.KIND_AT
     assert kind >= layout.FILL and kind & 3 <= layout.WALLET, "unknown kind"
     if kind >> 2 == layout.REGISTERED:
-        registered: uint256 = staticcall STATES.orders(state, word >> layout.NUMBER_AT & layout.HEAD)
-        assert hash == registered, "order not registered"  # no order has the hash 0
+        head: uint256 = word >> layout.NUMBER_AT & layout.HEAD
+        assert hash == staticcall STATES.orders(state, head), "order not registered"  # no hash is 0
 
 
 @internal
@@ -208,13 +221,12 @@ def _share_fee(state: uint256, payouts: bytes32, token: uint256, sums: uint256) 
     """
     sold: uint256 = sums & SUM
     got: uint256 = sums >> GOT & SUM
-    assert got <= sold, "money out of nothing"
-    fee: uint256 = sold - min(got, sold)
     burnt: uint256 = 0
-    if fee != 0:
-        burnt = fee * staticcall STATES.burn_ppm(state, token) // 1_000_000
-    assert sums >> CREDITED <= fee - burnt, "credits above the fee"
-    rest: uint256 = fee - min(burnt + (sums >> CREDITED), fee)
+    if got < sold:
+        burnt = (sold - got) * staticcall STATES.burn_ppm(state, token) // 1_000_000
+    spent: uint256 = got + burnt + (sums >> CREDITED)
+    assert spent <= sold, "money out of nothing"
+    rest: uint256 = unsafe_sub(sold, spent)
     burn: uint256 = layout.BURN << layout.KIND_AT | layout.credit(0, token, burnt)
     return self._pay(state, self._pay(state, payouts, burn), layout.credit(0, token, rest))
 
