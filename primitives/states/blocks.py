@@ -20,6 +20,10 @@ LARGE_PIECE: Final = 47  # and into 2^20
 PIECES_MAX: Final = 16  # of a block; the contract takes no more, as of the next two
 EXTRAS_MAX: Final = 128
 RUNS_MAX: Final = 32
+# The contracts allow more than the next three, but then a transaction's gas may not suffice.
+RUN_WORDS_MAX: Final = 2 * PIECES_MAX * LARGE_PIECE  # in all runs of a block, which can overlap
+SHARED_PIECES_MAX: Final = 3  # of each of two blocks that share orders
+CLAIM_PAYOUTS_MAX: Final = 64  # that one claim pays
 DIGEST_STEP: Final = 6  # scalars that one hash adds to a digest
 UNSIGNED: Final = JubjubSignature(BASE, BASE, 0)  # the circuit needs a key in every slot
 
