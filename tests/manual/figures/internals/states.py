@@ -1,0 +1,20 @@
+"""Limits in docs/internals/states.md."""
+
+import re
+
+from outcry.primitives.states import blocks, ledger
+from outcry.settlement.compile import source_of
+
+_PENDING = re.search(r"PENDING_MAX: .* = (\d+)", source_of("Blocks").read_text())[1]
+_POWERS = {2**24: "2²⁴"}
+
+FIGURES = [
+    f"up to {_POWERS[4**ledger.ACCOUNTS_DEPTH]} accounts",
+    f"{4**ledger.BALANCES_DEPTH} balances and {ledger.HISTORY_PLACES:,} places",
+    f"1 to {blocks.PIECES_MAX} *pieces* of {blocks.SMALL_PIECE} or {blocks.LARGE_PIECE} slots",
+    f"at most {blocks.EXTRAS_MAX} second words, and {blocks.RUNS_MAX} runs",
+    f"at most {_PENDING} can wait",
+    f"runs of {blocks.RUN_WORDS_MAX:,} words",
+    f"of {blocks.CLAIM_PAYOUTS_MAX} to new holders",
+    f"two blocks of {blocks.SHARED_PIECES_MAX} pieces",
+]
