@@ -72,7 +72,7 @@ def shown_account(
 
     Errors: those of `open_wallet`, if it has to be opened; `InvalidKey`.
     """
-    from outcry.cli._connect import open_wallet
+    from outcry.cli._connect import open_wallet, warn_by_node
     from outcry.cli._options import is_number
 
     wanted = who or ("" if is_number(account) else account)
@@ -81,6 +81,7 @@ def shown_account(
     own = b"" if wanted else open_wallet(wallet).account
 
     async def find(viewer: "Viewer") -> tuple[bytes, int]:
+        await warn_by_node(viewer)
         return (await address_of(viewer, wanted), 0) if wanted else (own, int(account))
 
     return find

@@ -10,7 +10,7 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._connect import speak_through_vault
+from outcry.cli._connect import speak_through_vault, warn_at_end
 from outcry.cli._output import explain as explain
 from outcry.cli._output import write_any_text
 from outcry.cli.registry import Commands, all_commands
@@ -31,6 +31,7 @@ _EXITS = {
     "E446": EXIT_NOT_THERE,  # no node said what became of an envelope: it may be executed
     "E447": EXIT_NOT_THERE,  # likewise, until its last valid height has passed
     "E448": EXIT_NOT_THERE,  # the stream could not be resumed
+    "E043": EXIT_NOT_THERE,  # too few endpoints of another chain answered
     "E450": EXIT_NOT_THERE,  # no EVM endpoint answered
     "E701": EXIT_NOT_THERE,  # likewise, for commands that need no node
     "E453": EXIT_NOT_THERE,  # a transaction is pending; nothing was refused
@@ -104,6 +105,7 @@ def _root(
         names = ", ".join(sorted(one.name for one in all_commands().values() if one.through_vault))
         raise typer.BadParameter(f"--through-vault works only with {names}; leave it out")
     speak_through_vault(through_vault)
+    context.call_on_close(warn_at_end)
 
 
 def exit_code(fault: Fault) -> int:

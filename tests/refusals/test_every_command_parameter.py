@@ -29,6 +29,7 @@ from tests.sizes import sized
 
 # These serve, start programs, ask price sources or compute for minutes: their values are only read.
 NOT_RUN = ("devnet", "ceremony", "doctor", "page", "node run", "signer run", "loan liquidate")
+NOT_RUN += ("state run",)
 SPOILING = [("close",), ("new-key",), ("authorize",), ("revoke",)]  # get wallets of their own
 IS_FULL = sized(False, True)
 SAMPLE = ("order", "cancel-after")
@@ -102,7 +103,7 @@ def right_value(words, parameter, node):
     if form == "HOST:PORT":
         return urlsplit(node.url).netloc
     if name in ("light", "yes"):
-        return True
+        return None if words in (("withdraw",), ("wallet", "deposit")) else True  # needs a chain
     if not parameter.required and name not in ("price", "config"):
         return None
     if choices := parameter.type_descriptor.choices:

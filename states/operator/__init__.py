@@ -1,0 +1,12 @@
+"""The operator of a proven state: `outcry state run`. docs/operations/states.md is its manual.
+
+netting    puts slots into blocks, without I/O
+sequencer  checks and matches orders, without I/O
+terms      reads markets and fees from a file
+store      orders and blocks on disk
+desk       joins sequencer and store, and answers queries
+drafts     builds blocks, and compares them with the chain
+calls      the transactions and reads on the chain
+operator   the steps: follow, build, commit, prove, claim
+server     the HTTP API
+"""
