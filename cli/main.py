@@ -38,6 +38,7 @@ _EXITS = {
     "E456": EXIT_NOT_THERE,  # a deposit is on the chain, but not credited yet
     "E186": EXIT_NOT_THERE,  # a private payment may still be executed
     "E568": EXIT_NOT_THERE,  # a swap has signed something that may still trade
+    "E867": EXIT_NOT_THERE,  # no operator of a proven state answered
     "E488": EXIT_NOT_THERE,  # no Kubo answered
     "E913": EXIT_NOT_THERE,  # no Dask scheduler answered
     "E460": EXIT_WRONG_USE,  # an amount that does not fit

@@ -1,12 +1,13 @@
 """The `state` group."""
 
 from outcry.cli._option_groups import App
-from outcry.cli.state import deploy, owning, run, tokens
+from outcry.cli.state import deploy, money, owning, run, showing, tokens, trading
 
 app = App(
     help="Use and run proven states, whose operators cannot take your balance.",
     epilog="Example: outcry state deploy",
     no_args_is_help=True,
 )
+app.add_commands(money.app, trading.app, showing.app)
 app.add_commands(deploy.app, run.app, owning.app, tokens.app)
 app.add_typer(tokens.group, name="token")
