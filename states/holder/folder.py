@@ -26,7 +26,7 @@ class KeptState(msgspec.Struct, frozen=True, tag="outcry/states/kept/1"):
     number: int
 
 
-def kept_states(wallet: Path) -> Iterator[KeptState]:
+def kept_states(wallet: Path | str) -> Iterator[KeptState]:
     """The states to which the wallet in this file has deposited."""
     for path in sorted(Path(f"{wallet}.states").glob("*/state.json")):
         with suppress(OSError, *UNDECODABLE):
