@@ -7,12 +7,12 @@ Each step finds its work on the chain, so a run can be killed and repeated.
 """
 
 from collections.abc import Iterator
-from datetime import timedelta
 from functools import cached_property
 from pathlib import Path
 from typing import Final, Literal, NamedTuple
 
 from outcry.primitives.states.slots import Slot, Target
+from outcry.primitives.text.wording import duration_text
 from outcry.privacy.groth16.prover import Prover
 from outcry.privacy.states.keys import load_key
 from outcry.privacy.states.statements import EXIT, ExitClaim
@@ -115,8 +115,8 @@ class StateExit:
         if not waits:
             return ExitStep("waiting", "nothing is overdue, and only owners can force withdrawals")
         until_s, what = min(waits)
-        left = timedelta(seconds=max(1, until_s + 1 - history.head.time_s))
-        return ExitStep("waiting", f"wait at most {left} h, until {what}", until_s + 1)
+        left = duration_text(1_000 * max(1, until_s + 1 - history.head.time_s))
+        return ExitStep("waiting", f"wait up to about {left}, until {what}", until_s + 1)
 
     def _send(self, kind: _Kind, what: str, call: StateCall) -> ExitStep:
         try:

@@ -144,7 +144,7 @@ class StateHolder(StateOwner):
     def revoke(self, number: int, token: str = "0", max_fee: Amount | None = None) -> HeldOrder:
         """End an order once this is final, for a fee in `token`."""
         self._numbered(number)
-        return self._end(self._payment(token), max_fee, number % HISTORY_PLACES)
+        return self._end(self._payment(token), max_fee, number)
 
     def fence(self, token: str = "0", max_fee: Amount | None = None) -> HeldOrder:
         """End all earlier orders and payments once this is final, for a fee in `token`."""
@@ -152,14 +152,20 @@ class StateHolder(StateOwner):
         return self._end(self._payment(token), max_fee, None)
 
     def orders(self, limit: int = 20) -> list[HeldOrder]:
-        """The newest orders and payments, and all that the operator calls open or void."""
+        """The newest orders and payments, all that have not ended, and all that the operator calls
+        open or void. The terms of another device's orders are the operator's word."""
         self.sync()
         with self._journal() as journal:
-            own = [row.order for row in islice(journal.newest(), limit)]
-        said: dict[StateOrder, StateOrderView | None] = dict.fromkeys(own + self._registered())
+            own = sorted(
+                {*(row.order for row in journal.newest()), *self._registered()}, key=rank_of
+            )
+        newest, by_number = own[-limit:], {order.number: order for order in own}
+        live = [order for order in own if not self.has_ended(order)]
+        said: dict[StateOrder, StateOrderView | None] = dict.fromkeys(newest + live)
         if view := self.view():
-            said |= {one.order: one for one in view.orders + view.void}
-            for order in own:
+            for one in view.void + view.orders:
+                said[by_number.get(one.order.number, one.order)] = one
+            for order in newest:
                 with suppress(RefusedByNode):
                     said[order] = said[order] or self.operator.order(order)
         return [HeldOrder(order, said[order]) for order in sorted(said, key=rank_of)]
@@ -260,10 +266,10 @@ class StateHolder(StateOwner):
                 return HeldOrder(order, is_repeated=True)
         return None
 
-    def _end(self, draft: StateOrder, max_fee: Amount | None, place: int | None) -> HeldOrder:
-        """Pay nothing with a higher number at a place of the history, or with a higher fence."""
+    def _end(self, draft: StateOrder, max_fee: Amount | None, number: int | None) -> HeldOrder:
+        """Pay nothing with a higher number at the place of this one, or with a higher fence."""
         self.signing_key()
-        intent = f"end {draft.head} {place}"
+        intent = f"end {draft.head} {number}"
         with self._journal() as journal:
             last, row = self._last_rank(journal), next(journal.newest(intent), None)
             is_last = row and not row.is_taken and rank_of(row.order) == last
@@ -272,7 +278,9 @@ class StateHolder(StateOwner):
             else:
                 draft, view = self._with_fee(draft, max_fee), self._ready(draft.sells, 0)
                 rank = _free_rank(last + 1, view)
-                rank += _FENCE if place is None else (place - rank) % HISTORY_PLACES
+                rank += _FENCE if number is None else (number - rank) % HISTORY_PLACES
+                if number is not None and rank % _FENCE <= number:
+                    raise StateRequestInvalid("that order is another device's; cancel with --fence")
                 held = self._add(journal, intent, draft, rank, PAYMENT_S)
         return self._send(held)
 

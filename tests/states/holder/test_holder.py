@@ -156,6 +156,15 @@ def test_a_binding_cancellation_ends_one_order_once_it_is_final(alice, liar):
     assert (restored.has_ended(first), restored.has_ended(second)) == (True, False)
 
 
+def test_an_operator_cannot_make_an_order_look_ended(alice, liar):
+    order, said, _ = alice.order(*BUY)
+    liar.lies = {"orders": [replace(said, terms=hex(order._replace(until=1).terms))]}
+    assert [held.order for held in alice.orders()] == [order]
+    liar.lies = {"orders": [replace(said, head=hex(order._replace(number=9_999).head))]}
+    with pytest.raises(faults.StateRequestInvalid):
+        alice.revoke(9_999, "USD", "1")
+
+
 def test_only_the_newest_key_signs_and_a_brokers_only_trades(world, alice, liar, tmp_path):
     broker = holder_of(world.bob, tmp_path / "bob", liar, account=1)
     alice.appoint(broker.broker_key.public)
