@@ -5,6 +5,7 @@ as on other development chains: nothing here has a value.
 """
 
 import socket
+import sys
 import threading
 import time
 from http import HTTPStatus
@@ -17,7 +18,7 @@ import structlog
 from outcry.primitives.codec import UNDECODABLE
 from outcry.settlement.embedded.chain import Refused
 from outcry.settlement.embedded.faucet import Faucet, FaucetBusy
-from outcry.settlement.embedded.rpc import Rpc
+from outcry.settlement.embedded.rpc import JsonRpc
 
 log = structlog.get_logger(__name__)
 
@@ -41,7 +42,7 @@ class EvmServer(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = CONNECTIONS_MAX
 
-    def __init__(self, rpc: Rpc, port: int, faucet: Faucet | None = None) -> None:
+    def __init__(self, rpc: JsonRpc, port: int, faucet: Faucet | None = None) -> None:
         self.rpc = rpc
         self.faucet = faucet
         self._slots = threading.BoundedSemaphore(CONNECTIONS_MAX)
@@ -69,7 +70,7 @@ class EvmServer(ThreadingHTTPServer):
 
     def handle_error(self, request: Any, client_address: Any) -> None:  # noqa: ARG002
         """A connection that breaks costs itself only."""
-        log.info("connection_broke", exc_info=True)
+        log.info("connection_broke", fault=repr(sys.exception()))
 
 
 class _Handler(BaseHTTPRequestHandler):
