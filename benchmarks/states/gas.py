@@ -7,6 +7,7 @@ from the trapdoor, and get the bytes that real ones would cost.
 from random import Random
 
 from benchmarks.rows import Row, report
+from benchmarks.support.netting import SLOTS_PER_TRADE
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.states.blocks import LARGE_PIECE, PIECES_MAX, SMALL_PIECE
@@ -16,7 +17,6 @@ from tests.states.contracts.machines import MemoryEvm
 from tests.states.contracts.rig import Rig, full_sized_keys
 
 SHAPES = (1, SMALL_PIECE), (4, LARGE_PIECE), (PIECES_MAX, LARGE_PIECE)
-SLOTS_PER_TRADE = 1.06  # after netting
 AIM_GAS = 3_500  # for a trade in a full block
 
 

@@ -17,6 +17,7 @@ from statistics import median
 import trio
 
 from benchmarks.rows import OUT_PATH, Row, show, write
+from benchmarks.support.netting import SLOTS_PER_TRADE
 from benchmarks.support.provers import Zksnake
 from benchmarks.support.turns import compared
 from outcry.primitives import codec
@@ -33,7 +34,6 @@ from tests.privacy.states.pieces import fills
 
 RUNS = 3
 LOADING_S_MAX = 300
-SLOTS_PER_TRADE = 1.06  # after netting, in the flows of `support.workload`
 
 
 def measure(size: int = SMALL_PIECE, runs: int = RUNS) -> list[Row]:

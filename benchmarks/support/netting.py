@@ -10,6 +10,7 @@ from outcry.states.markets import StateMarket
 from outcry.states.operator.netting import Netting
 from outcry.states.operator.sequencer import Sequencer, TakenOrder
 
+SLOTS_PER_TRADE = 1.06  # as this module prints it for each flow
 _MARKET = StateMarket("BASE-QUOTE", 0, 1, 1_000, 10, 100, 500, 0)
 
 

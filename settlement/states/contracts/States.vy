@@ -71,6 +71,7 @@ event Paid:
     units: uint256
 
 INBOX_S: public(constant(uint256)) = 86_400  # for an entry, and one more for each before it
+FEE_LIMIT: constant(uint256) = 2 * 10**16  # or an owner could price out forced withdrawals
 PAYOUTS_MAX: constant(uint256) = 752 + 2 * 256  # one for each slot, two for each token
 OPEN: constant(bytes32) = keccak256("Open(uint256 state,uint256 key,uint256 nonce,uint256 expires)")
 PULL: constant(bytes32) = keccak256(
@@ -140,6 +141,7 @@ def register_state(terms: Terms, fee_account: address) -> uint256:
 
 @internal
 def _register(terms: Terms, fee_account: address) -> uint256:
+    assert terms.fee_max <= FEE_LIMIT, "maximum fee above 0.02 coins"
     state: uint256 = self.count
     self.count = state + 1
     self.states[state].terms = terms

@@ -109,7 +109,8 @@ def burn_ppm(id: uint256) -> uint256:
 @internal
 @view
 def _tier(contract: address) -> uint256:
-    return self.upgrades[contract].tier if block.timestamp < self.upgrades[contract].until else TIERS
+    bought: Upgrade = self.upgrades[contract]
+    return bought.tier if block.timestamp < bought.until else TIERS
 
 
 @internal

@@ -43,6 +43,12 @@ def the_owner_makes_exits_dearer(rig):
     rig.states.set_fee(1, FEE_MAX + 1)
 
 
+@lie("maximum fee above 0.02 coins")
+def a_state_is_registered_that_nobody_could_afford_to_leave(rig):
+    terms = rig.states.states(1)[0]
+    rig.states.register_state((*terms[:3], 10**24), terms[0])
+
+
 @lie("token not registered")
 def a_token_is_listed_before_it_is_known(rig):
     rig.states.list_token(1, 4)

@@ -6,6 +6,7 @@ from outcry.primitives.states import blocks, ledger
 from outcry.settlement.compile import source_of
 
 _PENDING = re.search(r"PENDING_MAX: .* = (\d+)", source_of("Blocks").read_text())[1]
+_FEE = re.search(r"FEE_LIMIT: .* = (\d+) \* 10\*\*16", source_of("States").read_text())[1]
 _POWERS = {2**24: "2²⁴"}
 
 FIGURES = [
@@ -14,6 +15,7 @@ FIGURES = [
     f"1 to {blocks.PIECES_MAX} *pieces* of {blocks.SMALL_PIECE} or {blocks.LARGE_PIECE} slots",
     f"at most {blocks.EXTRAS_MAX} second words, and {blocks.RUNS_MAX} runs",
     f"at most {_PENDING} can wait",
+    f"at most {int(_FEE) / 100} of the coin",
     f"runs of {blocks.RUN_WORDS_MAX:,} words",
     f"of {blocks.CLAIM_PAYOUTS_MAX} to new holders",
     f"two blocks of {blocks.SHARED_PIECES_MAX} pieces",
