@@ -16,7 +16,10 @@ from outcry.privacy.circuit import Statement
 from outcry.privacy.groth16.prover import Prover
 from outcry.privacy.states.keys import keep_key, load_key, statement_of
 from outcry.privacy.states.statements import ExitClaim
+from outcry.settlement import dev_key
 from outcry.settlement.evm import local_chain
+from outcry.settlement.states.connection import EvmConnection, StateCall
+from outcry.settlement.states.deployment import creation_code
 from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE
 from tests.states.world import USD, deployed_world
 
@@ -105,7 +108,7 @@ def test_neither_an_option_nor_a_file_has_other_sizes_compiled(ceremony, monkeyp
     rows = CIRCUITS["opening"]
     files.create(FILE, Ceremony.begin({"exit": rows, "piece of 1000000": rows}))
     assert "E148" in ceremony("verify", code=1).err
-    assert "no ceremony for proven" in ceremony("verify", "--contracts", "", code=2).err
+    assert "no ceremony for proven" in ceremony("verify", "--contract", "", code=2).err
 
 
 @pytest.mark.usefixtures("tiny")
@@ -118,16 +121,21 @@ def test_its_file_has_a_limit_of_its_own(ceremony, monkeypatch):
 
 
 @pytest.mark.usefixtures("tiny")
-def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, tmp_path):
-    keys = finished(ceremony, "11")
-    with local_chain(tmp_path / "chain") as url, deployed_world(url, tmp_path, keys) as world:
-        address = checksum_address(world.address)
-        asked = "verify", "--contracts", address, "--rpc", url, "--contributor"
-        assert ceremony(*asked, checksum_address(BOB.address), "--json")["contracts"] == address
+def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, outcry, tmp_path):
+    finished(ceremony, "11")
+    Wallet.from_hex(dev_key(0).hex()).save("deployer", "secret", light=True)
+    with local_chain(tmp_path / "chain") as url, EvmConnection([url], dev_key(0)) as chain:
+        token = chain.send(StateCall(None, creation_code("TestToken", "X", "X", 18))).contract
+        options = f"--keys {FOLDER} --evm {url} --stake-token 0x{token.hex()} --wallet deployer"
+        done = outcry("state", "deploy", *options.split(), "--yes", "--json")
+        assert done.code == 0, done.err
+        address = json.loads(done.out)["contract"]
+        asked = "verify", "--contract", address, "--rpc", url, "--contributor"
+        assert ceremony(*asked, checksum_address(BOB.address), "--json")["contract"] == address
         assert "E152" in ceremony(*asked, checksum_address(EVE.address), code=1).err
         ceremony("join", "--wallet", "eve")
         assert "E822" in ceremony(*asked, checksum_address(BOB.address), code=1).err
-    assert "--rpc" in ceremony("verify", "--contracts", address, code=2).err
+    assert "--rpc" in ceremony("verify", "--contract", address, code=2).err
 
 
 @pytest.mark.usefixtures("tiny")
@@ -135,7 +143,7 @@ def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeyp
     keys = finished(ceremony, "11")
     forged = replace(keys, large=replace(keys.large, verifying=keys.exit.verifying))
     monkeypatch.setattr("outcry.cli.operating.ceremony._deployed_keys", lambda *_: forged)
-    assert "E822" in ceremony("verify", "--contracts", "0x" + "11" * 20, code=1).err
+    assert "E822" in ceremony("verify", "--contract", "0x" + "11" * 20, code=1).err
 
 
 @pytest.mark.full
