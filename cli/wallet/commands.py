@@ -16,13 +16,26 @@ from outcry.cli._option_groups import (
     SendOptions,
     TraderOptions,
 )
-from outcry.cli._options import MAIN_ACCOUNT, EvmOption, TokenArgument, days_in, is_number
+from outcry.cli._options import (
+    MAIN_ACCOUNT,
+    ChainsOption,
+    EvmOption,
+    TokenArgument,
+    days_in,
+    is_number,
+)
 from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli._who import check_who, receiver_of
-from outcry.cli.extensions import Remark
+from outcry.cli.extensions import Remark, wallet_remarks
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
+from outcry.cli.wallet.other_chains import (
+    ChainTransfer,
+    TransferOptions,
+    check_for_vault,
+    swap_with_chain,
+)
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 
 if TYPE_CHECKING:
@@ -60,6 +73,12 @@ _WITHDRAWAL_STATES = {
     "payable": "payable: validators send it, or outcry wallet claim",
     "paid": "paid",
 }
+_FromOption = Annotated[
+    str | None,
+    typer.Option(
+        "--from", metavar="CHAIN", help="Deposit from another chain, such as solana, by a solver."
+    ),
+]
 DustOption = Annotated[
     bool,
     typer.Option("--dust", help="Also withdrawals of others to you that are not worth their gas."),
@@ -67,8 +86,8 @@ DustOption = Annotated[
 
 
 @app.command("balance", epilog="Example: outcry wallet balance --evm http://127.0.0.1:8545")
-def balance(options: TraderOptions, evm: EvmOption = "") -> None:
-    """Show the balances in the exchange and, with --evm, on the chain."""
+def balance(options: TraderOptions, evm: EvmOption = "", chains: ChainsOption = None) -> None:
+    """Show the balances in the exchange, on other chains and, with --evm, on the vault's."""
     from outcry.client import RefusedByNode
     from outcry.primitives.secp256k1 import checksum_address
 
@@ -77,7 +96,10 @@ def balance(options: TraderOptions, evm: EvmOption = "") -> None:
         remarks = []
         with suppress(RefusedByNode):  # nothing was deposited yet
             remarks = await money_elsewhere(trader, await trader.account(trader.address))
-        return address, remarks, *await _balances(trader, with_chain=bool(evm))
+        for find in wallet_remarks:
+            remarks += await find(trader.wallet, options.wallet, chains)
+        balances = await _balances(trader, with_chain=bool(evm), needs_account=not (evm or remarks))
+        return address, remarks, *balances
 
     with money_may_be_left():
         address, remarks, rows, coin = as_trader(options, work, evm)
@@ -97,7 +119,7 @@ def balance(options: TraderOptions, evm: EvmOption = "") -> None:
 
 
 async def _balances(
-    trader: "Trader", *, with_chain: bool
+    trader: "Trader", *, with_chain: bool, needs_account: bool
 ) -> tuple[list[dict[str, Any]], str | None]:
     from decimal import Decimal
 
@@ -107,9 +129,9 @@ async def _balances(
     try:
         held = {item.token: item for item in await trader.all_balances()}
     except RefusedByNode as fault:
-        if fault.code != "E108" or not with_chain:
+        if fault.code != "E108" or needs_account:
             raise
-        held = {}  # nothing was deposited yet, so only the chain has balances
+        held = {}  # nothing was deposited yet, so only chains have balances
     rows = []
     for number, token in trader.known_tokens.items():
         item = held.get(number)
@@ -128,10 +150,12 @@ async def _balances(
 
 
 @app.command(
-    "deposit", epilog="Example: outcry wallet deposit USD 1000 --evm http://127.0.0.1:8545"
+    "deposit",
+    epilog="Example: outcry wallet deposit USD 1000 --evm http://127.0.0.1:8545\n\n"
+    "From another chain: outcry wallet deposit USDC 100 --from solana",
 )
 def deposit(
-    options: SendOptions,
+    options: TransferOptions,
     token: TokenArgument,
     amount: Annotated[
         str,
@@ -146,6 +170,7 @@ def deposit(
             "--another", help="Make another deposit, even if an equal one is still pending."
         ),
     ] = False,
+    chain: _FromOption = None,
 ) -> None:
     """Deposit tokens from the wallet into the exchange, and authorize the wallet's trading key.
 
@@ -155,6 +180,10 @@ def deposit(
     from outcry.cli._run import run
     from outcry.client.faults import ClientFault
 
+    if chain is not None:
+        swap_with_chain(options, ChainTransfer("deposit", token, amount, chain, another), evm, {})
+        return
+    check_for_vault(options, "--from", {})
     opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:
