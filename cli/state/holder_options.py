@@ -100,7 +100,7 @@ class HolderOptions(OperatorOptions):
     """The options of a command for one account."""
 
     account: Annotated[
-        int | None, typer.Option(min=0, help="The account's number; default: your first.")
+        int | None, typer.Option(min=0, help="The account's number; default: your newest.")
     ] = None
 
 

@@ -24,16 +24,25 @@ app = App()
 
 @app.command("deposit", epilog="Example: outcry state deposit USD 100")
 def deposit(
-    options: HolderOptions, token: TokenArgument, amount: _Amount, exit_key: ExitKeyOption = None
+    options: HolderOptions,
+    token: TokenArgument,
+    amount: _Amount,
+    new_account: Annotated[
+        bool, typer.Option("--new-account", help="Open another account, which later commands use.")
+    ] = False,
+    exit_key: ExitKeyOption = None,
 ) -> None:
     """Deposit to a proven state, and open your account if you have none.
 
     First it verifies the contracts, and keeps beside your wallet what an exit needs. If it is
     interrupted, repeat it: it deposits once.
     """
+    if new_account and options.account is not None:
+        raise typer.BadParameter("give either --account or --new-account")
     with options.holder(options.account) as holder:
+        send = holder.open_account if new_account else holder.deposit
         with progress("keeping the exit's key, and depositing"):
-            deadline_s = holder.deposit(token, amount, exit_key)
+            deadline_s = send(token, amount, exit_key)
         options.show({"account": holder.account, "deadline": time_text(deadline_s)})
         say(f"deposited; back up {holder.folder.path} with your wallet")
 

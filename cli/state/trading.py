@@ -100,7 +100,10 @@ def cancel(
         else:
             held = holder.revoke(number, fee_token, max_fee) if binding else holder.cancel(number)
         show_order(options, holder, held)
-        say("the operator is bound once outcry state orders shows an order as ended")
+        if binding or fence:
+            say("the operator is bound once outcry state orders shows an order as ended")
+        else:
+            say("the operator can still fill it; to prevent that, add --binding")
 
 
 def show_order(options: HolderOptions, holder: "StateHolder", held: "HeldOrder") -> None:

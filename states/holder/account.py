@@ -1,5 +1,6 @@
 """What an account's owner does on the chain: deposits, keys and forced withdrawals."""
 
+from bisect import bisect_right
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
@@ -13,7 +14,7 @@ from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.states.slots import Slot, Target, account_key
 from outcry.settlement.states.connection import StateCall
 from outcry.settlement.states.deployment import Progress
-from outcry.settlement.states.faults import StateLogsIncomplete
+from outcry.settlement.states.faults import StateCallUnfunded, StateLogsIncomplete
 from outcry.settlement.states.follower import StateFollower
 from outcry.settlement.states.history import StateHistory
 from outcry.settlement.states.state import StateContract
@@ -32,7 +33,7 @@ class ChainBalance(NamedTuple):
 
 
 class StateOwner:
-    """A wallet in a state, with its first account unless another is given.
+    """A wallet in a state, with its newest account unless another is given.
 
     A method that writes to the inbox returns the entry's deadline in seconds. Any method can
     raise a `ChainFault` or `StateAccountMissing`.
@@ -61,7 +62,7 @@ class StateOwner:
     @property
     def has_account(self) -> bool:
         """Whether an account was given, or the wallet had one at the last `sync`."""
-        return self._account is not None or any(self.history.accounts_of(self.wallet.address))
+        return self._account is not None or bool(self._own_accounts())
 
     @property
     def account(self) -> int:
@@ -70,7 +71,7 @@ class StateOwner:
             return self.find_account(str(self._account))
         if not self.has_account:
             raise StateAccountMissing("you have no account here; begin with outcry state deposit")
-        return self.history.owners.index(self.wallet.address, 1)
+        return self._own_accounts()[-1]
 
     def find_account(self, name: str) -> int:
         """The account with this number, or the only one of this address. Errors: `InvalidKey`."""
@@ -118,17 +119,25 @@ class StateOwner:
     def deposit(self, token: str, amount: Amount, exit_key: Path | None = None) -> int:
         """Deposit, and open the account if there is none. After a kill, a repetition pays once.
 
-        Errors: those of `StateFolder.prepare_exit`, before anything is sent.
+        Errors: `StateCallUnfunded`, and those of `StateFolder.prepare_exit`; nothing is sent then.
         """
         self.sync()
-        units = self.tokens.units(number := self.tokens.find(token), amount)
-        self.folder.prepare_exit(self.state, self.operator, exit_key)
-        opening = self.folder.path / "open.json"
-        if opening.exists() or not self.has_account:
-            key = account_key(self._derived("0").public)
-            return self._enter(self.state.open(key, number, units), opening)
-        call = self.state.deposit(self.account, self.wallet.address, number, units)
-        return self._enter(call, self.folder.path / "deposit.json")
+        if not self.has_account or self.folder.opening(len(self._own_accounts()) - 1).exists():
+            return self.open_account(token, amount, exit_key)
+        record = self.folder.path / "deposit.json"
+        funds = self._prepare_deposit(token, amount, exit_key, record)
+        return self._enter(self.state.deposit(self.account, self.wallet.address, *funds), record)
+
+    def open_account(self, token: str, amount: Amount, exit_key: Path | None = None) -> int:
+        """Deposit to a new account with keys of its own, and use that. Errors: as `deposit`."""
+        self.sync()
+        earlier = len(self._own_accounts())
+        if self.folder.opening(earlier - 1).exists():  # interrupted, but mined
+            earlier -= 1
+        record, key = self.folder.opening(earlier), account_key(self._own_key(0, earlier).public)
+        funds = self._prepare_deposit(token, amount, exit_key, record)
+        self._account = None
+        return self._enter(self.state.open(key, *funds), record)
 
     def force_withdrawal(self, token: str) -> int:
         """Demand the whole balance of a token, unless such a demand waits."""
@@ -161,14 +170,14 @@ class StateOwner:
                 raise StateKeyForeign("a broker's key moves no money; have the owner do it")
             return self.broker_key
         for generation in reversed(range(len(keys))):
-            if account_key((key := self._derived(str(generation))).public) == keys[-1]:
+            if account_key((key := self._own_key(generation)).public) == keys[-1]:
                 return key
         raise StateKeyForeign(f"account {self.account} has no key of this wallet")
 
     def new_key(self) -> int:
         """Give the account the wallet's next key, which ends all signed orders."""
         self.sync()
-        return self._rekey(account_key(self._derived(str(len(self.account_keys()))).public))
+        return self._rekey(account_key(self._own_key(len(self.account_keys())).public))
 
     def appoint(self, broker: Point) -> int:
         """Replace the key by a broker's, which only trades. Errors: `StateRequestInvalid`."""
@@ -183,6 +192,31 @@ class StateOwner:
     def _rekey(self, key: int) -> int:
         self.sync()
         return self._enter(self.state.rekey(self.account, key))
+
+    def _prepare_deposit(
+        self, token: str, amount: Amount, exit_key: Path | None, record: Path
+    ) -> tuple[int, int]:
+        """Check the wallet's balance, keep what an exit needs, and return token and units."""
+        units, text = self.tokens.units(number := self.tokens.find(token), amount), self.tokens.text
+        contract, scale = self.state.amount(number, 1)
+        held = self.state.chain.balance(contract, self.wallet.address) // scale
+        if held < units and not record.exists():
+            raise StateCallUnfunded(
+                f"this takes {text(number, units)}, and "
+                f"{checksum_address(self.wallet.address)} has {text(number, held)}"
+            )
+        self.folder.prepare_exit(self.state, self.operator, exit_key)
+        return number, units
+
+    def _own_accounts(self) -> list[int]:
+        """The accounts that the wallet has opened, which the fee account is not."""
+        return [number for number in self.history.accounts_of(self.wallet.address) if number]
+
+    def _own_key(self, generation: int, earlier: int | None = None) -> JubjubKey:
+        """A key of the account in use, or of the one that follows so many `earlier` ones."""
+        if earlier is None:
+            earlier = bisect_right(self._own_accounts(), self.account) - 1
+        return self._derived(f"{earlier}/{generation}" if earlier else str(generation))
 
     def _derived(self, name: str) -> JubjubKey:
         domain = to_word(self.state.domain)

@@ -46,6 +46,10 @@ class StateFolder:
         contract = checksum_address(state.chain.states.address)
         return cls(Path(f"{wallet}.states", f"{state.chain.chain_id}-{contract}-{state.number}"))
 
+    def opening(self, earlier: int) -> Path:
+        """The record of the transaction that opens an account after so many `earlier` ones."""
+        return self.path / f"open-{earlier}.json"
+
     def prepare_exit(self, state: StateContract, link: OperatorLink, file: Path | None) -> None:
         """Verify the contracts, and keep their address and the exit's proving key.
 

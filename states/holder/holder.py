@@ -5,6 +5,7 @@ the chain can show that a payment has failed. The operator has a say in two thin
 each within a limit: its fee, and how many numbers are skipped.
 """
 
+import re
 import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, suppress
@@ -123,7 +124,8 @@ class StateHolder(StateOwner):
     ) -> HeldOrder:
         """Pay an address or account, with the fee on top. An equal payment needs a new `label`."""
         self.sync()
-        other = self.find_account(payee)
+        if (other := self.find_account(payee)) == self.account:
+            raise StateRequestInvalid(f"account {other} would pay itself; name another payee")
         draft = self._payment(token, amount)._replace(target=Target.PAYEE, other=other)
         return self._pay(draft, max_fee, label)
 
@@ -293,7 +295,8 @@ class StateHolder(StateOwner):
             )
         limit = draft.least * FEE_PPM_MAX // PPM
         if max_fee is not None:
-            limit = 0 if str(max_fee) == "0" else self.tokens.units(token, max_fee)
+            is_zero = re.fullmatch(r"0+([.,]0*)?", str(max_fee))
+            limit = 0 if is_zero else self.tokens.units(token, max_fee)
         if (fee := fees[token]) > limit:
             raise OperatorFeeHigh(f"the operator asks for a fee of {self.tokens.text(token, fee)}")
         return draft._replace(most=draft.least + fee)
@@ -320,6 +323,11 @@ class StateHolder(StateOwner):
         self, journal: SigningJournal, intent: str, draft: StateOrder, rank: int, span_s: int
     ) -> HeldOrder:
         fence, number = divmod(rank, _FENCE)
+        if fence >> HEAD["fence"]:
+            raise StateRequestInvalid(
+                f"account {draft.account} has reached the highest fence; empty it with outcry "
+                "state withdraw --force, and go on with outcry state deposit --new-account"
+            )
         order = draft._replace(fence=fence, number=number, until=self._now_s() + span_s)
         try:
             journal.add(order, intent)

@@ -8,6 +8,7 @@ from outcry.client.faults import AmountOffGrid
 from outcry.exchange.types.genesis import Token
 from outcry.primitives.text.wording import quoted
 from outcry.settlement.deployment import TokenDeployment
+from outcry.settlement.states.connection import COIN
 from outcry.states.holder.faults import StateRequestInvalid
 from outcry.states.markets import StateMarket
 
@@ -63,8 +64,9 @@ class StateTokens:
         return int(ticks), lots
 
     def _named(self, name: str) -> list[int]:
-        """A number or address comes first: a token can take either as its symbol."""
+        """A number, an address or "coin" comes first: a token can take each as its symbol."""
         name, listed = name.lower(), list(enumerate(self.listed))
+        name = f"0x{COIN.hex()}" if name == "coin" else name
         exact = [at for at, one in listed if name in (str(at), f"#{at}", one.address.lower())]
         return exact or [at for at, one in listed if name == one.symbol.lower()]
 

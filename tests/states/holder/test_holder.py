@@ -10,6 +10,7 @@ from outcry.client.faults import AmountOffGrid, RefusedByNode
 from outcry.primitives.states.slots import Target
 from outcry.privacy.states import keys
 from outcry.privacy.states.faults import StateKeyUnusable
+from outcry.settlement.states.faults import StateCallUnfunded
 from outcry.states.api import SignedStateOrder
 from outcry.states.holder import faults
 from outcry.states.holder.exits import StateExit
@@ -18,7 +19,7 @@ from outcry.states.holder.holder import OrderTerms, StateHolder
 from outcry.states.holder.link import OperatorLink
 from outcry.states.holder.tokens import StateTokens
 from tests.states.operator.rig import MARKET, STEPS, TERMS, Rig
-from tests.states.world import DAY, FUNDS, HOUR, USD, XOM
+from tests.states.world import DAY, ETH, FUNDS, HOUR, USD, XOM
 
 pytestmark = pytest.mark.long
 BUY = "XOM-USD", "buy", "1", "2"
@@ -178,6 +179,39 @@ def test_only_the_newest_key_signs_and_a_brokers_only_trades(world, alice, liar,
     assert alice.withdraw("USD", "1").said.state == "matched"
 
 
+def test_an_owner_goes_on_in_a_new_account_after_the_last_fence(world, alice, liar):
+    last = alice.withdraw("USD", "1").order._replace(fence=2**24 - 1, number=2**32 - 1)
+    stolen = alice.signing_key()
+    liar.send(SignedStateOrder.of(last, stolen, world.state.domain, "gtc"))
+    liar.rig.take(*STEPS)
+    with pytest.raises(faults.StateRequestInvalid, match="--new-account"):
+        alice.order(*BUY)
+    alice.open_account("USD", "5")
+    assert alice.signing_key().public != stolen.public
+    order, said, _ = alice.order(*BUY)
+    assert (order.account, order.fence, said.state) == (2, 0, "open")
+
+
+def test_no_fee_is_paid_for_a_transfer_to_the_same_account(alice):
+    with pytest.raises(faults.StateRequestInvalid, match="itself"):
+        alice.transfer("1", "USD", "1")
+
+
+def test_the_highest_fee_can_be_zero_with_decimals(alice):
+    with pytest.raises(faults.OperatorFeeHigh):
+        alice.withdraw("USD", "1", "0.00")
+
+
+def test_the_coin_has_the_name_with_which_it_was_listed(world):
+    assert StateTokens(world.state.tokens()).find("coin") == ETH
+
+
+@pytest.mark.parametrize("token", ["USD", "2"])
+def test_a_deposit_above_the_wallets_balance_is_refused_in_tokens(world, tmp_path, token):
+    with pytest.raises(StateCallUnfunded, match="this takes 9000000000 "):
+        holder_of(world.bob, tmp_path).deposit(token, "9000000000")
+
+
 def test_an_interrupted_deposit_or_pull_takes_the_money_once(world, liar, tmp_path, monkeypatch):
     def send_and_stop(call, once=None):
         world.bob.send(call, once)
@@ -186,12 +220,17 @@ def test_an_interrupted_deposit_or_pull_takes_the_money_once(world, liar, tmp_pa
 
     bob = holder_of(world.bob, tmp_path / "bob", liar)
     terms = OrderTerms(to_wallet=True)
-    for command in lambda: bob.deposit("XOM", "1"), lambda: bob.register(*BUY, terms, pull=True):
+    for command in (
+        lambda: bob.deposit("XOM", "1"),
+        lambda: bob.open_account("XOM", "1"),
+        lambda: bob.register(*BUY, terms, pull=True),
+    ):
         with monkeypatch.context() as patch:
             patch.setattr(world.bob.chain, "send", send_and_stop)
             with pytest.raises(KeyboardInterrupt):
                 command()
         command()
+    assert world.units(world.bob.address, XOM) == FUNDS - 2_000_000
     assert [one.deposited for one in bob.balances()] == [2_000_000, 1_000_000, 0]
     assert [(one.order.target, one.said.state) for one in bob.orders()] == [(Target.WALLET, "open")]
 
