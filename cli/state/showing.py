@@ -65,7 +65,7 @@ def status(options: OperatorOptions) -> None:
         "proof_due": time_text(proof_s) if proof_s else None,
         "reverts": history.reverts,
         "waiting_entries": len(deadlines),
-        "entry_due": time_text(min(deadlines)) if deadlines else None,
+        "entry_due": time_text(min(deadlines)) if deadlines and not history.is_closed else None,
         "inbox_fee": amount_text(standing.fee, COIN_DECIMALS),
         "inbox_fee_max": amount_text(standing.terms.fee_max, COIN_DECIMALS),
         "operator": says,

@@ -59,6 +59,7 @@ def test_traders_trade_and_leave_when_the_operator_is_gone(world, outcry, tmp_pa
     world.advance(DAY + 60)
     assert steps("alice", "exit") == ["closed", "exited", "exited"]
     assert steps("alice", "exit --all").count("exited") == 2
+    assert state("bob", "status")["entry_due"] is None
     assert {one["in_contract"] for one in state("bob", "rebuild")["totals"]} == {"0"}
     assert world.units(world.bob.address, USD) == FUNDS + 13_000_000
     assert world.units(world.alice.address, XOM) == FUNDS + 3_996_000
