@@ -65,7 +65,8 @@ def load_chains(path: Path | str | None = None, wallet: Path | None = None) -> l
     if not (path := path or chains_path(wallet)):
         return []
     try:
-        tables = parse_toml(read_text(Path(path).expanduser(), bytes_max=SETTINGS_BYTES_MAX))
+        text = read_text(Path(path).expanduser(), bytes_max=SETTINGS_BYTES_MAX, fallback="cp1252")
+        tables = parse_toml(text)
     except OSError as error:
         raise InvalidChainSettings(f"{path}: {error.strerror}") from None
     except (ValueError, RuntimeError) as error:  # the latter for an unknown user

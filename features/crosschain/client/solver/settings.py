@@ -15,9 +15,11 @@ from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_t
 
 FILE_BYTES_MAX: Final = 65_536  # a larger file: E081
 PAIRS_MAX: Final = QUOTES_ITEMS_MAX // 2  # more in the file: E081
+SWAP_USD_MAX: Final = LOCK_MICRODOLLARS_MAX // DOLLAR  # more in the file: E081
 
 Percentage = Annotated[float, Meta(ge=0, le=20, description="a number from 0 to 20, without %")]
 Dollars = Annotated[float, Meta(ge=1e-9, le=1e9, description="dollars, above 0 and up to 1e9")]
+_SWAP_RANGE = Meta(ge=1, le=SWAP_USD_MAX, description=f"dollars, from 1 to {SWAP_USD_MAX}")
 
 
 class SolverPair(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -35,7 +37,7 @@ class SolverSettings(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_f
     skew_percent: Percentage = 0.1
     hedged_spread_percent: Percentage = 0.5
     hedge_loss_percent: Percentage = 1
-    swap_usd_max: Annotated[float, Meta(ge=1, le=LOCK_MICRODOLLARS_MAX // DOLLAR)] = 1_000
+    swap_usd_max: Annotated[float, _SWAP_RANGE] = 1_000
     open_usd_max: Dollars = 20_000
     trader_swaps_max: Annotated[int, Meta(ge=1)] = 3
     abandoned_usd_per_day: Dollars = 20
@@ -48,7 +50,7 @@ def load_solver(path: Path) -> SolverSettings:
     """Read a solver's file. Errors: `InvalidSolverFile`."""
     try:
         text = read_text(path, bytes_max=FILE_BYTES_MAX, fallback="cp1252")
-        return msgspec.convert(parse_toml(text), SolverSettings, strict=False)
+        settings = msgspec.convert(parse_toml(text), SolverSettings, strict=False)
     except OSError as error:
         raise InvalidSolverFile(f"{path}: {error.strerror}; name a solver's TOML file") from None
     except TextUnreadable as error:
@@ -56,3 +58,8 @@ def load_solver(path: Path) -> SolverSettings:
     except msgspec.ValidationError as error:
         wrong = mismatch(error, SolverSettings)
         raise InvalidSolverFile(f"{path}: {wrong.at(text)}{wrong.sentence}") from None
+    for name in settings.prices:
+        if name in SolverSettings.__struct_fields__:
+            raise InvalidSolverFile(f"{path}: {name} is no price; move it above [prices]")
+    prices = {symbol.upper(): price for symbol, price in settings.prices.items()}
+    return msgspec.structs.replace(settings, prices=prices)

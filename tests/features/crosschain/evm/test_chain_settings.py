@@ -37,6 +37,7 @@ def test_ordinary_variants_of_the_file_mean_the_same(load):
         BASE + f'id = "8453"\nassets.usdc.address = "{USDC.lower()}"',
     ):
         assert load(variant, "utf-16") == load(variant, "utf-8-sig") == load(BASE)
+    assert load(f"# Zürich\n{BASE}", "cp1252") == load(BASE)
 
 
 def test_a_built_in_name_with_another_id_has_no_built_in_token(load):

@@ -67,6 +67,23 @@ def test_wrong_settings_are_refused(tmp_path, line):
         load_solver(tmp_path / "solver.toml")
 
 
+def test_a_limit_below_the_prices_is_not_taken_for_a_price(tmp_path):
+    (tmp_path / "solver.toml").write_text("[prices]\nSOL = 150\nopen_usd_max = 100")
+    with pytest.raises(InvalidSolverFile, match=r"open_usd_max.*move it above"):
+        load_solver(tmp_path / "solver.toml")
+
+
+def test_the_symbol_of_a_price_may_be_in_lower_case(tmp_path):
+    (tmp_path / "solver.toml").write_text("prices.sol = 150")
+    assert load_solver(tmp_path / "solver.toml").prices == {"SOL": 150}
+
+
+def test_too_large_a_swap_limit_is_refused_with_its_range(tmp_path):
+    (tmp_path / "solver.toml").write_text("swap_usd_max = 20000")
+    with pytest.raises(InvalidSolverFile, match="from 1 to 10000"):
+        load_solver(tmp_path / "solver.toml")
+
+
 def test_a_damaged_or_newer_ledger_is_refused(tmp_path):
     (tmp_path / "damaged").write_text("words" * 100)
     sqlite3.connect(tmp_path / "newer").execute("PRAGMA user_version = 2")
