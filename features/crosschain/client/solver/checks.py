@@ -50,6 +50,11 @@ class RequestChecks:
         swaps = before | self._ledger.open_swaps()
         return state.less(opened | {swap.terms for swap in swaps.values()}, opened)
 
+    async def can_pay_fee(self) -> bool:
+        """Whether enough of the stake token is free to open a lock for a new account."""
+        fee = await self._trader.pricing.fee_max(LOCK_FEE + ACCOUNT_FEE)
+        return await self._free(self._trader.address, self._trader.staking.token) >= fee
+
     async def accept(self, terms: LockTerms, pairs: Iterable[QuotedPair], own: SolverList) -> None:
         """Store a signed request as an open swap; `own` is the solver's record.
 
@@ -63,8 +68,7 @@ class RequestChecks:
         self._check_counts(terms, own.time_ms, is_returning=is_returning)
         await self._check_funds(terms, pair)
         dollar_units = await self._trader.pricing.fee_max(DOLLAR)
-        fee = dollar_units * (LOCK_FEE + ACCOUNT_FEE) // DOLLAR
-        if await self._free(terms.solver, own.bond_token) < fee:
+        if not await self.can_pay_fee():
             raise RequestDeclined("stock", "too little of the stake token is free for the fee")
         state = await self.available(pair)
 

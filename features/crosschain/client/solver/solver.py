@@ -119,7 +119,11 @@ class Solver:
     # ---- quotes -------------------------------------------------------------------------------
 
     async def survey(self) -> list[PairState]:
-        """The free stock and the prices of all pairs, without those that cannot be read now."""
+        """The free stock and the prices of all pairs, without those that cannot be quoted now."""
+        if not await self._checks.can_pay_fee():
+            advice = f"deposit some {self._trader.stake_token.symbol} beyond the bond"
+            self._say_rarely("error", f"no quotes: each lock costs a fee; {advice}", code=None)
+            return []
         states = {}
 
         async def read(pair: QuotedPair) -> None:

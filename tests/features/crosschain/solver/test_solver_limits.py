@@ -13,6 +13,7 @@ from outcry.client.faults import RefusedByNode
 from outcry.features.crosschain.client import watch
 from outcry.features.crosschain.client.solver.solver import REQUESTS_PER_S
 from outcry.features.crosschain.client.viewer import CrosschainViewer
+from outcry.features.crosschain.types.actions import SetSolverBond
 from outcry.primitives.rates import BURST_S, RateTable
 from tests.features.crosschain.solver.scene import USD, finish
 from tests.features.crosschain.trader.scene import hiding, lie
@@ -118,3 +119,12 @@ async def test_a_sweep_that_a_fork_has_undone_is_repeated(scene, trader, monkeyp
     monkeypatch.setattr(watch, "machine_ms", lambda: scene.node.time_ms + 600_000)
     async with beside(solver.run):
         await until(lambda: chain.balance(solver.pairs[0].chain.address, scene.usdc) == 600 * USD)
+
+
+async def test_a_solver_that_has_bonded_all_its_stake_token_stops_quoting(scene, solver, trader):
+    running = await scene.start()
+    bond = 3_000 * 10**solver.stake_token.decimals
+    await solver.confirm(await solver.batch([SetSolverBond(bond)]))
+    assert await scene.answer(trader.wallet) == "stock"
+    assert (await running.publish()).quotes == []
+    assert "deposit some XOM" in scene.said("error")[0].text
