@@ -96,6 +96,11 @@ class SwapSession(trio.abc.AsyncResource):
         """A deposit of a listed asset, for the token that the list names."""
         settings = find_chain(self._listed, chain)
         listed = find_asset(settings, asset)
+        if listed.token not in self._trader.known_tokens.symbols():
+            raise AssetNotListed(
+                f"your settings swap {listed.symbol} for the token {listed.token}, which the "
+                "exchange does not have; choose an asset from: outcry crosschain quotes"
+            )
         token, units = self._trader.known_tokens.find(listed.token), asset_units(amount, listed)
         address = self._open(settings).address
         return CrosschainIntent("deposit", settings, listed, *token, units, address)

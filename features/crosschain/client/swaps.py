@@ -66,6 +66,10 @@ class CrosschainSwap:
     refunded: CrosschainAmount | None = None
     fault: Fault | None = None
 
+    def __str__(self) -> str:
+        name = f"{self.terms.direction} 0x{self.id[:4].hex()} of {self.gives} for {self.gets}"
+        return f"{name}: {self.state}" + (f" ({self.fault})" if self.fault else "")
+
 
 OnSwapProgress = Callable[[CrosschainSwap], None]
 """Called when the state of a swap changes, or what holds it up."""

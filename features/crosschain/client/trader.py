@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Self
 
 from outcry.client.amounts import Amount
 from outcry.client.namespace import TraderNamespace
+from outcry.client.wallet import parse_address
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client.chains.base import ChainSettings
@@ -36,13 +37,14 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         chains: Sequence[ChainSettings] | Path | str | None = None,
         *,
         turn_ms: int = SOLVER_TURN_MS,
-        solver: bytes | None = None,
+        solver: bytes | str | None = None,
     ) -> Self:
         """These methods with other chains than those of the commands, as a list or a file. Solvers
         refuse another `turn_ms` than their own. With a `solver`, new swaps use only its quotes.
         """
         other = type(self)(self._client)
-        other._chains, other._turn_ms, other._solver = chains, turn_ms, solver
+        other._chains, other._turn_ms = chains, turn_ms
+        other._solver = parse_address(solver) if isinstance(solver, str) else solver
         return other
 
     async def quote_deposit(

@@ -23,6 +23,7 @@ async def test_a_wallet_without_an_account_deposits_what_was_quoted(side_of, mak
     assert await user.money() == (99, 900)
     assert (await user.client.account(user.client.address)).key(user.client.wallet.trading.public)
     assert (heard[0].state, heard[-1]) == ("requested", swap)
+    assert str(swap) == f"deposit 0x{swap.id[:4].hex()} of 100 USDC for 99 USD: completed"
     assert user.journal.entries() == await user.swaps.pending() == []
 
 
@@ -130,6 +131,13 @@ async def test_unusable_quotes_are_ignored(node, solana, user, maker):
             await gasless.crosschain.using([solana.settings]).quote_withdrawal("USD", 100, "solana")
 
 
+@long
+async def test_a_solver_is_chosen_by_its_address_as_text(solana, user, maker):
+    await maker.publish()
+    swaps = user.swaps.using([solana.settings], solver=maker.client.wallet.address)
+    assert (await swaps.quote_deposit("USDC", 100, "solana")).solver == maker.client.address
+
+
 async def test_wrong_calls_begin_nothing(user, maker):
     await maker.publish()
     swaps, client = user.swaps, user.client
@@ -140,6 +148,7 @@ async def test_wrong_calls_begin_nothing(user, maker):
         (ChainFundsShort, swaps.deposit("USDC", 1_001, "solana")),
         (InsufficientFunds, swaps.withdraw("USD", 1_001, "solana")),
         (AssetNotListed, swaps.withdraw("USD", 100, "solana", asset="SOL")),
+        (AssetNotListed, swaps.deposit("SOL", 1, "solana")),
         (faults.NoPendingSwap, swaps.cancel(bytes(32))),
         (faults.SwapNeedsOwner, client.subaccount(1).crosschain.resume()),
         (faults.SwapNeedsOwner, client.acting_for(maker.client.address).crosschain.resume()),
