@@ -17,6 +17,7 @@ from outcry.devnet.processes import wait_until
 from outcry.devnet.traders import FUNDS_TOKENS, fund, open_traders, running_nodes, wallet_of
 from outcry.features.crosschain.types.actions import SetSolverBond
 from outcry.primitives.runtime.durable import replace_file
+from outcry.settlement.faults import TransactionReverted
 
 _SOLVER = "cross-chain solver"
 _SETTINGS = b"swap_usd_max = 5000\nprices = { ETH = 3000, SOL = 150 }\n"
@@ -37,12 +38,12 @@ def start_all(cluster: Cluster, progress: Progress) -> None:
     Errors: those of `start_chains`.
     """
     start_chains(cluster)
-    if not cluster.layout.solver.exists():
-        progress("funding the accounts on the other chains")
-        faucet.give(cluster, [Wallet.from_hex(one.evm_secret) for one in cluster.state.traders])
     try:
+        if not cluster.layout.solver.exists():
+            progress("funding the accounts on the other chains")
+            faucet.give(cluster, [Wallet.from_hex(one.evm_secret) for one in cluster.state.traders])
         start_solver(cluster, progress)
-    except (ProcessDied, NotReadyInTime) as fault:  # a new bond or stock needs the network
+    except (ProcessDied, NotReadyInTime, TransactionReverted) as fault:  # the rest is still of use
         progress(f"going on without the solver's quotes: {fault}")
 
 

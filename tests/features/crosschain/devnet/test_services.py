@@ -1,10 +1,13 @@
 """What keeps the other chains and the solver of a development network from starting."""
 
+from unittest.mock import Mock
+
 import pytest
 
 from outcry.devnet.chains import services
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import OtherChainsFailed
+from outcry.settlement.faults import TransactionReverted
 from tests.cli.conftest import outcry  # noqa: F401
 
 
@@ -23,3 +26,11 @@ def test_an_old_network_gets_no_chains_and_so_no_solver(outcry_node, monkeypatch
         services.start_chains(cluster)
     with pytest.raises(OtherChainsFailed, match="start chains"):
         services.start_solver(cluster, print)
+
+
+def test_a_network_whose_vault_has_stopped_goes_on_without_a_solver(tmp_path, monkeypatch):
+    monkeypatch.setattr(services, "start_chains", Mock())
+    monkeypatch.setattr(services.faucet, "give", Mock(side_effect=TransactionReverted("stopped")))
+    said = []
+    services.start_all(Mock(layout=Cluster(tmp_path).layout, state=Mock(traders=[])), said.append)
+    assert "going on without the solver" in said[-1]
