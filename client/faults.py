@@ -255,6 +255,7 @@ class BookDiverged(ClientFault, code="E449"):
 class ChainUnreachable(ClientFault, code="E450"):
     """No EVM endpoint answered.
 
+    `reason` is the last failure.
     `may_have_arrived` says whether a transaction may be mined all the same.
     """
 
@@ -265,6 +266,7 @@ class ChainUnreachable(ClientFault, code="E450"):
             f"no EVM endpoint answered at {_where(endpoints)} ({reason}); check the address in "
             "--evm or OUTCRY_EVM, or add another endpoint"
         )
+        self.reason = reason
 
 
 class ChainRefused(ClientFault, code="E451"):

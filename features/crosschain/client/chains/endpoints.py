@@ -1,12 +1,13 @@
 """Asks all endpoints of a chain at once, and trusts none of them alone."""
 
+import re
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
 import trio
 
 from outcry.client.evm.rpc import Rpc
-from outcry.client.faults import ClientFault, Reverted, WrongChain
+from outcry.client.faults import ChainUnreachable, ClientFault, Reverted, WrongChain
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.faults import EndpointsDisagree, TooFewEndpoints
 from outcry.primitives.evm.endpoints import shown
@@ -77,6 +78,8 @@ class ChainEndpoints:
         def reason(fault: ClientFault | None) -> str:
             if isinstance(fault, WrongChain):
                 return f"it serves chain {fault.found}, not {self._settings.id.partition(':')[2]}"
+            if isinstance(fault, ChainUnreachable):
+                return re.sub(r"connect to \S+", "connect", fault.reason).replace(";", ",")
             return fault.told()[0].replace(";", ",") if fault else f"nothing in {ANSWER_S_MAX:g} s"
 
         reasons = "".join(f", {shown(rpc.urls[0])}: {reason(one)}" for rpc, one in faults.items())

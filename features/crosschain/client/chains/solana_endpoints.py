@@ -15,14 +15,10 @@ from solders.pubkey import Pubkey
 from solders.transaction import Transaction
 
 from outcry.client.evm.rpc import Rpc
-from outcry.client.faults import ChainRefused, ChainUnreachable, NodeMisbehaved
+from outcry.client.faults import ChainRefused, NodeMisbehaved
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.endpoints import ChainEndpoints
-from outcry.features.crosschain.client.chains.faults import (
-    InvalidChainSettings,
-    SweepPending,
-    TooFewEndpoints,
-)
+from outcry.features.crosschain.client.chains.faults import InvalidChainSettings, SweepPending
 from outcry.features.crosschain.client.chains.solana_faults import SolanaRefused
 
 CONFIRMING_S_MAX: Final = 90.0  # a blockhash lasts no longer; then `SweepPending`
@@ -76,12 +72,6 @@ class _SolanaRpc(Rpc):
     def __init__(self, url: str, chain: str) -> None:
         super().__init__([url], chain_id=0)
         self._chain = chain
-
-    async def call(self, method: str, *params: Any) -> Any:
-        try:
-            return await super().call(method, *params)
-        except ChainUnreachable as fault:
-            raise TooFewEndpoints(fault.told()[0].replace("EVM", "Solana", 1)) from None
 
     def _check_identity(self, answer: Any) -> None:
         if f"solana:{str(answer)[:32]}" != self._chain:

@@ -225,7 +225,7 @@ async def test_an_endpoint_of_another_cluster_does_not_count(served, chain, inte
 async def test_one_endpoint_is_not_enough(served, chain, intercept, monkeypatch):
     monkeypatch.setattr(rpc, "ROUND_PAUSE_S", 0)
     intercept(served.endpoints[0], "getMultipleAccounts", lambda _: {})
-    with pytest.raises(TooFewEndpoints, match="no Solana endpoint answered at"):
+    with pytest.raises(TooFewEndpoints, match=r"of solana answer, \S+: HTTP 200;"):
         await chain.balance(JOINT, "")
 
 
