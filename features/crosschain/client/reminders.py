@@ -73,8 +73,9 @@ class SwapReminders:
         text = f"Your {terms.direction} 0x{lock.id.hex()} {state}. {_NEXT_STEP}"
         if can_miss:
             safe_ms = left_ms - turn.length_ms // 4  # nobody takes a lock in a turn's last quarter
-            text += f", within {duration_text(safe_ms)}" if safe_ms > 0 else ", now"
+            why = "while you can still take the lock safely"
+            text += f", within {duration_text(safe_ms)}, {why}" if safe_ms > 0 else ", now"
             is_owner = turn.side == "owner"
             risk = "take your money without paying" if is_owner else "undo the swap"
-            text += f": after your turn the solver can {risk}"
+            text += f": in {duration_text(left_ms)} the solver can {risk}"
         return SwapReminder(lock.id, turn.number * is_open, is_urgent, terms.trader, f"{text}.")
