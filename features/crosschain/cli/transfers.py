@@ -27,6 +27,7 @@ from outcry.features.crosschain.client.faults import NoSolverQuote
 from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote
 from outcry.features.crosschain.client.trader import CrosschainTrader
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS, TRADER_TURN_FACTOR
+from outcry.primitives.faults import Fault
 from outcry.primitives.secp256k1 import checksum_address
 
 _RECORD = (
@@ -48,9 +49,10 @@ def transfer(options: TransferOptions, asked: ChainTransfer) -> None:
         with progress("asking for quotes"):
             amount = await _amount(trader, asked, chain)
             quote = await _quote(swaps, asked._replace(amount=amount), options)
+            remarks = await _check_funds(swaps, quote, options)
         for line in _quote_lines(trader, quote):
             typer.echo(line, err=options.as_json)
-        result = {"quote": _quote_fields(trader, quote), "state": "quoted", "remarks": []}
+        result = {"quote": _quote_fields(trader, quote), "state": "quoted", "remarks": remarks}
         if options.dry_run:
             return result
         if not options.yes:
@@ -95,6 +97,19 @@ async def _quote(
         if options.solver:
             fault.add_note("only the one in --solver counts; for others: outcry crosschain quotes")
         raise
+
+
+async def _check_funds(
+    swaps: CrosschainTrader, quote: CrosschainQuote, options: TransferOptions
+) -> list[str]:
+    """Raise the fault for missing money, or in a dry run return it as a remark."""
+    try:
+        await swaps.check_funds(quote)
+    except Fault as fault:
+        if not options.dry_run:
+            raise
+        return [f"you cannot swap yet: {fault} ({fault.code})"]
+    return []
 
 
 def _quote_fields(trader: Trader, quote: CrosschainQuote) -> dict[str, Any]:

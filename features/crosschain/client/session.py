@@ -208,15 +208,21 @@ class SwapSession(trio.abc.AsyncResource):
 
     async def _check_ready(self, intent: CrosschainIntent, chain: OtherChain) -> None:
         """Check that the trader has the money, and can finish the swap."""
-        trader, asset = self._trader, intent.asset.address
+        await self.check_funds(intent)
+        if intent.direction == "withdrawal":
+            asset = intent.asset.address
+            await chain.check_receiver(intent.address, asset)
+            await chain.balance(chain.address, asset, final=True)  # or it could never confirm
+            await authorized(self._trader)
+
+    async def check_funds(self, intent: CrosschainIntent) -> None:
+        """Check that the trader has the amount, and the gas of a deposit."""
+        trader, asset, chain = self._trader, intent.asset.address, self._open(intent.chain)
         if intent.direction == "withdrawal":
             free = {one.token: one.free for one in await trader.all_balances()}
             if free.get(intent.token_id, 0) < intent.units:
                 told = await trader._shortfall(intent.token_id, intent.units)
                 raise InsufficientFunds("; ".join(told))
-            await chain.check_receiver(intent.address, asset)
-            await chain.balance(chain.address, asset, final=True)  # or it could never confirm
-            await authorized(trader)
             return
         gas, coin = await chain.transfer_cost(asset), intent.chain.assets[0]
         needs = {intent.asset: intent.units, coin: gas} if asset else {coin: intent.units + gas}

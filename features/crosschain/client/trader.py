@@ -85,6 +85,15 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
             intent = session.withdrawal_intent(token, amount, chain, to, asset)
             return await session.quote(intent, max_cost, another=another)
 
+    async def check_funds(self, quote: CrosschainQuote) -> None:
+        """Check that you have the money for a quote, as `swap` does.
+
+        Errors: `InsufficientFunds`, `ChainFundsShort`.
+        """
+        if not quote.continues:
+            async with self._session() as session:
+                await session.check_funds(quote.intent)
+
     async def swap(
         self,
         quote: CrosschainQuote,

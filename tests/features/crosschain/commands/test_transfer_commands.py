@@ -55,6 +55,16 @@ def test_nothing_is_requested_without_consent_or_above_the_cost_bound(desk):
     assert not Path(JOURNAL).exists()
 
 
+def test_missing_funds_are_reported_before_the_question(desk):
+    desk.call(desk.maker.publish)
+    for line in "wallet deposit USDC 1001 --from solana", "withdraw USD 1001 --to-chain solana":
+        assert "1000 USD" in desk(line, 1).err
+        (remark,) = desk(f"{line} --dry-run --json")["remarks"]
+        assert "1000 USD" in remark
+    desk.side("new.json", Wallet.create())
+    assert "cannot swap yet" in desk(f"{WITHDRAW} --dry-run --wallet new.json").out
+
+
 def test_quotes_and_solvers_are_listed_and_a_dearer_one_can_be_chosen(desk):
     dearer = desk.solver("dearer.json")
     address = dearer.client.wallet.address
