@@ -21,6 +21,14 @@ class _SolverOptions:
         str | None,
         typer.Option("--solver", metavar="ACCOUNT", help="With another chain: use this solver."),
     ] = None
+    price: Annotated[
+        str | None,
+        typer.Option(
+            "--price",
+            metavar="PRICE",
+            help="With another chain: the fair price of its asset in the token; default: 1.",
+        ),
+    ] = None
     max_cost: Annotated[
         str | None,
         typer.Option(
@@ -71,6 +79,7 @@ def check_for_vault(options: TransferOptions, chain_option: str, given: Mapping[
     shared = {
         "--chains": options.chains not in (None, Path(os.environ.get("OUTCRY_CHAINS", ""))),
         "--solver": options.solver is not None,
+        "--price": options.price is not None,
         "--max-cost": options.max_cost is not None,
         "--dry-run": options.dry_run,
         "--yes": options.yes,

@@ -45,7 +45,7 @@ def _penalty(viewer: Viewer, lock: SwapLock, address: bytes) -> Entry:
 
 
 def _swap(viewer: Viewer, lock: SwapLock, address: bytes, chain: ChainSettings | None) -> Entry:
-    """The row of a taken lock. It has a fee if the payment is confirmed, and its asset listed."""
+    """The row of a taken lock. Only a confirmed payment in a listed, equal asset shows a fee."""
     terms, is_owner = lock.terms, lock.terms.owner == address
     token, asset = kinds_of(terms, viewer.known_tokens, chain)
     locked = CrosschainAmount.of(terms.units, token).amount
@@ -55,7 +55,7 @@ def _swap(viewer: Viewer, lock: SwapLock, address: bytes, chain: ChainSettings |
     row = Entry(lock.ended_ms, "cross-chain deposit", _MAIN, reference=reference)
     if lock.decision != "confirmed" and not lock.is_closed:
         row = replace(row, reference=f"{reference}, payment unconfirmed")
-    elif asset.token == token.symbol and cost > 0:
+    elif asset.token == token.symbol and asset.is_like_token and cost > 0:
         row = replace(row, fee=plain(cost), fee_token=token.symbol)
     if is_owner:
         row = replace(row, kind="cross-chain withdrawal")

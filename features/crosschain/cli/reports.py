@@ -24,6 +24,7 @@ _QUOTE_COLUMNS = {
     "token": "token",
     "least": "least>",
     "most": "most>",
+    "price": "price>",
     "spread_percent": "spread %>",
     "fee": "fee>",
     "solver": "solver",
@@ -52,7 +53,7 @@ def quotes(
     listed = listed if chain is None else [find_chain(listed, chain)]
     assets = {(one.id, asset.address): (one.name, asset) for one in listed for asset in one.assets}
 
-    async def work(viewer: "Viewer") -> tuple[list[dict[str, str]], int]:
+    async def work(viewer: "Viewer") -> tuple[list[dict[str, Any]], int]:
         rows, sheets = [], [one.sheet for one in await viewer.crosschain.sheets()]
         offers = [(checksum_address(one.solver), quote) for one in sheets for quote in one.quotes]
         for solver, quote in offers:
@@ -63,20 +64,26 @@ def quotes(
         return rows, len(offers) - len(rows)
 
     rows, others = as_viewer(options.node, work)
-    rows.sort(key=lambda row: (row["chain"], row["direction"], Decimal(row["spread_percent"])))
+    rows.sort(key=_best_first)
     if options.as_json:
         print_json({"quotes": rows, "others": others})
         return
     if rows:
-        print_rows("quotes; amounts are in the token", _QUOTE_COLUMNS, rows)
+        shown = [row | {"spread_percent": row["spread_percent"] or ""} for row in rows]
+        print_rows("quotes; amounts are in the token", _QUOTE_COLUMNS, shown)
     if others:
         typer.echo(f"quotes for other chains or assets: {others}; see: outcry crosschain chains")
     elif not rows:
         typer.echo("no solver quotes at present; see: outcry crosschain solvers")
 
 
-def _priced(quote: "SolverQuote", token: "Token", asset: "ChainAsset") -> dict[str, str]:
-    from outcry.client import text
+def _best_first(row: dict[str, Any]) -> tuple[str, str, str, Decimal]:
+    sign = -1 if row["direction"] == "deposit" else 1
+    return row["chain"], row["direction"], row["asset"], sign * Decimal(row["price"])
+
+
+def _priced(quote: "SolverQuote", token: "Token", asset: "ChainAsset") -> dict[str, Any]:
+    from outcry.client import plain, text
 
     most = text(quote.units_max, token)
     ratio = Decimal(most) / Decimal(asset.text(int(quote.payment_max)))
@@ -87,7 +94,8 @@ def _priced(quote: "SolverQuote", token: "Token", asset: "ChainAsset") -> dict[s
         "token": token.symbol,
         "least": text(quote.units_min, token),
         "most": most,
-        "spread_percent": f"{100 * (1 - arriving):.2f}",
+        "price": plain(Decimal(f"{ratio:.6g}")),
+        "spread_percent": f"{100 * (1 - arriving):.2f}" if asset.is_like_token else None,
         "fee": text(quote.fee, token),
     }
 

@@ -12,7 +12,7 @@ from outcry.cli._output import confirm, print_json, print_remarks, progress
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.extensions import chain_transfers
 from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
-from outcry.client import Trader
+from outcry.client import Trader, plain
 from outcry.features.crosschain.cli.following import (
     amount_fields,
     following,
@@ -24,7 +24,7 @@ from outcry.features.crosschain.cli.warnings import short_id, time_text
 from outcry.features.crosschain.client.chains.base import ChainSettings, find_asset
 from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
 from outcry.features.crosschain.client.faults import NoSolverQuote
-from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote
+from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote, price_text
 from outcry.features.crosschain.client.trader import CrosschainTrader
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS, TRADER_TURN_FACTOR
 from outcry.primitives.faults import Fault
@@ -89,9 +89,16 @@ async def _quote(
     bound = COST_PERCENT_MAX if options.max_cost is None else options.max_cost
     try:
         if asked.direction == "deposit":
-            return await swaps.quote_deposit(*what, max_cost=bound, another=asked.another)
+            return await swaps.quote_deposit(
+                *what, price=options.price, max_cost=bound, another=asked.another
+            )
         return await swaps.quote_withdrawal(
-            *what, to=asked.to, asset=asked.asset, max_cost=bound, another=asked.another
+            *what,
+            to=asked.to,
+            asset=asked.asset,
+            price=options.price,
+            max_cost=bound,
+            another=asked.another,
         )
     except NoSolverQuote as fault:
         if options.solver:
@@ -118,6 +125,7 @@ def _quote_fields(trader: Trader, quote: CrosschainQuote) -> dict[str, Any]:
         "address": quote.intent.address,
         "give": amount_fields(quote.gives),
         "get": amount_fields(quote.gets),
+        "price": plain(quote.price),
         "cost": amount_fields(quote.cost),
         "cost_percent": f"{quote.cost_percent:.2f}",
         "gas": amount_fields(quote.gas),
@@ -136,7 +144,7 @@ def _quote_lines(trader: Trader, quote: CrosschainQuote) -> Iterator[str]:
         yield f"this continues swap {short_id(quote.continues)}; for a second one add --another"
     yield f"you give  {quote.gives} {there if is_deposit else here}"
     yield f"you get   {quote.gets} {here if is_deposit else there}"
-    yield f"cost      {quote.cost} ({quote.cost_percent:.2f}%){gas}"
+    yield f"cost      {quote.cost} ({quote.cost_percent:.2f}%) {price_text(quote)}{gas}"
     yield f"time      about {time_text(1_000 * quote.expected_s)}"
     yield f"solver    {checksum_address(quote.solver)}"
     if quote.record:

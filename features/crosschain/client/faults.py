@@ -8,6 +8,7 @@ ClientFault
   SwapNeedsOwner        E069
   NoPendingSwap         E070
   PaymentNotSwept       E071
+  QuoteImplausible      E075
 LocalFault
   SwapJournalUnwritable E072
   SwapJournalInUse      E073
@@ -28,7 +29,13 @@ class NoSolverQuote(ClientFault, code="E065"):
 class SwapTooCostly(ClientFault, code="E066"):
     """The best quote of a solver costs more than you allow."""
 
-    advice = "swap a larger amount, or allow more with --max-cost"
+    advice = "swap a larger amount, give the fair price with --price, or allow more with --max-cost"
+
+
+class QuoteImplausible(ClientFault, code="E075"):
+    """A solver's quote is so much better than the assumed price that its cost is unknown."""
+
+    advice = "give the fair price of the asset in its token with --price, or price= in Python"
 
 
 class SwapNotOpened(ClientFault, code="E067"):

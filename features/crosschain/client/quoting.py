@@ -13,13 +13,14 @@ from outcry.client.faults import AmountOffGrid
 from outcry.exchange.types.genesis import Token
 from outcry.features.crosschain.client.answers import QuotingSolver
 from outcry.features.crosschain.client.chains.base import ChainAsset, ChainSettings, OtherChain
-from outcry.features.crosschain.client.faults import NoSolverQuote, SwapTooCostly
+from outcry.features.crosschain.client.faults import NoSolverQuote, QuoteImplausible, SwapTooCostly
 from outcry.features.crosschain.client.swaps import CrosschainAmount
 from outcry.features.crosschain.types.quotes import SolverQuote
 from outcry.features.crosschain.types.responses import SolverView
 from outcry.features.crosschain.types.terms import LockTerms, SwapDirection
 
 COST_PERCENT_MAX: Final = 2  # by default; a quote that costs more: E066
+GAIN_PERCENT_MAX: Final = 5  # a quote that beats the fair price by more: E075
 BEYOND_FINALITY_S: Final = 5  # what a swap usually takes at most
 
 
@@ -27,7 +28,8 @@ BEYOND_FINALITY_S: Final = 5  # what a swap usually takes at most
 class CrosschainIntent:
     """A wish to give `units` of the `asset` in a deposit, or of the `token` in a withdrawal.
 
-    `address` is where the asset comes from, or goes to.
+    `address` is where the asset comes from, or goes to. `price` is the fair price of the asset in
+    the token, if the trader has given one.
     """
 
     direction: SwapDirection
@@ -37,6 +39,7 @@ class CrosschainIntent:
     token: Token
     units: int
     address: str
+    price: Decimal | None = None
 
     def is_met_by(self, terms: LockTerms) -> bool:
         """Whether a swap on these terms does this, at whatever price."""
@@ -79,14 +82,21 @@ class CrosschainQuote:
         return self._amounts()[1]
 
     @property
+    def price(self) -> Decimal:
+        """What one of the asset counts as in the token: the trader's price, or else 1."""
+        return self.intent.price or Decimal(1)
+
+    @property
     def cost(self) -> CrosschainAmount:
-        """The difference, without `gas`, if one of the asset is worth one of its token."""
-        return CrosschainAmount(self.gives.amount - self.gets.amount, self.intent.token.symbol)
+        """The difference at `price`, in the token, without `gas`."""
+        (given, got), token = self._values(), self.intent.token
+        return CrosschainAmount.of(round((given - got).scaleb(token.decimals)), token)
 
     @property
     def cost_percent(self) -> Decimal:
-        """`cost` as a part of `gives`."""
-        return 100 * self.cost.amount / self.gives.amount
+        """`cost` as a part of the value of `gives`."""
+        given, got = self._values()
+        return 100 * (given - got) / given
 
     @property
     def expected_s(self) -> float:
@@ -116,6 +126,11 @@ class CrosschainQuote:
             salt=secrets.token_bytes(32),
         )
 
+    def _values(self) -> tuple[Decimal, Decimal]:
+        if self.intent.direction == "deposit":
+            return self.gives.amount * self.price, self.gets.amount
+        return self.gives.amount, self.gets.amount * self.price
+
     def _amounts(self) -> tuple[CrosschainAmount, CrosschainAmount]:
         locked = CrosschainAmount.of(self.units, self.intent.token)
         paid = CrosschainAmount.of(self.payment, self.intent.asset)
@@ -128,6 +143,11 @@ def asset_units(amount: Amount, asset: ChainAsset) -> int:
     if units.denominator != 1:
         raise AmountOffGrid(f"{asset.symbol} has {asset.decimals} decimals; give no more than that")
     return int(units)
+
+
+def fair_price(price: Amount | None, asset: ChainAsset) -> Decimal | None:
+    """A trader's price of an asset in its token, if any. Errors: `AmountOffGrid`."""
+    return None if price is None else amounts.number(price, "price", asset.token)
 
 
 async def ranked_quotes(
@@ -165,15 +185,39 @@ async def ranked_quotes(
 
 
 def within_cost(quotes: Sequence[CrosschainQuote], percent: Amount) -> list[CrosschainQuote]:
-    """The quotes that cost at most so much. Errors: `SwapTooCostly`, `AmountOffGrid`."""
+    """The plausible quotes that cost at most so much.
+
+    Errors: `SwapTooCostly`, `QuoteImplausible`, `AmountOffGrid`.
+    """
     allowed = Decimal(amounts.ppm_or_zero(percent, 1_000_000)) / 10_000
+    quotes = _plausible(quotes)
     if found := [quote for quote in quotes if quote.cost_percent <= allowed]:
         return found
     best = min(quotes, key=lambda quote: quote.cost_percent)
     raise SwapTooCostly(
-        f"the best quote costs {best.cost}, or {best.cost_percent:.2f}%, "
+        f"the best quote costs {best.cost}, or {best.cost_percent:.2f}%, {price_text(best)}, "
         f"and you allow {amounts.plain(allowed)}%"
     )
+
+
+def price_text(quote: CrosschainQuote) -> str:
+    """The assumption behind a quote's cost, such as "if 1 SOL is worth 150 USD"."""
+    price = CrosschainAmount(quote.price, quote.intent.token.symbol)
+    return f"if 1 {quote.intent.asset.symbol} is worth {price}"
+
+
+def _plausible(quotes: Sequence[CrosschainQuote]) -> list[CrosschainQuote]:
+    """The quotes that are not far better than the price. Errors: `QuoteImplausible`.
+
+    If the price is a guess, one such quote refuses all: else 1 USD for 1 SOL could win.
+    """
+    found = [quote for quote in quotes if quote.cost_percent >= -GAIN_PERCENT_MAX]
+    best = min(quotes, key=lambda quote: quote.cost_percent)
+    is_guess = best.intent.price is None and not best.intent.asset.is_like_token
+    if not found or (is_guess and len(found) < len(quotes)):
+        offer = f"{best.gets} for {best.gives}"
+        raise QuoteImplausible(f"a solver offers {offer}, which is implausible {price_text(best)}")
+    return found
 
 
 def _priced(

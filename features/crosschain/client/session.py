@@ -24,6 +24,7 @@ from outcry.features.crosschain.client.quoting import (
     CrosschainIntent,
     CrosschainQuote,
     asset_units,
+    fair_price,
     ranked_quotes,
     within_cost,
 )
@@ -92,7 +93,9 @@ class SwapSession(trio.abc.AsyncResource):
 
     # ---- quotes -------------------------------------------------------------------------------
 
-    def deposit_intent(self, asset: str, amount: Amount, chain: str) -> CrosschainIntent:
+    def deposit_intent(
+        self, asset: str, amount: Amount, chain: str, price: Amount | None
+    ) -> CrosschainIntent:
         """A deposit of a listed asset, for the token that the list names."""
         settings = find_chain(self._listed, chain)
         listed = find_asset(settings, asset)
@@ -103,10 +106,17 @@ class SwapSession(trio.abc.AsyncResource):
             )
         token, units = self._trader.known_tokens.find(listed.token), asset_units(amount, listed)
         address = self._open(settings).address
-        return CrosschainIntent("deposit", settings, listed, *token, units, address)
+        fair = fair_price(price, listed)
+        return CrosschainIntent("deposit", settings, listed, *token, units, address, fair)
 
     def withdrawal_intent(
-        self, token: str, amount: Amount, chain: str, to: str | None, asset: str | None
+        self,
+        token: str,
+        amount: Amount,
+        chain: str,
+        to: str | None,
+        asset: str | None,
+        price: Amount | None,
     ) -> CrosschainIntent:
         """A withdrawal of a token, as an asset that the list has for it."""
         settings = find_chain(self._listed, chain)
@@ -118,7 +128,8 @@ class SwapSession(trio.abc.AsyncResource):
             raise AssetNotListed(f"your settings have no {what} on {settings.name}")
         opened, units = self._open(settings), amounts.units(amount, kind)
         address = opened.address if to is None else opened.parse_address(to)
-        return CrosschainIntent("withdrawal", settings, listed, number, kind, units, address)
+        fair = fair_price(price, listed)
+        return CrosschainIntent("withdrawal", settings, listed, number, kind, units, address, fair)
 
     async def quote(
         self, intent: CrosschainIntent, max_cost: Amount, *, another: bool
@@ -197,7 +208,7 @@ class SwapSession(trio.abc.AsyncResource):
                 return bound
             return within_cost(await self._quotes(intent), bound)[0]
         if len(asked) < SOLVERS_ASKED_MAX:
-            with suppress(faults.NoSolverQuote, faults.SwapTooCostly):
+            with suppress(faults.NoSolverQuote, faults.SwapTooCostly, faults.QuoteImplausible):
                 quotes = await self._quotes(intent)
                 if isinstance(bound, CrosschainQuote):
                     quotes = [one for one in quotes if one.is_as_good_as(bound)]

@@ -53,18 +53,19 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         amount: Amount,
         chain: str,
         *,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
     ) -> CrosschainQuote:
         """The best quote that costs at most `max_cost` percent: what you get (`gets`), its `cost`,
         `gas` and `expected_s`, and the solver's `record`. Solvers that have failed you in the last
         hour come last. If the same swap was interrupted, the quote `continues` it, unless you want
-        `another`.
+        `another`. The cost counts one of the asset as `price` of its token, by default 1.
 
-        Errors: `NoSolverQuote`, `SwapTooCostly`, `SwapNeedsOwner`.
+        Errors: `NoSolverQuote`, `SwapTooCostly`, `QuoteImplausible`, `SwapNeedsOwner`.
         """
         async with self._session() as session:
-            intent = session.deposit_intent(asset, amount, chain)
+            intent = session.deposit_intent(asset, amount, chain, price)
             return await session.quote(intent, max_cost, another=another)
 
     async def quote_withdrawal(
@@ -75,6 +76,7 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         *,
         to: str | None = None,
         asset: str | None = None,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
     ) -> CrosschainQuote:
@@ -82,7 +84,7 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         `asset` that your list has for the token.
         """
         async with self._session() as session:
-            intent = session.withdrawal_intent(token, amount, chain, to, asset)
+            intent = session.withdrawal_intent(token, amount, chain, to, asset, price)
             return await session.quote(intent, max_cost, another=another)
 
     async def check_funds(self, quote: CrosschainQuote) -> None:
@@ -118,13 +120,14 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         amount: Amount,
         chain: str,
         *,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
         on_progress: OnSwapProgress | None = None,
     ) -> CrosschainSwap:
         """Quote and `swap` in one call. If a solver opens no lock, it asks the next one."""
         async with self._session(on_progress) as session:
-            intent = session.deposit_intent(asset, amount, chain)
+            intent = session.deposit_intent(asset, amount, chain, price)
             return await session.swap(intent, max_cost, another=another)
 
     async def withdraw(
@@ -135,13 +138,14 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         *,
         to: str | None = None,
         asset: str | None = None,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
         on_progress: OnSwapProgress | None = None,
     ) -> CrosschainSwap:
         """See `deposit`."""
         async with self._session(on_progress) as session:
-            intent = session.withdrawal_intent(token, amount, chain, to, asset)
+            intent = session.withdrawal_intent(token, amount, chain, to, asset, price)
             return await session.swap(intent, max_cost, another=another)
 
     async def pending(self) -> list[CrosschainSwap]:

@@ -13,13 +13,18 @@ from outcry.primitives.text.wording import listed, quoted
 class ChainAsset(msgspec.Struct, frozen=True):
     """A listed token at `address`, or with "" the chain's coin. Swaps use no others.
 
-    `token` is the symbol in the exchange that counts as worth the same, such as USD for USDC.
+    `token` is the symbol in the exchange that it is swapped for, such as USD for USDC.
     """
 
     symbol: str
     address: str
     decimals: int
     token: str
+
+    @property
+    def is_like_token(self) -> bool:
+        """Whether its symbol suggests the value of its token, as USDC does for USD."""
+        return self.token.upper() in self.symbol.upper()
 
     def text(self, units: int) -> str:
         """Units as an exact amount of whole tokens, such as "12.5"."""

@@ -14,6 +14,7 @@ from tests.still_node import still_node
         ("withdraw USD 1 --to-chain base --no-wait", "--no-wait"),
         ("--through-vault URL withdraw USD 1 --to-chain base", "--through-vault"),
         ("wallet deposit USD 1 --max-cost 0", "--max-cost"),
+        ("wallet deposit USD 1 --price 1", "--price"),
         ("wallet deposit USDC 1 --from base --evm URL", "--evm"),
     ],
 )

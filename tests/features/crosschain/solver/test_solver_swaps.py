@@ -164,6 +164,19 @@ async def test_a_swap_of_different_assets_is_hedged_once_it_is_certain(hedged, t
     assert solver.ledger.totals() == (1, 0, 0, pytest.approx(gained, abs=0.03))  # a lot
 
 
+async def test_a_trader_swaps_different_assets_at_its_price_and_the_solver_hedges(hedged, trader):
+    coin, token = hedged.listed.assets
+    listed = replace(hedged.listed, assets=(coin, replace(token, token="USD")))
+    swaps = trader.crosschain.using([listed], solver=hedged.account.address)
+    hedged.fund(trader.wallet)
+    async with beside(hedged.solver.run):
+        swap = await swaps.deposit("USDC", 100, listed.name, price=2)
+        await until(lambda: hedged.said("hedged"))
+    assert 196 < swap.received.amount < 199
+    assert len(await hedged.account.fills("XOM-USD")) == 1
+    assert hedged.solver.ledger.totals().profit_usd > 0
+
+
 @pytest.mark.full
 async def test_a_hedge_without_a_known_outcome_is_not_repeated(hedged, trader, monkeypatch):
     async def trade(*_):

@@ -3,7 +3,7 @@
 from math import ceil
 
 from outcry.exchange.types.service_prices import DOLLAR
-from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX
+from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, GAIN_PERCENT_MAX
 from outcry.features.crosschain.client.session import REQUEST_MS
 from outcry.features.crosschain.client.watch import CLOCK_AHEAD_MS_MAX
 from outcry.features.crosschain.lib.policy import PATIENCE_MS
@@ -20,6 +20,7 @@ FIGURES = [
     f"stay away for {_TRADERS} days, you can lose it",
     f"If no payment comes within {ceil((REQUEST_MS + PATIENCE_MS) / 60_000)} minutes",
     f"by default {COST_PERCENT_MAX}%",
+    f"over {GAIN_PERCENT_MAX}% better",
     f"at most ${terms.LOCK_MICRODOLLARS_MAX // DOLLAR:,}, and",
     f"you can have {OPEN_LOCKS_ITEMS_MAX} open locks",
     f"over {CLOCK_AHEAD_MS_MAX // 1_000} s ahead",
