@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Self
 
 from outcry.client.amounts import Amount
 from outcry.client.namespace import TraderNamespace
+from outcry.client.wallet import parse_address
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client.chains.base import ChainSettings
@@ -36,13 +37,14 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         chains: Sequence[ChainSettings] | Path | str | None = None,
         *,
         turn_ms: int = SOLVER_TURN_MS,
-        solver: bytes | None = None,
+        solver: bytes | str | None = None,
     ) -> Self:
         """These methods with other chains than those of the commands, as a list or a file. Solvers
         refuse another `turn_ms` than their own. With a `solver`, new swaps use only its quotes.
         """
         other = type(self)(self._client)
-        other._chains, other._turn_ms, other._solver = chains, turn_ms, solver
+        other._chains, other._turn_ms = chains, turn_ms
+        other._solver = parse_address(solver) if isinstance(solver, str) else solver
         return other
 
     async def quote_deposit(
@@ -51,18 +53,19 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         amount: Amount,
         chain: str,
         *,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
     ) -> CrosschainQuote:
         """The best quote that costs at most `max_cost` percent: what you get (`gets`), its `cost`,
         `gas` and `expected_s`, and the solver's `record`. Solvers that have failed you in the last
         hour come last. If the same swap was interrupted, the quote `continues` it, unless you want
-        `another`.
+        `another`. The cost counts one of the asset as `price` of its token, by default 1.
 
-        Errors: `NoSolverQuote`, `SwapTooCostly`, `SwapNeedsOwner`.
+        Errors: `NoSolverQuote`, `SwapTooCostly`, `QuoteImplausible`, `SwapNeedsOwner`.
         """
         async with self._session() as session:
-            intent = session.deposit_intent(asset, amount, chain)
+            intent = session.deposit_intent(asset, amount, chain, price)
             return await session.quote(intent, max_cost, another=another)
 
     async def quote_withdrawal(
@@ -73,6 +76,7 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         *,
         to: str | None = None,
         asset: str | None = None,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
     ) -> CrosschainQuote:
@@ -80,8 +84,17 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         `asset` that your list has for the token.
         """
         async with self._session() as session:
-            intent = session.withdrawal_intent(token, amount, chain, to, asset)
+            intent = session.withdrawal_intent(token, amount, chain, to, asset, price)
             return await session.quote(intent, max_cost, another=another)
+
+    async def check_funds(self, quote: CrosschainQuote) -> None:
+        """Check that you have the money for a quote, as `swap` does.
+
+        Errors: `InsufficientFunds`, `ChainFundsShort`.
+        """
+        if not quote.continues:
+            async with self._session() as session:
+                await session.check_funds(quote.intent)
 
     async def swap(
         self,
@@ -107,13 +120,14 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         amount: Amount,
         chain: str,
         *,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
         on_progress: OnSwapProgress | None = None,
     ) -> CrosschainSwap:
         """Quote and `swap` in one call. If a solver opens no lock, it asks the next one."""
         async with self._session(on_progress) as session:
-            intent = session.deposit_intent(asset, amount, chain)
+            intent = session.deposit_intent(asset, amount, chain, price)
             return await session.swap(intent, max_cost, another=another)
 
     async def withdraw(
@@ -124,13 +138,14 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         *,
         to: str | None = None,
         asset: str | None = None,
+        price: Amount | None = None,
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
         on_progress: OnSwapProgress | None = None,
     ) -> CrosschainSwap:
         """See `deposit`."""
         async with self._session(on_progress) as session:
-            intent = session.withdrawal_intent(token, amount, chain, to, asset)
+            intent = session.withdrawal_intent(token, amount, chain, to, asset, price)
             return await session.swap(intent, max_cost, another=another)
 
     async def pending(self) -> list[CrosschainSwap]:
