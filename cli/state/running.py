@@ -96,10 +96,9 @@ async def _serve(
 
 async def _get_keys(options: "RunOptions", keys: StateKeys) -> None:
     for key in (key for key in keys.each if not has_key(key)):
-        name = "exit.key" if key == keys.exit else f"piece-{key.size}.key"
-        with counted(f"preparing {name}", DERIVING_STEPS) as count:
+        with counted(f"preparing {key.file_name}", DERIVING_STEPS) as count:
             if options.keys:
-                keep_key(key, options.keys / name)
+                keep_key(key, options.keys / key.file_name)
             await ensure_key(key, lambda done, _total: count(done))
 
 

@@ -29,6 +29,11 @@ class StatementKey(Record):
     file: Bytes32
 
     @property
+    def file_name(self) -> str:
+        """The name of that file among a ceremony's results."""
+        return "exit.key" if self.size == EXIT_SIZE else f"piece-{self.size}.key"
+
+    @property
     def file_bytes_max(self) -> int:
         """The limit for reading or fetching that file."""
         return (1 + self.size) * KEY_BYTES_PER_SLOT_MAX

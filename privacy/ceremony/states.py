@@ -52,6 +52,6 @@ def result_of(ceremony: Ceremony, meter: Meter = unmetered) -> StatesResult:
     for size, proving in zip((EXIT_SIZE, *sizes), ceremony.keys, strict=True):
         key, content = key_file(size, proving)
         each.append(key)
-        contents["exit.key" if size == EXIT_SIZE else f"piece-{size}.key"] = content
+        contents[key.file_name] = content
     keys = StateKeys(label, each[0], each[1], each[-1])
     return StatesResult(keys, contents | {VERIFYING_FILE: codec.encode(keys)})
