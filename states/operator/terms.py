@@ -2,23 +2,30 @@
 
 from collections.abc import Sequence
 from pathlib import Path
+from typing import Final
 
 import msgspec
 
-from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.text.mismatch import mismatch
+from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
 from outcry.settlement.deployment import TokenDeployment
 from outcry.states.api import OperatorTerms
 from outcry.states.markets import STEP_UNITS_MIN, StateMarket
 from outcry.states.operator.faults import OperatorTermsInvalid
 
+FILE_BYTES_MAX: Final = 1 << 20  # a longer file is refused
+
 
 def read_terms(path: Path, tokens: int) -> OperatorTerms:
     """The terms in a TOML file, for a state with so many tokens. Errors: `OperatorTermsInvalid`."""
     try:
-        terms = msgspec.toml.decode(path.read_bytes(), type=OperatorTerms)
+        table = parse_toml(read_text(path, bytes_max=FILE_BYTES_MAX))
+        terms = msgspec.convert(table, OperatorTerms)
     except OSError as error:
         raise OperatorTermsInvalid(f"cannot read {path}: {error.strerror}") from None
-    except UNDECODABLE as error:
+    except msgspec.ValidationError as error:
+        raise OperatorTermsInvalid(f"{path}: {mismatch(error, OperatorTerms).sentence}") from None
+    except TextUnreadable as error:
         raise OperatorTermsInvalid(f"{path}: {error}") from None
     pairs = {frozenset((one.base, one.quote)) for one in terms.markets if one.base != one.quote}
     if not len(terms.markets) == len(pairs) == len({one.symbol for one in terms.markets}):
