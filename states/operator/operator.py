@@ -18,6 +18,7 @@ from typing import Final, NamedTuple, TypeVar, TypeVarTuple
 
 import trio
 
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.closing import Closing
@@ -44,6 +45,7 @@ POLL_S: Final = 0.5
 BACKLOG_SLOTS_MAX: Final = 12_000  # that are not final; more: E857, and the inbox waits
 WAITING_S_MAX: Final = 1_200  # of a block that is not final; longer: E857
 UNREAD_S_MAX: Final = 300  # since the chain was read; longer: E857
+AHEAD_S_MAX: Final = 300  # of this machine's clock against a public chain's; more: E857
 PENDING_BLOCKS_MAX: Final = 4  # further commits wait, so that slow provers do not cost the bond
 INTAKE_ITEMS_MAX: Final = 500  # entries, or registered orders, in one step
 
@@ -87,7 +89,7 @@ class StateOperator(Closing):
         self._follower = StateFollower(state, folder / "logs")
         self._ledger = StateLedger()  # after all built blocks
         self._head, self._read_s, self._final = self.history.head, time.monotonic(), 0
-        self._obstacle, self._is_turn_ending, self._is_closed = "", False, False
+        self._obstacle, self._is_turn_ending, self._breaks = "", False, (0, False)
         self._counts, self._entered, self._registered = deque[_Counts](), 0, 0
         self._author, self._proofs = 0, dict[int, list[bytes]]()
 
@@ -96,7 +98,9 @@ class StateOperator(Closing):
         self.store.close()
 
     def now_s(self) -> int:
-        """The later one of the chain's clock and this machine's."""
+        """The later one of the chain's clock and this machine's, unless that is far ahead."""
+        if self._is_ahead():
+            return self._head.time_s + AHEAD_S_MAX
         return max(self._head.time_s, int(time.time()))
 
     def status(self) -> OperatorStatus:
@@ -124,6 +128,7 @@ class StateOperator(Closing):
             REBUILDING: not self.desk.is_open,
             "its turn is ending": self._is_turn_ending,
             "it cannot read the chain": time.monotonic() - self._read_s > UNREAD_S_MAX,
+            "its clock is ahead of the chain, or its endpoint lags": self._is_ahead(),
             "its blocks wait for proofs": is_late or self._is_full(),
         }
         return next((reason for reason, holds in reasons.items() if holds), "")
@@ -164,8 +169,9 @@ class StateOperator(Closing):
     async def follow(self) -> None:
         """Read the chain, rebuild if the drafts no longer follow it, and take what it brings."""
         history = await _in_thread(self._follower.sync)
-        if history is not self.history or history.is_closed != self._is_closed:
-            self.history, self._is_closed, self._final = history, history.is_closed, 0
+        breaks = history.reverts, history.is_closed  # a false block can have a later one's root
+        if history is not self.history or breaks != self._breaks:
+            self.history, self._breaks, self._final = history, breaks, 0
             self.desk.close()
         if history.head != self._head or not self.desk.is_open:
             await self._note_head()
@@ -350,6 +356,10 @@ class StateOperator(Closing):
 
     def _backlog(self) -> list[OwnBlock]:
         return [one for one in self.store.blocks("matched", "committed", "proved") if one.slots]
+
+    def _is_ahead(self) -> bool:
+        is_public = self._state.chain.chain_id not in DEVELOPMENT_CHAINS  # others mine on demand
+        return is_public and time.time() > self._head.time_s + AHEAD_S_MAX
 
     def _is_full(self) -> bool:
         return sum(block.slots for block in self._backlog()) > BACKLOG_SLOTS_MAX

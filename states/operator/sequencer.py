@@ -115,6 +115,7 @@ class Sequencer:
     ) -> None:
         self.terms, self.domain, self.netting, self._ledger = terms, domain, netting, ledger
         self.accounts = self.author = 0
+        self._last_payee = max(ledger.accounts, default=0)  # a reorganisation can undo later ones
         markets = [
             Market(one.symbol, one.base, one.quote, one.lot_units, one.tick_units, 0, 0)
             for one in terms.markets
@@ -169,6 +170,7 @@ class Sequencer:
 
     def restore(self, taken: TakenOrder) -> None:
         """Put what is left of an order back into the book. Call it for the oldest first."""
+        self.advance(taken.order.since)  # the clock may have been set back
         market = self._market(taken.order)
         side, price, _ = self.terms.markets[market].limit(taken.order)
         self._place(taken, _action(market, side, price, taken.lots, Lifetime.POST_ONLY))
@@ -187,6 +189,7 @@ class Sequencer:
     def enter(self, entry: Slot, key: int) -> None:
         """Consume the next inbox entry, after cancelling the orders that it ends."""
         account = self.account(entry.account)
+        self._last_payee = max(self._last_payee, entry.account)
         if entry.target == Target.REKEY:
             self._remove_all(account, "new key", lambda slot: slot.source == Source.KEY)
             account.key = key
@@ -218,8 +221,8 @@ class Sequencer:
             raise StateOrderInvalid("an order cannot change a key; ask the contract for that")
         if order.target != Target.PAYEE and order.other not in (0, self.author):
             raise StateOrderInvalid(f"this operator cannot sign for the author {order.other}")
-        if order.target == Target.PAYEE and order.other >= self.accounts:
-            raise StateOrderInvalid(f"there is no account {order.other}; check the payee's number")
+        if order.target == Target.PAYEE and order.other > min(self._last_payee, self.accounts - 1):
+            raise StateOrderInvalid(f"no account {order.other} is confirmed; check it, or wait")
         if order.until < netting.time_s:
             raise StateOrderUntimely(f"the order expired {netting.time_s - order.until} s ago")
         if order.since > netting.block_time_s:
@@ -262,6 +265,7 @@ class Sequencer:
         _check_balance(account, order)
         against, key = (book.asks, -price) if side is Side.BUY else (book.bids, price)
         # All or none needs one block: for each order a slot, and one for its wallet.
+        # The engine lets it meet fewer orders than a block has second words.
         makers_max = self.netting.slots_max // 2 - 1 if order.whole else MAKERS_MAX
         if any(islice(_makers(account.funds, against, key, lots), makers_max, None)):
             raise StateOrderTooWide(f"the order would meet more than {makers_max} others")

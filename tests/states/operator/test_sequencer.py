@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from outcry.exchange.types.actions import Side
+from outcry.exchange.types.faults.orders import NotFillable
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.states.blocks import EXTRAS_MAX
 from outcry.primitives.states.slots import Slot, Source, StateOrder, Target
@@ -191,3 +192,16 @@ def test_a_refused_order_changes_nothing(fields: dict[str, Any], fault: type[Rem
     with pytest.raises(fault):
         traffic.send(traffic.order(1, *MARKET.amounts(SELL, 5, 1))._replace(**fields))
     assert (traffic.proved(), traffic.sequencer.drain()) == ([], [])
+
+
+def test_all_or_none_meets_no_more_registered_orders_than_one_block_takes() -> None:
+    traffic = Traffic(slots_max=752)
+
+    def register(account: int, side: Side, lots: int, **fields: Any) -> None:
+        order = traffic.order(account, *MARKET.amounts(side, 5, lots), **fields)
+        traffic.sequencer.submit(TakenOrder.registered(order, DOMAIN))
+
+    for _ in range(EXTRAS_MAX):
+        register(1, SELL, 1)
+    with pytest.raises(NotFillable):
+        register(2, BUY, EXTRAS_MAX, whole=1)

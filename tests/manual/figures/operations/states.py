@@ -7,6 +7,7 @@ FIGURES = [
     f"over {operator.BACKLOG_SLOTS_MAX:,} slots",
     f"waited {operator.WAITING_S_MAX // 60} minutes",
     f"chain for {operator.UNREAD_S_MAX // 60} minutes",
+    f"over {operator.AHEAD_S_MAX // 60} minutes ahead",
     f"within {calls.HANDOVER_BLOCKS} blocks",
     f"for {store.FILLS_KEPT_S // 86_400} days, and the last {store.PLACE_ORDERS_MAX} orders",
     f"{server.REQUESTS_PER_SECOND_MAX} requests a second",
