@@ -77,6 +77,16 @@ class StateFollower:
                 return self.history
         raise ChainContradiction("its newest blocks keep changing")
 
+    def check_owner(self, account: int) -> None:
+        """Compare an account's owner with the contract's: `sync` only counts them.
+
+        Errors: `StateLogsIncomplete`, after which all logs are read again.
+        """
+        is_right = self._state.owner(account) == self.history.owners[account]
+        if not is_right:
+            self._keep(0)
+        expect("owners", is_right)
+
     def _head(self) -> BlockId:
         head = read_block(self._web3)
         if not self._confirmations:

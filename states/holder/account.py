@@ -83,6 +83,7 @@ class StateOwner:
             raise StateAccountMissing("that address has several accounts; give the number of one")
         if not found:
             raise StateAccountMissing(f"{checksum_address(owner)} has no account in this state")
+        self._follower.check_owner(found[0])
         return found[0]
 
     def balances(self) -> list[ChainBalance]:

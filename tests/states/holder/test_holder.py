@@ -10,6 +10,7 @@ from outcry.client.faults import AmountOffGrid, RefusedByNode
 from outcry.primitives.states.slots import Target
 from outcry.privacy.states import keys
 from outcry.privacy.states.faults import StateKeyUnusable
+from outcry.settlement.states.faults import StateLogsIncomplete
 from outcry.states.api import SignedStateOrder
 from outcry.states.holder import faults
 from outcry.states.holder.exits import StateExit
@@ -234,3 +235,14 @@ def test_a_stranger_completes_an_exit_that_stops_after_each_step(world, alice, l
     ]
     assert alice.balances()[USD] == (0, 0, 0)
     assert world.units(world.alice.address, USD) == FUNDS - 5
+
+
+def test_false_logs_of_an_earlier_endpoint_redirect_no_transfer(world, alice, liar):
+    world.open(world.carol)
+    alice.sync()
+    logs, bob = alice.folder.logs, world.bob.address.hex()
+    logs.write_text(logs.read_text().replace(world.carol.address.hex(), bob))
+    for fault in StateLogsIncomplete, faults.StateAccountMissing:
+        with pytest.raises(fault):
+            holder_of(world.alice, alice.folder.path, liar).transfer("0x" + bob, "USD", "10")
+    assert not liar.signed
