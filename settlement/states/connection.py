@@ -1,5 +1,6 @@
 """Endpoints, contracts by their ABI, and transactions that happen once across a kill."""
 
+import re
 from collections.abc import Sequence
 from contextvars import ContextVar
 from functools import cache
@@ -15,7 +16,7 @@ from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import artifacts
+from outcry.settlement import Call, artifacts
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import (
     BlockId,
@@ -176,6 +177,15 @@ class EvmConnection(Closing):
             raise
         finally:
             _record.reset(before)
+
+    def gas_of(self, call: StateCall) -> int:
+        """The gas for a call without coin. Errors: `TransactionReverted` also if none suffices."""
+        try:
+            return self.sender.gas_of(Call(call.to, call.data))
+        except TransactionRefused as fault:
+            if re.search("out ?of ?gas|gas required exceeds", fault.sentence.lower()):
+                raise TransactionReverted("it runs out of gas") from None
+            raise
 
     def allow(self, spender: bytes, token: bytes, amount: int) -> None:
         """Let a contract take so much. Errors: `StateCallUnfunded`, and those of `send`."""

@@ -16,7 +16,6 @@ from outcry.primitives.text.wording import duration_text
 from outcry.privacy.groth16.prover import Prover
 from outcry.privacy.states.keys import load_key
 from outcry.privacy.states.statements import EXIT, ExitClaim
-from outcry.settlement import Call
 from outcry.settlement.faults import TransactionReverted
 from outcry.settlement.states.connection import StateCall
 from outcry.states.holder.account import StateOwner
@@ -121,7 +120,7 @@ class StateExit:
     def _send(self, kind: _Kind, what: str, call: StateCall) -> ExitStep:
         try:
             if self._owner is None:
-                call = call._replace(gas=self._chain.sender.gas_of(Call(call.to, call.data)))
+                call = call._replace(gas=self._chain.gas_of(call))
                 if call.gas > STRANGER_GAS_MAX:
                     return ExitStep("failed", f"not {kind}: {what}: it takes {call.gas:,} gas")
             self._chain.send(call)

@@ -10,7 +10,6 @@ from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.primitives.states.blocks import StateBlock
 from outcry.primitives.states.slots import Target
-from outcry.settlement import Call
 from outcry.settlement.faults import TransactionReverted
 from outcry.settlement.states.history import LoggedBlock
 from outcry.settlement.states.messages import run_digest
@@ -82,7 +81,7 @@ class OperatorCalls:
         call = self._state.claim(logged.number, logged.payouts, indexes)
         gas_max = PAYOUT_GAS_MAX * len(indexes) + LISTED_PAYOUT_GAS * len(logged.payouts)
         try:
-            if (gas := self._chain.sender.gas_of(Call(call.to, call.data))) > gas_max:
+            if (gas := self._chain.gas_of(call)) > gas_max:
                 raise TransactionReverted(f"it takes {gas} gas")
             self._chain.send(call._replace(gas=gas))
         except TransactionReverted as fault:

@@ -7,10 +7,11 @@ import pytest
 
 from outcry.exchange.types.actions import Side
 from outcry.primitives.states.slots import Target
+from outcry.settlement.faults import TransactionRefused
 from outcry.states.operator import faults, operator
 from outcry.states.operator.terms import read_terms
 from tests.states.operator.rig import STEPS
-from tests.states.world import HOUR, USD
+from tests.states.world import HOUR, USD, XOM
 
 pytestmark = pytest.mark.long
 
@@ -77,3 +78,21 @@ def test_terms_are_read_as_editors_save_them(tmp_path, encoding):
     path.write_text("markets = []\r\nfee_units = [0.5]\r\n", encoding)
     with pytest.raises(faults.OperatorTermsInvalid, match="fee_units"):
         read_terms(path, 1)
+
+
+def test_a_payout_that_runs_out_of_gas_holds_up_no_other(world, rig, monkeypatch):
+    alice, bob, sender = world.alice, world.bob, world.chain.sender
+    for party, token in (bob, XOM), (alice, USD):
+        rig.send(party, world.order(party, token, token, 15, 10, target=Target.WALLET))
+    rig.take(*STEPS[:-1])
+    payouts, estimate = rig.operator.history.blocks[0].payouts, sender.estimate
+    with_bobs = [world.state.claim(1, payouts, [*range(n + 1)]).data for n in range(len(payouts))]
+
+    def as_geth(call):
+        if call.data in with_bobs:
+            raise TransactionRefused("gas required exceeds allowance (16777216)")
+        return estimate(call)
+
+    monkeypatch.setattr(sender, "estimate", as_geth)
+    rig.take("claim")
+    assert world.state.unpaid(1, payouts) == [0]
