@@ -20,6 +20,10 @@ LARGE_PIECE: Final = 47  # and into 2^20
 PIECES_MAX: Final = 16  # of a block; the contract takes no more, as of the next two
 EXTRAS_MAX: Final = 128
 RUNS_MAX: Final = 32
+# The contracts allow more than the next three, but then a transaction's gas may not suffice.
+RUN_WORDS_MAX: Final = 2 * PIECES_MAX * LARGE_PIECE  # in all runs of a block, which can overlap
+SHARED_PIECES_MAX: Final = 3  # of each of two blocks that share orders
+CLAIM_PAYOUTS_MAX: Final = 64  # that one claim pays
 DIGEST_STEP: Final = 6  # scalars that one hash adds to a digest
 UNSIGNED: Final = JubjubSignature(BASE, BASE, 0)  # the circuit needs a key in every slot
 
@@ -84,9 +88,9 @@ class StateBlock(NamedTuple):
 
     def hash(self) -> bytes:
         """The Keccak hash of its fields, as the ABI encodes them."""
-        import eth_abi  # slow to import
+        from eth_abi.abi import encode  # slow to import
 
-        return keccak(eth_abi.encode([*["uint256"] * 3, *["uint256[]"] * 2, "uint256[2][]"], self))
+        return keccak(encode([*["uint256"] * 3, *["uint256[]"] * 2, "uint256[2][]"], self))
 
     def claims(self) -> list[PieceClaim]:
         """The public inputs of its pieces, as the contract computes them."""
