@@ -33,7 +33,7 @@ class SwapTooCostly(ClientFault, code="E066"):
 
 
 class QuoteImplausible(ClientFault, code="E075"):
-    """A solver's quote is so much better than the assumed price that its cost is unknown."""
+    """A quote's cost is unknown: the asset needs a price, or the quote is far better than that."""
 
     advice = "give the fair price of the asset in its token with --price, or price= in Python"
 

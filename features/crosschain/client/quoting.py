@@ -207,14 +207,12 @@ def price_text(quote: CrosschainQuote) -> str:
 
 
 def _plausible(quotes: Sequence[CrosschainQuote]) -> list[CrosschainQuote]:
-    """The quotes that are not far better than the price. Errors: `QuoteImplausible`.
-
-    If the price is a guess, one such quote refuses all: else 1 USD for 1 SOL could win.
-    """
-    found = [quote for quote in quotes if quote.cost_percent >= -GAIN_PERCENT_MAX]
+    """The quotes that are not far better than the price. Errors: `QuoteImplausible`."""
     best = min(quotes, key=lambda quote: quote.cost_percent)
-    is_guess = best.intent.price is None and not best.intent.asset.is_like_token
-    if not found or (is_guess and len(found) < len(quotes)):
+    if best.intent.price is None and not (asset := best.intent.asset).is_like_token:
+        raise QuoteImplausible(f"the cost depends on what 1 {asset.symbol} is worth in {asset.token}")
+    found = [quote for quote in quotes if quote.cost_percent >= -GAIN_PERCENT_MAX]
+    if not found:
         offer = f"{best.gets} for {best.gives}"
         raise QuoteImplausible(f"a solver offers {offer}, which is implausible {price_text(best)}")
     return found

@@ -27,7 +27,7 @@ def sol(desk):
 @pytest.mark.usefixtures("sol")
 def test_cost_and_bound_follow_the_given_price(desk):
     desk.enter(desk.maker.answering(**AT_200))
-    for line, code in (DEPOSIT, "E075"), (f"{DEPOSIT} --price 20", "E075"), (WITHDRAW, "E066"):
+    for line, code in (DEPOSIT, "E075"), (f"{DEPOSIT} --price 20", "E075"), (WITHDRAW, "E075"):
         said = desk(line, 1).err
         assert code in said
         assert "--price" in said
@@ -44,9 +44,7 @@ def test_cost_and_bound_follow_the_given_price(desk):
 
 @pytest.mark.usefixtures("sol")
 def test_a_quote_of_one_for_one_does_not_win_for_lack_of_a_price(desk):
-    desk.call(partial(desk.maker.publish, **AT_200))
-    other = desk.solver("other.json")
-    desk.call(partial(other.publish, asset="", payment_max=str(5_000 * 10**9), fee=0))
+    desk.call(partial(desk.maker.publish, asset="", payment_max=str(5_000 * 10**9), fee=0))
     assert "E075" in desk(DEPOSIT, 1).err
 
 
