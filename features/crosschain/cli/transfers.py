@@ -12,7 +12,7 @@ from outcry.cli._output import confirm, print_json, print_remarks, progress
 from outcry.cli._who import check_who, receiver_of
 from outcry.cli.extensions import chain_transfers
 from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
-from outcry.client import Trader
+from outcry.client import Trader, plain
 from outcry.features.crosschain.cli.following import (
     amount_fields,
     following,
@@ -24,9 +24,10 @@ from outcry.features.crosschain.cli.warnings import short_id, time_text
 from outcry.features.crosschain.client.chains.base import ChainSettings, find_asset
 from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
 from outcry.features.crosschain.client.faults import NoSolverQuote
-from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote
+from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX, CrosschainQuote, price_text
 from outcry.features.crosschain.client.trader import CrosschainTrader
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS, TRADER_TURN_FACTOR
+from outcry.primitives.faults import Fault
 from outcry.primitives.secp256k1 import checksum_address
 
 _RECORD = (
@@ -48,9 +49,10 @@ def transfer(options: TransferOptions, asked: ChainTransfer) -> None:
         with progress("asking for quotes"):
             amount = await _amount(trader, asked, chain)
             quote = await _quote(swaps, asked._replace(amount=amount), options)
+            remarks = await _check_funds(swaps, quote, options)
         for line in _quote_lines(trader, quote):
             typer.echo(line, err=options.as_json)
-        result = {"quote": _quote_fields(trader, quote), "state": "quoted", "remarks": []}
+        result = {"quote": _quote_fields(trader, quote), "state": "quoted", "remarks": remarks}
         if options.dry_run:
             return result
         if not options.yes:
@@ -87,14 +89,34 @@ async def _quote(
     bound = COST_PERCENT_MAX if options.max_cost is None else options.max_cost
     try:
         if asked.direction == "deposit":
-            return await swaps.quote_deposit(*what, max_cost=bound, another=asked.another)
+            return await swaps.quote_deposit(
+                *what, price=options.price, max_cost=bound, another=asked.another
+            )
         return await swaps.quote_withdrawal(
-            *what, to=asked.to, asset=asked.asset, max_cost=bound, another=asked.another
+            *what,
+            to=asked.to,
+            asset=asked.asset,
+            price=options.price,
+            max_cost=bound,
+            another=asked.another,
         )
     except NoSolverQuote as fault:
         if options.solver:
             fault.add_note("only the one in --solver counts; for others: outcry crosschain quotes")
         raise
+
+
+async def _check_funds(
+    swaps: CrosschainTrader, quote: CrosschainQuote, options: TransferOptions
+) -> list[str]:
+    """Raise the fault for missing money, or in a dry run return it as a remark."""
+    try:
+        await swaps.check_funds(quote)
+    except Fault as fault:
+        if not options.dry_run:
+            raise
+        return [f"you cannot swap yet: {fault} ({fault.code})"]
+    return []
 
 
 def _quote_fields(trader: Trader, quote: CrosschainQuote) -> dict[str, Any]:
@@ -103,6 +125,7 @@ def _quote_fields(trader: Trader, quote: CrosschainQuote) -> dict[str, Any]:
         "address": quote.intent.address,
         "give": amount_fields(quote.gives),
         "get": amount_fields(quote.gets),
+        "price": plain(quote.price),
         "cost": amount_fields(quote.cost),
         "cost_percent": f"{quote.cost_percent:.2f}",
         "gas": amount_fields(quote.gas),
@@ -121,7 +144,7 @@ def _quote_lines(trader: Trader, quote: CrosschainQuote) -> Iterator[str]:
         yield f"this continues swap {short_id(quote.continues)}; for a second one add --another"
     yield f"you give  {quote.gives} {there if is_deposit else here}"
     yield f"you get   {quote.gets} {here if is_deposit else there}"
-    yield f"cost      {quote.cost} ({quote.cost_percent:.2f}%){gas}"
+    yield f"cost      {quote.cost} ({quote.cost_percent:.2f}%) {price_text(quote)}{gas}"
     yield f"time      about {time_text(1_000 * quote.expected_s)}"
     yield f"solver    {checksum_address(quote.solver)}"
     if quote.record:

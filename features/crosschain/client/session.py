@@ -24,6 +24,7 @@ from outcry.features.crosschain.client.quoting import (
     CrosschainIntent,
     CrosschainQuote,
     asset_units,
+    fair_price,
     ranked_quotes,
     within_cost,
 )
@@ -92,16 +93,30 @@ class SwapSession(trio.abc.AsyncResource):
 
     # ---- quotes -------------------------------------------------------------------------------
 
-    def deposit_intent(self, asset: str, amount: Amount, chain: str) -> CrosschainIntent:
+    def deposit_intent(
+        self, asset: str, amount: Amount, chain: str, price: Amount | None
+    ) -> CrosschainIntent:
         """A deposit of a listed asset, for the token that the list names."""
         settings = find_chain(self._listed, chain)
         listed = find_asset(settings, asset)
+        if listed.token not in self._trader.known_tokens.symbols():
+            raise AssetNotListed(
+                f"your settings swap {listed.symbol} for the token {listed.token}, which the "
+                "exchange does not have; choose an asset from: outcry crosschain quotes"
+            )
         token, units = self._trader.known_tokens.find(listed.token), asset_units(amount, listed)
         address = self._open(settings).address
-        return CrosschainIntent("deposit", settings, listed, *token, units, address)
+        fair = fair_price(price, listed)
+        return CrosschainIntent("deposit", settings, listed, *token, units, address, fair)
 
     def withdrawal_intent(
-        self, token: str, amount: Amount, chain: str, to: str | None, asset: str | None
+        self,
+        token: str,
+        amount: Amount,
+        chain: str,
+        to: str | None,
+        asset: str | None,
+        price: Amount | None,
     ) -> CrosschainIntent:
         """A withdrawal of a token, as an asset that the list has for it."""
         settings = find_chain(self._listed, chain)
@@ -113,7 +128,8 @@ class SwapSession(trio.abc.AsyncResource):
             raise AssetNotListed(f"your settings have no {what} on {settings.name}")
         opened, units = self._open(settings), amounts.units(amount, kind)
         address = opened.address if to is None else opened.parse_address(to)
-        return CrosschainIntent("withdrawal", settings, listed, number, kind, units, address)
+        fair = fair_price(price, listed)
+        return CrosschainIntent("withdrawal", settings, listed, number, kind, units, address, fair)
 
     async def quote(
         self, intent: CrosschainIntent, max_cost: Amount, *, another: bool
@@ -192,7 +208,7 @@ class SwapSession(trio.abc.AsyncResource):
                 return bound
             return within_cost(await self._quotes(intent), bound)[0]
         if len(asked) < SOLVERS_ASKED_MAX:
-            with suppress(faults.NoSolverQuote, faults.SwapTooCostly):
+            with suppress(faults.NoSolverQuote, faults.SwapTooCostly, faults.QuoteImplausible):
                 quotes = await self._quotes(intent)
                 if isinstance(bound, CrosschainQuote):
                     quotes = [one for one in quotes if one.is_as_good_as(bound)]
@@ -203,15 +219,21 @@ class SwapSession(trio.abc.AsyncResource):
 
     async def _check_ready(self, intent: CrosschainIntent, chain: OtherChain) -> None:
         """Check that the trader has the money, and can finish the swap."""
-        trader, asset = self._trader, intent.asset.address
+        await self.check_funds(intent)
+        if intent.direction == "withdrawal":
+            asset = intent.asset.address
+            await chain.check_receiver(intent.address, asset)
+            await chain.balance(chain.address, asset, final=True)  # or it could never confirm
+            await authorized(self._trader)
+
+    async def check_funds(self, intent: CrosschainIntent) -> None:
+        """Check that the trader has the amount, and the gas of a deposit."""
+        trader, asset, chain = self._trader, intent.asset.address, self._open(intent.chain)
         if intent.direction == "withdrawal":
             free = {one.token: one.free for one in await trader.all_balances()}
             if free.get(intent.token_id, 0) < intent.units:
                 told = await trader._shortfall(intent.token_id, intent.units)
                 raise InsufficientFunds("; ".join(told))
-            await chain.check_receiver(intent.address, asset)
-            await chain.balance(chain.address, asset, final=True)  # or it could never confirm
-            await authorized(trader)
             return
         gas, coin = await chain.transfer_cost(asset), intent.chain.assets[0]
         needs = {intent.asset: intent.units, coin: gas} if asset else {coin: intent.units + gas}
