@@ -84,7 +84,8 @@ class StateExit:
         deposited = {(slot.account, slot.buys) for slot in self._deposits().values()}
         for account, token in sorted(deposited.union(self._balances())):
             if not self._sender.forced_until(account, token):
-                what = f"the withdrawal of all {self._sender.tokens.name(token)} of account {account}"
+                name = self._sender.tokens.name(token)
+                what = f"the withdrawal of all {name} of account {account}"
                 yield self._send("forced", what, self._state.force_withdrawal(account, token))
         self._history = self._sender.sync()
 
