@@ -8,7 +8,7 @@ import structlog
 
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.secp256k1 import EvmKey
-from outcry.primitives.states.blocks import StateBlock
+from outcry.primitives.states.blocks import CLAIM_PAYOUTS_MAX, StateBlock
 from outcry.primitives.states.slots import Target
 from outcry.settlement.faults import TransactionReverted
 from outcry.settlement.states.history import LoggedBlock
@@ -17,7 +17,6 @@ from outcry.settlement.states.state import AuthoredRun, StateContract
 
 log = structlog.get_logger(__name__)
 
-CLAIM_PAYOUTS_MAX: Final = 64  # in one transaction
 PAYOUT_GAS_MAX: Final = 400_000  # a dearer payout is left for its receiver to claim
 LISTED_PAYOUT_GAS: Final = 2_500  # allowed for each payout of the block, which a claim hashes
 TURN_BLOCKS: Final = 128  # as in StakeOperators

@@ -43,6 +43,7 @@ from outcry.states.operator.store import OperatorStore, OwnBlock
 
 POLL_S: Final = 0.5
 BACKLOG_SLOTS_MAX: Final = 12_000  # that are not final; more: E857, and the inbox waits
+PROVER_SLOTS_MAX: Final = 3_000  # likewise for each prover, or blocks get too old to commit
 WAITING_S_MAX: Final = 1_200  # of a block that is not final; longer: E857
 UNREAD_S_MAX: Final = 300  # since the chain was read; longer: E857
 AHEAD_S_MAX: Final = 300  # of this machine's clock against a public chain's; more: E857
@@ -91,7 +92,7 @@ class StateOperator(Closing):
         self._head, self._read_s, self._final = self.history.head, time.monotonic(), 0
         self._obstacle, self._is_turn_ending, self._breaks = "", False, (0, False)
         self._counts, self._entered, self._registered = deque[_Counts](), 0, 0
-        self._author, self._proofs = 0, dict[int, list[bytes]]()
+        self._author, self._workers, self._proofs = 0, 0, dict[int, list[bytes]]()
 
     def close(self) -> None:
         """Close the store."""
@@ -159,7 +160,8 @@ class StateOperator(Closing):
             await self.follow()
             await self.revert()
             await self.build()
-            if provers.statistics().workers:
+            self._workers = provers.statistics().workers
+            if self._workers:
                 await self.commit()
 
         async with trio.open_nursery() as nursery:
@@ -362,7 +364,8 @@ class StateOperator(Closing):
         return is_public and time.time() > self._head.time_s + AHEAD_S_MAX
 
     def _is_full(self) -> bool:
-        return sum(block.slots for block in self._backlog()) > BACKLOG_SLOTS_MAX
+        limit = min(BACKLOG_SLOTS_MAX, PROVER_SLOTS_MAX * max(1, self._workers))
+        return sum(block.slots for block in self._backlog()) > limit
 
 
 async def _in_thread(work: Callable[[*Ts], T], *arguments: *Ts) -> T:

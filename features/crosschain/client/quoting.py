@@ -210,7 +210,9 @@ def _plausible(quotes: Sequence[CrosschainQuote]) -> list[CrosschainQuote]:
     """The quotes that are not far better than the price. Errors: `QuoteImplausible`."""
     best = min(quotes, key=lambda quote: quote.cost_percent)
     if best.intent.price is None and not (asset := best.intent.asset).is_like_token:
-        raise QuoteImplausible(f"the cost depends on what 1 {asset.symbol} is worth in {asset.token}")
+        raise QuoteImplausible(
+            f"the cost depends on what 1 {asset.symbol} is worth in {asset.token}"
+        )
     found = [quote for quote in quotes if quote.cost_percent >= -GAIN_PERCENT_MAX]
     if not found:
         offer = f"{best.gets} for {best.gives}"

@@ -129,12 +129,13 @@ def test_a_block_that_waits_pauses_orders_and_is_void_after_an_hour(world, rig):
     assert not rig.operator.paused()
 
 
-def test_the_inbox_waits_for_confirmations_and_for_the_backlog(world, rig, monkeypatch):
+@pytest.mark.parametrize("limit", ["BACKLOG_SLOTS_MAX", "PROVER_SLOTS_MAX"])
+def test_the_inbox_waits_for_confirmations_and_for_the_backlog(world, rig, monkeypatch, limit):
     world.deposit(world.alice, USD, 1)
     rig.restart(confirmations=1)
     world.advance()
     with monkeypatch.context() as patch:
-        patch.setattr(operator, "BACKLOG_SLOTS_MAX", 3)
+        patch.setattr(operator, limit, 3)
         rig.take("follow")
         assert (rig.operator.status().backlog, bool(rig.operator.paused())) == (4, True)
     rig.take("follow")

@@ -4,7 +4,7 @@ from outcry.states.operator import calls, operator, sequencer, server, store
 
 FIGURES = [
     f"At most {operator.PENDING_BLOCKS_MAX} blocks",
-    f"over {operator.BACKLOG_SLOTS_MAX:,} slots",
+    f"over {operator.BACKLOG_SLOTS_MAX:,} slots, or {operator.PROVER_SLOTS_MAX:,} for each",
     f"waited {operator.WAITING_S_MAX // 60} minutes",
     f"chain for {operator.UNREAD_S_MAX // 60} minutes",
     f"over {operator.AHEAD_S_MAX // 60} minutes ahead",
