@@ -1,6 +1,6 @@
 """Any EVM chain as the other chain of a swap, with its coin and ERC-20 tokens."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from typing import NamedTuple
 
 import msgspec
@@ -27,6 +27,7 @@ from outcry.features.crosschain.client.chains.faults import (
     AssetNotListed,
     ChainFundsShort,
     InvalidChainSettings,
+    ReceiverUnusable,
     SweepPending,
 )
 from outcry.primitives.evm import sending
@@ -40,6 +41,7 @@ JOINT_SENT_ITEMS_MAX = 2  # after more transactions, a joint address gets no gas
 
 _RESERVED_BELOW = 1 << 16  # the zero address, precompiles and 0x...dEaD
 _STRANGER = checksum_address(keccak(b"outcry")[:ADDRESS_BYTES])  # receives simulated transfers
+_ZERO = checksum_address(bytes(ADDRESS_BYTES))  # has some of the coin on most chains
 _TRANSFER = keccak(b"Transfer(address,address,uint256)")
 
 
@@ -106,6 +108,17 @@ class EvmChain(OtherChain):
         gas = await self._endpoints.gas(call | {"from": self.address})
         return (await self._endpoints.prices()).cost(gas)
 
+    async def check_receiver(self, address: str, asset: str) -> None:
+        address, name = self.parse_address(address), self.settings.name
+        await self._verify(asset)
+        if not asset:
+            if not await self._succeeds(lambda rpc: self._offer_coin(rpc, address)):
+                coin = self.settings.assets[0].symbol
+                raise ReceiverUnusable(f"{address} does not accept {coin} on {name}")
+        elif not await self._can_use(address, asset) and await self._can_use(_STRANGER, asset):
+            symbol = find_asset(self.settings, asset).symbol
+            raise ReceiverUnusable(f"{symbol} has frozen {address} on {name}")
+
     async def pay(
         self, to: str, amount: AssetAmount, signed: Sequence[bytes], keep: Callable[[bytes], None]
     ) -> None:
@@ -147,6 +160,29 @@ class EvmChain(OtherChain):
                 f"{listed.symbol} has {decimals} decimals on {name}, not {listed.decimals}"
             )
         self._verified.add(asset)
+
+    async def _offer_coin(self, rpc: Rpc, to: str) -> None:
+        """Simulate a transfer of 1 wei, or of none if no sender is found that has one."""
+        for sender in self.address, _ZERO:
+            if units := min(1, await read_balance(rpc, sender, "")):
+                break
+        await EvmTransfer("", to, units).simulate(rpc, sender)
+
+    async def _can_use(self, address: str, asset: str) -> bool:
+        """Whether an address can get and send 0 of a token. USDT freezes only the sending."""
+
+        async def simulate(rpc: Rpc) -> None:
+            await EvmTransfer(asset, address, 0).simulate(rpc, _STRANGER)
+            await EvmTransfer(asset, _STRANGER, 0).simulate(rpc, address)
+
+        return await self._succeeds(simulate)
+
+    async def _succeeds(self, simulate: Callable[[Rpc], Awaitable[None]]) -> bool:
+        try:
+            await self._endpoints.each(simulate)
+        except Reverted:
+            return False
+        return True
 
     async def _move_all(self, joint: EvmKey, asset: str, to: str) -> int:
         """Move one asset, and return the units that arrived.

@@ -43,3 +43,9 @@ class SweepPending(ClientFault, code="E046"):
     """A transaction that a sweep needs is in no block yet."""
 
     advice = "continue later with outcry crosschain resume"
+
+
+class ReceiverUnusable(ClientFault, code="E047"):
+    """A withdrawal's receiver refuses the coin, or the token has frozen it. Nothing was locked."""
+
+    advice = "withdraw to another address, or choose another asset"

@@ -153,6 +153,41 @@ async def test_a_frozen_payment_is_not_final_and_gets_no_gas(scene):
 
 
 @long
+async def test_a_contract_that_refuses_the_coin_can_receive_only_tokens(scene):
+    unpayable = scene.contract("34156008575f5ffd5b")
+    async with scene.open() as chain:
+        await chain.check_receiver(scene.to, "")
+        await chain.check_receiver(scene.contract("00"), "")
+        await chain.check_receiver(unpayable, scene.token)
+        with pytest.raises(faults.ReceiverUnusable, match="does not accept ETH on side"):
+            await chain.check_receiver(unpayable, "")
+    scene.wallet = Wallet.create()  # without the coin
+    async with scene.open() as chain:
+        await chain.check_receiver(scene.contract("00"), "")
+        with pytest.raises(faults.ReceiverUnusable):
+            await chain.check_receiver(scene.contract("5f5ffd"), "")
+
+
+@long
+async def test_a_receiver_that_cannot_send_or_get_a_token_is_refused(scene):
+    scene.issue(frozen=scene.key.account)
+    false_for_it = f"60043560601b60e01c63{scene.joint[2:10]}14156006025f5260205ff3"
+    for token in scene.token, scene.contract(false_for_it):
+        scene.token = token
+        async with scene.open() as chain:
+            await chain.check_receiver(scene.to, token)
+            with pytest.raises(faults.ReceiverUnusable, match="USDC has frozen"):
+                await chain.check_receiver(scene.joint, token)
+
+
+@long
+async def test_a_token_that_refuses_each_empty_transfer_shows_no_frozen_receiver(scene):
+    scene.token = scene.contract("604436106006025f5260205ff3")
+    async with scene.open() as chain:
+        await chain.check_receiver(scene.to, scene.token)
+
+
+@long
 async def test_an_endpoint_that_lies_about_fees_costs_a_bounded_amount(scene):
     scene.mint(scene.joint, 100)
     async with scene.open() as chain:
