@@ -202,3 +202,29 @@ def test_a_solvers_refusal_is_explained(page, wallet, solver, monkeypatch):
     expect(dialog(page)).to_contain_text("The solver does not take these terms")
     expect(warning(page)).to_be_hidden()
     assert PAY not in wallet.asked()
+
+
+@pytest.mark.full
+def test_an_expired_withdrawal_ends_only_by_a_proof_of_absence(page, solver):
+    expire = """name => new Promise(done => {
+      indexedDB.open(name).onsuccess = ({ target }) => {
+        const change = target.result.transaction("swaps", "readwrite");
+        change.oncomplete = () => done();
+        change.objectStore("swaps").openCursor().onsuccess = ({ target: { result } }) => {
+          result.value.terms.expiresMs -= 600_000;
+          result.update(result.value);
+        };
+      };
+    })"""
+    page.on("dialog", lambda question: question.accept())
+    for path in "**/crosschain/relay", "**/absence-proof*":
+        page.route(path, lambda route: route.fulfill(json={}))
+    begin(page, "Withdraw")
+    expect(warning(page)).to_contain_text("It is under way")
+    page.evaluate(expire, f"outcry.swaps.0x{solver.trader.network.hex()}")
+    page.reload()
+    click(warning(page), "Show")
+    expect(dialog(page)).to_contain_text("no valid proof of a lock")
+    page.unroute("**/absence-proof*")
+    expect(dialog(page)).to_contain_text("The swap has no lock")
+    expect(warning(page)).to_be_hidden()

@@ -9,7 +9,7 @@ from outcry.features.crosschain.client.chains.evm_endpoints import EvmTransfer
 from outcry.features.crosschain.lib.policy import Paying, Payment, SwapEvidence, next_move
 from outcry.features.crosschain.lib.shares import KeyShare
 from outcry.features.crosschain.types.actions import OpenLock, PublishQuotes, SetSolverBond
-from outcry.features.crosschain.types.locks import COUNTER, SwapLock
+from outcry.features.crosschain.types.locks import COUNTER, LockGap, SwapLock
 from outcry.features.crosschain.types.messages import RelayedRefusal, RelayedRequest, refusal_digest
 from outcry.features.crosschain.types.quotes import QuoteSheet, SolverQuote
 from outcry.features.crosschain.types.terms import LockTerms
@@ -30,6 +30,7 @@ TERMS = LockTerms(
 OWN, THEIRS = KeyShare(NETWORK, OWNER, TERMS), KeyShare(NETWORK, SOLVER, TERMS)
 LOCK = SwapLock(OWN.lock_id, TERMS, OWN.point, THEIRS.point, 5, LARGE)
 TAKEN = replace(LOCK, status="taken", share=THEIRS.take().share)
+GAP = LockGap(b"", b"\xff" * 33)
 REQUEST = OWN.request(Domain(31_337, NETWORK), TOKEN)
 DEPOSIT = SolverQuote("deposit", 1, TERMS.chain, ASSET, 100, LARGE, str(3 * LARGE + 9), 11, "0")
 QUOTES = [DEPOSIT, replace(DEPOSIT, direction="withdrawal", gas="7")]
@@ -72,12 +73,14 @@ def moves():
     return {"times": times, "locks": found}
 
 
-def proof():
+def proof(record, late_ms=0):
+    """A lock or a gap in a state that was signed `late_ms` after the terms expired."""
     tree = MerkleTree()
-    tree.update({3: HASH, 18: TAKEN.leaf(NETWORK)})
+    tree.update({3: HASH, 18: record.leaf(NETWORK)})
     path = [[*map(shown, row)] for row in tree.proof(18)]
-    state = signed_state([COUNTER, tree.root, 77, 2**41])
-    return {"state": state, "record": wire(TAKEN), "index": 18, "path": path}
+    locks, gaps = (HASH, tree.root) if isinstance(record, LockGap) else (tree.root, HASH)
+    state = signed_state([COUNTER, locks, 77, TERMS.expires_ms + late_ms, gaps])
+    return {"state": state, "record": wire(record), "index": 18, "path": path}
 
 
 def sweep(asset):
@@ -96,7 +99,14 @@ def vectors():
         "refusal": wire(RelayedRefusal(LOCK.id, "stock", refusal)),
         "sheet": wire(SHEET),
         "received": {n: [str(DEPOSIT.units_for(n)), str(DEPOSIT.payment_for(n))] for n in sent},
-        "proof": proof(),
+        "proof": proof(TAKEN),
+        "older": proof(LOCK, -1_000),
+        "gaps": {
+            "expired": proof(GAP, 1),
+            "early": proof(GAP, -1),
+            "below": proof(replace(GAP, high=LOCK.id), 1),
+            "above": proof(replace(GAP, low=LOCK.id), 1),
+        },
         "sweeps": {asset: sweep(asset) for asset in ("", ASSET)},
         "moves": moves(),
         "actions": {type(action).__name__: wire(action) for action in ACTIONS},

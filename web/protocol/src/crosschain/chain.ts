@@ -99,7 +99,7 @@ export class OtherChain {
 
   /** Have the wallet give the joint address twice the fee of a sweep; the rest comes back. */
   async addGas(lock: Lock): Promise<void> {
-    const { fee } = await this.#cost(lock, lock.terms.asset, 2);
+    const { fee } = await this.#cost(lock, lock.terms.asset);
     await this.#wallet.send(lock.terms.trader as Hex, transfer("", jointAddress(lock), 2n * fee));
   }
 
@@ -110,8 +110,15 @@ export class OtherChain {
     return order.find((one) => seen?.includes(one)) ?? "unknown";
   }
 
+  /** Whether any endpoint sees at least half of a lock's payment. */
+  async mayHavePayment(lock: Lock): Promise<boolean> {
+    const { asset, payment } = lock.terms;
+    const seen = await this.#each((chain) => balance(chain, jointAddress(lock), asset), 0);
+    return seen.some((units) => 2n * units >= payment);
+  }
+
   /** Send the next transfer from the joint address, or the same again: the token, then the coin. */
-  async sweep(lock: Lock, share: KeyShare, needed: number): Promise<Sweep> {
+  async sweep(lock: Lock, share: KeyShare): Promise<Sweep> {
     const [joint, { asset, payment, address }] = [jointAddress(lock), lock.terms];
     const seen = await this.#each(async (chain) => {
       const count = async (block: string) =>
@@ -122,13 +129,13 @@ export class OtherChain {
       const tokens = nonce > 0n && held * DUST_PARTS < payment ? 0n : held;
       const isFinal = nonce === (await count(await this.#finalBlock(chain)));
       return { nonce, coin, tokens, isFinal };
-    }, needed);
+    }, 2);
     const [{ nonce, coin, tokens }] = seen;
     if (seen.some((one) => one.nonce !== nonce || one.coin !== coin || one.tokens !== tokens)) {
       return "sent"; // an endpoint that is behind must not make the address look empty
     }
     const moved = tokens ? asset : "";
-    const cost = tokens || coin ? await this.#cost(lock, moved, needed) : null;
+    const cost = tokens || coin ? await this.#cost(lock, moved) : null;
     if (!cost || coin <= cost.fee) {
       if (tokens) return "lacks_gas";
       return nonce === 0n ? "unused" : seen.every((one) => one.isFinal) ? "final" : "swept";
@@ -158,15 +165,16 @@ export class OtherChain {
     if (2n * (await balance(chain, joint, asset)) < payment) return "missing";
     if (!(await isWhole("latest"))) return "short";
     if (!(await isWhole(await this.#finalBlock(chain)))) return "pending";
-    if (asset) await estimate(chain, joint, transfer(asset, address, payment)); // fails if frozen
+    // This fails if the token is frozen, or the receiver refuses the coin.
+    await estimate(chain, joint, transfer(asset, address, asset ? payment : 1n));
     return "final";
   }
 
   /** The cost of a sweep. One endpoint can at most double each of its parts. */
-  async #cost(lock: Lock, asset: string, needed: number) {
+  async #cost(lock: Lock, asset: string) {
     const joint = jointAddress(lock);
     const bounded = async (ask: (chain: Chain) => Promise<bigint>) => {
-      const answers = await this.#each(ask, needed);
+      const answers = await this.#each(ask, 2);
       const most = answers.reduce((found, one) => (one - found > 0n ? one : found));
       return least([most, 2n * least(answers)]);
     };

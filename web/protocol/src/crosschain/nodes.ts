@@ -1,22 +1,29 @@
-// What one swap asks of the nodes: to relay its request, and to prove its lock.
+// What one swap asks of the nodes: to relay its request, and to prove its lock or its absence.
 
 import type { Api } from "../api.ts";
 import type { Network } from "../network.ts";
-import { isRefused, misbehaved } from "../refused.ts";
+import { isRefused, misbehaved, Refused } from "../refused.ts";
 import { SIGNED_MS_MAX } from "../signed.ts";
 import { Seals } from "../validators/seals.ts";
 import type { LockLookup, LockProofView } from "../views.ts";
-import { pendingLocks } from "./pending.ts";
-import { type ProvenLock, refusalReason, verifiedLock } from "./proofs.ts";
+import { type ProvenLock, refusalReason, verifiedAbsence, verifiedLock } from "./proofs.ts";
 import type { KeyShare } from "./shares.ts";
 
 const PROOF_KEPT_MS = 10_000; // then it is asked for again, even if the node tells of no change
 const STATE_AGE_MS_MAX = 60_000; // after an older state, the next node is asked
 const RELAY_PAUSE_MS = 3_000; // before the next node gets the request
+const SIGNED_EVERY_MS = 1_000; // a node rounds `since_ms` down to this
 const UNKNOWN_LOCK = "E031";
 
-/** A proven lock of this age; or no lock, and perhaps the reason of the solver's refusal. */
-export type Sighting = (ProvenLock & { ageMs: number }) | { lock: null; refusal: string };
+/** It `isGone` if a signed state lacks it after its terms have expired. `refusal` is the solver's. */
+export interface NoLock {
+  lock: null;
+  isGone: boolean;
+  refusal: string;
+}
+
+/** The newest proven state of a lock with its age, or no lock. */
+export type Sighting = (ProvenLock & { ageMs: number }) | NoLock;
 
 export class SwapNodes {
   readonly #api: Api;
@@ -24,6 +31,8 @@ export class SwapNodes {
   readonly #share: KeyShare;
   #kept: { record: string; atMs: number; proven: ProvenLock } | null = null;
   #relayed = { count: 0, atMs: 0 };
+  /** The most that a signed block time has been ahead of `performance.now()`. */
+  #offsetMs = -Infinity;
 
   constructor(api: Api, network: Network, share: KeyShare) {
     this.#api = api;
@@ -40,46 +49,70 @@ export class SwapNodes {
     await api.ask(node, { path: "/v1/crosschain/relay", body: { message } });
   }
 
-  /** Throws E443 for a false proof, or a lock that is hidden; the next call asks another node. */
+  /** Throws E443 for a false proof or a hidden lock. After any error, another node is asked. */
   async look(): Promise<Sighting> {
-    const [api, { lockId, terms }] = [this.#api, this.#share];
-    const told = await api.get<LockLookup>(`/v1/crosschain/locks/${lockId}`);
-    const isRecent = this.#kept && Date.now() - this.#kept.atMs < PROOF_KEPT_MS;
-    if (!isRecent || this.#kept?.record !== told.lock?.record) {
-      this.#kept = told.lock && (await this.#prove(told));
+    try {
+      return await this.#look();
+    } catch (error) {
+      this.changeNode();
+      if (error instanceof Refused) throw error;
+      throw misbehaved(this.#api.node, `no valid proof of a lock (${(error as Error).message})`);
     }
-    if (this.#kept) {
-      const { proven, atMs } = this.#kept;
-      const ageMs = Date.now() - Math.min(proven.timeMs, atMs);
-      if (ageMs > STATE_AGE_MS_MAX) this.changeNode();
-      return { ...proven, ageMs };
-    }
-    const others = Date.now() > terms.expiresMs ? await pendingLocks(api, terms.trader) : [];
-    if (others.some(({ lock }) => lock.id === lockId)) this.#blame("no proof of a lock");
-    const refusal = told.refusal && refusalReason(told.refusal, this.#share, this.#network.idBytes);
-    return { lock: null, refusal: refusal ?? "" };
   }
 
   changeNode(): void {
     this.#api.demote(this.#api.node);
   }
 
-  async #prove({ clock }: LockLookup) {
-    const [api, network, atMs] = [this.#api, this.#network, Date.now()];
-    const path = `/v1/crosschain/locks/${this.#share.lockId}/signed-proof`;
-    try {
-      const view = await api.get<LockProofView>(path, { since_ms: clock.time_ms }, SIGNED_MS_MAX);
-      const proven = verifiedLock(view, await Seals.of(api, network).validators(), network.idBytes);
-      if (!this.#share.isOf(proven.lock)) throw new Error("it is another swap's");
-      return { record: view.record, atMs, proven };
-    } catch (error) {
-      if (isRefused(error, UNKNOWN_LOCK)) return null; // only the node's index still has it
-      return this.#blame(`no valid proof of a lock (${(error as Error).message})`);
+  async #look(): Promise<Sighting> {
+    const told = await this.#api.get<LockLookup>(`/v1/crosschain/locks/${this.#share.lockId}`);
+    const proven = told.lock && (await this.#prove(told));
+    if (proven) {
+      const ageMs = this.#nowMs() - proven.timeMs;
+      if (ageMs > STATE_AGE_MS_MAX) this.changeNode();
+      return { ...proven, ageMs };
     }
+    const refusal = told.refusal && refusalReason(told.refusal, this.#share, this.#network.idBytes);
+    return { lock: null, isGone: await this.#isGone(told), refusal: refusal ?? "" };
   }
 
-  #blame(what: string): never {
-    this.changeNode();
-    throw misbehaved(this.#api.node, what);
+  /** The machine's time, unless signed states have shown that it is later. */
+  #nowMs(): number {
+    return Math.max(Date.now(), performance.now() + this.#offsetMs);
+  }
+
+  async #prove({ lock, clock }: LockLookup): Promise<ProvenLock | null> {
+    const [kept, atMs] = [this.#kept, Date.now()];
+    const isRecent = kept && Math.abs(atMs - kept.atMs) < PROOF_KEPT_MS;
+    if (isRecent && kept.record === lock?.record) return kept.proven;
+    const view = await this.#proof("signed-proof", Number(clock.time_ms)).catch((error) => {
+      if (!isRefused(error, UNKNOWN_LOCK)) throw error;
+    });
+    if (!view) return null; // only the node's index still has it
+    const proven = verifiedLock(view, await this.#validators(), this.#network.idBytes);
+    if (!this.#share.isOf(proven.lock)) throw new Error("it is another swap's");
+    if (this.#kept && proven.timeMs < this.#kept.proven.timeMs) return this.#kept.proven;
+    this.#kept = { record: view.record, atMs, proven };
+    this.#offsetMs = Math.max(this.#offsetMs, proven.timeMs - performance.now());
+    return proven;
+  }
+
+  async #isGone({ clock }: LockLookup): Promise<boolean> {
+    const { lockId, terms } = this.#share;
+    if (Math.max(this.#nowMs(), Number(clock.time_ms)) <= terms.expiresMs) return false;
+    const view = await this.#proof("absence-proof", terms.expiresMs + SIGNED_EVERY_MS);
+    const timeMs = verifiedAbsence(view, lockId, await this.#validators(), this.#network.idBytes);
+    if (timeMs > terms.expiresMs) return true;
+    if (this.#nowMs() > terms.expiresMs + STATE_AGE_MS_MAX) throw new Error("its state is old");
+    return false;
+  }
+
+  #proof(kind: "signed-proof" | "absence-proof", sinceMs: number): Promise<LockProofView> {
+    const path = `/v1/crosschain/locks/${this.#share.lockId}/${kind}`;
+    return this.#api.get(path, { since_ms: sinceMs }, SIGNED_MS_MAX);
+  }
+
+  #validators() {
+    return Seals.of(this.#api, this.#network).validators();
   }
 }

@@ -6,13 +6,14 @@ import { Refused } from "../refused.ts";
 import type { Trader } from "../trader.ts";
 import { ChainFault } from "../vault/chain.ts";
 import { type OtherChain, TooFewEndpoints } from "./chain.ts";
-import { keyHolder, type Lock, type Terms, tradersSide } from "./locks.ts";
-import type { Sighting, SwapNodes } from "./nodes.ts";
+import { keyHolder, type Lock, type Terms, tradersSide, turnAt } from "./locks.ts";
+import type { NoLock, Sighting, SwapNodes } from "./nodes.ts";
 import { nextMove, type Paying } from "./policy.ts";
+import type { ProvenLock } from "./proofs.ts";
 import type { KeyShare } from "./shares.ts";
 
 export const CLOCK_SKEW_MS_MAX = 60_000; // between this machine and block time
-const WATCHED_MS = 604_800_000; // after the terms expire, for a late payment or a hidden lock
+const WATCHED_MS = 604_800_000; // after the terms expire, for a late payment
 
 /** What is stored of a swap before its `request` leaves. Each change is stored before its effect. */
 export interface SwapRecord {
@@ -24,13 +25,14 @@ export interface SwapRecord {
   paying: Paying;
   backsOut?: boolean;
   hasSentTake?: boolean;
-  isSwept?: boolean;
+  /** The outcome when two endpoints last saw the joint address empty. */
+  outcome?: Outcome;
 }
 
 /** Stores the changes that follow from the stored record, atomically, and returns the result. */
 export type Journal = (change: (stored: SwapRecord) => Partial<SwapRecord>) => Promise<SwapRecord>;
 
-/** "unconfirmed": the solver took the lock in its turn. "expired": no node has a lock. */
+/** "unconfirmed": the solver took the lock in its turn. "expired": it has no lock. */
 export type Outcome = "completed" | "undone" | "unpaid" | "unconfirmed" | "expired";
 
 export interface Progress {
@@ -61,10 +63,10 @@ export class SwapRunner {
   /** Make the next move. Whatever it throws, it can be repeated. */
   async step(trader: Trader | null): Promise<Progress> {
     const seen = await this.#nodes.look();
-    if (!seen.lock) return this.#awaitLock(seen.refusal);
+    if (!seen.lock) return this.#awaitLock(seen);
     const { lock } = seen;
-    if (lock.status !== "open") return { lock, ...(await this.#finish(lock, trader)) };
-    const { move, payment, record } = await this.#decide(seen);
+    if (lock.status !== "open") return { lock, ...(await this.#finish(seen, trader)) };
+    const { move, payment, record, isInTurn } = await this.#decide(seen);
     const isUndone = lock.decision === "cancelled" || record.backsOut || move === "return";
     const isPaid = payment === "pending" || payment === "final";
     const undecided = isUndone ? "undoing" : isPaid ? "finalizing" : "paying";
@@ -73,7 +75,8 @@ export class SwapRunner {
     if (move === "pay" && record.paying === "unsigned") return { stage, lock, need: "payment" };
     if (move === "take" || record.hasSentTake) {
       await this.#journal(() => ({ hasSentTake: true }));
-      await this.#send(trader, this.#share.take());
+      // The first take may never have left, and in the solver's turn the share gives it both.
+      if (move === "take" || isInTurn) await this.#send(trader, this.#share.take());
     } else if (move === "return" && (payment !== "unknown" || record.paying === "unsigned")) {
       // A wallet may report a rejection, and pay all the same.
       const isEmpty = payment === "missing" || payment === "unknown";
@@ -118,49 +121,56 @@ export class SwapRunner {
     const payment = await this.#chain.payment(seen.lock);
     const record = await this.#journal(() => ({}));
     const { paying, backsOut = false, terms } = record;
-    const ageMs = seen.ageMs + Date.now() - beganMs; // the machine may have slept meanwhile
-    const evidence = { ...seen, ageMs, payment, paying, backsOut };
-    return { move: nextMove(seen.lock, tradersSide(terms), evidence), payment, record };
+    const ageMs = seen.ageMs + Math.max(0, Date.now() - beganMs); // the machine may have slept
+    const [side, turn] = [tradersSide(terms), turnAt(seen.lock, seen.clockMs)];
+    const move = nextMove(seen.lock, side, { ...seen, ageMs, payment, paying, backsOut });
+    const isInTurn = turn.side === side && seen.clockMs + ageMs < turn.endsMs;
+    return { move, payment, record, isInTurn };
   }
 
   /** A refusal binds nobody: the solver can open the lock until the terms expire. */
-  async #awaitLock(refusal: string): Promise<Progress> {
+  async #awaitLock({ refusal, isGone }: NoLock): Promise<Progress> {
     if (refusal) await this.backOut();
     const { terms, request, backsOut, paying } = await this.#journal(() => ({}));
-    const lateMs = Date.now() - terms.expiresMs;
     const risksNothing = backsOut && terms.direction === "deposit" && paying === "unsigned";
-    if (lateMs > CLOCK_SKEW_MS_MAX || risksNothing) {
-      return { stage: "ended", outcome: "expired", refusal, isOver: lateMs > WATCHED_MS };
+    if (isGone || risksNothing) {
+      return { stage: "ended", outcome: "expired", refusal, isOver: isGone };
     }
-    if (request && !backsOut && lateMs < 0) await this.#nodes.relay(request);
+    if (request && !backsOut && Date.now() < terms.expiresMs) await this.#nodes.relay(request);
     return { stage: backsOut ? "abandoned" : "requested", refusal };
   }
 
   /** Sweep the joint address if the trader has its key, and close the lock once that is final. */
-  async #finish(lock: Lock, trader: Trader | null): Promise<Progress> {
+  async #finish({ lock, timeMs }: ProvenLock, trader: Trader | null): Promise<Progress> {
     const [isDeposit, isTaken] = [lock.terms.direction === "deposit", lock.status === "taken"];
     const taken = isDeposit || lock.decision === "confirmed" ? "completed" : "unconfirmed";
-    const ended = { stage: "ended", outcome: isTaken ? taken : "undone" } as const;
+    const ending = isTaken ? taken : "undone";
     if (keyHolder(lock) !== tradersSide(lock.terms) || lock.isClosed) {
-      return { ...ended, isOver: true };
+      return { stage: "ended", outcome: ending, isOver: true };
     }
     const stage = isTaken ? "finishing" : "undoing";
-    const { isSwept, paying } = await this.#journal(() => ({}));
-    // Once two endpoints have seen the sweep, the wallet can leave the chain.
-    const sweep = await this.#chain.sweep(lock, this.#share, isSwept ? 1 : 2).catch((error) => {
+    const { paying, outcome: before } = await this.#journal(() => ({}));
+    const sweep = await this.#chain.sweep(lock, this.#share).catch((error) => {
       if (!(error instanceof TooFewEndpoints)) throw error;
     });
-    if (!sweep) return isSwept ? ended : { stage, need: "chain" };
-    if (sweep === "lacks_gas") return { stage, need: "gas" };
-    if (sweep === "sent" || (sweep === "unused" && ended.outcome === "completed")) return { stage };
-    await this.#journal(() => ({ isSwept: true }));
-    const mayBePaid = !isDeposit || paying === "signed" || paying === "unknown";
-    if (sweep === "unused" && mayBePaid && Date.now() < lock.terms.expiresMs + WATCHED_MS) {
-      return isDeposit ? { ...ended, outcome: "unpaid" } : ended;
+    if (!sweep) {
+      // The wallet can leave the chain after a sweep. One endpoint can only call it back.
+      const isEmpty = before && !(await this.#chain.mayHavePayment(lock));
+      return isEmpty ? { stage: "ended", outcome: before } : { stage, need: "chain" };
     }
-    if (sweep === "swept" || !trader) return ended;
-    await this.#send(trader, this.#share.step(lock, "close"));
-    return ended;
+    if (sweep === "lacks_gas") return { stage, need: "gas" };
+    if (sweep === "sent" || (sweep === "unused" && ending === "completed")) return { stage };
+    // A sweep does not show that the payment has come: anybody can send a little.
+    const isAwaited = isDeposit
+      ? paying === "signed" || paying === "unknown"
+      : taken !== "completed";
+    const mayBePaid = isAwaited && timeMs < lock.terms.expiresMs + WATCHED_MS;
+    const outcome = isDeposit && mayBePaid && sweep === "unused" ? "unpaid" : ending;
+    await this.#journal(() => ({ outcome }));
+    if (trader && sweep !== "swept" && !mayBePaid) {
+      await this.#send(trader, this.#share.step(lock, "close"));
+    }
+    return { stage: "ended", outcome };
   }
 
   /** Only the next proven state shows that it has counted. If not, another node gets it. */

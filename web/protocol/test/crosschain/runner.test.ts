@@ -79,3 +79,14 @@ test("a take that was sent is repeated through the next node, even late in the t
   await step();
   assert.deepEqual(sent, ["take", "next node", "take"]);
 });
+
+test("a take that may never have left is not repeated in the solver's turn", async () => {
+  const { seen, sent, step } = deposit();
+  seen.lock.decision = "confirmed";
+  await step();
+  for (const late of [{ ageMs: 8_000 }, { ageMs: 0, clockMs: 8_005 }]) {
+    Object.assign(seen, late);
+    await step();
+  }
+  assert.deepEqual(sent, ["take"]);
+});

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { transfer } from "../../src/crosschain/chain.ts";
-import { KeyShare, offersFor, quotesFor } from "../../src/crosschain/index.ts";
+import { offersFor, quotesFor } from "../../src/crosschain/index.ts";
 import { readLock } from "../../src/crosschain/locks.ts";
 import { nextMove } from "../../src/crosschain/policy.ts";
 import { refusalReason, verifiedLock } from "../../src/crosschain/proofs.ts";
@@ -19,16 +19,9 @@ import {
   unhex,
   type Value,
 } from "../../src/index.ts";
-import { developmentWallet } from "../../src/vault/development.ts";
 import shared from "../vectors.json" with { type: "json" };
 import vectors from "./vectors.json" with { type: "json" };
-
-const network = unhex(vectors.keys.network);
-const endpoint = { request: async () => "0x7a69" };
-const wallet = developmentWallet(vectors.keys.wallet as `0x${string}`, 31_337, endpoint);
-const lock = readLock(unhex(vectors.proof.record));
-const { terms } = lock;
-const share = await KeyShare.derive(wallet, network, terms);
+import { lock, network, share, terms, wallet } from "./withdrawal.ts";
 
 test("a wallet gives Python's share, request, step and take", async () => {
   assert.equal(await share.request(wallet, 31_337, vectors.token), vectors.request);
