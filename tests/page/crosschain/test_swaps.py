@@ -197,9 +197,13 @@ def test_the_built_in_wallet_deposits_what_the_faucet_gives(visit):
 
 @pytest.mark.full
 def test_a_solvers_refusal_is_explained(page, wallet, solver, monkeypatch):
-    monkeypatch.setattr(solver.chain, "is_proven", lambda *_: False)
+    async def overlook(address, *asset, **options):
+        return 0 if address == wallet.address else await balance(address, *asset, **options)
+
+    balance = solver.chain.balance
+    monkeypatch.setattr(solver.chain, "balance", overlook)
     begin(page, "Deposit")
-    expect(dialog(page)).to_contain_text("The solver does not take these terms")
+    expect(dialog(page)).to_contain_text("The solver does not see your money")
     expect(warning(page)).to_be_hidden()
     assert PAY not in wallet.asked()
 
