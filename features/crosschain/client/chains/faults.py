@@ -46,6 +46,6 @@ class SweepPending(ClientFault, code="E046"):
 
 
 class ReceiverUnusable(ClientFault, code="E047"):
-    """A withdrawal's receiver refuses the coin, or the token has frozen it. Nothing was locked."""
+    """A withdrawal's receiver refuses the coin, or the token has frozen it."""
 
     advice = "withdraw to another address, or choose another asset"
