@@ -197,8 +197,38 @@ def test_the_built_in_wallet_deposits_what_the_faucet_gives(visit):
 
 @pytest.mark.full
 def test_a_solvers_refusal_is_explained(page, wallet, solver, monkeypatch):
-    monkeypatch.setattr(solver.chain, "is_proven", lambda *_: False)
+    async def overlook(address, *asset, **options):
+        return 0 if address == wallet.address else await balance(address, *asset, **options)
+
+    balance = solver.chain.balance
+    monkeypatch.setattr(solver.chain, "balance", overlook)
     begin(page, "Deposit")
-    expect(dialog(page)).to_contain_text("The solver does not take these terms")
+    expect(dialog(page)).to_contain_text("The solver does not see your money")
     expect(warning(page)).to_be_hidden()
     assert PAY not in wallet.asked()
+
+
+@pytest.mark.full
+def test_an_expired_withdrawal_ends_only_by_a_proof_of_absence(page, solver):
+    expire = """name => new Promise(done => {
+      indexedDB.open(name).onsuccess = ({ target }) => {
+        const change = target.result.transaction("swaps", "readwrite");
+        change.oncomplete = () => done();
+        change.objectStore("swaps").openCursor().onsuccess = ({ target: { result } }) => {
+          result.value.terms.expiresMs -= 600_000;
+          result.update(result.value);
+        };
+      };
+    })"""
+    page.on("dialog", lambda question: question.accept())
+    for path in "**/crosschain/relay", "**/absence-proof*":
+        page.route(path, lambda route: route.fulfill(json={}))
+    begin(page, "Withdraw")
+    expect(warning(page)).to_contain_text("It is under way")
+    page.evaluate(expire, f"outcry.swaps.0x{solver.trader.network.hex()}")
+    page.reload()
+    click(warning(page), "Show")
+    expect(dialog(page)).to_contain_text("no valid proof of a lock")
+    page.unroute("**/absence-proof*")
+    expect(dialog(page)).to_contain_text("The swap has no lock")
+    expect(warning(page)).to_be_hidden()
