@@ -119,6 +119,11 @@ class StateOrder(NamedTuple):
         """The packed `TERMS`. Errors: ValueError if a field does not fit."""
         return pack(self, TERMS)
 
+    @property
+    def rank(self) -> int:
+        """That of its slots."""
+        return self.slot(Source.KEY, 0, 0).rank
+
     def hash(self, domain: int) -> int:
         """What a key signs, or an owner registers."""
         return poseidon(domain, self.head, self.terms)

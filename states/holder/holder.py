@@ -31,7 +31,7 @@ from outcry.states.api import (
 )
 from outcry.states.holder.account import StateOwner
 from outcry.states.holder.faults import OperatorFeeHigh, StatePaymentRepeated, StateRequestInvalid
-from outcry.states.holder.journal import SigningJournal, open_journal, rank_of
+from outcry.states.holder.journal import SigningJournal, open_journal
 from outcry.states.holder.link import NO_ANSWER
 from outcry.states.markets import StateMarket
 from outcry.states.operator.faults import OperatorPaused, StateBalanceShort
@@ -159,7 +159,8 @@ class StateHolder(StateOwner):
         self.sync()
         with self._journal() as journal:
             own = sorted(
-                {*(row.order for row in journal.newest()), *self._registered()}, key=rank_of
+                {*(row.order for row in journal.newest()), *self._registered()},
+                key=lambda order: order.rank,
             )
         newest, by_number = own[-limit:], {order.number: order for order in own}
         live = [order for order in own if not self.has_ended(order)]
@@ -170,7 +171,9 @@ class StateHolder(StateOwner):
             for order in newest:
                 with suppress(RefusedByNode):
                     said[order] = said[order] or self.operator.order(order)
-        return [HeldOrder(order, said[order]) for order in sorted(said, key=rank_of)]
+        return [
+            HeldOrder(order, said[order]) for order in sorted(said, key=lambda order: order.rank)
+        ]
 
     def view(self) -> StateAccountView | None:
         """What the operator says of the account; None without an answer."""
@@ -196,7 +199,7 @@ class StateHolder(StateOwner):
             self.history.is_closed
             or self.history.head.time_s > order.until + COMMIT_S
             or account.fence > order.fence
-            or account.order_at(order.number) >= (rank_of(order), order.most)
+            or account.order_at(order.number) >= (order.rank, order.most)
         )
 
     def _draft(
@@ -274,7 +277,7 @@ class StateHolder(StateOwner):
         intent = f"end {draft.head} {number}"
         with self._journal() as journal:
             last, row = self._last_rank(journal), next(journal.newest(intent), None)
-            is_last = row and not row.is_taken and rank_of(row.order) == last
+            is_last = row and not row.is_taken and row.order.rank == last
             if row and is_last and row.order.until >= self._now_s():
                 held = HeldOrder(row.order, is_repeated=True)
             else:
@@ -317,7 +320,7 @@ class StateHolder(StateOwner):
         final = self.history.ledger.account(self.account)
         orders = [row.order for row in islice(journal.newest(), 1)] + self._registered()
         ranks = [final.order_at(place)[0] for place in final.history.leaves]
-        return max([0, *ranks, *map(rank_of, orders)])
+        return max([0, *ranks, *(order.rank for order in orders)])
 
     def _add(
         self, journal: SigningJournal, intent: str, draft: StateOrder, rank: int, span_s: int

@@ -6,7 +6,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from outcry.primitives.states.slots import Source, StateOrder
+from outcry.primitives.states.slots import StateOrder
 from outcry.states.holder.faults import StateFolderUnusable
 
 BUSY_S_MAX: Final = 60  # while another command of the wallet prepares an order; longer: E874
@@ -28,11 +28,6 @@ class JournalRow(NamedTuple):
     is_taken: bool
 
 
-def rank_of(order: StateOrder) -> int:
-    """An order's fence and number as one number."""
-    return order.slot(Source.KEY, 0, 0).rank
-
-
 class SigningJournal:
     """One account's rows. An `intent` is a text that is the same if a request is repeated."""
 
@@ -51,12 +46,12 @@ class SigningJournal:
 
     def add(self, order: StateOrder, intent: str) -> None:
         """Note an order. Errors: ValueError if a field does not fit."""
-        row = self._account, rank_of(order), hex(order.head), hex(order.terms), intent
+        row = self._account, order.rank, hex(order.head), hex(order.terms), intent
         self._run("INSERT INTO signed VALUES (?, ?, ?, ?, ?, 0)", row)
 
     def set_taken(self, order: StateOrder) -> None:
         """Note that an order was taken."""
-        name = self._account, rank_of(order)
+        name = self._account, order.rank
         self._run("UPDATE signed SET is_taken = 1 WHERE account = ? AND rank = ?", name)
 
 

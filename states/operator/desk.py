@@ -8,7 +8,7 @@ from msgspec.json import encode
 
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import HEAD, Source, StateOrder
+from outcry.primitives.states.slots import HEAD, StateOrder
 from outcry.states.api import (
     SignedStateOrder,
     StateAccountView,
@@ -134,4 +134,4 @@ class OperatorDesk:
 
 
 def _name(order: StateOrder) -> tuple[int, int]:
-    return order.account, order.slot(Source.KEY, 0, 0).rank
+    return order.account, order.rank

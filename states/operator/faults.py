@@ -64,7 +64,7 @@ class OperatorTermsInvalid(LocalFault, code="E859"):
 
 
 class OperatorDataUnusable(LocalFault, code="E860"):
-    """An operator's database is damaged, or belongs to another state, wallet or release."""
+    """An operator's database is in use, damaged, or of another state, wallet or release."""
 
     advice = "give the folder of this operator with --dir, or a new one"
 

@@ -18,6 +18,7 @@ from outcry.states.operator.faults import OperatorDataUnusable
 from outcry.states.operator.netting import BlockDraft
 from outcry.states.operator.sequencer import TakenOrder
 from outcry.storage import Writer
+from outcry.storage.faults import StorageUnusable
 
 FILE_BYTES_MAX: Final = 1 << 40  # a larger database counts as a full disk
 FILLS_KEPT_S: Final = 7 * 86_400  # of final and void blocks, from their time on
@@ -72,7 +73,12 @@ class OperatorStore:
     """
 
     def __init__(self, path: Path, identity: bytes) -> None:
-        self._writer = Writer(path, _damaged, FILE_BYTES_MAX, alone=True)
+        try:
+            self._writer = Writer(path, _damaged, FILE_BYTES_MAX, alone=True)
+        except StorageUnusable as fault:
+            if "is locked" not in fault.sentence:
+                raise
+            raise OperatorDataUnusable(f"another operator uses {path}; stop it first") from None
         self._write(_TABLES)
         if self.note("identity") not in (None, _FORMAT + identity):
             self.close()

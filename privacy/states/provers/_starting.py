@@ -10,6 +10,7 @@ import trio
 from outcry.primitives import codec
 from outcry.primitives.runtime.processors import usable_processors
 from outcry.primitives.states.keys import StateKeys
+from outcry.primitives.text.human_text import harmless
 from outcry.privacy.groth16.prover import OnProgress
 from outcry.privacy.states.faults import ProversUnreachable
 from outcry.privacy.states.keys import ensure_key
@@ -107,4 +108,4 @@ async def _workers(child: Child) -> dict[str, int]:
     try:
         return codec.decode(dict[str, int], answer, bytes_max=len(answer))
     except codec.Malformed:
-        raise WorkerFailed(repr(answer)) from None
+        raise WorkerFailed(harmless(answer.decode(errors="replace"))) from None

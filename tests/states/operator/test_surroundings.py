@@ -1,6 +1,7 @@
 """The operator with a wrong clock, an unsettled chain, and files as people save them."""
 
 import time
+from contextlib import closing
 from types import SimpleNamespace
 
 import pytest
@@ -9,6 +10,7 @@ from outcry.exchange.types.actions import Side
 from outcry.primitives.states.slots import Target
 from outcry.settlement.faults import TransactionRefused
 from outcry.states.operator import faults, operator
+from outcry.states.operator.store import OperatorStore
 from outcry.states.operator.terms import read_terms
 from tests.states.operator.rig import STEPS
 from tests.states.world import HOUR, USD, XOM
@@ -96,3 +98,12 @@ def test_a_payout_that_runs_out_of_gas_holds_up_no_other(world, rig, monkeypatch
     monkeypatch.setattr(sender, "estimate", as_geth)
     rig.take("claim")
     assert world.state.unpaid(1, payouts) == [0]
+
+
+def test_a_second_operator_of_a_folder_is_told_of_the_first(tmp_path):
+    path = tmp_path / "operator.db"
+    with (
+        closing(OperatorStore(path, b"")),
+        pytest.raises(faults.OperatorDataUnusable, match="stop"),
+    ):
+        OperatorStore(path, b"")
