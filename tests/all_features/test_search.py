@@ -13,6 +13,7 @@ from tests.devnet.lab.simulation.test_dask import DaskCluster
 ROOT = Path(__file__).parents[2]
 
 
+@pytest.mark.long
 def test_the_command_stops_after_its_blocks_and_writes_its_report(tmp_path, capsys):
     assert main(["--seeds", "3:", "--blocks", "1", "--json", str(tmp_path / "report")]) == 0
     report = json.loads((tmp_path / "report").read_text())
@@ -54,6 +55,7 @@ def test_wrong_options_are_refused(words):
 
 
 @pytest.mark.long
+@pytest.mark.full
 def test_other_processes_give_the_same_outcomes():
     outcomes = []
     search(range(2), workers=2, progress=outcomes.append)

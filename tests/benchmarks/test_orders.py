@@ -36,6 +36,7 @@ def light_warm_up(monkeypatch):
 
 @pytest.mark.cluster
 @pytest.mark.usefixtures("light_warm_up")
+@pytest.mark.full
 def test_a_validator_among_simulated_peers_executes_orders_of_an_earlier_epoch(tmp_path):
     result = measure(replace(SCENARIOS["mirror-100"], seconds=3, **TINY), folder=tmp_path)
     assert (result.failed, result.batch) == ({}, 1)

@@ -99,6 +99,7 @@ def test_the_first_trade_is_made(network: SingleNode, examples: Path) -> None:
 
 
 @each_edition("ccxt_shaped.py")
+@pytest.mark.long
 def test_the_adapter_for_ccxt_shows_a_market_and_a_balance(
     network: SingleNode, tmp_path: Path, examples: Path
 ) -> None:

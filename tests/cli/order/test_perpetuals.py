@@ -37,6 +37,7 @@ def traders(network: SingleNode, trade: Outcry) -> tuple[Outcry, Outcry]:
     return of("maker"), of("trader")
 
 
+@pytest.mark.long
 def test_a_position_from_its_margin_to_the_tax_report(
     network: SingleNode, trade: Outcry, traders: tuple[Outcry, Outcry]
 ) -> None:

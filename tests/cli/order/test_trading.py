@@ -25,6 +25,7 @@ STEP_TIMEOUT_S = 60
 Outcry = Callable[..., Any]
 
 
+@pytest.mark.long
 def test_an_order_is_followed_until_the_chain_has_it_for_good(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:

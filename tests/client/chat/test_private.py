@@ -100,6 +100,7 @@ async def test_two_people_talk_through_two_nodes_that_learn_nothing(
     assert holding(alice.wallet.address, network.config.parent, tmp_path) != []
 
 
+@pytest.mark.long
 async def test_a_device_goes_on_where_it_stopped(meet: Meet) -> None:
     alice, bob = await meet(), await meet()
     async with alice.here() as ours, bob.here() as theirs:
