@@ -23,7 +23,7 @@ import psutil
 
 from outcry.devnet import chains, processes
 from outcry.devnet.faults import ClusterRunning, OutsidePoolsFailed, ProcessDied, UnknownNode
-from outcry.devnet.layout import ClusterState, Layout, NodeState
+from outcry.devnet.layout import SERVICES, ClusterState, Layout, NodeState
 from outcry.devnet.wiring import DIRECT, Wiring, forced_processes, write_configs
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives.runtime.footprint import descendants_bytes
@@ -213,7 +213,7 @@ class Cluster:
 
     def log(self, name: str) -> Path:
         """The log of a node, a service, or the chain (`evm`)."""
-        if name in self.state.services:
+        if name in SERVICES and name in self.state.services:
             return self.layout.service_log(name)
         return self.layout.evm / "evm.log" if name == "evm" else self.layout.node_log(name)
 
