@@ -56,6 +56,7 @@ FSYNC_BYTES = 4_096
 FSYNC_MS_WARN = 20.0  # one flush delays every vote
 CONNECT_TIMEOUT_S = 3.0
 RPC_TIMEOUT_S = 5.0
+PORT_MAX = 65_535
 PEERS_TRIED_MAX = 64  # of the bootstrap list
 
 _LOOPBACK = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # where a node that listens everywhere answers
@@ -298,10 +299,13 @@ def check_peers(config: Config, keys: NodeKeys | None = None) -> Iterator[Findin
     reached = 0
     for address in wanted:
         _, _, host, _, port, *_ = address.split("/")
+        if int(port) > PORT_MAX:  # the resolver would take it modulo 65536
+            yield warn("peers", f"{address} has a port above {PORT_MAX}", "correct [p2p] bootstrap")
+            continue
         try:
             socket.create_connection((host, int(port)), CONNECT_TIMEOUT_S).close()
             reached += 1
-        except (OSError, OverflowError) as error:
+        except OSError as error:
             advice = "ask the node's operator, or check the firewall"
             yield warn("peers", f"{address} does not answer ({error})", advice)
     if reached:

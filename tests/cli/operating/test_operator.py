@@ -273,13 +273,16 @@ def test_a_running_gateways_own_ports_are_no_complaint(outcry: Outcry, gateway: 
 
 
 def test_peers_are_dialled(outcry: Outcry, node: Path) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as peer:
-        port = peer.getsockname()[1]
-        there, away = (f"/ip4/127.0.0.1/tcp/{number}/p2p/x" for number in (port, 99_999))
+    with socket.create_server(("127.0.0.1", 0)) as peer, socket.socket() as away:
+        away.bind(("127.0.0.1", 0))
+        ports = peer.getsockname()[1], away.getsockname()[1], 65_536
+        addresses = [f"/ip4/127.0.0.1/tcp/{port}/p2p/x" for port in ports]
         text = node.read_text()
-        node.write_text(text.replace("bootstrap = []", f'bootstrap = ["{there}", "{away}"]'))
+        node.write_text(text.replace("bootstrap = []", f"bootstrap = {addresses}"))
         told = examine(outcry, node)
         assert states(told, "peers") == {"ok", "warn"}
+        for words in "1 of 3", "does not answer", "has a port above 65535":
+            assert words in json.dumps(told)
         node.write_text(text.replace("bootstrap = []", 'bootstrap = ["nonsense"]'))
         done = outcry("doctor", "--config", str(node))
     assert "p2p.bootstrap[0] has to be the address of a node" in done.err
