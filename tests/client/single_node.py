@@ -130,6 +130,7 @@ def local_network(folder: Path, epoch_ms: int = HOUR_MS, version: int = 1) -> It
     with local_chain(folder / "evm") as evm:
         config, bank = _found(folder, evm, epoch_ms, version)
         with LocalNode(config, "secret", realtime=True) as node:
+            node.advance(0)  # the genesis' version comes with the first block
             yield SingleNode(node.url, config, bank, node)
 
 
