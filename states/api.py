@@ -19,7 +19,7 @@ import msgspec
 from outcry.primitives.bn254.babyjubjub import JubjubKey, JubjubSignature
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.states.slots import HEAD, StateOrder
-from outcry.states.markets import StateMarket
+from outcry.exchange.states.markets import StateMarket
 
 _CANCEL: Final = int.from_bytes(b"outcry/states/cancel/1")
 

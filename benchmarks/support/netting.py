@@ -6,9 +6,9 @@ from outcry.primitives.states.blocks import LARGE_PIECE, PIECES_MAX, AuthorizedS
 from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import Source, StateOrder
 from outcry.states.api import OperatorTerms
-from outcry.states.markets import StateMarket
-from outcry.states.operator.netting import Netting
-from outcry.states.operator.sequencer import Sequencer, TakenOrder
+from outcry.exchange.states.markets import StateMarket
+from outcry.exchange.states.netting import Netting
+from outcry.exchange.states.sequencer import Sequencer, TakenOrder
 
 SLOTS_PER_TRADE = 1.06  # as this module prints it for each flow
 _MARKET = StateMarket("BASE-QUOTE", 0, 1, 1_000, 10, 100, 500, 0)

@@ -33,7 +33,7 @@ from outcry.states.holder.account import StateOwner
 from outcry.states.holder.faults import OperatorFeeHigh, StatePaymentRepeated, StateRequestInvalid
 from outcry.states.holder.journal import SigningJournal, open_journal
 from outcry.states.holder.link import NO_ANSWER
-from outcry.states.markets import StateMarket
+from outcry.exchange.states.markets import StateMarket
 from outcry.states.operator.faults import OperatorPaused, StateBalanceShort
 
 RESTING_S: Final = 86_400  # until an order expires, by default

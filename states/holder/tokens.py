@@ -10,7 +10,7 @@ from outcry.primitives.text.wording import quoted
 from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.states.connection import COIN
 from outcry.states.holder.faults import StateRequestInvalid
-from outcry.states.markets import StateMarket
+from outcry.exchange.states.markets import StateMarket
 
 
 class StateTokens:

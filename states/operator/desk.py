@@ -18,7 +18,7 @@ from outcry.states.api import (
     StateOrderView,
 )
 from outcry.states.operator.faults import OperatorPaused, UnknownToOperator
-from outcry.states.operator.sequencer import LiveAccount, Sequencer
+from outcry.exchange.states.sequencer import LiveAccount, Sequencer
 from outcry.states.operator.store import OperatorStore
 
 BOOK_LEVELS_MAX: Final = 100  # of each side are shown

@@ -12,7 +12,7 @@ from outcry.privacy.states.provers import check_piece
 from outcry.settlement.states.history import StateEntry, StateHistory
 from outcry.states.api import FillState
 from outcry.states.operator.faults import BlockUnprovable
-from outcry.states.operator.netting import BlockDraft
+from outcry.exchange.states.netting import BlockDraft
 from outcry.states.operator.store import BuiltBlock, OwnBlock
 
 AGE_S_MAX: Final = 3_600  # the contract takes no older block

@@ -37,8 +37,8 @@ from outcry.states.operator import drafts
 from outcry.states.operator.calls import OperatorCalls
 from outcry.states.operator.desk import REBUILDING, OperatorDesk
 from outcry.states.operator.faults import BlockUnprovable, OperatorPaused
-from outcry.states.operator.netting import Netting
-from outcry.states.operator.sequencer import Sequencer, TakenOrder
+from outcry.exchange.states.netting import Netting
+from outcry.exchange.states.sequencer import Sequencer, TakenOrder
 from outcry.states.operator.store import OperatorStore, OwnBlock
 
 POLL_S: Final = 0.5

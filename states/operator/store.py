@@ -15,8 +15,8 @@ from outcry.primitives.states.ledger import HISTORY_PLACES
 from outcry.primitives.states.slots import HEAD, pack
 from outcry.states.api import FillState, StateFill, StateOrderState, StateOrderView
 from outcry.states.operator.faults import OperatorDataUnusable
-from outcry.states.operator.netting import BlockDraft
-from outcry.states.operator.sequencer import TakenOrder
+from outcry.exchange.states.netting import BlockDraft
+from outcry.exchange.states.sequencer import TakenOrder
 from outcry.storage import Writer
 from outcry.storage.faults import StorageUnusable
 

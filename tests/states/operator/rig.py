@@ -4,7 +4,7 @@ import trio
 
 from outcry.primitives.states.slots import Source
 from outcry.states.api import OperatorTerms, SignedStateOrder
-from outcry.states.markets import StateMarket
+from outcry.exchange.states.markets import StateMarket
 from outcry.states.operator.operator import OperatorSettings, StateOperator
 from tests.states.world import USD, XOM, proof_of
 

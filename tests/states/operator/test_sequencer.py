@@ -13,7 +13,7 @@ from outcry.primitives.states.blocks import EXTRAS_MAX
 from outcry.primitives.states.slots import Slot, Source, StateOrder, Target
 from outcry.states.api import SignedStateOrder, StateCancellation
 from outcry.states.operator import faults
-from outcry.states.operator.sequencer import TakenOrder
+from outcry.exchange.states.sequencer import TakenOrder
 from tests.sizes import sized
 from tests.states.operator.traffic import DOMAIN, FEE, MARKET, START_S, Traffic, key
 

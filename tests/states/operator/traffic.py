@@ -11,9 +11,9 @@ from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import Slot, Source, StateOrder, Target, account_key
 from outcry.privacy.states.statements import piece_statement
 from outcry.states.api import OperatorTerms, SignedStateOrder, StateLifetime
-from outcry.states.markets import StateMarket
-from outcry.states.operator.netting import BlockDraft, Netting
-from outcry.states.operator.sequencer import Sequencer, TakenOrder
+from outcry.exchange.states.markets import StateMarket
+from outcry.exchange.states.netting import BlockDraft, Netting
+from outcry.exchange.states.sequencer import Sequencer, TakenOrder
 
 DOMAIN, START_S, FEE = 77, 1_000, 3
 MARKET = StateMarket("A-B", 0, 1, 37, 7, 31_000, 73_000, 20)  # so that every fee is rounded

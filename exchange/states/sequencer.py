@@ -34,7 +34,7 @@ from outcry.states.operator.faults import (
     StateOrderUnsigned,
     StateOrderUntimely,
 )
-from outcry.states.operator.netting import Netting
+from outcry.exchange.states.netting import Netting
 
 MAKERS_MAX: Final = 1_000  # that one order meets; more: refused with E856
 
