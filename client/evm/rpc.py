@@ -98,6 +98,7 @@ class _Tried:
 
     reason: str = "no endpoint"
     is_sent: bool = False
+    round_at: float = 0.0  # when the last round began
     fault: ChainRefused | WrongChain | None = None
 
 
@@ -140,7 +141,7 @@ class Rpc:
         with trio.move_on_after(CALL_S_MAX) as limit:
             rounds = 0
             while rounds == 0 or await self._is_worth_waiting(tried, rounds):
-                rounds += 1
+                rounds, tried.round_at = rounds + 1, trio.current_time()
                 for endpoint in self._ready():
                     try:
                         result = await self._attempt(endpoint, method, params, ATTEMPT_S_MAX)
@@ -204,7 +205,7 @@ class Rpc:
     async def _is_worth_waiting(self, tried: _Tried, rounds: int) -> bool:
         """Pause until an endpoint may answer; False if none will in time."""
         now = trio.current_time()
-        opening = [one.opens_at for one in self._endpoints if one.opens_at > now]
+        opening = [one.opens_at for one in self._endpoints if one.opens_at > tried.round_at]
         if opening:
             if min(opening) > trio.current_effective_deadline():
                 tried.reason += f"; to be asked again in {min(opening) - now:.0f} s"

@@ -49,6 +49,12 @@ async def test_a_pause_that_an_endpoint_asks_for_is_kept(bank, rpc):
         assert manners.asked[HEAD] == 2
 
 
+async def test_a_busy_endpoint_is_asked_again_if_its_pause_is_over_already(bank, rpc, monkeypatch):
+    monkeypatch.setattr("outcry.client.evm.rpc.BUSY_PAUSE_S_MAX", 0)
+    with provider(bank.url, Busy(HEAD, times=3, status=429)) as url:
+        assert int(await rpc(url).call(HEAD), 16) > 0
+
+
 @pytest.mark.parametrize(
     ("wanted", "told"), [("600", 600), ("Fri, 31 Dec 2100 23:59:59 GMT", 3_600)]
 )
