@@ -19,7 +19,6 @@ import msgspec
 from outcry.primitives.bn254.babyjubjub import JubjubKey, JubjubSignature
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.states.slots import HEAD, StateOrder
-from outcry.exchange.states.markets import StateMarket
 
 _CANCEL: Final = int.from_bytes(b"outcry/states/cancel/1")
 
@@ -85,19 +84,6 @@ def cancellation_hash(order: StateOrder, domain: int) -> int:
 def _fields(order: StateOrder, signature: JubjubSignature) -> tuple[str, str, _Signature]:
     (x, y), (nonce_x, nonce_y), s = signature
     return hex(order.head), hex(order.terms), (hex(x), hex(y), hex(nonce_x), hex(nonce_y), hex(s))
-
-
-class OperatorTerms(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """What an operator offers and charges.
-
-    `fee_units` is the fee of a payment, by token; it makes none in further tokens. The accounts
-    in `wallets` get `wallet_ppm` of the fees of orders that name them.
-    """
-
-    markets: tuple[StateMarket, ...]
-    fee_units: tuple[Annotated[int, msgspec.Meta(ge=0)], ...]
-    wallets: tuple[Annotated[int, msgspec.Meta(ge=1)], ...] = ()
-    wallet_ppm: Annotated[int, msgspec.Meta(ge=0, le=500_000)] = 0
 
 
 class OperatorStatus(msgspec.Struct, frozen=True):

@@ -1,14 +1,14 @@
 """The slots that a trade takes in an operator's blocks: `python -m benchmarks.support.netting`."""
 
 from benchmarks.support.workload import ACCOUNTS, CANCEL, FLOWS, FUNDS_UNITS, Flow, generate
+from outcry.exchange.states.accounts import TakenOrder
+from outcry.exchange.states.markets import OperatorTerms, StateMarket
+from outcry.exchange.states.netting import Netting
+from outcry.exchange.states.sequencer import Sequencer
 from outcry.exchange.types.actions import Side
 from outcry.primitives.states.blocks import LARGE_PIECE, PIECES_MAX, AuthorizedSlot
 from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import Source, StateOrder
-from outcry.states.api import OperatorTerms
-from outcry.exchange.states.markets import StateMarket
-from outcry.exchange.states.netting import Netting
-from outcry.exchange.states.sequencer import Sequencer, TakenOrder
 
 SLOTS_PER_TRADE = 1.06  # as this module prints it for each flow
 _MARKET = StateMarket("BASE-QUOTE", 0, 1, 1_000, 10, 100, 500, 0)
@@ -26,8 +26,8 @@ def slots_per_trade(flow: Flow, messages: int = 30_000, size: int = LARGE_PIECE)
             continue
         amounts = _MARKET.amounts(Side(side), price, lots)
         order = StateOrder(account, *amounts, sequencer.account(account).next_rank(), until=1)
-        sequencer.submit(TakenOrder(order, AuthorizedSlot(order.slot(Source.KEY, 0, 0))))
-        orders[number] = order
+        orders[number] = TakenOrder(order, AuthorizedSlot(order.slot(Source.KEY, 0, 0)))
+        sequencer.submit(orders[number])
     assert sequencer.engine.books[0].trades == workload.fills
     return sum(len(draft.slots) for draft in netting.drain()) / workload.fills
 

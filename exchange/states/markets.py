@@ -14,8 +14,8 @@ from outcry.primitives.states.slots import HEAD, StateOrder
 
 STEP_UNITS_MIN: Final = 2  # of a lot or tick; one unit would be lost in the rounding of the fee
 
-_Token = Annotated[int, msgspec.Meta(ge=0, lt=1 << HEAD["sells"])]
-_Step = Annotated[int, msgspec.Meta(ge=STEP_UNITS_MIN, le=10**12)]
+StateTokenNumber = Annotated[int, msgspec.Meta(ge=0, lt=1 << HEAD["sells"])]
+StepUnits = Annotated[int, msgspec.Meta(ge=STEP_UNITS_MIN, le=10**12)]
 
 
 class StateMarket(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -26,10 +26,10 @@ class StateMarket(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """
 
     symbol: Symbol
-    base: _Token
-    quote: _Token
-    lot_units: _Step
-    tick_units: _Step
+    base: StateTokenNumber
+    quote: StateTokenNumber
+    lot_units: StepUnits
+    tick_units: StepUnits
     maker_ppm: FeePpm
     taker_ppm: FeePpm
     minimum_units: Annotated[int, msgspec.Meta(ge=0)]
@@ -56,3 +56,16 @@ class StateMarket(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     @property
     def _kept_ppm(self) -> int:
         return PPM - max(self.maker_ppm, self.taker_ppm)
+
+
+class OperatorTerms(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """What an operator offers and charges.
+
+    `fee_units` is the fee of a payment, by token; it makes none in further tokens. The accounts
+    in `wallets` get `wallet_ppm` of the fees of orders that name them.
+    """
+
+    markets: tuple[StateMarket, ...]
+    fee_units: tuple[Annotated[int, msgspec.Meta(ge=0)], ...]
+    wallets: tuple[Annotated[int, msgspec.Meta(ge=1)], ...] = ()
+    wallet_ppm: Annotated[int, msgspec.Meta(ge=0, le=500_000)] = 0

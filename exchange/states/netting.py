@@ -33,6 +33,16 @@ class Netting:
         """The time of the block that the next slot goes to, at the earliest."""
         return self.draft.time_s if self.draft.slots else self.time_s
 
+    @property
+    def netted(self) -> list[int]:
+        """The places of the draft's slots that further fills are added to."""
+        return sorted(self._places.values())
+
+    def restore(self, draft: BlockDraft, netted: Sequence[int] = ()) -> None:
+        """Go on with another draft."""
+        self.draft, self._extras = draft, sum(one.slot.has_extra for one in draft.slots)
+        self._places = {draft.slots[at].slot._replace(sold=0, got=0): at for at in netted}
+
     def append(self, *slots: AuthorizedSlot) -> None:
         """Add slots that stand side by side in one block."""
         self._make_room(slots)
@@ -64,7 +74,7 @@ class Netting:
     def cut(self) -> None:
         """Begin the next block, unless this one is empty."""
         if self.draft.slots:
-            self.draft, self._extras, self._places = BlockDraft(self.draft.number + 1), 0, {}
+            self.restore(BlockDraft(self.draft.number + 1))
             self._changed[self.draft] = set()
 
     def drain(self) -> dict[BlockDraft, set[int]]:

@@ -1,7 +1,7 @@
 """Turns orders and inbox entries into slots that can be proved. Deterministic, and without I/O.
 
     sequencer.advance(now_s)
-    sequencer.submit(sequencer.authorize(request))
+    trades = sequencer.submit(TakenOrder(order, sequencer.authorize(order, signature)))
     orders, drafts = sequencer.drain(), sequencer.netting.drain()
 
 The exchange's engine matches, but charges nothing: it carries a fee's fraction to the next fill,
@@ -9,23 +9,16 @@ which could then miss the order's limit. Here each fill's fee is rounded down.
 """
 
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
-from itertools import chain, count, islice
-from typing import Final
+from itertools import islice
+from typing import Final, NamedTuple
 
 from outcry.exchange.deadlines import Deadlines
+from outcry.exchange.due import NEVER
 from outcry.exchange.matching.book import BookSide
 from outcry.exchange.matching.engine import Engine
-from outcry.exchange.money.accounts import Account, Wallet
-from outcry.exchange.types.actions import Cancel, Lifetime, Place, SelfTrade, Side
-from outcry.exchange.types.events import Closed, Filled
-from outcry.exchange.types.genesis import PPM, Market
-from outcry.primitives.bn254.babyjubjub import JubjubSignature, verify
-from outcry.primitives.states.blocks import AuthorizedSlot
-from outcry.primitives.states.ledger import HISTORY_PLACES, LedgerAccount, StateLedger
-from outcry.primitives.states.slots import HEAD, Slot, Source, StateOrder, Target, account_key
-from outcry.states.api import OperatorTerms, SignedStateOrder, StateCancellation, cancellation_hash
-from outcry.states.operator.faults import (
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.states.accounts import LiveAccount, TakenOrder
+from outcry.exchange.states.faults import (
     StateBalanceShort,
     StateNumberUsed,
     StateOrderInvalid,
@@ -34,73 +27,25 @@ from outcry.states.operator.faults import (
     StateOrderUnsigned,
     StateOrderUntimely,
 )
-from outcry.exchange.states.netting import Netting
+from outcry.exchange.states.markets import OperatorTerms
+from outcry.exchange.states.netting import BlockDraft, Netting
+from outcry.exchange.types.actions import Cancel, Lifetime, Place, SelfTrade, Side
+from outcry.exchange.types.events import Closed, Filled
+from outcry.exchange.types.genesis import PPM, Market
+from outcry.primitives.bn254.babyjubjub import JubjubSignature, verify
+from outcry.primitives.states.blocks import AuthorizedSlot
+from outcry.primitives.states.ledger import HISTORY_PLACES, StateLedger
+from outcry.primitives.states.slots import HEAD, Slot, Source, StateOrder, Target, account_key
 
 MAKERS_MAX: Final = 1_000  # that one order meets; more: refused with E856
 
 
-@dataclass(eq=False)
-class TakenOrder:
-    """An order with its `consent`, a slot without amounts. It has `lots` in the book, or has ended
-    for a `reason`."""
+class StateTrade(NamedTuple):
+    """A trade with the slots that it adds to the `draft`: the maker's first, with any credits."""
 
-    order: StateOrder
-    consent: AuthorizedSlot
-    lifetime: Lifetime = Lifetime.GTC
-    wallet: int = 0
-    lots: int = 0
-    reason: str = ""
-
-    @classmethod
-    def registered(cls, order: StateOrder, domain: int) -> "TakenOrder":
-        """An order whose hash the contract has."""
-        slot = order.slot(Source.REGISTERED, 0, 0)
-        return cls(order, AuthorizedSlot(slot, order.hash(domain), order.terms))
-
-    @property
-    def rank(self) -> int:
-        """Its fence and number."""
-        return self.consent.slot.rank
-
-    def slot(self, sold: int, got: int) -> AuthorizedSlot:
-        """Its slot with these amounts."""
-        return self.consent._replace(slot=self.consent.slot._replace(sold=sold, got=got))
-
-
-class LiveAccount:
-    """An account after all that is matched.
-
-    By place in the history, it has the highest `ranks`, and the engine's numbers of `open` orders.
-    """
-
-    def __init__(self, number: int, stored: LedgerAccount) -> None:
-        self.key, self.fence = stored.key, stored.fence
-        self.ranks = {place: stored.order_at(place)[0] for place in stored.history.leaves}
-        self.open: dict[int, int] = {}
-        self.funds = Account(number, b"", 0)
-        for token, units in stored.balances.leaves.items():
-            self.wallet(token).free = units
-
-    def wallet(self, token: int) -> Wallet:
-        """Its balance of a token."""
-        self.funds.widen(token + 1)
-        return self.funds.wallets[token]
-
-    def is_fresh(self, rank: int) -> bool:
-        """Whether neither its fence nor an earlier order rules out an order of this rank."""
-        last = self.ranks.get(rank % HISTORY_PLACES, -1)
-        return rank >> HEAD["number"] >= self.fence and rank > last
-
-    def use(self, rank: int) -> None:
-        """Note an order's number, and raise the fence to its own."""
-        place = rank % HISTORY_PLACES
-        self.ranks[place] = max(rank, self.ranks.get(place, 0))
-        self.fence = max(self.fence, rank >> HEAD["number"])
-
-    def next_rank(self) -> int:
-        """The lowest rank above all used ones whose place is free."""
-        ranks = count(max(self.ranks.values(), default=0) + 1)
-        return next(rank for rank in ranks if rank % HISTORY_PLACES not in self.open)
+    fill: Filled
+    slots: list[AuthorizedSlot]
+    draft: BlockDraft
 
 
 class Sequencer:
@@ -115,7 +60,7 @@ class Sequencer:
     ) -> None:
         self.terms, self.domain, self.netting, self._ledger = terms, domain, netting, ledger
         self.accounts = self.author = 0
-        self._last_payee = max(ledger.accounts, default=0)  # a reorganisation can undo later ones
+        self.last_payee = max(ledger.accounts, default=0)  # a reorganisation can undo later ones
         markets = [
             Market(one.symbol, one.base, one.quote, one.lot_units, one.tick_units, 0, 0)
             for one in terms.markets
@@ -133,6 +78,11 @@ class Sequencer:
             self._live[number] = LiveAccount(number, self._ledger.account(number))
         return self._live[number]
 
+    @property
+    def next_expiry_ms(self) -> int:
+        """When `advance` closes the next order."""
+        return min(self._expiry.next_ms + 1_000, NEVER)
+
     def advance(self, now_s: int) -> None:
         """Move the time on, and close the orders that have expired."""
         self.netting.time_s = max(self.netting.time_s, now_s)
@@ -140,56 +90,62 @@ class Sequencer:
             for number in expired:
                 self._remove(number, "expired")
 
-    def authorize(self, request: SignedStateOrder) -> TakenOrder:
-        """Check an order's signature. Errors: `StateOrderUnsigned`."""
-        order, signature = request.order, request.jubjub
-        may_move = self._check_signature(order.account, order.hash(self.domain), signature)
+    def authorize(self, order: StateOrder, signature: JubjubSignature) -> AuthorizedSlot:
+        """The consent of a signed order. Errors: `StateOrderUnsigned`."""
+        may_move = self.check_signature(order.account, order.hash(self.domain), signature)
         if order.target != Target.OWN and not may_move:
             raise StateOrderUnsigned("a broker's key moves no money; have the owner do it")
-        consent = AuthorizedSlot(order.slot(Source.KEY, 0, 0), 0, order.terms, signature, may_move)
-        return TakenOrder(order, consent, Lifetime[request.lifetime.upper()], request.wallet)
+        return AuthorizedSlot(order.slot(Source.KEY, 0, 0), 0, order.terms, signature, may_move)
 
-    def submit(self, taken: TakenOrder) -> None:
+    def submit(self, taken: TakenOrder) -> list[StateTrade]:
         """Match an order, or make a payment.
 
         Effects: first cancels what its fence ends, or as a payment its number. That stands even if
             the order is then refused, as for its balance.
-        Errors: `RemoteFault`, also those of the engine.
+        Errors: `ActionFault`, also those of the engine.
         """
         order = taken.order
         self._check(taken)
         account = self.account(order.account)
         if order.fence > account.fence:
             self._remove_all(account, "fence", lambda _: True)
+        trades = []
         if order.sells == order.buys:
             self._pay(account, taken)
         else:
-            self._trade(account, taken)
+            trades = self._trade(account, taken)
         account.use(taken.rank)
         self._changed[taken] = None
+        return trades
 
     def restore(self, taken: TakenOrder) -> None:
         """Put what is left of an order back into the book. Call it for the oldest first."""
         self.advance(taken.order.since)  # the clock may have been set back
-        market = self._market(taken.order)
+        market = self.market_of(taken.order)
         side, price, _ = self.terms.markets[market].limit(taken.order)
         self._place(taken, _action(market, side, price, taken.lots, Lifetime.POST_ONLY))
 
-    def check_cancellation(self, request: StateCancellation) -> None:
-        """Check a cancellation's signature. Errors: `StateOrderUnsigned`."""
-        order = request.order
-        self._check_signature(order.account, cancellation_hash(order, self.domain), request.jubjub)
+    def open_orders(self) -> list[TakenOrder]:
+        """All orders in the books, the oldest first."""
+        return list(self._open.values())
 
-    def cancel(self, order: StateOrder) -> None:
-        """Take an order out of the book, if it is there."""
-        number = self.account(order.account).open.get(order.number % HISTORY_PLACES)
-        if number and self._open[number].order == order:
-            self._remove(number, "cancelled")
+    def orders_of(self, account: int) -> list[TakenOrder]:
+        """An account's orders in the books, the oldest first."""
+        return [self._open[number] for number in self.account(account).open.values()]
+
+    def find(self, account: int, rank: int) -> TakenOrder | None:
+        """An order, if it is in its book."""
+        number = self.account(account).open.get(rank % HISTORY_PLACES)
+        return self._open[number] if number and self._open[number].rank == rank else None
+
+    def cancel(self, taken: TakenOrder, reason: str = "cancelled") -> None:
+        """Take an open order out of its book."""
+        self._remove(self.account(taken.order.account).open[taken.rank % HISTORY_PLACES], reason)
 
     def enter(self, entry: Slot, key: int) -> None:
         """Consume the next inbox entry, after cancelling the orders that it ends."""
         account = self.account(entry.account)
-        self._last_payee = max(self._last_payee, entry.account)
+        self.last_payee = max(self.last_payee, entry.account)
         if entry.target == Target.REKEY:
             self._remove_all(account, "new key", lambda slot: slot.source == Source.KEY)
             account.key = key
@@ -202,13 +158,23 @@ class Sequencer:
             account.wallet(entry.buys).free += entry.got
         self.netting.append(AuthorizedSlot(entry, key))
 
+    def undo(self, slot: Slot) -> None:
+        """Take a slot out of the balances. Its number stays used, and a new key stays."""
+        account = self.account(slot.account)
+        account.wallet(slot.sells).free += slot.sold
+        if slot.target == Target.OWN:
+            account.wallet(slot.buys).free -= slot.got
+
     def drain(self) -> list[TakenOrder]:
         """The orders that are new or changed since the last call."""
         changed, self._changed = self._changed, {}
         return list(changed)
 
-    def _check_signature(self, account: int, message: int, signature: JubjubSignature) -> bool:
-        """Whether the account's key, which has signed, may move money."""
+    def check_signature(self, account: int, message: int, signature: JubjubSignature) -> bool:
+        """Whether the account's key, which must have signed, may move money.
+
+        Errors: `StateOrderUnsigned`.
+        """
         if account < self.accounts and verify(message, signature):
             for may_move in (True, False):
                 if account_key(signature.key, may_move=may_move) == self.account(account).key:
@@ -221,7 +187,7 @@ class Sequencer:
             raise StateOrderInvalid("an order cannot change a key; ask the contract for that")
         if order.target != Target.PAYEE and order.other not in (0, self.author):
             raise StateOrderInvalid(f"this operator cannot sign for the author {order.other}")
-        if order.target == Target.PAYEE and order.other > min(self._last_payee, self.accounts - 1):
+        if order.target == Target.PAYEE and order.other > min(self.last_payee, self.accounts - 1):
             raise StateOrderInvalid(f"no account {order.other} is confirmed; check it, or wait")
         if order.until < netting.time_s:
             raise StateOrderUntimely(f"the order expired {netting.time_s - order.until} s ago")
@@ -249,8 +215,8 @@ class Sequencer:
         self.netting.append(*slots)
         taken.reason = "filled"
 
-    def _trade(self, account: LiveAccount, taken: TakenOrder) -> None:
-        order, index = taken.order, self._market(taken.order)
+    def _trade(self, account: LiveAccount, taken: TakenOrder) -> list[StateTrade]:
+        order, index = taken.order, self.market_of(taken.order)
         market, book = self.terms.markets[index], self.engine.books[index]
         side, price, lots = market.limit(order)
         if order.number % HISTORY_PLACES in account.open:
@@ -270,9 +236,10 @@ class Sequencer:
         if any(islice(_makers(account.funds, against, key, lots), makers_max, None)):
             raise StateOrderTooWide(f"the order would meet more than {makers_max} others")
         lifetime = Lifetime.FOK if order.whole else taken.lifetime
-        self._place(taken, _action(index, side, price, lots, lifetime))
+        return self._place(taken, _action(index, side, price, lots, lifetime))
 
-    def _market(self, order: StateOrder) -> int:
+    def market_of(self, order: StateOrder) -> int:
+        """The place of an order's market in the terms. Errors: `StateOrderInvalid`."""
         market = self._markets.get(frozenset((order.sells, order.buys)))
         if market is None:
             raise StateOrderInvalid(f"no market has the tokens {order.sells} and {order.buys}")
@@ -280,21 +247,23 @@ class Sequencer:
             raise StateOrderInvalid("a transfer cannot change its token; trade first")
         return market
 
-    def _place(self, taken: TakenOrder, action: Place) -> None:
+    def _place(self, taken: TakenOrder, action: Place) -> list[StateTrade]:
         order, account = taken.order, self.account(taken.order.account)
         account.funds.widen(max(order.sells, order.buys) + 1)
         self.engine.place(account.funds, action, b"")
         number = account.open[order.number % HISTORY_PLACES] = self.engine.placed
         self._open[number], taken.lots = taken, action.size
         self._expiry.entries.add((order.until * 1_000, number))
-        trades = []
+        settled, trades = [], []
         for event in self.engine.drain():
             if isinstance(event, Filled):
-                trades.append(self._settle(event))
+                settled.append((event, self._settle(event)))
             elif isinstance(event, Closed):
                 self._close(event.order, event.reason)
-        for together in [list(chain(*trades))] if order.whole else trades:
-            self.netting.net(together)
+        for together in [settled] if order.whole else [[one] for one in settled]:
+            self.netting.net([slot for _, slots in together for slot in slots])
+            trades += [StateTrade(*one, self.netting.draft) for one in together]
+        return trades
 
     def _settle(self, fill: Filled) -> list[AuthorizedSlot]:
         """Charge the fees of a trade, and return its slots."""
@@ -327,7 +296,7 @@ class Sequencer:
 
     def _remove(self, number: int, reason: str) -> None:
         order = self._open[number].order
-        self.engine.cancel(self.account(order.account).funds, Cancel(self._market(order), number))
+        self.engine.cancel(self.account(order.account).funds, Cancel(self.market_of(order), number))
         self.engine.drain()
         self._close(number, reason)
 

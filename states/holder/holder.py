@@ -15,6 +15,8 @@ from typing import Final, Literal, NamedTuple
 
 from outcry.client.amounts import Amount, ppm_or_zero
 from outcry.client.faults import RefusedByNode
+from outcry.exchange.states.faults import StateBalanceShort
+from outcry.exchange.states.markets import StateMarket
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import PPM
 from outcry.primitives.states.ledger import HISTORY_PLACES
@@ -33,8 +35,7 @@ from outcry.states.holder.account import StateOwner
 from outcry.states.holder.faults import OperatorFeeHigh, StatePaymentRepeated, StateRequestInvalid
 from outcry.states.holder.journal import SigningJournal, open_journal
 from outcry.states.holder.link import NO_ANSWER
-from outcry.exchange.states.markets import StateMarket
-from outcry.states.operator.faults import OperatorPaused, StateBalanceShort
+from outcry.states.operator.faults import OperatorPaused
 
 RESTING_S: Final = 86_400  # until an order expires, by default
 IMMEDIATE_S: Final = 60  # likewise if it never rests in the book

@@ -8,6 +8,7 @@ import trio
 
 from outcry.client.faults import NodeMisbehaved, NodeUnreachable, RefusedByNode, Unanswered
 from outcry.client.transport.http import Nodes
+from outcry.exchange.states.markets import OperatorTerms
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.secp256k1 import checksum_address
@@ -37,9 +38,9 @@ class OperatorLink:
             raise OperatorUnavailable(f"the operator at {shown(self.url)} runs another state")
         return status
 
-    def terms(self) -> api.OperatorTerms:
+    def terms(self) -> OperatorTerms:
         """Its markets and fees."""
-        return self._ask(api.OperatorTerms, "markets")
+        return self._ask(OperatorTerms, "markets")
 
     def account(self, number: int) -> api.StateAccountView:
         """An account after all that is matched."""

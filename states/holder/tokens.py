@@ -5,12 +5,12 @@ from fractions import Fraction
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.faults import AmountOffGrid
+from outcry.exchange.states.markets import StateMarket
 from outcry.exchange.types.genesis import Token
 from outcry.primitives.text.wording import quoted
 from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.states.connection import COIN
 from outcry.states.holder.faults import StateRequestInvalid
-from outcry.exchange.states.markets import StateMarket
 
 
 class StateTokens:

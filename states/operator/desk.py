@@ -6,6 +6,9 @@ from typing import Final
 
 from msgspec.json import encode
 
+from outcry.exchange.states.accounts import LiveAccount, TakenOrder
+from outcry.exchange.states.sequencer import Sequencer
+from outcry.exchange.types.actions import Lifetime
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import HEAD, StateOrder
@@ -16,9 +19,9 @@ from outcry.states.api import (
     StateBookView,
     StateCancellation,
     StateOrderView,
+    cancellation_hash,
 )
 from outcry.states.operator.faults import OperatorPaused, UnknownToOperator
-from outcry.exchange.states.sequencer import LiveAccount, Sequencer
 from outcry.states.operator.store import OperatorStore
 
 BOOK_LEVELS_MAX: Final = 100  # of each side are shown
@@ -86,14 +89,15 @@ class OperatorDesk:
         if paused:
             raise OperatorPaused(f"the operator takes no orders: {paused}")
         with self.changing() as sequencer:
-            sequencer.submit(sequencer.authorize(request))
+            sequencer.submit(authorize(sequencer, request))
         return self.order(*_name(request.order))
 
     def cancel(self, request: StateCancellation) -> StateOrderView:
         """Take an order out of the book. Errors: `StateOrderUnsigned`, `UnknownToOperator`."""
         with self.changing() as sequencer:
-            sequencer.check_cancellation(request)
-            sequencer.cancel(request.order)
+            check_cancellation(sequencer, request)
+            if (taken := sequencer.find(*_name(request.order))) and taken.order == request.order:
+                sequencer.cancel(taken)
         return self.order(*_name(request.order))
 
     def order(self, account: int, rank: int) -> StateOrderView:
@@ -131,6 +135,18 @@ class OperatorDesk:
     def _save(self, sequencer: Sequencer) -> None:
         self._store.save(sequencer.drain(), sequencer.netting.drain())
         self._sequencer = sequencer
+
+
+def authorize(sequencer: Sequencer, request: SignedStateOrder) -> TakenOrder:
+    """Check an order's signature. Errors: `StateOrderUnsigned`."""
+    consent = sequencer.authorize(request.order, request.jubjub)
+    return TakenOrder(request.order, consent, Lifetime[request.lifetime.upper()], request.wallet)
+
+
+def check_cancellation(sequencer: Sequencer, request: StateCancellation) -> None:
+    """Check a cancellation's signature. Errors: `StateOrderUnsigned`."""
+    message = cancellation_hash(request.order, sequencer.domain)
+    sequencer.check_signature(request.order.account, message, request.jubjub)
 
 
 def _name(order: StateOrder) -> tuple[int, int]:

@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Sequence
 from typing import Final
 
+from outcry.exchange.states.netting import BlockDraft
 from outcry.primitives.states.blocks import PIECES_MAX, AuthorizedSlot, build_block
 from outcry.primitives.states.keys import StateKeys
 from outcry.primitives.states.ledger import StateLedger
@@ -12,7 +13,6 @@ from outcry.privacy.states.provers import check_piece
 from outcry.settlement.states.history import StateEntry, StateHistory
 from outcry.states.api import FillState
 from outcry.states.operator.faults import BlockUnprovable
-from outcry.exchange.states.netting import BlockDraft
 from outcry.states.operator.store import BuiltBlock, OwnBlock
 
 AGE_S_MAX: Final = 3_600  # the contract takes no older block

@@ -18,6 +18,10 @@ from typing import Final, NamedTuple, TypeVar, TypeVarTuple
 
 import trio
 
+from outcry.exchange.states.accounts import TakenOrder
+from outcry.exchange.states.markets import OperatorTerms
+from outcry.exchange.states.netting import Netting
+from outcry.exchange.states.sequencer import Sequencer
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import RemoteFault
@@ -32,13 +36,11 @@ from outcry.settlement.faults import ChainFault, TransactionReverted
 from outcry.settlement.states.follower import StateFollower
 from outcry.settlement.states.history import StateHistory
 from outcry.settlement.states.state import StateContract
-from outcry.states.api import OperatorStatus, OperatorTerms
+from outcry.states.api import OperatorStatus
 from outcry.states.operator import drafts
 from outcry.states.operator.calls import OperatorCalls
 from outcry.states.operator.desk import REBUILDING, OperatorDesk
 from outcry.states.operator.faults import BlockUnprovable, OperatorPaused
-from outcry.exchange.states.netting import Netting
-from outcry.exchange.states.sequencer import Sequencer, TakenOrder
 from outcry.states.operator.store import OperatorStore, OwnBlock
 
 POLL_S: Final = 0.5

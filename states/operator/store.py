@@ -10,13 +10,13 @@ from typing import Any, Final, NamedTuple
 
 from msgspec.json import decode, encode
 
+from outcry.exchange.states.accounts import TakenOrder
+from outcry.exchange.states.netting import BlockDraft
 from outcry.primitives.states.blocks import AuthorizedSlot, PieceSecrets, StateBlock
 from outcry.primitives.states.ledger import HISTORY_PLACES
 from outcry.primitives.states.slots import HEAD, pack
 from outcry.states.api import FillState, StateFill, StateOrderState, StateOrderView
 from outcry.states.operator.faults import OperatorDataUnusable
-from outcry.exchange.states.netting import BlockDraft
-from outcry.exchange.states.sequencer import TakenOrder
 from outcry.storage import Writer
 from outcry.storage.faults import StorageUnusable
 

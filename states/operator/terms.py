@@ -6,11 +6,10 @@ from typing import Final
 
 import msgspec
 
+from outcry.exchange.states.markets import STEP_UNITS_MIN, OperatorTerms, StateMarket
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
 from outcry.settlement.deployment import TokenDeployment
-from outcry.states.api import OperatorTerms
-from outcry.exchange.states.markets import STEP_UNITS_MIN, StateMarket
 from outcry.states.operator.faults import OperatorTermsInvalid
 
 FILE_BYTES_MAX: Final = 1 << 20  # a longer file is refused

@@ -2,9 +2,9 @@
 
 import trio
 
+from outcry.exchange.states.markets import OperatorTerms, StateMarket
 from outcry.primitives.states.slots import Source
-from outcry.states.api import OperatorTerms, SignedStateOrder
-from outcry.exchange.states.markets import StateMarket
+from outcry.states.api import SignedStateOrder
 from outcry.states.operator.operator import OperatorSettings, StateOperator
 from tests.states.world import USD, XOM, proof_of
 

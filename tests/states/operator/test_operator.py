@@ -3,6 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
+from outcry.exchange.states.faults import StateNumberUsed
 from outcry.exchange.types.actions import Side
 from outcry.primitives.states.blocks import AuthorizedSlot
 from outcry.primitives.states.slots import Slot, Target
@@ -228,7 +229,7 @@ def test_old_orders_and_blocks_are_forgotten_but_not_taken_again(world, rig, mon
     assert rig.operator.store.blocks("final") == []
     with pytest.raises(faults.UnknownToOperator):
         rig.view(orders[0])
-    with pytest.raises(faults.StateNumberUsed):
+    with pytest.raises(StateNumberUsed):
         rig.place(bob, SELL, 1, number=0)
 
 

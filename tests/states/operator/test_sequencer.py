@@ -6,14 +6,15 @@ from typing import Any
 
 import pytest
 
+from outcry.exchange.states import faults
+from outcry.exchange.states.accounts import TakenOrder
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.faults.orders import NotFillable
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.states.blocks import EXTRAS_MAX
 from outcry.primitives.states.slots import Slot, Source, StateOrder, Target
 from outcry.states.api import SignedStateOrder, StateCancellation
-from outcry.states.operator import faults
-from outcry.exchange.states.sequencer import TakenOrder
+from outcry.states.operator.desk import check_cancellation
 from tests.sizes import sized
 from tests.states.operator.traffic import DOMAIN, FEE, MARKET, START_S, Traffic, key
 
@@ -135,8 +136,8 @@ def test_a_cancellation_needs_its_own_signature_and_costs_no_slot() -> None:
     replayed = StateCancellation(signed.head, signed.terms, signed.signature)
     for wrong in replayed, StateCancellation.of(taken.order, key(2), DOMAIN):
         with pytest.raises(faults.StateOrderUnsigned):
-            traffic.sequencer.check_cancellation(wrong)
-    traffic.sequencer.cancel(taken.order)
+            check_cancellation(traffic.sequencer, wrong)
+    traffic.sequencer.cancel(taken)
     with pytest.raises(faults.StateNumberUsed):
         traffic.send(taken.order)
     assert (taken.reason, traffic.blocks()) == ("cancelled", [])

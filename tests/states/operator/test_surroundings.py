@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from outcry.exchange.states.faults import StateOrderInvalid
 from outcry.exchange.types.actions import Side
 from outcry.primitives.states.slots import Target
 from outcry.settlement.faults import TransactionRefused
@@ -48,7 +49,7 @@ def test_a_payee_is_paid_only_once_its_account_is_confirmed(world, rig):
     payee = world.open(world.carol)
     order = world.order(world.alice, USD, USD, 15, 10, target=Target.PAYEE, other=payee)
     rig.take("follow")
-    with pytest.raises(faults.StateOrderInvalid):
+    with pytest.raises(StateOrderInvalid):
         rig.send(world.alice, order)
     world.advance()
     rig.take("follow")

@@ -4,16 +4,18 @@ from collections import Counter
 from functools import cache
 from typing import Any
 
+from outcry.exchange.states.accounts import TakenOrder
+from outcry.exchange.states.markets import OperatorTerms, StateMarket
+from outcry.exchange.states.netting import BlockDraft, Netting
+from outcry.exchange.states.sequencer import Sequencer
 from outcry.exchange.types.actions import Side
 from outcry.primitives.bn254.babyjubjub import JubjubKey
 from outcry.primitives.states.blocks import EXTRAS_MAX, build_block
 from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import Slot, Source, StateOrder, Target, account_key
 from outcry.privacy.states.statements import piece_statement
-from outcry.states.api import OperatorTerms, SignedStateOrder, StateLifetime
-from outcry.exchange.states.markets import StateMarket
-from outcry.exchange.states.netting import BlockDraft, Netting
-from outcry.exchange.states.sequencer import Sequencer, TakenOrder
+from outcry.states.api import SignedStateOrder, StateLifetime
+from outcry.states.operator.desk import authorize
 
 DOMAIN, START_S, FEE = 77, 1_000, 3
 MARKET = StateMarket("A-B", 0, 1, 37, 7, 31_000, 73_000, 20)  # so that every fee is rounded
@@ -45,7 +47,7 @@ class Traffic:
 
     def send(self, order: StateOrder, lifetime: StateLifetime = "gtc") -> TakenOrder:
         request = SignedStateOrder.of(order, self.keys[order.account], DOMAIN, lifetime)
-        self.sequencer.submit(taken := self.sequencer.authorize(request))
+        self.sequencer.submit(taken := authorize(self.sequencer, request))
         return taken
 
     def place(self, account: int, side: Side, price: int, lots: int, **fields: Any) -> TakenOrder:

@@ -1,6 +1,7 @@
 """Limits in docs/operations/states.md."""
 
-from outcry.states.operator import calls, operator, sequencer, server, store
+from outcry.exchange.states import sequencer
+from outcry.states.operator import calls, operator, server, store
 
 FIGURES = [
     f"At most {operator.PENDING_BLOCKS_MAX} blocks",
