@@ -90,6 +90,8 @@ class ExchangeContext:
         """Executes or queues an action; set by the exchange."""
         self.look: Callable[[], None] = _no_op
         """Checks waiting orders against the newest trades; set by their feature."""
+        self.cancel_elsewhere: list[Callable[[ActionContext], None]] = []
+        """Each cancels all orders of an account in the books that a feature keeps itself."""
 
     def open_market(self, market: Market) -> int:
         """Add a market, notify all features, and return the market's number."""

@@ -39,6 +39,7 @@ NAMES: Final = (
     "marketplace",
     "moderation",
     "crosschain",
+    "proven",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]

@@ -414,6 +414,8 @@ class Commitments(Feature):
                 self.closed[market].insist(replace(request, action=leaving))
             else:
                 self.context.engine.cancel_all(request.account, leaving)
+        for cancel in self.context.cancel_elsewhere:
+            cancel(request)
 
     def binds(self, account: Account) -> bool:
         """Whether an account has to stay as it is until an auction was held."""

@@ -63,6 +63,9 @@ class OpenOrders(Feature):
             self._replace(request, action)
         elif isinstance(action, CancelAll | Fence):
             engine.cancel_all(account, CancelAll(action.market))
+            if action.market is None:
+                for cancel in self.context.cancel_elsewhere:
+                    cancel(request)
 
     def _replace(self, request: ActionContext, action: Replace) -> None:
         """Let an order be another one, with all that depends on it."""

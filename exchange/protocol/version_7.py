@@ -1,4 +1,4 @@
-"""Version 7: liquidity pools and funds, later tokens, the marketplace, and cross-chain swaps."""
+"""Version 7: pools, funds, later tokens, the marketplace, cross-chain swaps, and proven markets."""
 
 from typing import Final
 
@@ -20,6 +20,7 @@ from outcry.features.moderation.rules import LeaseDeclines, Moderation
 from outcry.features.notes.rules.key_lease import KeyLease
 from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.pricing.rules import Budgets, DownloadCredits, PaidLeases, Pricing
+from outcry.features.proven.rules import Proven
 from outcry.features.tokens.rules.admission import Tokens
 from outcry.features.tokens.rules.perpetuals import PerpetualListings
 
@@ -30,7 +31,8 @@ RULES: Final = Rules(
     "operators admit tokens and list perpetual markets by resolution; "
     "the shielded pool uses its whole tree, and validators store its proving keys; "
     "a marketplace with escrow, arbiters, reviews and moderation; credentials; paid services; "
-    "funds whose shares are private notes, with queues and a treasury; cross-chain swaps",
+    "funds whose shares are private notes, with queues and a treasury; cross-chain swaps; "
+    "proven markets",
     (
         Amm,
         Conversions,
@@ -57,5 +59,6 @@ RULES: Final = Rules(
         FundMotions,
         Locks,
         Crosschain,
+        Proven,
     ),
 )

@@ -1,0 +1,1 @@
+"""Proven markets: the validators operate a proven state; see docs/internals/proven.md."""

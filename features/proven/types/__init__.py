@@ -1,0 +1,1 @@
+"""The terms, actions, reports, events, errors and queries of proven markets."""
