@@ -8,8 +8,6 @@ from typing import NamedTuple
 from outcry.client.amounts import Amount
 from outcry.client.wallet import parse_address
 from outcry.primitives.bn254.babyjubjub import JubjubKey, Point, is_key
-from outcry.primitives.bn254.field import to_word
-from outcry.primitives.hashing import digest
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.states.slots import Slot, Target, account_key
 from outcry.settlement.states.connection import StateCall
@@ -21,6 +19,7 @@ from outcry.settlement.states.state import StateContract
 from outcry.states.holder.faults import StateAccountMissing, StateKeyForeign, StateRequestInvalid
 from outcry.states.holder.folder import StateFolder
 from outcry.states.holder.link import OperatorLink
+from outcry.states.holder.signing import derived_key, own_key
 from outcry.states.holder.tokens import StateTokens
 
 
@@ -156,7 +155,7 @@ class StateOwner:
     @property
     def broker_key(self) -> JubjubKey:
         """The key with which this wallet trades for owners that have appointed it."""
-        return self._derived("broker")
+        return derived_key(self.wallet, self.state.domain, "broker")
 
     def account_keys(self) -> list[int]:
         """All keys that the account was given, the newest last."""
@@ -217,11 +216,7 @@ class StateOwner:
         """A key of the account in use, or of the one that follows so many `earlier` ones."""
         if earlier is None:
             earlier = bisect_right(self._own_accounts(), self.account) - 1
-        return self._derived(f"{earlier}/{generation}" if earlier else str(generation))
-
-    def _derived(self, name: str) -> JubjubKey:
-        domain = to_word(self.state.domain)
-        return JubjubKey(digest("outcry/states/key/1", domain, self.wallet.secret, name.encode()))
+        return own_key(self.wallet, self.state.domain, earlier, generation)
 
     def _enter(self, call: StateCall, once: Path | None = None) -> int:
         if self.state.chain.send(call, once).block > self.sync().head.number:

@@ -5,7 +5,6 @@ the chain can show that a payment has failed. The operator has a say in two thin
 each within a limit: its fee, and how many numbers are skipped.
 """
 
-import re
 import time
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, suppress
@@ -13,12 +12,11 @@ from itertools import islice
 from pathlib import Path
 from typing import Final, Literal, NamedTuple
 
-from outcry.client.amounts import Amount, ppm_or_zero
+from outcry.client.amounts import Amount
 from outcry.client.faults import RefusedByNode
 from outcry.exchange.states.faults import StateBalanceShort
 from outcry.exchange.states.markets import StateMarket
 from outcry.exchange.types.actions import Side
-from outcry.exchange.types.genesis import PPM
 from outcry.primitives.states.ledger import HISTORY_PLACES
 from outcry.primitives.states.slots import HEAD, Slot, StateOrder, Target, pack
 from outcry.primitives.text.wording import quoted
@@ -35,15 +33,18 @@ from outcry.states.holder.account import StateOwner
 from outcry.states.holder.faults import OperatorFeeHigh, StatePaymentRepeated, StateRequestInvalid
 from outcry.states.holder.journal import SigningJournal, open_journal
 from outcry.states.holder.link import NO_ANSWER
+from outcry.states.holder.signing import (
+    COMMIT_S,
+    FENCE,
+    IMMEDIATE_S,
+    PAYMENT_S,
+    RESTING_S,
+    check_order_fee,
+    payment_fee_max,
+)
 from outcry.states.operator.faults import OperatorPaused
 
-RESTING_S: Final = 86_400  # until an order expires, by default
-IMMEDIATE_S: Final = 60  # likewise if it never rests in the book
-PAYMENT_S: Final = 600  # likewise for a payment, and an all-or-none order that goes over the chain
-COMMIT_S: Final = 3_600  # the contract takes no older block
-FEE_PPM_MAX: Final = 10_000  # of an order or payment, by default; more: E871
 SKIPPED_NUMBERS_MAX: Final = 2 * HISTORY_PLACES  # an operator that asks for more is ignored
-_FENCE: Final = 1 << HEAD["number"]  # in a rank
 
 
 class OrderTerms(NamedTuple):
@@ -209,9 +210,7 @@ class StateHolder(StateOwner):
         """A limit order without number and expiry."""
         self.sync()
         market = self._market(symbol)
-        fee_ppm = max(market.maker_ppm, market.taker_ppm)
-        if fee_ppm > (FEE_PPM_MAX if terms.max_fee is None else ppm_or_zero(terms.max_fee)):
-            raise OperatorFeeHigh(f"the operator asks for a fee of {100 * fee_ppm / PPM:g}%")
+        check_order_fee(market, terms.max_fee)
         amounts = market.amounts(Side[side.upper()], *self.tokens.steps(market, size, price))
         target = Target.WALLET if terms.to_wallet else Target.OWN
         return StateOrder(self.account, *amounts, 0, 0, whole=int(terms.all_or_none), target=target)
@@ -229,7 +228,7 @@ class StateHolder(StateOwner):
         intent = f"{way} {draft.head} {draft.most} {draft.whole} {span_s} {price}"  # not the fee
         with self._journal() as journal:
             for order, is_taken in islice(journal.newest(intent), 1):
-                is_fenced = order.fence < self._last_rank(journal) // _FENCE
+                is_fenced = order.fence < self._last_rank(journal) // FENCE
                 if not (is_taken or is_fenced) and order.until >= self._now_s():
                     return HeldOrder(order, is_repeated=True)
             view = self._ready(draft.sells, 0 if way == "pull" else draft.most)
@@ -284,8 +283,8 @@ class StateHolder(StateOwner):
             else:
                 draft, view = self._with_fee(draft, max_fee), self._ready(draft.sells, 0)
                 rank = _free_rank(last + 1, view)
-                rank += _FENCE if number is None else (number - rank) % HISTORY_PLACES
-                if number is not None and rank % _FENCE <= number:
+                rank += FENCE if number is None else (number - rank) % HISTORY_PLACES
+                if number is not None and rank % FENCE <= number:
                     raise StateRequestInvalid("that order is another device's; cancel with --fence")
                 held = self._add(journal, intent, draft, rank, PAYMENT_S)
         return self._send(held)
@@ -297,11 +296,7 @@ class StateHolder(StateOwner):
                 f"the operator makes no payments in {self.tokens.name(token)}; use another token, "
                 "or outcry state withdraw --force"
             )
-        limit = draft.least * FEE_PPM_MAX // PPM
-        if max_fee is not None:
-            is_zero = re.fullmatch(r"0+([.,]0*)?", str(max_fee))
-            limit = 0 if is_zero else self.tokens.units(token, max_fee)
-        if (fee := fees[token]) > limit:
+        if (fee := fees[token]) > payment_fee_max(self.tokens.token(token), draft.least, max_fee):
             raise OperatorFeeHigh(f"the operator asks for a fee of {self.tokens.text(token, fee)}")
         return draft._replace(most=draft.least + fee)
 
@@ -326,7 +321,7 @@ class StateHolder(StateOwner):
     def _add(
         self, journal: SigningJournal, intent: str, draft: StateOrder, rank: int, span_s: int
     ) -> HeldOrder:
-        fence, number = divmod(rank, _FENCE)
+        fence, number = divmod(rank, FENCE)
         if fence >> HEAD["fence"]:
             raise StateRequestInvalid(
                 f"account {draft.account} has reached the highest fence; empty it with outcry "
@@ -382,8 +377,8 @@ class StateHolder(StateOwner):
 
 def _free_rank(lowest: int, view: StateAccountView) -> int:
     """A rank near the `lowest`, after the numbers and open orders that the operator knows."""
-    skipped = view.next_number - lowest % _FENCE
-    if view.fence == lowest // _FENCE and 0 < skipped <= SKIPPED_NUMBERS_MAX:
+    skipped = view.next_number - lowest % FENCE
+    if view.fence == lowest // FENCE and 0 < skipped <= SKIPPED_NUMBERS_MAX:
         lowest += skipped
     used = {one.order.number % HISTORY_PLACES for one in view.orders}
     ranks = range(lowest, lowest + HISTORY_PLACES)

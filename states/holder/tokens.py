@@ -32,16 +32,16 @@ class StateTokens:
 
     def name(self, token: int) -> str:
         """A token's symbol, or its number if the symbol could mean another."""
-        symbol = self._token(token).symbol
+        symbol = self.token(token).symbol
         return symbol if self._named(symbol) == [token] else f"#{token}"
 
     def units(self, token: int, amount: Amount) -> int:
         """The units of an amount in whole tokens. Errors: `AmountOffGrid`."""
-        return amounts.units(amount, self._token(token))
+        return amounts.units(amount, self.token(token))
 
     def amount(self, token: int, units: int) -> str:
         """Units in whole tokens, such as "12.5"."""
-        return amounts.text(units, self._token(token))
+        return amounts.text(units, self.token(token))
 
     def text(self, token: int, units: int) -> str:
         """Units with the token's name, such as "12.5 USD"."""
@@ -52,7 +52,7 @@ class StateTokens:
 
         Errors: `AmountOffGrid`.
         """
-        base, quote = self._token(market.base), self._token(market.quote)
+        base, quote = self.token(market.base), self.token(market.quote)
         lots, rest = divmod(self.units(market.base, size), market.lot_units)
         tick = Fraction(market.tick_units * 10**base.decimals, market.lot_units)
         ticks = Fraction(amounts.number(price, "price", quote.symbol)) * 10**quote.decimals / tick
@@ -70,7 +70,8 @@ class StateTokens:
         exact = [at for at, one in listed if name in (str(at), f"#{at}", one.address.lower())]
         return exact or [at for at, one in listed if name == one.symbol.lower()]
 
-    def _token(self, token: int) -> Token:
+    def token(self, token: int) -> Token:
+        """A token's symbol and decimals."""
         if token >= len(self.listed):  # an operator can name any
             return Token("", 0)
         return Token(self.listed[token].symbol, self.listed[token].decimals)
