@@ -24,7 +24,8 @@ STATE_CONTRACTS = (
     "Blocks",
     "States",
 )
-CONTRACTS = ("Claimed", "FundExit", "Pool", "TestToken", "Trial", "Vault", *STATE_CONTRACTS)
+QUORUM = "QuorumOperators"  # one for each network whose validators operate a proven state
+CONTRACTS = ("Claimed", "FundExit", "Pool", "TestToken", "Trial", "Vault", *STATE_CONTRACTS, QUORUM)
 FIRST_VAULT = "Vault1"  # has no source any more, and never changes: networks run on it
 DIRECTORY = "artifacts"
 

@@ -62,7 +62,7 @@ def compile_contract(source: Path) -> Artifact:
 
 def source_of(name: str) -> Path:
     """The `.vy` file of one of this package's contracts."""
-    folder = ROOM / "states" if name in artifacts.STATE_CONTRACTS else ROOM
+    folder = ROOM / "states" if name in (*artifacts.STATE_CONTRACTS, artifacts.QUORUM) else ROOM
     return folder / "contracts" / f"{name}.vy"
 
 

@@ -9,6 +9,7 @@ connection  endpoints, contracts by their ABI, and transactions that happen once
 deployment  deploying and verifying
 chain       what all states share: registries and burner
 state       reads and calls of one state
+quorum      a state that a vault's validators operate
 messages    what owners sign
 history     a state as its logs give it
 follower    reads and checks those logs

@@ -70,6 +70,18 @@ class StateBlockOutdated(TransactionReverted, code="E772"):
     advice = "read the chain again, and build on its last block"
 
 
+class QuorumNotGenuine(ChainFault, code="E791"):
+    """The state is not one that only this network's validators can operate."""
+
+    advice = "do not vote for it, and deposit nothing there; make one with outcry proven deploy"
+
+
+class QuorumTermsUnfit(ChainFault, code="E792"):
+    """The terms of proven markets do not fit the contracts on the chain."""
+
+    advice = "correct the terms, then repeat this"
+
+
 REASONS: dict[type[TransactionReverted], tuple[str, ...]] = {
     StateCallForbidden: (
         "not the state's owner",
@@ -90,6 +102,7 @@ REASONS: dict[type[TransactionReverted], tuple[str, ...]] = {
         "state not closed",
         "time is ahead",
         "too many blocks not final",
+        "vault not stopped",
     ),
     StateCallAfterClosing: ("state closed", "no commits after closing"),
     StateBlockOutdated: (
@@ -98,6 +111,7 @@ REASONS: dict[type[TransactionReverted], tuple[str, ...]] = {
         "not the next entry",
         "other claims",
         "other parent",
+        "signers outdated",
         "time goes back",
     ),
 }

@@ -263,9 +263,9 @@ class RigBlock:
             return [points(forged_proof(key, claim)) for claim in claims]
         return [points(proof_of(key, *pair)) for pair in zip(claims, self.pieces, strict=True)]
 
-    def commit(self, by=OPERATOR):
+    def commit(self, by=OPERATOR, credential=b""):
         rig = self.state.rig
-        self.commit_gas = rig.blocks.commit(self.given(), b"", by=by)
+        self.commit_gas = rig.blocks.commit(self.given(), credential, by=by)
         self.payouts = [int.from_bytes(data) for topic, data in rig.evm.logs if topic == _PAYOUT]
         self.place = self.state.number, rig.blocks.last(self.state.number)
         return self

@@ -4,7 +4,7 @@ from copy import deepcopy
 
 import pytest
 
-from tests.states.contracts import block_lies, registry_lies, state_lies  # noqa: F401
+from tests.states.contracts import block_lies, quorum_lies, registry_lies, state_lies  # noqa: F401
 from tests.states.contracts.machines import Refused
 from tests.states.contracts.rig import funded_rig
 from tests.states.contracts.switches import LIES, switched_artifact, switched_sources

@@ -1,0 +1,70 @@
+"""The lies against the contract of a quorum of validators."""
+
+from tests.states.contracts.machines import BOB
+from tests.states.contracts.quorum_rig import QuorumRig, Validators
+from tests.states.contracts.switches import lie
+
+
+@lie("caller is not the blocks")
+def a_stranger_uses_up_a_credential(rig):
+    quorum = QuorumRig(rig)
+    built = quorum.state.build()
+    quorum.contract.admits(quorum.state.number, BOB, built.block.hash(), quorum.credential(built))
+
+
+@lie("not the quorum's state")
+def another_state_moves_the_count(rig):
+    quorum = QuorumRig(rig)
+    quorum.commit(rig.register(quorum.contract, tokens=()).build())
+
+
+@lie("vault stopped")
+def validators_without_stakes_commit(rig):
+    quorum = QuorumRig(rig)
+    quorum.stop()
+    quorum.commit()
+
+
+@lie("signers outdated")
+def former_validators_commit(rig):
+    quorum = QuorumRig(rig)
+    quorum.post_rollup(Validators(first=1))
+    quorum.commit()
+
+
+@lie("admits: quorum.check", "too little power")
+def two_thirds_of_the_power_commit(rig):
+    QuorumRig(rig, validators=Validators([2, 1, 1, 1, 1])).commit(absent=1)
+
+
+@lie("admits: self.commits", "bad signature")
+def a_credential_is_used_twice(rig):
+    quorum = QuorumRig(rig)
+    built = quorum.state.build()  # padding leaves the root as it is
+    credential = quorum.credential(built)
+    built.commit(credential=credential).commit(credential=credential)
+
+
+@lie("not the vault's signers")
+def a_stranger_replaces_the_stored_signers(rig):
+    QuorumRig(rig).contract.set_signers(Validators(first=1).table, by=BOB)
+
+
+@lie("state registered")
+def a_state_loses_its_operator_to_a_new_one(rig):
+    QuorumRig(rig).contract.register()
+
+
+@lie("vault not stopped")
+def a_stranger_closes_the_validators_state(rig):
+    QuorumRig(rig).contract.close(by=BOB)
+
+
+@lie("unknown call")
+def an_unknown_call_seems_to_succeed(rig):
+    rig.evm.send(BOB, QuorumRig(rig).contract.address, b"call", 1)
+
+
+@lie("coin is the provers'")
+def the_provers_pay_is_burnt(rig):
+    QuorumRig(rig).contract.burn_coin(by=BOB)
