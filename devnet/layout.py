@@ -9,6 +9,7 @@ devnet-state/
   evm/                 the chain's state
   chains.toml          with --chains: the settings of the other chains, whose state is in chains/
   solver/              with --chains: solver.toml, solver.log
+  proven/              with --proven: the terms of the proven market, and its transactions
   states/              the address and the transactions of `outcry state deploy`
   nodes/v0/            config.toml, directory.toml, keys.json, data/, node.log
   traders/alice.json   funded accounts with their EVM keys
@@ -82,6 +83,7 @@ class Layout:
         self.routing = self.root / "routing.toml"
         self.evm = self.root / "evm"
         self.chains = self.root / "chains.toml"
+        self.proven = self.root / "proven"
         self.solver = self.service("solver") / "solver.toml"
 
     def service(self, name: str) -> Path:

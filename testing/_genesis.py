@@ -1,9 +1,12 @@
 """A new development network of one validator in this process, with open markets."""
 
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
+
+import trio
 
 from outcry.client import text
 from outcry.devnet import creation
@@ -26,18 +29,20 @@ def local_node(
     version: int = NEWEST,
     vault: bool = False,
     realtime: bool = False,
+    proven: bool = False,
 ) -> Iterator[LocalNode]:
     """Run a new network with the tokens and rules of `outcry devnet up`, and constant prices.
 
     Its files are in the empty `folder`, or in a temporary one. `markets` are further spot markets,
     as `--market` takes them, and `version` is that of the protocol. With a `vault`, the embedded
-    chain runs too. If `realtime`, the clock moves as the machine's does.
+    chain runs too. If `realtime`, the clock moves as the machine's does. `proven` adds a vault and
+    a proven market.
     Errors: `LocalNodeMisused`, `MarketUnreadable`, `GenesisInvalid`.
     """
     if isinstance(markets, str):
         raise LocalNodeMisused(f"markets is a list; write markets=[{markets!r}]")
-    if not (isinstance(vault, bool) and isinstance(realtime, bool)):
-        raise LocalNodeMisused("vault and realtime are switches; give True or False")
+    if not all(isinstance(one, bool) for one in (vault, realtime, proven)):
+        raise LocalNodeMisused("vault, realtime and proven are switches; give True or False")
     folder = None if folder is None else Path(folder)
     plan = Plan(
         1, traders=0, epoch_ms=DAY_S * 1_000, markets=read_markets(markets), version=version
@@ -47,7 +52,7 @@ def local_node(
     with ExitStack() as stack:
         layout = Layout(folder or Path(stack.enter_context(TemporaryDirectory(prefix="outcry-"))))
         evm = ""
-        if vault:
+        if vault or proven:
             from outcry.settlement.evm import local_chain  # py-evm takes seconds to import
 
             evm = stack.enter_context(local_chain(layout.evm))
@@ -55,13 +60,20 @@ def local_node(
         state = creation.create(layout, plan, evm, age_ms=OPENING_S * 1_000)
         layout.save(state)
         hold_first_prices(layout)
+        if proven:
+            from outcry.devnet.proven.opening import deploy_proven, open_proven
+
+            deploy_proven(layout)
         config = layout.node(state.nodes[0].name) / "config.toml"
-        node = LocalNode(config, layout.passphrase.read_text(), vault=vault, realtime=realtime)
+        node = LocalNode(config, layout.passphrase.read_text(), vault=bool(evm), realtime=realtime)
         with node:
             node.wait_for_vault()
-            if not vault:
+            if not evm:
                 _deposit_stake_and_insurance(node, plan)
             node.advance(OPENING_S)
+            if proven:
+                with ThreadPoolExecutor() as apart:  # the caller may have an event loop
+                    apart.submit(trio.run, open_proven, layout, [node.url]).result()
             yield node
 
 

@@ -3,6 +3,7 @@
 import math
 import sys
 import threading
+import time
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from concurrent.futures import FIRST_COMPLETED, Future, wait
 from contextlib import contextmanager
@@ -15,6 +16,7 @@ from msgspec.structs import replace
 
 from outcry.client import Amount, UnknownSymbol, Wallet, parse_address, units
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
+from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.processes import tail
 from outcry.devnet.steering import steer_file
 from outcry.features.perpetuals.rules.feature import UPDATE_MS
@@ -28,6 +30,7 @@ from outcry.testing._logs import logging_to
 from outcry.testing._validator import open_validator
 
 STALLED_S_MAX = 60  # a call is given up if no block comes for so long
+PROVING_S_MAX = 300  # of one `wait_for_proofs`; longer: E904
 STEPS_MAX = 100_000  # of one `advance`, which is minutes of work; more are refused
 POLL_MS = 100  # the node reads the vault this often
 GAS_WEI = 10**18  # what `mint` gives an account
@@ -64,6 +67,7 @@ class LocalNode:
         self._keys = load_keys(found.path(found.node.keystore), passphrase)
         self._steering = found.path(found.node.genesis).with_name(FILE_NAME)
         self._is_realtime = realtime
+        self._chain_ahead_s = 0
         self._thread = threading.Thread(target=self._run, name="outcry node", daemon=True)
         self._started: Future[None] = Future()
         self._ended: Future[None] = Future()
@@ -163,7 +167,24 @@ class LocalNode:
                 f"{seconds} seconds are more than {STEPS_MAX} steps; pass a larger step, such as "
                 f"step={math.ceil(seconds / 1_000)}"
             )
+        if self.evm and self._validator.proven_ledger:
+            self._move_chain_to(self.time_ms / 1_000 + seconds)
         self._call(lambda: self._validator.advance(round(seconds * 1_000), round(step * 1_000)))
+
+    def wait_for_proofs(self) -> None:
+        """Advance until all that the proven ledger has taken so far is final.
+
+        Errors: `LocalNodeMisused` without a proven market, `NotReadyInTime`.
+        """
+        if (ledger := self._validator.proven_ledger) is None:
+            raise LocalNodeMisused("this node has no proven market; start it with proven=True")
+        deadline_s = time.monotonic() + PROVING_S_MAX
+        while ledger.backlog.slots:
+            if time.monotonic() > deadline_s:
+                raise self._stalled(f"proofs are missing after {PROVING_S_MAX} s")
+            time.sleep(POLL_MS / 1_000)
+            self.advance(POLL_MS / 1_000 if ledger.backlog.cut else ledger.terms.block_s)
+        self.advance(0)
 
     def set_price(self, asset: str, price: Amount) -> None:
         """Report this price of an asset in dollars from now on, and advance to the next update.
@@ -172,6 +193,16 @@ class LocalNode:
         """
         steer_file(self._steering, {asset: str(price)})
         self.advance(UPDATE_MS / 1_000)
+
+    def _move_chain_to(self, time_s: float) -> None:
+        """The contract refuses a proven block whose time is ahead of the chain's."""
+        if (ahead_s := math.ceil(time_s - time.time())) <= self._chain_ahead_s:
+            return
+        with DevChain(self.evm) as chain:
+            self._chain_ahead_s = chain.keep_ahead(ahead_s)
+
+    def _stalled(self, what: str) -> NotReadyInTime:
+        return NotReadyInTime(f"{what}. The log {self.log} ends with:\n{tail(self.log)}")
 
     def _units(self, amounts: Mapping[str, Amount]) -> dict[int, int]:
         """Units by token. Errors: `UnknownSymbol`, `AmountOffGrid`."""
@@ -202,10 +233,7 @@ class LocalNode:
         height = -1
         while not wait([done, self._ended], STALLED_S_MAX, FIRST_COMPLETED).done:
             if height == self.height:
-                raise NotReadyInTime(
-                    f"no block has come for {STALLED_S_MAX} s. The log {self.log} ends with:\n"
-                    f"{tail(self.log)}"
-                )
+                raise self._stalled(f"no block has come for {STALLED_S_MAX} s")
             height = self.height
         if not done.done():
             self._ended.result()

@@ -51,6 +51,14 @@ class DevChain(Closing):
             raise OutsidePoolsFailed(f"the chain refuses {method}: {answer['error']['message']}")
         return answer["result"]
 
+    def keep_ahead(self, seconds: int) -> int:
+        """Have the embedded chain's clock at least so far ahead of the machine's; by how much."""
+        ahead_s = int(self.rpc("evm_increaseTime", 0))
+        if ahead_s < seconds:
+            self.rpc("evm_increaseTime", seconds - ahead_s)
+            self.rpc("evm_mine")
+        return max(ahead_s, seconds)
+
     def has_code(self, address: bytes) -> bool:
         """Whether there is a contract."""
         return bool(self.rpc("eth_getCode", to_hex(address), "latest") != "0x")

@@ -1,0 +1,1 @@
+"""A proven market in a development network: its opening, and its bots."""
