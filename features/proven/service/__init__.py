@@ -1,0 +1,10 @@
+"""A node's part in proven markets: routes, channels, history, and the validators' duties."""
+
+from typing import TYPE_CHECKING
+
+from outcry.primitives import lazy_exports
+
+if TYPE_CHECKING:
+    pass
+else:
+    __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -1,0 +1,92 @@
+"""The API's queries about proven markets. An `address` is that of the accounts' owner."""
+
+from typing import Annotated, Final, Literal
+
+import msgspec
+
+from outcry.answers.parameters import GivenHex20, GivenNumber, GivenSymbol, Limit
+from outcry.answers.queries import Query
+from outcry.features.proven.types import responses
+from outcry.features.proven.types.terms import StateAccountNumber
+
+ROWS: Final = 100
+PAGE_ACCOUNTS_MAX: Final = 32  # a higher limit: E401
+
+
+class ProvenBookQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: GivenSymbol
+    depth: Limit = ROWS
+
+
+class ProvenTradesQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: GivenSymbol
+    limit: Limit = ROWS
+    before: GivenNumber | None = None
+
+
+class ProvenAccountsQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    address: GivenHex20
+    limit: Annotated[int, msgspec.Meta(ge=1, le=PAGE_ACCOUNTS_MAX)] = PAGE_ACCOUNTS_MAX
+    offset: GivenNumber = 0
+
+
+class ProvenOrdersQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    address: GivenHex20
+    status: Literal["open", "all"] = "open"
+    limit: Limit = ROWS
+    before: GivenNumber | None = None
+
+
+class ProvenOrderQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    state_account: StateAccountNumber
+    order: GivenNumber
+
+
+class ProvenHistoryQuery(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    address: GivenHex20
+    only: Literal["fills", "movements", "void"] | None = None
+    limit: Limit = ROWS
+    before: GivenNumber | None = None
+
+
+STATUS = Query(
+    "/v1/proven",
+    "The proven state that the validators operate, with its terms and backlog",
+    responses.ProvenStatus,
+)
+BOOK = Query(
+    "/v1/proven/markets/{symbol}/book",
+    "The best levels of a proven market",
+    responses.ProvenBook,
+    ProvenBookQuery,
+)
+TRADES = Query(
+    "/v1/proven/markets/{symbol}/trades",
+    "The trades of a proven market, newest first",
+    responses.ProvenTrades,
+    ProvenTradesQuery,
+)
+ACCOUNTS = Query(
+    "/v1/owners/{address}/proven",
+    "An owner's accounts in the proven ledger",
+    responses.ProvenAccounts,
+    ProvenAccountsQuery,
+)
+ORDERS = Query(
+    "/v1/owners/{address}/proven/orders",
+    "An owner's orders in proven markets, newest first",
+    responses.ProvenOrders,
+    ProvenOrdersQuery,
+)
+ORDER = Query(
+    "/v1/proven/accounts/{state_account}/orders/{order}",
+    "An order in a proven market, with its fills",
+    responses.ProvenOrderDetail,
+    ProvenOrderQuery,
+)
+HISTORY = Query(
+    "/v1/owners/{address}/proven/history",
+    "An owner's fills and movements in the proven ledger, newest first",
+    responses.ProvenHistory,
+    ProvenHistoryQuery,
+)
