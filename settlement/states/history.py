@@ -40,7 +40,13 @@ class LoggedBlock:
     block: StateBlock
     consumed: int
     payouts: list[int] = field(default_factory=list)
-    is_proved: bool = False
+    committer: bytes = b""
+    prover: bytes = b""
+
+    @property
+    def is_proved(self) -> bool:
+        """Whether anybody has sent its proofs."""
+        return bool(self.prover)
 
 
 class StateHistory:
@@ -89,7 +95,7 @@ class StateHistory:
     def committed_ledger(self) -> StateLedger:
         """A new ledger after all blocks. Pending ones may be false, and have other roots."""
         ledger = deepcopy(self.ledger)
-        _replay(ledger, self.pending)
+        replay(ledger, self.pending)
         return ledger
 
     def apply(self, log: Log) -> None:
@@ -117,23 +123,24 @@ class StateHistory:
     def _on_closed(self) -> None:
         self.is_closed = True
 
-    def _on_committed(self, number: int, data: bytes) -> None:
+    def _on_committed(self, number: int, sender: str, data: bytes) -> None:
         domain, time_s, parent, words, extras, ends = decoded(_BLOCK, data.hex())
         slots = [*map(Slot.of, words)]
         expect("blocks", number == len(self.blocks) + 1 and bool(ends))
         expect("second words", sum(slot.has_extra for slot in slots) <= len(extras))
         block = StateBlock(domain, time_s, parent, [*words], [*extras], [*ends])
         entries = sum(slot.source == Source.INBOX for slot in slots)
-        self.blocks.append(LoggedBlock(number, block, self.consumed + entries))
+        consumed, committer = self.consumed + entries, bytes.fromhex(sender[2:])
+        self.blocks.append(LoggedBlock(number, block, consumed, committer=committer))
 
     def _on_payout(self, word: int) -> None:
         expect("blocks", bool(self.pending))
         self.blocks[-1].payouts.append(word)
 
-    def _on_proved(self, number: int, final: int) -> None:
+    def _on_proved(self, number: int, final: int, sender: str) -> None:
         expect("blocks", self.final < number <= len(self.blocks) and final <= len(self.blocks))
-        self.blocks[number - 1].is_proved = True
-        _replay(self.ledger, self.blocks[self.final : final])
+        self.blocks[number - 1].prover = bytes.fromhex(sender[2:])
+        replay(self.ledger, self.blocks[self.final : final])
         self.final = final
 
     def _on_reverted(self, number: int, _operator: str) -> None:
@@ -148,7 +155,8 @@ def expect(what: str, is_right: bool) -> None:
         raise StateLogsIncomplete(f"the endpoint's logs have other {what} than the contracts")
 
 
-def _replay(ledger: StateLedger, blocks: list[LoggedBlock]) -> None:
+def replay(ledger: StateLedger, blocks: list[LoggedBlock]) -> None:
+    """Apply the words of blocks to a ledger."""
     for logged in blocks:
         for slot, extra in logged.block.slots():
             ledger.apply(slot, extra)
@@ -160,9 +168,11 @@ _HANDLERS: dict[Event, Callable[..., None]] = {
     Event("Entered(uint256 indexed,uint256,uint256,uint256)"): StateHistory._on_entry,
     Event("OrderRegistered(uint256 indexed,uint256,uint256,uint256)"): StateHistory._on_order,
     Event("Closed(uint256 indexed)"): StateHistory._on_closed,
-    Event("Committed(uint256 indexed,uint256 indexed,bytes)"): StateHistory._on_committed,
+    Event(
+        "Committed(uint256 indexed,uint256 indexed,address indexed,bytes)"
+    ): StateHistory._on_committed,
     Event("Payout(uint256 indexed,uint256)"): StateHistory._on_payout,
-    Event("Proved(uint256 indexed,uint256,uint256)"): StateHistory._on_proved,
+    Event("Proved(uint256 indexed,uint256,uint256,address)"): StateHistory._on_proved,
     Event("Reverted(uint256 indexed,uint256,address)"): StateHistory._on_reverted,
 }
 EVENTS = {event.topic: (event, handle) for event, handle in _HANDLERS.items()}

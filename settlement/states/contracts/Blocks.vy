@@ -36,6 +36,7 @@ event Proved:
     state: indexed(uint256)
     number: uint256
     final: uint256
+    sender: address
 
 event Reverted:
     state: indexed(uint256)
@@ -232,7 +233,7 @@ def _prove(
             break
         final += 1
     self.final[state] = final
-    log Proved(state=state, number=number, final=final)
+    log Proved(state=state, number=number, final=final, sender=msg.sender)
 
 
 # ---- bonds ---------------------------------------------------------------------------------------

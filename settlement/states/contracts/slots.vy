@@ -62,6 +62,7 @@ struct Summary:
 event Committed:
     state: indexed(uint256)
     number: indexed(uint256)
+    sender: indexed(address)
     data: Bytes[DATA_BYTES_MAX]  # domain, time, parent, words, extras and ends, by the ABI
 
 event Payout:
@@ -110,7 +111,7 @@ def publish(
     data: Bytes[DATA_BYTES_MAX] = abi_encode(
         domain, given.time, given.parent, given.words, given.extras, given.ends
     )
-    log Committed(state=state, number=number, data=data)
+    log Committed(state=state, number=number, sender=msg.sender, data=data)
     found: Summary = empty(Summary)
     found.hash = keccak256(data)
     found.root = given.parent
