@@ -139,7 +139,7 @@ class Chain:
     @property
     def address(self) -> bytes:
         """The 20-byte address that sends. Errors: `ReadOnlyChain`."""
-        return self._writer.address
+        return self.sender.address
 
     def close(self) -> None:
         """Close the connections; calls in flight fail."""
@@ -243,7 +243,7 @@ class Chain:
 
     async def probe_gas(self) -> int:
         """The gas of a new account with one word of storage. Errors: `ReadOnlyChain`."""
-        return await self._run(self._writer.probe_gas)
+        return await self._run(self.sender.probe_gas)
 
     # writing
 
@@ -325,7 +325,7 @@ class Chain:
         """
         withdrawals = payouts.withdrawals
         chosen = payouts.chosen & ((1 << len(withdrawals)) - 1)
-        planner = PayoutPlanner(self._web3, self._writer, self.deployment, number, withdrawals)
+        planner = PayoutPlanner(self._web3, self.sender, self.deployment, number, withdrawals)
         codes = {
             place: await self._run(partial(planner.receiver_code, place))
             for place in places_in(chosen)
@@ -447,7 +447,7 @@ class Chain:
     async def gas_of(self, data: bytes, to: bytes | None = None) -> int:
         """What `send` would take. Errors: those of `claim`."""
         call = Call(to or self.deployment.vault_bytes, data)
-        return await self._run(partial(self._writer.gas_of, call))
+        return await self._run(partial(self.sender.gas_of, call))
 
     async def send(self, data: bytes, to: bytes | None = None, wei: int = 0) -> Receipt:
         """Send a call that was made before, such as a payment's, to the vault or `to` its pool."""
@@ -485,7 +485,8 @@ class Chain:
     # inside
 
     @property
-    def _writer(self) -> Sender:
+    def sender(self) -> Sender:
+        """What keeps the key's nonces in order. Errors: `ReadOnlyChain`."""
         if self._sender is None:
             raise ReadOnlyChain
         return self._sender
@@ -497,7 +498,7 @@ class Chain:
     async def _transact(
         self, to: bytes | None, data: bytes, value: int = 0, gas: int = 0
     ) -> Receipt:
-        writer = self._writer
+        writer = self.sender
         async with self._sending:
             # Whatever it takes: to leave it halfway would be not to know whether it was sent.
             sent = await self._run(partial(writer.submit, to, data, value, gas), math.inf)

@@ -20,6 +20,8 @@ LARGE_PIECE: Final = 47  # and into 2^20
 PIECES_MAX: Final = 16  # of a block; the contract takes no more, as of the next two
 EXTRAS_MAX: Final = 128
 RUNS_MAX: Final = 32
+AGE_S_MAX: Final = 3_600  # the contract takes no block of this age
+PROVING_S: Final = 3_600  # after its commit; then anybody can revert an unproved block
 # The contracts allow more than the next three, but then a transaction's gas may not suffice.
 RUN_WORDS_MAX: Final = 2 * PIECES_MAX * LARGE_PIECE  # in all runs of a block, which can overlap
 SHARED_PIECES_MAX: Final = 3  # of each of two blocks that share orders
@@ -109,6 +111,13 @@ class StateBlock(NamedTuple):
         return claims
 
 
+class BuiltBlock(NamedTuple):
+    """What is committed, and what proves it."""
+
+    block: StateBlock
+    pieces: list[PieceSecrets]
+
+
 def state_domain(chain_id: int, blocks: bytes, state: int) -> int:
     """The scalar that binds orders and proofs to one state of the contract at `blocks`."""
     return from_word(keccak(to_word(chain_id) + blocks.rjust(32, b"\0") + to_word(state))) % ORDER
@@ -137,7 +146,7 @@ def piece_digest(scalars: Sequence[int]) -> int:
 
 def build_block(
     ledger: StateLedger, domain: int, time_s: int, slots: Sequence[AuthorizedSlot], size: int
-) -> tuple[StateBlock, list[PieceSecrets]]:
+) -> BuiltBlock:
     """Apply one or more slots to the ledger, padded to whole pieces of this size."""
     padded = [*slots, *[AuthorizedSlot(Slot())] * (-len(slots) % size)]
     parent, pieces, ends = ledger.root, [], []
@@ -149,4 +158,4 @@ def build_block(
         ends.append((ledger.root, piece_digest(scalars)))
     words = [one.slot.word for one in padded]
     extras = [one.extra for one in padded if one.slot.has_extra]
-    return StateBlock(domain, time_s, parent, words, extras, ends), pieces
+    return BuiltBlock(StateBlock(domain, time_s, parent, words, extras, ends), pieces)

@@ -13,7 +13,7 @@ from typing import Final
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.notes.keys import NO_CEREMONY, VerifyingKey
-from outcry.primitives.states.blocks import SMALL_PIECE
+from outcry.primitives.states.blocks import PIECES_MAX, SMALL_PIECE
 
 EXIT_SIZE: Final = 0  # stands for the exit among the sizes of pieces
 DEVELOPMENT_SIZES: Final = (EXIT_SIZE, 1, 2, SMALL_PIECE)
@@ -56,6 +56,11 @@ class StateKeys(Record):
     def pieces(self) -> dict[int, StatementKey]:
         """The one or two keys for pieces, by size."""
         return {key.size: key for key in (self.large, self.small)}
+
+    def piece_size(self, slots: int) -> int:
+        """The size of pieces for a block of so many slots. Validators have to agree on it."""
+        small, large = self.small.size, self.large.size
+        return small if slots < min(large, PIECES_MAX * small) else large
 
 
 def development_state_keys(small: int = SMALL_PIECE, large: int | None = None) -> StateKeys:

@@ -5,6 +5,7 @@ LocalFault
   StateKeyNotStored   E774  a proving key could not be made or written
   ProversUnreachable  E775  the Dask cluster cannot be used
   ProversStalled      E776  no worker has given a valid proof in time
+  BlockUnprovable     E861  a block fails the check before its commit
 """
 
 from outcry.primitives.faults import LocalFault
@@ -34,3 +35,9 @@ class ProversStalled(LocalFault, code="E776"):
     """No worker has given a valid proof in time."""
 
     advice = "check that workers run, with this version of Outcry and 3 GB of memory each"
+
+
+class BlockUnprovable(LocalFault, code="E861"):
+    """A block of the operator fails its own check, so it is not committed."""
+
+    advice = "report this"

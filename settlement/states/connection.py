@@ -119,7 +119,13 @@ class EvmConnection(Closing):
         self.chain_id = chain_id or _chain_id(endpoints)
         self._endpoints = Endpoints(endpoints, self.chain_id)
         self.web3 = self._endpoints.web3()
-        self._sender = _RecordingSender(self._endpoints, key, self.chain_id) if key else None
+        self._sender: Sender | None = None
+        if key:
+            self._sender = _RecordingSender(self._endpoints, key, self.chain_id)
+
+    def share_sender(self, sender: Sender) -> None:
+        """Pay with another connection's account and nonces. Then `send` keeps no file `once`."""
+        self._sender = sender
 
     def close(self) -> None:
         """Close the connections."""

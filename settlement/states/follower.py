@@ -15,6 +15,7 @@ import msgspec
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement._inbox import Confirmations
 from outcry.settlement._reading import BlockId, Log, LogReader, read_block
 from outcry.settlement.faults import ChainContradiction
 from outcry.settlement.states.deployment import Progress
@@ -47,7 +48,7 @@ class StateFollower:
     """
 
     def __init__(
-        self, state: StateContract, cache: Path | None = None, confirmations: int = 0
+        self, state: StateContract, cache: Path | None = None, confirmations: Confirmations = 0
     ) -> None:
         self._state, self._cache, self._confirmations = state, cache, confirmations
         self._web3, self._first = state.chain.web3, state.chain.deployment.block
@@ -88,6 +89,8 @@ class StateFollower:
         expect("owners", is_right)
 
     def _head(self) -> BlockId:
+        if self._confirmations == "finalized":
+            return read_block(self._web3, "finalized")
         head = read_block(self._web3)
         if not self._confirmations:
             return head
@@ -144,7 +147,7 @@ class StateFollower:
         expect("tokens", history.token_ids == state.token_ids(head))
         expect("blocks", len(history.blocks) == state.last(head))
         expect("proofs", history.final == state.final(head))
-        root = state.chain.blocks.read("final_block", state.number, at=head)[0]
+        root = state.final_root(head)
         expect("balances", history.ledger.root == root)
         for logged in history.blocks[self._checked : history.final] + history.pending[-1:]:
             record, block = state.block(logged.number, head), logged.block

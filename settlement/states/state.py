@@ -132,6 +132,10 @@ class StateContract:
         """The number of the last final block."""
         return int(self._blocks.read("final", self.number, at=at))
 
+    def final_root(self, at: BlockId | None = None) -> int:
+        """The root after the last final block."""
+        return int(self._blocks.read("final_block", self.number, at=at)[0])
+
     def block(self, number: int, at: BlockId | None = None) -> BlockRecord:
         """The record of a block up to the `last`."""
         root, claims, payouts, packed = self._blocks.read("blocks", self.number, number, at=at)

@@ -1,33 +1,26 @@
 """An operator's reads and transactions. They block, and each can be repeated after a crash."""
 
-from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
 
-import structlog
-
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.secp256k1 import EvmKey
-from outcry.primitives.states.blocks import CLAIM_PAYOUTS_MAX, StateBlock
+from outcry.primitives.states.blocks import StateBlock
 from outcry.primitives.states.slots import Target
-from outcry.settlement.faults import TransactionReverted
-from outcry.settlement.states.history import LoggedBlock
 from outcry.settlement.states.messages import run_digest
 from outcry.settlement.states.state import AuthoredRun, StateContract
+from outcry.settlement.states.upkeep import StateUpkeep
 
-log = structlog.get_logger(__name__)
-
-PAYOUT_GAS_MAX: Final = 400_000  # a dearer payout is left for its receiver to claim
-LISTED_PAYOUT_GAS: Final = 2_500  # allowed for each payout of the block, which a claim hashes
 TURN_BLOCKS: Final = 128  # as in StakeOperators
 HANDOVER_BLOCKS: Final = 8  # at the end of a turn, for committing what is matched
 
 
-class OperatorCalls:
+class OperatorCalls(StateUpkeep):
     """Calls to a state whose connection pays with `wallet`. Errors: `ChainFault`."""
 
     def __init__(self, state: StateContract, wallet: EvmKey, folder: Path) -> None:
-        self._state, self._chain, self._wallet, self._folder = state, state.chain, wallet, folder
+        super().__init__(state)
+        self._wallet, self._folder = wallet, folder
 
     def post_bond(self) -> None:
         """Post the bond, unless it is there or the state is closed."""
@@ -58,37 +51,6 @@ class OperatorCalls:
         for earlier in set(self._folder.glob("commit-*.json")) - {record}:
             earlier.unlink()
         self._chain.send(call, record)
-
-    def prove(self, number: int, block: StateBlock, proofs: Sequence[bytes]) -> None:
-        """Send a block's proofs, unless it is proved."""
-        if any(self._state.block(number).claims):
-            self._chain.send(self._state.prove(number, block, proofs))
-
-    def revert_overdue(self, number: int, now_s: int) -> None:
-        """Revert the first pending block if it is overdue, and collect the share of its bond."""
-        if now_s > self._state.block(number).deadline_s:
-            self._chain.send(self._state.revert_blocks())
-            self._chain.send(self._chain.pay_owed(self._wallet.address))
-
-    def claim(self, logged: LoggedBlock) -> None:
-        """Pay the payouts of a final block, except those that fail or take too much gas."""
-        unpaid = self._state.unpaid(logged.number, logged.payouts)
-        for first in range(0, len(unpaid), CLAIM_PAYOUTS_MAX):
-            self._claim(logged, unpaid[first : first + CLAIM_PAYOUTS_MAX])
-
-    def _claim(self, logged: LoggedBlock, indexes: list[int]) -> None:
-        call = self._state.claim(logged.number, logged.payouts, indexes)
-        gas_max = PAYOUT_GAS_MAX * len(indexes) + LISTED_PAYOUT_GAS * len(logged.payouts)
-        try:
-            if (gas := self._chain.gas_of(call)) > gas_max:
-                raise TransactionReverted(f"it takes {gas} gas")
-            self._chain.send(call._replace(gas=gas))
-        except TransactionReverted as fault:
-            if half := len(indexes) // 2:
-                self._claim(logged, indexes[:half])
-                self._claim(logged, indexes[half:])
-            else:
-                log.warning("payout_left", block=logged.number, index=indexes[0], why=fault.reason)
 
     def _has_bond(self) -> bool:
         return self._state.bond(self._wallet.address) >= self._state.standing().terms.bond

@@ -1,36 +1,30 @@
 """Builds an operator's blocks, and compares the stored ones with the chain's."""
 
 from collections.abc import Iterable, Sequence
-from typing import Final
 
 from outcry.exchange.states.netting import BlockDraft
-from outcry.primitives.states.blocks import PIECES_MAX, AuthorizedSlot, build_block
+from outcry.primitives.states.blocks import AGE_S_MAX, AuthorizedSlot, BuiltBlock, build_block
 from outcry.primitives.states.keys import StateKeys
 from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import HEAD, Source, Target, pack
-from outcry.privacy.circuit import Untrue
-from outcry.privacy.states.provers import check_piece
+from outcry.privacy.states.faults import BlockUnprovable
+from outcry.privacy.states.provers import check_block
 from outcry.settlement.states.history import StateEntry, StateHistory
 from outcry.states.api import FillState
-from outcry.states.operator.faults import BlockUnprovable
-from outcry.states.operator.store import BuiltBlock, OwnBlock
-
-AGE_S_MAX: Final = 3_600  # the contract takes no older block
+from outcry.states.operator.store import OwnBlock
 
 
 def build_checked(
     ledger: StateLedger, domain: int, keys: StateKeys, draft: BlockDraft
 ) -> BuiltBlock:
     """Apply a draft to the ledger, and check it by the circuit. Errors: `BlockUnprovable`."""
-    small, large = keys.small.size, keys.large.size
-    size = small if len(draft.slots) < min(large, PIECES_MAX * small) else large
+    size = keys.piece_size(len(draft.slots))
     try:
-        block, pieces = build_block(ledger, domain, draft.time_s, draft.slots, size)
-        for claim, piece in zip(block.claims(), pieces, strict=True):
-            check_piece(claim, piece)
-    except (Untrue, ValueError) as error:
-        raise BlockUnprovable(f"block {draft.number} cannot be proved: {error}") from error
-    return BuiltBlock(block, pieces)
+        built = build_block(ledger, domain, draft.time_s, draft.slots, size)
+    except ValueError as error:
+        raise BlockUnprovable(f"block {draft.number} cannot be built: {error}") from error
+    check_block(draft.number, built)
+    return built
 
 
 def changed_states(history: StateHistory, blocks: Sequence[OwnBlock]) -> dict[OwnBlock, FillState]:

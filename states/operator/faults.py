@@ -25,9 +25,3 @@ class OperatorDataUnusable(LocalFault, code="E860"):
     """An operator's database is in use, damaged, or of another state, wallet or release."""
 
     advice = "give the folder of this operator with --dir, or a new one"
-
-
-class BlockUnprovable(LocalFault, code="E861"):
-    """A block of the operator fails its own check, so it is not committed."""
-
-    advice = "report this"

@@ -14,7 +14,7 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 from itertools import islice
 from pathlib import Path
-from typing import Final, NamedTuple, TypeVar, TypeVarTuple
+from typing import Final, NamedTuple
 
 import trio
 
@@ -26,11 +26,12 @@ from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.closing import Closing
+from outcry.primitives.runtime.threads import in_thread
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.states.blocks import PIECES_MAX
 from outcry.primitives.states.ledger import StateLedger
 from outcry.primitives.states.slots import StateOrder
-from outcry.privacy.states.faults import ProversStalled
+from outcry.privacy.states.faults import BlockUnprovable, ProversStalled
 from outcry.privacy.states.provers import Provers
 from outcry.settlement.faults import ChainFault, TransactionReverted
 from outcry.settlement.states.follower import StateFollower
@@ -40,7 +41,7 @@ from outcry.states.api import OperatorStatus
 from outcry.states.operator import drafts
 from outcry.states.operator.calls import OperatorCalls
 from outcry.states.operator.desk import REBUILDING, OperatorDesk
-from outcry.states.operator.faults import BlockUnprovable, OperatorPaused
+from outcry.states.operator.faults import OperatorPaused
 from outcry.states.operator.store import OperatorStore, OwnBlock
 
 POLL_S: Final = 0.5
@@ -51,9 +52,6 @@ UNREAD_S_MAX: Final = 300  # since the chain was read; longer: E857
 AHEAD_S_MAX: Final = 300  # of this machine's clock against a public chain's; more: E857
 PENDING_BLOCKS_MAX: Final = 4  # further commits wait, so that slow provers do not cost the bond
 INTAKE_ITEMS_MAX: Final = 500  # entries, or registered orders, in one step
-
-T = TypeVar("T")
-Ts = TypeVarTuple("Ts")
 
 
 class OperatorSettings(NamedTuple):
@@ -138,7 +136,7 @@ class StateOperator(Closing):
 
     async def start(self) -> None:
         """Post the bond, and rebuild. Errors: `ChainFault`."""
-        await _in_thread(self._calls.post_bond)
+        await in_thread(self._calls.post_bond)
         await self.follow()
 
     async def run(self, provers: Provers) -> None:
@@ -172,7 +170,7 @@ class StateOperator(Closing):
 
     async def follow(self) -> None:
         """Read the chain, rebuild if the drafts no longer follow it, and take what it brings."""
-        history = await _in_thread(self._follower.sync)
+        history = await in_thread(self._follower.sync)
         breaks = history.reverts, history.is_closed  # a false block can have a later one's root
         if history is not self.history or breaks != self._breaks:
             self.history, self._breaks, self._final = history, breaks, 0
@@ -192,7 +190,7 @@ class StateOperator(Closing):
         """Revert the first pending block, if it is overdue and this operator cannot prove it."""
         own = {block.number for block in self.store.blocks("committed")}
         if self.history.pending and self._final + 1 not in own:
-            await _in_thread(self._calls.revert_overdue, self._final + 1, self.now_s())
+            await in_thread(self._calls.revert_overdue, self._final + 1, self.now_s())
 
     async def build(self) -> None:
         """Cut the block if it is due, and build the next one that is cut."""
@@ -210,7 +208,7 @@ class StateOperator(Closing):
             return
         if built := self.store.built(self.store.blocks("matched")[0]):
             try:
-                await _in_thread(self._calls.commit, built.block)
+                await in_thread(self._calls.commit, built.block)
             except TransactionReverted as fault:
                 if type(fault) is TransactionReverted and fault.reason:  # `follow` sees the others
                     self._void()
@@ -226,7 +224,7 @@ class StateOperator(Closing):
             if block.serial not in self._proofs:
                 proofs = await provers.prove(built.block.claims(), built.pieces, report)
                 self._proofs[block.serial] = proofs
-            await _in_thread(
+            await in_thread(
                 self._calls.prove, block.number, built.block, self._proofs[block.serial]
             )
 
@@ -235,7 +233,7 @@ class StateOperator(Closing):
         logged = self.history.blocks
         for block in self.store.blocks_from((self.store.note("claimed") or 0) + 1):
             if block.state == "final":
-                await _in_thread(self._calls.claim, logged[block.number - 1])
+                await in_thread(self._calls.claim, block.number, logged[block.number - 1].payouts)
                 self.store.set_note("claimed", block.number)
 
     async def _repeat(self, step: Callable[[], Awaitable[None]]) -> None:
@@ -267,11 +265,11 @@ class StateOperator(Closing):
         elif len(history.pending) > len(store.blocks("committed", "proved")):
             obstacle = "another operator's block is not final"
         else:
-            obstacle = await _in_thread(self._calls.obstacle)
+            obstacle = await in_thread(self._calls.obstacle)
         if obstacle != self._obstacle:
             self._say(f"the operator pauses: {obstacle}" if obstacle else "the operator goes on")
         self._obstacle = obstacle
-        self._is_turn_ending = await _in_thread(self._calls.is_turn_ending, history.head.number)
+        self._is_turn_ending = await in_thread(self._calls.is_turn_ending, history.head.number)
         self._head = history.head
         store.prune(history.head.time_s)
 
@@ -291,7 +289,7 @@ class StateOperator(Closing):
             stored, slots = {}, []
         number = len(history.blocks) + len(stored) + 1
         store.begin(number, drafts.last_root(history))  # or what building its parent gives
-        self._ledger = await _in_thread(history.committed_ledger)
+        self._ledger = await in_thread(history.committed_ledger)
         for block, draft in stored.items():
             if block.hash is None:
                 await self._build(block)
@@ -307,7 +305,7 @@ class StateOperator(Closing):
     async def _build(self, block: OwnBlock) -> None:
         build = partial(drafts.build_checked, self._ledger, self._state.domain, self._keys)
         try:
-            self.store.save_built(block, await _in_thread(build, self.store.draft(block)))
+            self.store.save_built(block, await in_thread(build, self.store.draft(block)))
         except BlockUnprovable:
             self._void()
             raise
@@ -368,8 +366,3 @@ class StateOperator(Closing):
     def _is_full(self) -> bool:
         limit = min(BACKLOG_SLOTS_MAX, PROVER_SLOTS_MAX * max(1, self._workers))
         return sum(block.slots for block in self._backlog()) > limit
-
-
-async def _in_thread(work: Callable[[*Ts], T], *arguments: *Ts) -> T:
-    """Do blocking work, for which a shutdown does not wait."""
-    return await trio.to_thread.run_sync(work, *arguments, abandon_on_cancel=True)  # type: ignore[call-arg]

@@ -12,7 +12,7 @@ from msgspec.json import decode, encode
 
 from outcry.exchange.states.accounts import TakenOrder
 from outcry.exchange.states.netting import BlockDraft
-from outcry.primitives.states.blocks import AuthorizedSlot, PieceSecrets, StateBlock
+from outcry.primitives.states.blocks import AuthorizedSlot, BuiltBlock
 from outcry.primitives.states.ledger import HISTORY_PLACES
 from outcry.primitives.states.slots import HEAD, pack
 from outcry.states.api import FillState, StateFill, StateOrderState, StateOrderView
@@ -57,13 +57,6 @@ class OwnBlock(NamedTuple):
     slots: int
     parent: str | None
     hash: bytes | None
-
-
-class BuiltBlock(NamedTuple):
-    """What is committed, and what proves it."""
-
-    block: StateBlock
-    pieces: list[PieceSecrets]
 
 
 class OperatorStore:

@@ -9,5 +9,6 @@ docs/operations/provers.md says how keys reach workers, and what a dishonest wor
 
 from outcry.privacy.states.provers._pool import Provers as Provers
 from outcry.privacy.states.provers._pool import ProverStatistics as ProverStatistics
+from outcry.privacy.states.provers._pool import check_block as check_block
 from outcry.privacy.states.provers._pool import check_piece as check_piece
 from outcry.privacy.states.provers._starting import open_provers as open_provers

@@ -12,7 +12,7 @@ from importlib import import_module
 from typing import Any, Final
 
 from outcry.primitives import codec
-from outcry.privacy.states.provers._calls import serve
+from outcry.primitives.runtime.calls import serve
 
 TASK_S_MAX: Final = 600  # then a task is withdrawn; the parent's deadlines are shorter
 RESULT_BYTES_MAX: Final = 1_024  # the rest is dropped

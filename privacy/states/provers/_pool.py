@@ -9,13 +9,13 @@ import structlog
 import trio
 
 from outcry.primitives import groth16
-from outcry.primitives.states.blocks import PieceClaim, PieceSecrets
+from outcry.primitives.runtime.calls import FAILURES, WorkerFailed
+from outcry.primitives.states.blocks import BuiltBlock, PieceClaim, PieceSecrets
 from outcry.primitives.states.keys import StateKeys, StatementKey
 from outcry.privacy.circuit import Untrue
 from outcry.privacy.groth16.prover import OnProgress
-from outcry.privacy.states.faults import ProversStalled
+from outcry.privacy.states.faults import BlockUnprovable, ProversStalled
 from outcry.privacy.states.keys import key_path
-from outcry.privacy.states.provers._calls import FAILURES, WorkerFailed
 from outcry.privacy.states.provers._requests import (
     DONE,
     MISSING,
@@ -47,6 +47,15 @@ def check_piece(claim: PieceClaim, piece: PieceSecrets) -> None:
     """
     statement = piece_statement(len(piece.slots))
     statement.witness(statement.compile(), claim, piece)
+
+
+def check_block(number: int, built: BuiltBlock) -> None:
+    """Check all pieces of a block. Errors: `BlockUnprovable`."""
+    try:
+        for claim, piece in zip(built.block.claims(), built.pieces, strict=True):
+            check_piece(claim, piece)
+    except (Untrue, ValueError) as error:
+        raise BlockUnprovable(f"block {number} cannot be proved: {error}") from error
 
 
 class ProverStatistics(NamedTuple):

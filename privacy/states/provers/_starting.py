@@ -8,13 +8,13 @@ from typing import Final
 import trio
 
 from outcry.primitives import codec
+from outcry.primitives.runtime.calls import FAILURES, Child, WorkerFailed, open_child
 from outcry.primitives.runtime.processors import usable_processors
 from outcry.primitives.states.keys import StateKeys
 from outcry.primitives.text.human_text import harmless
 from outcry.privacy.groth16.prover import OnProgress
 from outcry.privacy.states.faults import ProversUnreachable
 from outcry.privacy.states.keys import ensure_key
-from outcry.privacy.states.provers._calls import FAILURES, Child, WorkerFailed, open_child
 from outcry.privacy.states.provers._pool import Provers, reason_of
 
 DEFAULT_PROCESSES_MAX: Final = 4  # each holds the keys in its own memory

@@ -5,11 +5,11 @@ from typing import Final
 
 import msgspec
 
+from outcry.primitives.runtime.calls import serve
 from outcry.primitives.states.keys import StatementKey
 from outcry.privacy.groth16.prover import Prover
 from outcry.privacy.states.faults import StateKeyUnusable
 from outcry.privacy.states.keys import keep_key, key_path, load_key
-from outcry.privacy.states.provers._calls import serve
 from outcry.privacy.states.provers._requests import (
     DONE,
     MISSING,

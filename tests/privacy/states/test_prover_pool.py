@@ -6,12 +6,12 @@ import msgspec
 import pytest
 import trio
 
+from outcry.primitives.runtime.calls import WorkerFailed
 from outcry.primitives.states.keys import development_state_keys
 from outcry.privacy.circuit import Untrue
 from outcry.privacy.states.faults import ProversStalled
 from outcry.privacy.states.keys import load_key
 from outcry.privacy.states.provers import Provers, _pool, _worker, check_piece
-from outcry.privacy.states.provers._calls import WorkerFailed
 from outcry.privacy.states.provers._requests import DONE, LoadKey, ProvePiece
 from tests.privacy.states.pieces import fills
 

@@ -77,7 +77,7 @@ async def test_a_killed_process_is_replaced_and_none_is_left(children, monkeypat
 
 
 def test_a_busy_child_ends_when_its_parents_pipe_closes():
-    program = "import time, outcry.privacy.states.provers._calls as calls; calls.serve(time.sleep)"
+    program = "import time, outcry.primitives.runtime.calls as calls; calls.serve(time.sleep)"
     call = framed((0, [10 * WAIT_S]))
     subprocess.run([sys.executable, "-c", program], input=call, timeout=WAIT_S, check=True)
 

@@ -7,7 +7,9 @@ from outcry.exchange.states.faults import StateNumberUsed
 from outcry.exchange.types.actions import Side
 from outcry.primitives.states.blocks import AuthorizedSlot
 from outcry.primitives.states.slots import Slot, Target
+from outcry.privacy.states.faults import BlockUnprovable
 from outcry.settlement.faults import TransactionReverted
+from outcry.settlement.states import upkeep
 from outcry.settlement.states.messages import pull_digest
 from outcry.settlement.states.state import StateContract
 from outcry.states.api import StateCancellation
@@ -205,7 +207,7 @@ def test_a_reorganisation_voids_only_what_cannot_be_committed_again(
 
 @pytest.mark.parametrize(
     ("slot", "fault"),
-    [(Slot(account=1, sold=1), faults.BlockUnprovable), (Slot(got=99), TransactionReverted)],
+    [(Slot(account=1, sold=1), BlockUnprovable), (Slot(got=99), TransactionReverted)],
 )
 def test_a_wrong_block_is_void_and_not_committed(world, rig, slot, fault):
     orders = trade(rig)
@@ -221,7 +223,7 @@ def test_a_wrong_block_is_void_and_not_committed(world, rig, slot, fault):
 def test_old_orders_and_blocks_are_forgotten_but_not_taken_again(world, rig, monkeypatch):
     bob = world.bob
     orders = [rig.send(bob, world.order(bob, XOM, XOM, 5, 0, number=n << 10)) for n in range(3)]
-    monkeypatch.setattr(calls, "PAYOUT_GAS_MAX", 0)
+    monkeypatch.setattr(upkeep, "PAYOUT_GAS_MAX", 0)
     rig.take(*STEPS)
     assert world.chain.sender.sent == 2, "payouts that are too dear are left"
     world.advance(store.FILLS_KEPT_S + 60)

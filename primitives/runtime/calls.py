@@ -1,4 +1,4 @@
-"""Concurrent calls to a child process. Its answers are bytes of limited length, never pickles."""
+"""Concurrent calls to a child process. Its answers are bytes of limited length."""
 
 import os
 import sys
@@ -30,8 +30,8 @@ FAILURES: Final = (
 class Child:
     """The parent's side of a process that runs `serve`."""
 
-    def __init__(self, pipes: trio.abc.Stream) -> None:
-        self._pipes, self._numbers = pipes, count()
+    def __init__(self, pipes: trio.abc.Stream, answer_bytes_max: int) -> None:
+        self._pipes, self._numbers, self._bytes_max = pipes, count(), answer_bytes_max
         self._outbox, self._unsent = trio.open_memory_channel[bytes](0)
         self._callers: dict[int, trio.MemorySendChannel[bytes]] = {}
 
@@ -58,7 +58,7 @@ class Child:
                 caller.send_nowait(answer)
 
     async def _receive(self, length: int) -> bytes:
-        if length > ANSWER_BYTES_MAX:
+        if length > self._bytes_max:
             raise WorkerFailed("its answer is too long")
         received = b""
         while len(received) < length:
@@ -69,11 +69,13 @@ class Child:
 
 
 @asynccontextmanager
-async def open_child(module: str, *arguments: str) -> AsyncIterator[Child]:
+async def open_child(
+    module: str, *arguments: str, answer_bytes_max: int = ANSWER_BYTES_MAX
+) -> AsyncIterator[Child]:
     """Run a module. If it fails, the body ends with a group of `FAILURES`."""
     command = module_command(module, *arguments)
     async with started_child(command) as pipes, trio.open_nursery() as nursery:
-        child = Child(pipes)
+        child = Child(pipes, answer_bytes_max)
         nursery.start_soon(child._write)
         nursery.start_soon(child._read)
         yield child
@@ -88,7 +90,7 @@ def serve(handler: Callable[..., bytes]) -> None:
     def answer(number: int, arguments: list[object]) -> None:
         try:
             result = handler(*arguments)
-        except Exception as error:  # noqa: BLE001  # guard: the pool logs and counts it
+        except Exception as error:  # noqa: BLE001  # guard: the parent logs and counts it
             result = repr(error).encode()
         with turn, suppress(BrokenPipeError):
             answers.write(framed((number, result)))
