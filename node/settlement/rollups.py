@@ -243,6 +243,15 @@ class Rollups:
         self._arrived = {key: held for key, held in self._arrived.items() if key[0] > oldest}
         await trio.to_thread.run_sync(self._index.settle_rollups, number - SETTLED_ITEMS_MAX)
 
+    @property
+    def keys(self) -> list[bls.AnchorKey]:
+        """This validator's anchor keys: the present one, then earlier ones."""
+        return list(self._keys.values())
+
+    async def signers_after(self, number: int) -> Signers:
+        """Whom the vault asks for while this rollup block is its last, if the index has that."""
+        return self._named_by(await read(self._index.rollup, number))
+
     def _named_by(self, row: RollupRow | None) -> Signers:
         """Who signs the rollup block after this one; the first one comes after none."""
         return decode_signers(row.signers) if row is not None and row.signers else self._first

@@ -5,6 +5,6 @@ from typing import TYPE_CHECKING
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:
-    pass
+    from outcry.features.proven.service.duties.service import SERVICES as SERVICES
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

@@ -1,0 +1,39 @@
+"""Builds the exchange's cut blocks on top of its final ones, whose words the chain has."""
+
+from collections.abc import Mapping
+
+from outcry.exchange.states.netting import BlockDraft
+from outcry.features.proven.service.duties.views import BuiltHeader
+from outcry.primitives.states.blocks import BuiltBlock, build_block
+from outcry.primitives.states.keys import StateKeys
+from outcry.primitives.states.ledger import StateLedger
+from outcry.settlement.states.history import LoggedBlock, replay
+
+
+class ProvenBuilder:
+    """The trees after the last cut block, and the `built` blocks that are not final."""
+
+    def __init__(self, domain: int, keys: StateKeys) -> None:
+        self._domain, self._keys = domain, keys
+        self._ledger, self._number = StateLedger(), 0
+        self.built: dict[BuiltHeader, BuiltBlock] = {}
+
+    def follow(self, final: list[LoggedBlock], drafts: Mapping[int, BlockDraft]) -> None:
+        """Build the drafts, by serial, that are new. If a built block is void, begin again."""
+        self.built = {header: one for header, one in self.built.items() if header.serial in drafts}
+        if not self._stands(final):
+            self._ledger, self._number, self.built = StateLedger(), 0, {}
+        replay(self._ledger, final[self._number :])
+        self._number = max(self._number, len(final))
+        for serial, draft in drafts.items():
+            if draft.number > self._number:
+                size = self._keys.piece_size(len(draft.slots))
+                built = build_block(self._ledger, self._domain, draft.time_s, draft.slots, size)
+                self.built[BuiltHeader.of(serial, draft.number, built.block)] = built
+                self._number = draft.number
+
+    def _stands(self, final: list[LoggedBlock]) -> bool:
+        """Whether the last block in the trees is final, or still cut."""
+        if 0 < self._number <= len(final):
+            return final[self._number - 1].block.root == self._ledger.root
+        return any(header.number == self._number for header in self.built)

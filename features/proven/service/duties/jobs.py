@@ -1,0 +1,109 @@
+"""Decides which block a validator signs, what it sends, and how long it waits for its turn."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from outcry.features.proven.service.duties.views import (
+    BuiltHeader,
+    ConfirmedView,
+    HeadView,
+    UnprovedCommit,
+)
+from outcry.primitives.states.blocks import PROVING_S
+
+OWN_UNPROVED_BLOCKS_MAX: Final = 2  # then others commit, so that slow provers do not cost the bond
+TURNS_S_MAX: Final = 600  # turns are shortened so that all validators have one in this time
+TAKEOVERS_S_MAX: Final = PROVING_S // 2  # likewise for proofs, from the commit on
+
+
+@dataclass(frozen=True)
+class CommitJob:
+    """Commit a block after so many `commits`."""
+
+    block: BuiltHeader
+    commits: int
+
+
+@dataclass(frozen=True)
+class ProveJob:
+    """Prove a committed block."""
+
+    block: BuiltHeader
+    commit: UnprovedCommit
+
+
+@dataclass(frozen=True)
+class RevertJob:
+    """Revert an overdue block."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class PayJob:
+    """Claim the payouts of a final block, and forward the fees."""
+
+    number: int
+
+
+@dataclass(frozen=True)
+class CloseJob:
+    """Close the state, because the vault has stopped."""
+
+
+ChainJob = CommitJob | ProveJob | RevertJob | PayJob | CloseJob
+
+
+def next_commit(head: HeadView, built: Sequence[BuiltHeader]) -> CommitJob | None:
+    """The only commit that a validator may sign now.
+
+    If an earlier block has its parent's root too, it waits until the parent is final: after a
+    revert it would be void, but its signature would still admit it.
+    """
+    *earlier, root = head.outline.roots
+    if head.outline.is_closed or root in earlier:
+        return None
+    for block in built:
+        if (block.number, block.parent) == (head.outline.last + 1, root):
+            return None if block.is_too_old(head.time_s) else CommitJob(block, head.commits)
+    return None
+
+
+def proving_jobs(head: HeadView, built: Sequence[BuiltHeader], own: bytes) -> Iterator[ChainJob]:
+    """The jobs of a validator with provers, which sends from the address `own`."""
+    for block in built:
+        if (commit := head.unproved.get(block.number)) and commit.root == block.root:
+            yield ProveJob(block, commit)
+    owed = sum(commit.committer == own for commit in head.unproved.values())
+    if head.has_bond and owed < OWN_UNPROVED_BLOCKS_MAX and (job := next_commit(head, built)):
+        yield job
+
+
+def is_own_proof(job: ChainJob, own: bytes) -> bool:
+    """Whether the bond of `own` depends on a job, which it therefore does even outside the set."""
+    return isinstance(job, ProveJob) and job.commit.committer == own
+
+
+def upkeep_jobs(head: HeadView, confirmed: ConfirmedView) -> Iterator[ChainJob]:
+    """The jobs of every validator."""
+    first = head.outline.final + 1
+    if first in head.unproved and head.time_s > head.unproved[first].deadline_s:
+        yield RevertJob(first)
+    yield from map(PayJob, confirmed.paying)
+
+
+def turn_wait_s(senders: Sequence[bytes], own: bytes, number: int, turn_s: float) -> float:
+    """How long `own` leaves a job to other senders. Who is first rotates with the number."""
+    ring = sorted({own, *senders})
+    return (ring.index(own) - number) % len(ring) * min(turn_s, TURNS_S_MAX / len(ring))
+
+
+def takeover_wait_s(
+    senders: Sequence[bytes], own: bytes, commit: UnprovedCommit, turn_s: float, now_s: int
+) -> float:
+    """How long `own` leaves a proof to its committer, and to those that follow it."""
+    ring = sorted({own, commit.committer, *senders})
+    before = (ring.index(own) - ring.index(commit.committer)) % len(ring)
+    wait_s = before * min(turn_s, TAKEOVERS_S_MAX / max(1, len(ring) - 1))
+    return max(0, commit.deadline_s - PROVING_S + wait_s - now_s)

@@ -1,0 +1,160 @@
+"""The steps of a node under one resolution: read the chain, report, sign, and assign jobs."""
+
+import math
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from typing import Final
+
+import trio
+
+from outcry.features.proven.rules import Proven
+from outcry.features.proven.rules.ledger import ProvenLedger
+from outcry.features.proven.service.duties import jobs
+from outcry.features.proven.service.duties.calls import ValidatorCalls
+from outcry.features.proven.service.duties.health import DutyHealth
+from outcry.features.proven.service.duties.proving import ValidatorProvers
+from outcry.features.proven.service.duties.reports import reports_due
+from outcry.features.proven.service.duties.sending import JobRunner
+from outcry.features.proven.service.duties.signatures import CommitSignatures
+from outcry.features.proven.service.duties.views import ConfirmedView, HeadView, LedgerPosition
+from outcry.features.proven.service.duties.worker import (
+    MirrorSetup,
+    MirrorWorker,
+    StateMirror,
+    open_worker,
+)
+from outcry.features.proven.types.terms import provers_address
+from outcry.node.node import Node
+from outcry.node.reading import read
+from outcry.primitives.runtime.threads import in_thread
+from outcry.primitives.runtime.ticks import next_tick
+from outcry.settlement.faults import ChainFault
+from outcry.settlement.states.chain import StatesChain
+from outcry.settlement.states.connection import EvmConnection
+from outcry.settlement.states.deployment import verify_states
+from outcry.settlement.states.quorum import QuorumContract
+from outcry.settlement.states.state import StateContract
+
+POLL_MS: Final = 4_000  # between two steps, unless `[evm]` has a fixed `poll_ms`
+IDLE_POLLS: Final = 8  # while nothing is under way, one of so many steps reads the chain
+LOGS_S_MAX: Final = 600  # the logs are read this often even without news
+RECORDED_POLL_S: Final = 0.02
+LOGS_FILE: Final = "proven.logs"
+
+
+class StateOperation:
+    """A node's `provers`, and the chain's `head` as a validator has last read it."""
+
+    def __init__(
+        self,
+        node: Node,
+        ledger: ProvenLedger,
+        quorum: QuorumContract,
+        signatures: CommitSignatures,
+        health: DutyHealth,
+    ) -> None:
+        self._node, self._ledger, self._quorum = node, ledger, quorum
+        self._signatures, self._health = signatures, health
+        self._poll_s = (node.config.evm.fixed_poll_ms or POLL_MS) / 1_000
+        self._confirmed: ConfirmedView | None = None
+        self._handed: tuple[int, ...] = ()  # the serials whose drafts the worker has
+        self._head_s = self._logs_s = -math.inf
+        self.provers = ValidatorProvers(node.config, quorum.chain.plan.keys, health)
+        self.head: HeadView | None = None
+
+    async def run(self) -> None:
+        """Do a validator's duties until cancelled. Errors: those of the worker's process."""
+        node, chain, evm = self._node, self._quorum.chain, self._node.config.evm
+        assert node.anchor is not None, "the service runs only with a chain"
+        chain.share_sender(node.anchor.chain.sender)
+        calls, state = ValidatorCalls(self._quorum), self._quorum.state.number
+        cache = node.config.path(node.config.node.data) / LOGS_FILE
+        setup = MirrorSetup(evm.endpoints, chain.deployment, state, evm.confirmations, cache)
+        async with open_worker(setup) as worker, trio.open_nursery() as nursery:
+            nursery.start_soon(self.provers.run)
+            parts = calls, worker, self.provers, self._signatures, self._health
+            runner = JobRunner(node, *parts, nursery)
+            while True:
+                try:
+                    if not (node.is_behind or self._may_skip()):
+                        await self._step(calls, worker, runner)
+                        self._health.clear(self)
+                except ChainFault as fault:
+                    self._health.fail(self, fault)
+                await next_tick(self._poll_s)
+
+    async def _step(self, calls: ValidatorCalls, worker: MirrorWorker, runner: JobRunner) -> None:
+        node, self._head_s = self._node, trio.current_time()
+        head = self.head = await in_thread(calls.head)
+        if head.has_bond and not self._quorum.chain.plan.has_development_keys:
+            self.provers.wanted.set()  # large keys take longer to load than a turn lasts
+        if self._has_news(head):
+            self._confirmed, self._logs_s = await self._look(worker), trio.current_time()
+        proven = node.exchange.context.the(Proven)
+        if (confirmed := self._confirmed) is None or proven.ledger is not self._ledger:
+            return
+        if operator := node.reports.operator:
+            for report in reports_due(proven, operator, confirmed):
+                node.reports.send(report)
+        cut = LedgerPosition.of(self._ledger).serials
+        built = [block for block in confirmed.built if block.serial in cut]
+        if commit := jobs.next_commit(head, built):
+            digest = calls.digest(commit.commits, commit.block.hash)
+            await self._signatures.sign(digest, node.rollups.keys)
+        else:
+            self._signatures.withdraw()
+        due = [*jobs.upkeep_jobs(head, confirmed)]
+        if self.provers.is_enabled:
+            due += jobs.proving_jobs(head, built, calls.address)
+        if node.anchor and node.anchor.is_stopped and not head.outline.is_closed:
+            due.append(jobs.CloseJob())
+        if not node.members.is_member:
+            due = [job for job in due if jobs.is_own_proof(job, calls.address)]
+        runner.assign(due, head.time_s)
+
+    def _may_skip(self) -> bool:
+        """Whether nothing is under way, and the chain was read lately."""
+        head, ledger = self.head, self._ledger
+        if head is None or ledger.backlog.cut or self._has_news(head):
+            return False
+        return trio.current_time() < self._head_s + IDLE_POLLS * self._poll_s
+
+    def _has_news(self, head: HeadView) -> bool:
+        """Whether the worker may find anything else than the last time."""
+        known = self._confirmed
+        return (
+            known is None
+            or (known.position, known.outline) != (LedgerPosition.of(self._ledger), head.outline)
+            or any(block.is_too_old(head.time_s) for block in known.built)
+            or trio.current_time() > self._logs_s + LOGS_S_MAX
+        )
+
+    async def _look(self, worker: MirrorWorker) -> ConfirmedView | None:
+        """Ask the worker. It gets a draft only when the block that has cut it is recorded."""
+        position, height = LedgerPosition.of(self._ledger), self._node.ledger.height
+        cut = self._ledger.backlog.cut
+        new = {block.serial: block.draft for block in cut if block.serial not in self._handed}
+        while new and await self._recorded_height() < height:
+            await trio.sleep(RECORDED_POLL_S)
+        self._handed = position.serials
+        return await worker.call(StateMirror.look, position, new)
+
+    async def _recorded_height(self) -> int:
+        newest = await read(self._node.index.newest)
+        return newest.height if newest else 0
+
+
+@asynccontextmanager
+async def open_operation(
+    node: Node, ledger: ProvenLedger, signatures: CommitSignatures, health: DutyHealth
+) -> AsyncIterator[StateOperation]:
+    """Connect to the ledger's state, and check its code and its terms. Errors: `ChainFault`."""
+    terms, location = ledger.terms, ledger.terms.location
+    endpoints, provers = node.config.evm.endpoints, provers_address(node.network)
+    with EvmConnection(endpoints, chain_id=node.genesis.exchange.chain_id) as plain:
+        deployment = await in_thread(verify_states, plain, location.contract)
+    with StatesChain(endpoints, deployment) as chain:
+        state, tokens = StateContract(chain, location.state), [one.token for one in terms.tokens]
+        quorum = await in_thread(QuorumContract.verified, state, node.genesis.vault, provers)
+        await in_thread(quorum.check, location.blocks, tokens, terms.block_slots)
+        yield StateOperation(node, ledger, quorum, signatures, health)

@@ -1,0 +1,159 @@
+"""Carries out a validator's jobs. Each waits for its turn, and ends when the chain shows it done.
+
+A transaction that is under way is seen through even then, so that it leaves no gap in the nonces.
+"""
+
+import math
+from collections.abc import Awaitable, Callable, Collection
+from functools import partial
+from typing import Final, TypeVar
+
+import structlog
+import trio
+
+from outcry.exchange.types.network import decode_node_record
+from outcry.features.proven.rules import Proven
+from outcry.features.proven.service.duties import jobs
+from outcry.features.proven.service.duties.calls import ValidatorCalls
+from outcry.features.proven.service.duties.faults import CommitUnsigned
+from outcry.features.proven.service.duties.health import DutyHealth
+from outcry.features.proven.service.duties.proving import ValidatorProvers
+from outcry.features.proven.service.duties.signatures import CommitSignatures
+from outcry.features.proven.service.duties.worker import MirrorWorker, StateMirror
+from outcry.features.proven.service.settings import ProvenSection
+from outcry.node.node import Node
+from outcry.primitives.faults import Fault
+from outcry.primitives.runtime.threads import in_thread
+from outcry.settlement.states.faults import StateBlockOutdated, StateCallEarly
+
+log = structlog.get_logger(__name__)
+
+RETRY_S_MIN: Final = 0.25  # the pause after a failure grows by this much each time
+RETRY_S_MAX: Final = 30
+QUIET_ATTEMPTS_MAX: Final = 8  # fail unlogged: other validators or the chain's clock may be behind
+RESEND_S: Final = 60  # if a job is still due then, a reorganisation has undone its transaction
+FORWARD_S_MIN: Final = 3_600  # between two times that one validator forwards fees
+
+_PASSING: Final = CommitUnsigned, StateBlockOutdated, StateCallEarly
+
+T = TypeVar("T")
+
+
+class JobRunner:
+    """A task in the `nursery` for each job that is due."""
+
+    def __init__(
+        self,
+        node: Node,
+        calls: ValidatorCalls,
+        worker: MirrorWorker,
+        provers: ValidatorProvers,
+        signatures: CommitSignatures,
+        health: DutyHealth,
+        nursery: trio.Nursery,
+    ) -> None:
+        self._node, self._calls, self._worker, self._provers = node, calls, worker, provers
+        self._signatures, self._health, self._nursery = signatures, health, nursery
+        settings = node.config.section(ProvenSection)
+        self._turn_s = (settings.turn_ms or node.config.evm.turn_ms) / 1_000
+        self._takeover_s = settings.takeover_ms / 1_000
+        self._running: dict[jobs.ChainJob, trio.CancelScope] = {}
+        self._paying, self._forwarded_s = trio.Lock(), -math.inf
+
+    def assign(self, due: Collection[jobs.ChainJob], chain_time_s: int) -> None:
+        """Start the jobs that are new, and cancel those that are no longer due."""
+        for job in self._running.keys() - due:
+            self._running.pop(job).cancel()
+        for job in due:
+            if job not in self._running:
+                self._running[job] = trio.CancelScope()
+                self._nursery.start_soon(self._run, job, chain_time_s, self._running[job])
+
+    async def _run(self, job: jobs.ChainJob, chain_time_s: int, scope: trio.CancelScope) -> None:
+        with scope:
+            match job:
+                case jobs.CommitJob():
+                    await self._commit(job)
+                case jobs.ProveJob():
+                    await self._prove(job, chain_time_s)
+                case jobs.RevertJob(number):
+                    await trio.sleep(self._turn_s)  # after an outage, a late proof goes first
+                    await self._wait_turn(self._senders(), number)
+                    revert = partial(self._calls.revert_overdue, number, chain_time_s)
+                    await self._repeat(partial(self._send, "revert", number, revert))
+                case jobs.PayJob(number):
+                    await self._wait_turn(self._senders(), number)
+                    await self._retry(partial(self._pay, number))
+                case jobs.CloseJob():
+                    await self._wait_turn(self._senders(), 0)
+                    await self._repeat(partial(in_thread, self._calls.close_state))
+
+    async def _commit(self, job: jobs.CommitJob) -> None:
+        calls, rollups = self._calls, self._node.rollups
+        bonded = await self._retry(partial(in_thread, calls.bonded, self._senders()))
+        await self._wait_turn(bonded, job.block.number)
+        self._provers.wanted.set()
+        block, _ = await self._retry(partial(self._worker.call, StateMirror.checked, job.block))
+        digest = calls.digest(job.commits, job.block.hash)
+
+        async def attempt() -> None:
+            await self._provers.ready()
+            signers = await rollups.signers_after(rollups.settled)
+            absent, signature = await self._signatures.collect(digest, signers)
+            commit = partial(calls.commit, block, signers, absent, signature)
+            await self._send("commit", job.block.number, commit)
+
+        await self._repeat(attempt)
+
+    async def _prove(self, job: jobs.ProveJob, chain_time_s: int) -> None:
+        turns = self._senders(), self._calls.address, job.commit, self._takeover_s
+        await trio.sleep(jobs.takeover_wait_s(*turns, chain_time_s))
+        provers, number = await self._provers.ready(), job.block.number
+        block, pieces = await self._retry(partial(self._worker.call, StateMirror.built, job.block))
+        proofs = await self._retry(partial(provers.prove, await in_thread(block.claims), pieces))
+        prove = partial(self._calls.prove, number, block, proofs)
+        await self._repeat(partial(self._send, "prove", number, prove))
+
+    async def _pay(self, number: int) -> None:
+        async with self._paying:
+            payouts = await self._worker.call(StateMirror.payouts, number)
+            await in_thread(self._calls.claim, number, payouts)
+            if trio.current_time() >= self._forwarded_s + FORWARD_S_MIN:
+                tokens = self._node.exchange.context.the(Proven).operated().terms.tokens
+                await in_thread(self._calls.forward_fees, [one.token for one in tokens])
+                self._forwarded_s = trio.current_time()
+
+    async def _send(self, call: str, number: int, send: Callable[[], None]) -> None:
+        def count_sent() -> None:
+            send()
+            self._health.sent[call] += 1
+            log.info("proven_call_sent", call=call, block=number)
+
+        await in_thread(count_sent)
+
+    def _senders(self) -> list[bytes]:
+        """The gas accounts of the validators."""
+        found = self._node.members.set
+        return [decode_node_record(one.node).evm for one in found.members] if found else []
+
+    async def _wait_turn(self, senders: list[bytes], number: int) -> None:
+        await trio.sleep(jobs.turn_wait_s(senders, self._calls.address, number, self._turn_s))
+
+    async def _repeat(self, send: Callable[[], Awaitable[None]]) -> None:
+        while True:
+            await self._retry(send)
+            await trio.sleep(RESEND_S)
+
+    async def _retry(self, work: Callable[[], Awaitable[T]]) -> T:
+        failures = 0
+        try:
+            while True:
+                try:
+                    return await work()
+                except Fault as fault:
+                    failures += 1
+                    if failures > QUIET_ATTEMPTS_MAX or not isinstance(fault, _PASSING):
+                        self._health.fail(work, fault)
+                await trio.sleep(min(failures * RETRY_S_MIN, RETRY_S_MAX))
+        finally:
+            self._health.clear(work)

@@ -1,0 +1,149 @@
+"""The process that follows a state's logs and hashes its trees, which would hold up the node.
+
+    async with open_worker(setup) as worker:
+        confirmed = await worker.call(StateMirror.look, position, new_drafts)
+
+It has no key, and is trusted like the node's other process.
+"""
+
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from functools import cache
+from pathlib import Path
+from typing import Final, Literal, NamedTuple, TypeVar, TypeVarTuple, cast
+
+import structlog
+import trio
+
+from outcry.exchange.states.netting import BlockDraft
+from outcry.features.proven.service.duties.builder import ProvenBuilder
+from outcry.features.proven.service.duties.views import (
+    BuiltHeader,
+    ConfirmedCommit,
+    ConfirmedView,
+    LedgerPosition,
+    StateOutline,
+)
+from outcry.features.proven.types.reports import ENTRIES_AHEAD_MAX, ProvenEntry
+from outcry.node.ipc.encoding import decode, encode
+from outcry.primitives.runtime.calls import Child, open_child, serve
+from outcry.primitives.states.blocks import BuiltBlock
+from outcry.privacy.states.provers import check_block
+from outcry.settlement.states.chain import StatesChain
+from outcry.settlement.states.deployment import StatesDeployment
+from outcry.settlement.states.faults import StateBlockOutdated
+from outcry.settlement.states.follower import StateFollower
+from outcry.settlement.states.history import StateHistory
+from outcry.settlement.states.state import StateContract
+
+ANSWER_S_MAX: Final = 1_800  # beyond this or the next, the process is replaced
+ANSWER_BYTES_MAX: Final = 16 << 20
+PAYING_BLOCKS_MAX: Final = 64  # payouts of older final blocks are left for their receivers
+
+T = TypeVar("T")
+Ts = TypeVarTuple("Ts")
+
+
+class MirrorSetup(NamedTuple):
+    """Where the state is, how deep its logs must be, and the file that caches them."""
+
+    endpoints: list[str]
+    deployment: StatesDeployment
+    state: int
+    confirmations: int | Literal["finalized"]
+    cache: Path
+
+
+class StateMirror:
+    """The confirmed history, and the exchange's blocks on top. One thread at a time may `look`."""
+
+    def __init__(self, setup: MirrorSetup) -> None:
+        state = StateContract(StatesChain(setup.endpoints, setup.deployment), setup.state)
+        self._follower = StateFollower(state, setup.cache, setup.confirmations)
+        self._builder = ProvenBuilder(state.domain, setup.deployment.plan.keys)
+        self._drafts: dict[int, BlockDraft] = {}
+        self._payouts: dict[int, list[int]] = {}
+
+    def look(self, position: LedgerPosition, new: dict[int, BlockDraft]) -> ConfirmedView | None:
+        """Read on, and build the `new` drafts. None if the chain lacks a final block.
+
+        Errors: `ChainFault`; the drafts are kept.
+        """
+        self._drafts = {at: new.get(at) or self._drafts[at] for at in position.serials}
+        history = self._follower.sync()
+        if history.final < position.final:
+            return None
+        self._builder.follow(history.blocks[: position.final], self._drafts)
+        recent = history.blocks[: history.final][-PAYING_BLOCKS_MAX:]
+        self._payouts = {one.number: one.payouts for one in recent if one.payouts}
+        blocks = history.blocks[position.final :][: len(position.serials) + 1]
+        entries = history.inbox[position.entries :][:ENTRIES_AHEAD_MAX]
+        return ConfirmedView(
+            position,
+            history.head.time_s,
+            _outline(history),
+            list(self._builder.built),
+            [ConfirmedCommit(one.block.hash(), one.committer, one.prover) for one in blocks],
+            [ProvenEntry.of(slot, key, history.owners[slot.account]) for slot, key in entries],
+            list(self._payouts),
+        )
+
+    def built(self, header: BuiltHeader) -> BuiltBlock:
+        """A block with its secrets. Errors: `StateBlockOutdated` if it is final or void."""
+        if (built := self._builder.built.get(header)) is None:
+            raise StateBlockOutdated("no such block")
+        return built
+
+    def checked(self, header: BuiltHeader) -> BuiltBlock:
+        """A block that satisfies the circuit. Errors: `StateBlockOutdated`, `BlockUnprovable`."""
+        check_block(header.number, built := self.built(header))
+        return built
+
+    def payouts(self, number: int) -> list[int]:
+        """The payouts of one of the newest final blocks."""
+        return self._payouts.get(number, [])
+
+
+def _outline(history: StateHistory) -> StateOutline:
+    roots = history.ledger.root, *(one.block.root for one in history.pending)
+    unproved = tuple(one.number for one in history.pending if not one.is_proved)
+    return StateOutline(len(history.inbox), history.is_closed, history.final, roots, unproved)
+
+
+class MirrorWorker:
+    """The node's side of the process."""
+
+    def __init__(self, child: Child, setup: MirrorSetup) -> None:
+        self._child, self._setup = child, encode(tuple(setup))
+
+    async def call(self, method: Callable[[StateMirror, *Ts], T], *arguments: *Ts) -> T:
+        """Run a method of its `StateMirror`. Errors: the method's; `trio.TooSlowError`."""
+        with trio.fail_after(ANSWER_S_MAX):
+            answer = decode(await self._child.call(self._setup, method.__name__, encode(arguments)))
+        if isinstance(answer, Exception):
+            raise answer
+        return cast(T, answer)
+
+
+@asynccontextmanager
+async def open_worker(setup: MirrorSetup) -> AsyncIterator[MirrorWorker]:
+    """Run the process. Errors: those of `open_child`."""
+    async with open_child(__name__, answer_bytes_max=ANSWER_BYTES_MAX) as child:
+        yield MirrorWorker(child, setup)
+
+
+@cache
+def _mirror(setup: bytes) -> StateMirror:
+    return StateMirror(MirrorSetup(*decode(setup)))
+
+
+def _answer(setup: bytes, method: str, arguments: bytes) -> bytes:
+    try:
+        return encode(getattr(_mirror(setup), method)(*decode(arguments)))
+    except Exception as error:  # noqa: BLE001  # guard: the node logs and counts it
+        return encode(error)
+
+
+if __name__ == "__main__":
+    structlog.configure(logger_factory=structlog.ReturnLoggerFactory())
+    serve(_answer)
