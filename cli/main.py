@@ -37,6 +37,7 @@ _EXITS = {
     "E453": EXIT_NOT_THERE,  # a transaction is pending; nothing was refused
     "E455": EXIT_NOT_THERE,  # a request through the vault may have arrived
     "E456": EXIT_NOT_THERE,  # a deposit is on the chain, but not credited yet
+    "E942": EXIT_NOT_THERE,  # a step in the proven ledger is still under way
     "E186": EXIT_NOT_THERE,  # a private payment may still be executed
     "E568": EXIT_NOT_THERE,  # a swap has signed something that may still trade
     "E867": EXIT_NOT_THERE,  # no operator of a proven state answered

@@ -124,13 +124,20 @@ class Grid:
         self.symbol = parameters.symbol
         self.base = known.tokens[parameters.base]
         self.quote = known.tokens[parameters.quote]
-        self.size_step = Decimal(parameters.lot_units).scaleb(-self.base.decimals, _EXACT)
+        lot = self._lot(parameters.lot_units)
         terms = known.terms(self.market)
         self.is_perpetual = terms is not None
         if terms is not None:
-            self.size_step = _EXACT.divide(terms.lot.numerator, terms.lot.denominator)
-            self.base = Token(terms.asset, max(0, -self.size_step.adjusted()))
-        tick = Decimal(parameters.tick_units).scaleb(-self.quote.decimals, _EXACT)
+            lot = _EXACT.divide(terms.lot.numerator, terms.lot.denominator)
+            self.base = Token(terms.asset, max(0, -lot.adjusted()))
+        self._set_steps(lot, parameters.tick_units)
+
+    def _lot(self, lot_units: int) -> Decimal:
+        return Decimal(lot_units).scaleb(-self.base.decimals, _EXACT)
+
+    def _set_steps(self, lot: Decimal, tick_units: int) -> None:
+        self.size_step = lot
+        tick = Decimal(tick_units).scaleb(-self.quote.decimals, _EXACT)
         # tick_units / lot_units need not be a finite decimal: prices go by value of a lot.
         self._tick_per_lot = tick
         self.price_step = _EXACT.divide(tick, self.size_step)

@@ -116,6 +116,11 @@ class Notes:
         """Whether other programs will find it; true where there is no file to find it by."""
         return self._folder is None or (self._folder / note.name).is_file()
 
+    def is_current(self, note: Note) -> bool:
+        """As `is_written`, with all that was added to it."""
+        kept = note if self._folder is None else _read(self._folder / note.name)
+        return kept is not None and kept.signed == note.signed
+
     def release(self, note: Note) -> None:
         """The call ends and knows no outcome: the next one for the same finds it."""
         self._held.discard(note.name)

@@ -122,6 +122,7 @@ class Submitter:
         self._learning = trio.Lock()
         self._height = 0
         self._height_at = float("-inf")
+        self.time_ms = 0  # of the last status
         self._version = 1  # of the protocol, at that height
         self._version_at = float("-inf")
         self.nonces = Nonces()
@@ -375,7 +376,7 @@ class Submitter:
                     status = await self._nodes.get("/v1/status", Status)
                     self._height, self._height_at = status.height, trio.current_time()
                     self._version = 1 if status.protocol is None else status.protocol.version
-                    self._version_at = self._height_at
+                    self._version_at, self.time_ms = self._height_at, status.time_ms
         return self._height
 
     async def _group(self, actions: Sequence[Action], seals: Seals | None) -> Group | None:

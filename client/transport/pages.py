@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
 
 from outcry.answers.orders import OfferList, OfferView
 from outcry.answers.settlement import Claims, ClaimView
@@ -12,13 +12,18 @@ from outcry.primitives.secp256k1 import checksum_address
 
 if TYPE_CHECKING:
     from outcry.client.transport.http import Nodes
-    from outcry.client.views import FillView, OrderView
 
 PAGES_MAX: Final = 5_000  # of one list; more: E443
 HISTORY_PAGE_ROWS: Final = 100
 
+
+class _AtHeight(Protocol):
+    @property
+    def height(self) -> int: ...
+
+
 Page = TypeVar("Page", Claims, OfferList)
-Row = TypeVar("Row", "OrderView", "FillView")
+Row = TypeVar("Row", bound=_AtHeight)
 
 
 async def all_claims(nodes: Nodes, address: bytes, *, dust: bool, later: bool) -> Claims:

@@ -58,6 +58,7 @@ class StatesChain(EvmConnection):
         deployment.plan.check_keys(deployment.chain_id)
         super().__init__(endpoints, key, deployment.chain_id)
         self.deployment, self.plan = deployment, deployment.plan
+        self.is_verified = False  # on this connection
         self.states = self._contract("States")
         self.blocks = self._contract("Blocks")
         self.registry = self._contract("TokenRegistry")
@@ -74,7 +75,9 @@ class StatesChain(EvmConnection):
         Errors: `StatesNotGenuine`, `StateKeysForgeable`, any other `ChainFault`.
         """
         with EvmConnection(endpoints) as plain:
-            return cls(endpoints, verify_states(plain, address), key)
+            chain = cls(endpoints, verify_states(plain, address), key)
+        chain.is_verified = True
+        return chain
 
     def stake(self, amount: int) -> tuple[bytes, int]:
         """So much of the stake token, as a call `takes` it."""

@@ -1,15 +1,16 @@
 """What an account's owner does on the chain: deposits, keys and forced withdrawals."""
 
 from bisect import bisect_right
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 from outcry.client.amounts import Amount
 from outcry.client.wallet import parse_address
 from outcry.primitives.bn254.babyjubjub import JubjubKey, Point, is_key
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.states.slots import Slot, Target, account_key
+from outcry.settlement.states.chain import StatesChain
 from outcry.settlement.states.connection import StateCall
 from outcry.settlement.states.deployment import Progress
 from outcry.settlement.states.faults import StateCallUnfunded, StateLogsIncomplete
@@ -17,7 +18,7 @@ from outcry.settlement.states.follower import StateFollower
 from outcry.settlement.states.history import StateHistory
 from outcry.settlement.states.state import StateContract
 from outcry.states.holder.faults import StateAccountMissing, StateKeyForeign, StateRequestInvalid
-from outcry.states.holder.folder import StateFolder
+from outcry.states.holder.folder import StateFolder, kept_states
 from outcry.states.holder.link import OperatorLink
 from outcry.states.holder.signing import derived_key, own_key
 from outcry.states.holder.tokens import StateTokens
@@ -50,6 +51,21 @@ class StateOwner:
         self.operator, self.tokens = OperatorLink(state, operator), StateTokens([])
         self._follower = StateFollower(state, folder.logs)
         self.history = self._follower.history
+
+    @classmethod
+    def connect(
+        cls, endpoints: Sequence[str], place: tuple[int, bytes, int], wallet: EvmKey, file: Path
+    ) -> Self:
+        """The wallet of this `file` in the state with this chain id, contract and number. The
+        contracts are verified unless it has kept them. Close `state.chain` afterwards."""
+        for kept in kept_states(file):
+            if (kept.deployment.chain_id, kept.deployment.address(), kept.number) == place:
+                chain = StatesChain(endpoints, kept.deployment, wallet.secret)
+                break
+        else:
+            chain = StatesChain.connect(endpoints, place[1], wallet.secret)
+        state = StateContract(chain, place[2])
+        return cls(state, wallet, StateFolder.beside(file, state))
 
     def sync(self, on_progress: Progress | None = None) -> StateHistory:
         """Bring `history` and `tokens` up to the chain's newest block."""
@@ -219,10 +235,14 @@ class StateOwner:
         return own_key(self.wallet, self.state.domain, earlier, generation)
 
     def _enter(self, call: StateCall, once: Path | None = None) -> int:
-        if self.state.chain.send(call, once).block > self.sync().head.number:
-            raise StateLogsIncomplete("the endpoint does not show your transaction's block yet")
-        account = self.account
-        entry = next(slot for slot, _ in reversed(self.history.inbox) if slot.account == account)
+        index = self._send_entry(call, once)
         if once:
             once.unlink(missing_ok=True)
-        return entry.number
+        return self.history.inbox[index].slot.number
+
+    def _send_entry(self, call: StateCall, once: Path | None) -> int:
+        """The index of the account's last entry after the call."""
+        if self.state.chain.send(call, once).block > self.sync().head.number:
+            raise StateLogsIncomplete("the endpoint does not show your transaction's block yet")
+        account, inbox = self.account, self.history.inbox
+        return next(at for at in reversed(range(len(inbox))) if inbox[at].slot.account == account)

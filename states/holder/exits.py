@@ -62,6 +62,11 @@ class StateExit:
                 yield from self._force()
             yield self._waiting()
 
+    def claims(self) -> Iterator[ExitStep]:
+        """Only claim the final payouts. Errors: `ChainFault`."""
+        self._history = self._sender.sync()
+        return self._claim()
+
     def _enforce_deadlines(self) -> Iterator[ExitStep]:
         """Close first: otherwise the operator could commit again after the revert."""
         state, now_s, sender = self._state, self._history.head.time_s, self._sender.wallet.address

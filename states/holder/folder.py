@@ -27,7 +27,7 @@ class KeptState(msgspec.Struct, frozen=True, tag="outcry/states/kept/1"):
 
 
 def kept_states(wallet: Path | str) -> Iterator[KeptState]:
-    """The states to which the wallet in this file has deposited."""
+    """The states that the wallet in this file has used."""
     for path in sorted(Path(f"{wallet}.states").glob("*/state.json")):
         with suppress(OSError, *UNDECODABLE):
             yield msgspec.json.decode(path.read_bytes(), type=KeptState)
@@ -55,13 +55,19 @@ class StateFolder:
 
         Errors: `StatesNotGenuine`, `StateFolderUnusable`, OSError, and those of `exit_key`.
         """
-        deployment = verify_states(state.chain, state.chain.states.address)
-        if deployment != state.chain.deployment:
+        chain, deployment = state.chain, state.chain.deployment
+        if not chain.is_verified and verify_states(chain, chain.states.address) != deployment:
             raise StateFolderUnusable(f"{self.path} is of an earlier deployment; move it away")
+        chain.is_verified = True
         content = self.exit_key(deployment.plan.keys.exit, link, file).read_bytes()
-        self.path.mkdir(parents=True, exist_ok=True)
+        self.keep(state)
         replace_file(self._key, content)
-        replace_file(self._state, msgspec.json.encode(KeptState(deployment, state.number)))
+
+    def keep(self, state: StateContract) -> None:
+        """Note a verified state for `kept_states`. Errors: OSError."""
+        self.path.mkdir(parents=True, exist_ok=True)
+        kept = KeptState(state.chain.deployment, state.number)
+        replace_file(self._state, msgspec.json.encode(kept))
 
     def exit_key(self, key: StatementKey, link: OperatorLink, file: Path | None) -> Path:
         """A checked file of the proving key: given, kept, cached, derived, or the operator's.

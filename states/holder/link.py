@@ -27,8 +27,8 @@ T = TypeVar("T")
 class OperatorLink:
     """The operator at `url`, which may be empty. Each method can raise one of `NO_ANSWER`."""
 
-    def __init__(self, state: StateContract, url: str) -> None:
-        self._state, self.url = state, url
+    def __init__(self, state: StateContract, url: str, root: str = "/v1") -> None:
+        self._state, self.url, self._root = state, url, root
 
     def status(self) -> api.OperatorStatus:
         """How far it is, if it runs this state."""
@@ -73,7 +73,9 @@ class OperatorLink:
         try:
             with trio.fail_after(seconds):
                 async with aclosing(Nodes([self.url])) as http:
-                    answer = await http.ask("POST" if body else "GET", f"/v1/{path}", body=body)
+                    answer = await http.ask(
+                        "POST" if body else "GET", f"{self._root}/{path}", body=body
+                    )
         except (NodeUnreachable, NodeMisbehaved, Unanswered, trio.TooSlowError):
             raise OperatorUnavailable(f"no operator answers at {shown(self.url)}") from None
         return answer.body

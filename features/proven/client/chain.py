@@ -1,0 +1,56 @@
+"""An owner's calls of the contracts of the validators' state. They block: use a thread."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from outcry.primitives.states.slots import Slot, Target, account_key
+from outcry.states.holder.account import StateOwner
+from outcry.states.holder.exits import StateExit
+from outcry.states.holder.faults import ExitKeyMissing
+from outcry.states.holder.link import OperatorLink
+
+
+class ProvenOwner(StateOwner):
+    """A `StateOwner` whose caller keeps the record of what is under way."""
+
+    def prepare_exit(self, nodes: Sequence[str]) -> None:
+        """Keep what an exit needs, with the key of any node. Errors: as `StateFolder`'s."""
+        *links, last = (OperatorLink(self.state, url, "/v1/proven") for url in nodes)
+        for link in links:
+            with suppress(ExitKeyMissing):
+                self.folder.prepare_exit(self.state, link, None)
+                return
+        try:
+            self.folder.prepare_exit(self.state, last, None)
+        except ExitKeyMissing as fault:
+            fault.advice = "use a node that has the key, or: outcry state deposit --exit-key FILE"
+            raise
+
+    def deposit_once(self, token: int, units: int, records: Path) -> int:
+        """Deposit, unless the folder `records` has that transaction, and open the account if there
+        is none. Return the index of the account's last inbox entry."""
+        self.sync()
+        record, amount = records / "open.json", self.tokens.amount(token, units)
+        if record.exists() or not self.has_account:
+            call = self.state.open(account_key(self._own_key(0, 0).public), token, units)
+        else:
+            record = records / "deposit.json"
+            call = self.state.deposit(self.account, self.wallet.address, token, units)
+        self._prepare_deposit(str(token), amount, None, record)
+        return self._send_entry(call, record)
+
+    def is_withdrawn(self, account: int, rank: int, token: int, units: int) -> bool:
+        """Whether a final block has this withdrawal."""
+
+        def is_it(slot: Slot) -> bool:
+            found = slot.account, slot.rank, slot.target, slot.buys
+            return slot.is_order and found == wanted and slot.got >= units
+
+        history, wanted = self.sync(), (account, rank, Target.WALLET, token)
+        final = reversed(history.blocks[: history.final])
+        return any(is_it(slot) for logged in final for slot, _ in logged.block.slots())
+
+    def claim(self) -> list[str]:
+        """Claim the wallet's final payouts, and say what has become of each."""
+        return [step.text for step in StateExit(self, self.wallet.address).claims()]

@@ -1,0 +1,30 @@
+"""The errors of a trader in proven markets, beside those of `states.holder.faults`."""
+
+from outcry.client.faults import ClientFault
+
+
+class ProvenStateDoubtful(ClientFault, code="E941"):
+    """The node's proven state differs from the signed root, the chain, or the wallet's record."""
+
+    advice = "use another node. To take your money out without any: outcry state exit"
+
+
+class ProvenStepLate(ClientFault, code="E942"):
+    """An order, deposit or move has not reached the awaited state in time. It still can."""
+
+    advice = "look at outcry proven status, and repeat this: it goes on where it has stopped"
+
+
+class ProvenOrderEnded(ClientFault, code="E943"):
+    """The order cannot reach the awaited state: it has no fill, or a revert has made one void."""
+
+    advice = "see what stands with outcry proven history, then place a new order"
+
+
+class ProvenPaymentLapsed(ClientFault, code="E944"):
+    """A payment is void or has lost its number. Colluding validators could still make it."""
+
+    advice = (
+        "sign a new one with --another. To rule out that both are made, first wait for 70 minutes "
+        "and check: outcry state balance"
+    )

@@ -1,0 +1,251 @@
+"""What a connected trader checks before it signs, so that the guarantee rests on no node.
+
+The state's location comes from a signed root, and its tokens from the chain; the wallet keeps both.
+A node has a say in the fee and in an order's number, each within a limit.
+"""
+
+import time
+from collections.abc import AsyncIterator, Callable
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from itertools import count
+from typing import TYPE_CHECKING, Any, Final, TypeVar
+
+import msgspec
+import trio
+from msgspec.structs import astuple
+
+from outcry.client.faults import AmountOffGrid, NodeMisbehaved, UnknownSymbol
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, Token
+from outcry.features.proven.client.faults import ProvenStateDoubtful
+from outcry.features.proven.client.files import advance, network_folder, wallet_path
+from outcry.features.proven.client.viewer import ProvenViewer
+from outcry.features.proven.types.actions import ProvenConsent
+from outcry.features.proven.types.responses import ProvenAccountView, ProvenStateView
+from outcry.features.proven.types.terms import OPERATED, ProvenLocation
+from outcry.primitives.bn254.babyjubjub import JubjubKey
+from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.states.blocks import state_domain
+from outcry.primitives.states.ledger import HISTORY_PLACES
+from outcry.primitives.states.slots import StateOrder, account_key
+from outcry.states.holder.faults import StateAccountMissing, StateFolderUnusable, StateKeyForeign
+from outcry.states.holder.signing import FENCE, own_key
+
+if TYPE_CHECKING:
+    from outcry.client.trader import Trader
+    from outcry.features.proven.client.chain import ProvenOwner
+
+VIEW_S_MAX: Final = 60.0  # then fees and open orders are read again
+VIEW_NUMBERS_MAX: Final = HISTORY_PLACES // 2  # likewise after so many numbers
+SKIPPED_FENCES_MAX: Final = 64  # beyond the wallet's and the chain's; more: E443
+KEYS_MAX: Final = 256  # that are tried for an account; then E870
+
+T = TypeVar("T")
+
+
+class CheckedState(msgspec.Struct, frozen=True, tag="outcry/proven/checked/1"):
+    """A state whose `tokens`, by number, have the contracts and units of the exchange's."""
+
+    location: ProvenLocation
+    tokens: list[Token]
+
+    def find(self, symbol: str) -> tuple[int, Token]:
+        """A token with its number. Errors: `UnknownSymbol`."""
+        symbols = [token.symbol for token in self.tokens]
+        if (wanted := symbol.strip().upper()) not in symbols:
+            raise UnknownSymbol("proven token", symbol, symbols)
+        return symbols.index(wanted), self.tokens[symbols.index(wanted)]
+
+
+@dataclass(frozen=True)
+class SigningView:
+    """The wallet's newest account with its key, and the `state` by the node's word."""
+
+    state: ProvenStateView
+    checked: CheckedState
+    account: ProvenAccountView
+    key: JubjubKey
+    domain: int
+    places: frozenset[int]  # of open orders
+    last_rank: int
+
+
+class ProvenSession:
+    """What the calls of one connected trader share."""
+
+    def __init__(self, client: "Trader") -> None:
+        self._client, self._viewer = client, ProvenViewer(client)
+        self._chain_id, self._file = client.genesis.exchange.chain_id, wallet_path(client.wallet)
+        self.folder = network_folder(self._file, client.network)
+        self.sending = trio.Lock()  # an allowance is for one deposit
+        self._view: SigningView | None = None
+        self._reading, self._valid_until = trio.Lock(), float("-inf")
+
+    def forget(self) -> None:
+        """Ask the node again before the next order."""
+        self._valid_until = float("-inf")
+
+    async def view(self) -> SigningView:
+        """A recent view. Errors: `StateAccountMissing`, `StateKeyForeign`, those of `chain`."""
+        async with self._reading:
+            if self._view is None or trio.current_time() > self._valid_until:
+                self._view = await self._read()
+                self._valid_until = trio.current_time() + VIEW_S_MAX
+            return self._view
+
+    async def account(self) -> int:
+        """The number of the wallet's newest account. Errors: `StateAccountMissing`."""
+        return (self._view.account if self._view else (await self._accounts())[-1]).state_account
+
+    async def take_rank(self, view: SigningView, place: Callable[[int], int] | None = None) -> int:
+        """A rank that no process of the wallet has taken: the next whose place is free, or the one
+        that `place` gives for the lowest."""
+
+        def free(lowest: int) -> int:
+            return next(rank for rank in count(lowest) if rank % HISTORY_PLACES not in view.places)
+
+        rank = await self._count(view.account, lambda last: (place or free)(last + 1))
+        if rank - view.last_rank >= VIEW_NUMBERS_MAX:
+            self.forget()
+        return rank
+
+    async def sign(
+        self, view: SigningView, draft: StateOrder, rank: int, span_s: int
+    ) -> ProvenConsent:
+        """Give an order its rank and expiry, and sign it. Errors: `AmountOffGrid`."""
+        now_s, submitter = int(time.time()), self._client._submitter
+        if self._chain_id in DEVELOPMENT_CHAINS:  # their clocks can be moved
+            await submitter.height()
+            now_s = max(now_s, submitter.time_ms // 1_000)
+        order = draft._replace(fence=rank // FENCE, number=rank % FENCE, until=now_s + span_s)
+        try:
+            return ProvenConsent.sign(order, view.key, view.domain)
+        except ValueError as error:
+            raise AmountOffGrid(
+                f"the order's field {error}; give a smaller amount or an earlier expiry"
+            ) from None
+
+    @asynccontextmanager
+    async def chain(self) -> "AsyncIterator[tuple[ProvenOwner, CheckedState]]":
+        """The wallet at the checked contracts.
+
+        Errors: `NoChain`, `ProvenStateDoubtful`, `StatesNotGenuine`, any other `ChainFault`.
+        """
+        state, urls = await self._viewer.status(), self._client.chain._rpc.urls
+        checked = self._kept(state)
+        location = checked.location if checked else await self._signed_location(state)
+
+        def connect() -> "ProvenOwner":
+            from outcry.features.proven.client.chain import ProvenOwner
+
+            place = self._chain_id, location.contract, location.state
+            return ProvenOwner.connect(urls, place, self._client.wallet.evm, self._file)
+
+        owner = await trio.to_thread.run_sync(connect)
+        with owner.state.chain:
+            if checked is None or len(checked.tokens) < len(state.tokens):
+                await self._client._learn_tokens(one.token for one in state.tokens)
+                known = checked or CheckedState(location, [])
+                checked = await in_thread(self._check, owner, state, known)
+            yield owner, checked
+
+    async def _signed_location(self, state: ProvenStateView) -> ProvenLocation:
+        try:
+            signed = await self._client.proven_counter(OPERATED)
+        except ValueError:
+            signed = None
+        if signed != list(astuple(location := _location(state))):
+            raise ProvenStateDoubtful("the node shows no signed root that names its proven state")
+        return location
+
+    def _check(
+        self, owner: "ProvenOwner", state: ProvenStateView, known: CheckedState
+    ) -> CheckedState:
+        """Compare the node's further tokens with the chain's, and keep the result."""
+        exchange, listed, tokens = self._client.known_tokens, owner.state.tokens(), [*known.tokens]
+        chain = owner.state.chain
+        if (chain.chain_id, chain.blocks.address) != (self._chain_id, known.location.blocks):
+            raise ProvenStateDoubtful("the proven state's two contracts do not belong together")
+        for number in range(len(tokens), len(state.tokens)):
+            token = state.tokens[number].token
+            if token not in exchange or number >= len(listed):
+                raise ProvenStateDoubtful(f"the proven state has no token {number}")
+            held, contract, own = listed[number], exchange.contracts[token], exchange[token]
+            wanted = f"0x{contract.address.hex()}", contract.scale, own.decimals
+            if (held.address.lower(), held.scale, held.decimals) != wanted:
+                raise ProvenStateDoubtful(
+                    f"token {number} of the proven state has another contract or unit than "
+                    f"{own.symbol}"
+                )
+            tokens.append(own)
+        checked = CheckedState(known.location, tokens)
+        owner.folder.keep(owner.state)
+        self.folder.mkdir(exist_ok=True)
+        replace_file(self.folder / "checked.json", msgspec.json.encode(checked))
+        return checked
+
+    def _kept(self, state: ProvenStateView) -> CheckedState | None:
+        path = self.folder / "checked.json"
+        try:
+            checked = msgspec.json.decode(path.read_bytes(), type=CheckedState)
+        except FileNotFoundError:
+            return None
+        except (OSError, *UNDECODABLE):
+            raise StateFolderUnusable(f"cannot read {path}") from None
+        if checked.location != _location(state):
+            raise ProvenStateDoubtful(f"the node names another proven state than {path}")
+        return checked
+
+    async def _accounts(self) -> list[ProvenAccountView]:
+        """The accounts that the wallet has opened, which the fee account is not."""
+        found = await self._viewer.accounts_of(self._client.wallet.account)
+        if own := [one for one in found if one.state_account]:
+            return own
+        raise StateAccountMissing(
+            "you have no account in the proven ledger; begin with outcry proven move"
+        )
+
+    async def _read(self) -> SigningView:
+        state, own = await self._viewer.status(), await self._accounts()
+        account, checked = own[-1], self._kept(state)
+        if checked is None or len(checked.tokens) < len(state.tokens):
+            async with self.chain() as (_, found):
+                checked = found
+        domain = state_domain(self._chain_id, checked.location.blocks, checked.location.state)
+        places = frozenset(rank % HISTORY_PLACES for rank in account.open_orders)
+        if len(places) == HISTORY_PLACES:
+            raise NodeMisbehaved(self._client.endpoints[0], "more open orders than are possible")
+        key, last = self._key(account, domain, len(own) - 1), await self._catch_up(account)
+        return SigningView(state, checked, account, key, domain, places, last)
+
+    def _key(self, account: ProvenAccountView, domain: int, earlier: int) -> JubjubKey:
+        for generation in range(KEYS_MAX):
+            key = own_key(self._client.wallet.evm, domain, earlier, generation)
+            if account_key(key.public) == int(account.key, 16):
+                return key
+        raise StateKeyForeign(f"account {account.state_account} has no key of this wallet")
+
+    async def _catch_up(self, account: ProvenAccountView) -> int:
+        """Count the ranks of other devices. A node must not use up the account's fences."""
+        told = account.fence * FENCE + account.next_number - 1
+        lowest = told // FENCE - SKIPPED_FENCES_MAX
+        if await self._count(account, lambda last: last) // FENCE < lowest:
+            async with self.chain() as (owner, _):
+                final = (await in_thread(owner.sync)).ledger.account(account.state_account)
+            if final.fence < lowest:
+                raise NodeMisbehaved(self._client.endpoints[0], "a fence far above the chain's")
+        return await self._count(account, lambda last: max(last, told))
+
+    async def _count(self, account: ProvenAccountView, following: Callable[[int], int]) -> int:
+        return await advance(self.folder / f"{account.state_account}.rank", following)
+
+
+async def in_thread(call: Callable[..., T], *given: Any) -> T:
+    """Wait for a blocking call. If that is cancelled, it ends when its connection is closed."""
+    return await trio.to_thread.run_sync(call, *given, abandon_on_cancel=True)
+
+
+def _location(state: ProvenStateView) -> ProvenLocation:
+    contract, blocks = (bytes.fromhex(one[2:]) for one in (state.contract, state.blocks))
+    return ProvenLocation(contract, blocks, state.state)

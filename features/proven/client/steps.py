@@ -1,0 +1,71 @@
+"""The record of a deposit, payment or move, by which a repeated call continues it."""
+
+import secrets
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from shutil import rmtree
+from typing import Any
+
+import msgspec
+
+from outcry.client.evm.chain import Mined
+from outcry.client.pending import LockedNotes, Note
+from outcry.states.holder.faults import StateFolderUnusable
+
+
+class StepsDone(msgspec.Struct, frozen=True):
+    """What was signed: a withdrawal with a `nonce`, after a `rollup` block; a payment of an
+    `account` with a `rank`, after a `height`; a `deposit` into the vault."""
+
+    nonce: int = 0
+    rollup: int = 0
+    is_paid: bool = False  # to the wallet
+    account: int = 0
+    rank: int = 0
+    height: int = 0
+    deposit: Mined | None = None
+
+
+class Steps:
+    """What one call has `done`, with a folder for the `records` of its transactions."""
+
+    def __init__(self, notes: LockedNotes, note: Note, folder: Path) -> None:
+        self._notes, self._note = notes, note
+        self.records = folder / note.signed[0].hex()
+        saved = note.signed[-1] if note.signed[1:] else b"{}"
+        self.done = msgspec.json.decode(saved, type=StepsDone)
+
+    def save(self, **changes: Any) -> None:
+        """Note a step on the disk. Errors: `StateFolderUnusable`."""
+        self.done = msgspec.structs.replace(self.done, **changes)
+        self._notes.add(self._note, msgspec.json.encode(self.done))
+        if not self._notes.is_current(self._note):
+            raise StateFolderUnusable("cannot write beside the wallet's file; make room there")
+
+    def end(self) -> None:
+        """Let the next call begin anew."""
+        self._notes.end(self._note)
+        rmtree(self.records, ignore_errors=True)
+
+
+@contextmanager
+def continued(notes: LockedNotes, folder: Path, intent: str, *, another: bool) -> Iterator[Steps]:
+    """The steps that a failed or killed call has left, unless `another` gives them up."""
+    wanted = f"proven {folder.name} {intent}"
+    left = notes.left(wanted)
+    if left and another:
+        Steps(notes, left, folder).end()
+    note = left if left and not another else notes.begin(wanted, secrets.token_bytes(16))
+    try:
+        steps = Steps(notes, note, folder)
+        steps.save()
+        try:
+            yield steps
+        except BaseException:
+            if steps.done == StepsDone() and not steps.records.exists():  # nothing is signed
+                steps.end()
+            raise
+        steps.end()
+    finally:
+        notes.release(note)

@@ -1,0 +1,131 @@
+"""Reading proven markets. All of it is one node's word."""
+
+from collections.abc import AsyncIterator, Sequence
+from typing import Literal
+
+import msgspec
+
+from outcry.client.amounts import Grid
+from outcry.client.faults import NodeMisbehaved, UnknownSymbol
+from outcry.client.markets.words import market_symbol
+from outcry.client.namespace import Namespace
+from outcry.client.transport.pages import PAGES_MAX
+from outcry.exchange.states.markets import StateMarket
+from outcry.exchange.types.genesis import Token
+from outcry.features.proven.types import queries
+from outcry.features.proven.types.errors import NoProvenState
+from outcry.features.proven.types.responses import (
+    ProvenAccountView,
+    ProvenBook,
+    ProvenFillView,
+    ProvenMarketView,
+    ProvenMovementView,
+    ProvenOrderView,
+    ProvenStateView,
+    ProvenTradeView,
+)
+
+
+class ProvenGrid(Grid):
+    """The steps of a proven market, which has the `terms` that are offered."""
+
+    def __init__(self, market: ProvenMarketView, tokens: Sequence[Token]) -> None:
+        self.symbol, self.terms, self.is_perpetual = market.symbol, market.offered(), False
+        self.base, self.quote = tokens[market.base], tokens[market.quote]
+        self._set_steps(self._lot(market.lot_units), market.tick_units)
+
+
+def find_grid(state: ProvenStateView, market: str, tokens: Sequence[Token] = ()) -> ProvenGrid:
+    """The market of two tokens, whatever the node calls it. Without `tokens`, the node's count,
+    and so does its name for the market. Errors: `UnknownSymbol`."""
+    known = tokens or [Token(one.symbol, one.decimals) for one in state.tokens]
+    pairs = {f"{known[one.base].symbol}-{known[one.quote].symbol}": one for one in state.markets}
+    named = pairs if tokens else {one.symbol: one for one in state.markets} | pairs
+    if (found := named.get(market_symbol(market))) is None:
+        raise UnknownSymbol("proven market", market, list(pairs))
+    return ProvenGrid(found, known)
+
+
+class ProvenViewer(Namespace):
+    """The methods of `viewer.proven`. Prices are in ticks, sizes in lots, and amounts in units."""
+
+    async def status(self) -> ProvenStateView:
+        """The proven state with its markets, and why they are `waiting`.
+        Errors: `NoProvenState`.
+        """
+        if (state := (await self._query(queries.STATUS)).operated) is None:
+            raise NoProvenState("no resolution has opened proven markets")
+        if not all(_is_possible(market, len(state.tokens)) for market in state.markets):
+            raise NodeMisbehaved(self._client.endpoints[0], "an impossible market")
+        return state
+
+    async def grid(self, market: str) -> Grid:
+        """A proven market's steps of price and size, with conversions from and to text."""
+        return find_grid(await self.status(), market)
+
+    async def book(self, market: str, depth: int = queries.ROWS) -> ProvenBook:
+        """The best `depth` levels of each side."""
+        return await self._query(queries.BOOK, symbol=market_symbol(market), depth=depth)
+
+    async def trades(
+        self, market: str, *, limit: int = queries.ROWS, before: int | None = None
+    ) -> list[ProvenTradeView]:
+        """A market's trades with their `state`, newest first."""
+        symbol = market_symbol(market)
+        return (await self._query(queries.TRADES, symbol=symbol, limit=limit, before=before)).trades
+
+    async def accounts_of(self, owner: bytes) -> list[ProvenAccountView]:
+        """An owner's accounts in the proven ledger, oldest first."""
+        found: list[ProvenAccountView] = []
+        for _ in range(PAGES_MAX):
+            page = await self._query(
+                queries.ACCOUNTS, address=f"0x{owner.hex()}", offset=len(found)
+            )
+            found += page.accounts
+            if page.next is None:
+                return found
+        raise NodeMisbehaved(self._client.endpoints[0], "a list that does not end")
+
+    async def orders_of(
+        self, owner: bytes, *, closed: bool = False, limit: int = queries.ROWS
+    ) -> list[ProvenOrderView]:
+        """Open orders, newest first; with `closed` also those that have left the book."""
+        status = "all" if closed else "open"
+        return (
+            await self._query(
+                queries.ORDERS, address=f"0x{owner.hex()}", status=status, limit=limit
+            )
+        ).orders
+
+    async def history_of(
+        self,
+        owner: bytes,
+        only: Literal["fills", "movements", "void"] | None = None,
+        *,
+        limit: int = queries.ROWS,
+        before: int | None = None,
+    ) -> list[ProvenFillView | ProvenMovementView]:
+        """Fills, deposits and payments with their `state`, newest first."""
+        given = {"only": only, "limit": limit, "before": before}
+        return (await self._query(queries.HISTORY, address=f"0x{owner.hex()}", **given)).entries
+
+
+def _is_possible(market: ProvenMarketView, tokens: int) -> bool:
+    try:
+        msgspec.convert(market, StateMarket, from_attributes=True)
+    except msgspec.ValidationError:
+        return False
+    return market.base != market.quote and max(market.base, market.quote) < tokens
+
+
+async def whole_history(
+    proven: ProvenViewer, owner: bytes
+) -> AsyncIterator[ProvenFillView | ProvenMovementView]:
+    """All pages of an owner's history."""
+    before = None
+    while page := await proven.history_of(owner, before=before):
+        if before is not None and page[-1].position >= before:
+            raise NodeMisbehaved(proven._client.endpoints[0], "a list that does not end")
+        for entry in page:
+            yield entry
+        before = page[-1].position
