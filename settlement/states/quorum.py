@@ -56,6 +56,7 @@ class QuorumContract:
     def __init__(self, state: StateContract, address: bytes, vault: bytes) -> None:
         """Trust a contract that was `verified` before."""
         self.state, self.chain, self.address = state, state.chain, address
+        self.block_slots_max = PIECES_MAX * self.chain.plan.keys.large.size
         self._own = BoundContract(self.chain.web3, QUORUM, address)
         self._vault = BoundContract(self.chain.web3, "Vault", vault)
 
@@ -81,13 +82,12 @@ class QuorumContract:
     def check(self, blocks: bytes, tokens: Sequence[int], block_slots: int) -> None:
         """Check what a resolution says of the state. Errors: `QuorumTermsUnfit`."""
         own, listed = self.chain.blocks.address, self.tokens()
-        slots_max = PIECES_MAX * self.chain.plan.keys.large.size
         if blocks != own:
             raise QuorumTermsUnfit(f"the state's blocks are at {checksum_address(own)}")
         if list(tokens) != listed[: len(tokens)]:
             raise QuorumTermsUnfit(f"the state's tokens have the ids {listed}, not {list(tokens)}")
-        if block_slots > slots_max:
-            raise QuorumTermsUnfit(f"its keys prove at most {slots_max} slots a block")
+        if block_slots > self.block_slots_max:
+            raise QuorumTermsUnfit(f"its keys prove at most {self.block_slots_max} slots a block")
 
     # commits
 

@@ -62,7 +62,6 @@ _INBOX_FEE: immutable(uint256)
 state: public(uint256)
 commits: public(uint256)  # with those that were reverted
 signers: public(Bytes[TABLE_BYTES_MAX])  # five are too many for a credential
-forwards_coin: public(bool)
 _listed: DynArray[uint256, 256]
 
 
@@ -79,7 +78,6 @@ def __init__(states: States, vault: Vault, provers: address, bond: uint256, inbo
     _BOND = bond
     _INBOX_FEE = inbox_fee
     self.state = NO_STATE
-    self.forwards_coin = assets.COIN in staticcall vault.tokens()
 
 
 # ---- as the operator -----------------------------------------------------------------------------
@@ -143,13 +141,16 @@ def register():
 def list_token(id: uint256):
     """
     @notice List a token of the vault, which the registry must have with the vault's scale.
+    @dev A fund's shares are a token only to the vault. No resolution could name them, nor any token
+        after them. Their contract refuses this question, and the coin's address refuses none.
     """
     token: Token = self._token(id)
+    asked: Bytes[68] = abi_encode(self, self, method_id=method_id("allowance(address,address)"))
+    answers: bool = raw_call(token.contract, asked, is_static_call=True, revert_on_failure=False)
+    assert answers, "token has no allowances"
     registry: Registry = Registry(staticcall _STATES.REGISTRY())
     extcall _STATES.list_token(self.state, staticcall registry.ids(token.contract, token.scale))
     self._listed.append(id)
-    if token.contract == assets.COIN:
-        self.forwards_coin = True
 
 
 @external
@@ -211,7 +212,8 @@ def forward(id: uint256):
 def burn_coin():
     """
     @notice Give the inbox fees to the burner, if the vault does not take the coin.
+    @dev No later token is the coin.
     """
-    assert not self.forwards_coin, "coin is the provers'"
+    assert assets.COIN not in staticcall _VAULT.tokens(), "coin is the provers'"
     extcall _STATES.pay_inbox_fees(self)
     assets.pay(assets.COIN, staticcall _STATES.BURNER(), self.balance)

@@ -1,8 +1,10 @@
 """The lies against the contract of a quorum of validators."""
 
-from tests.states.contracts.machines import BOB
-from tests.states.contracts.quorum_rig import QuorumRig, Validators
+from outcry.settlement import artifacts
+from tests.states.contracts.machines import BOB, Contract
+from tests.states.contracts.quorum_rig import LATER, QuorumRig, Validators
 from tests.states.contracts.switches import lie
+from tests.states.world import HOUR
 
 
 @lie("caller is not the blocks")
@@ -53,6 +55,16 @@ def a_stranger_replaces_the_stored_signers(rig):
 @lie("state registered")
 def a_state_loses_its_operator_to_a_new_one(rig):
     QuorumRig(rig).contract.register()
+
+
+@lie("token has no allowances")
+def a_funds_shares_keep_all_later_tokens_out(rig):
+    quorum = QuorumRig(rig)
+    shares = Contract.deployed(rig.evm, artifacts.load("FundExit"), quorum.vault.address)
+    quorum.admit(shares.address)
+    rig.wait(HOUR)
+    rig.registry.register(shares.address, 0)
+    quorum.contract.list_token(LATER, by=BOB)
 
 
 @lie("vault not stopped")

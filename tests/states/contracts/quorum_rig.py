@@ -6,8 +6,11 @@ from msgspec.structs import astuple, replace
 
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import data_hash, signers_hash, signers_table, word
+from outcry.primitives.evm.balances import balance_root
+from outcry.primitives.evm.pool_commitment import LaterToken, PoolCommitment, tokens_hash
 from outcry.primitives.states.commits import CommitStatement
 from outcry.settlement import artifacts
+from outcry.settlement.pool import register_call
 from outcry.settlement.rollups import RollupStatement
 from outcry.settlement.states.connection import COIN
 from outcry.settlement.states.quorum import credential
@@ -16,6 +19,7 @@ from tests.states.contracts.rig import BOND, FEE_MAX, WALLET, RigState
 from tests.states.world import DAY, HOUR
 
 PROVERS = b"\x77" * 20
+LATER = 5
 ZERO = bytes(32)
 
 
@@ -67,9 +71,9 @@ class QuorumRig:
         built = built or self.state.build()
         return built.commit(by, self.credential(built, **options))
 
-    def rollup(self, successors, balance_root=ZERO):
+    def rollup(self, successors, root=ZERO):
         """The vault's first rollup block, and the arguments that show its signature."""
-        fields = 1, 1, ZERO, balance_root, ZERO, 0, ZERO, data_hash([b""]), successors.hash
+        fields = 1, 1, ZERO, root, ZERO, 0, ZERO, data_hash([b""]), successors.hash
         statement = RollupStatement(CHAIN_ID, self.vault.address, *fields)
         signature = bls.evm_signature(self.validators.sign(statement))
         return statement, (self.validators.table, 0, signature)
@@ -78,6 +82,15 @@ class QuorumRig:
         statement, signed = self.rollup(successors, **fields)
         self.vault.commit(*astuple(statement)[2:-2], ZERO, b"", successors.hash, *signed)
         return statement
+
+    def admit(self, contract):
+        """Show the vault the token `LATER`, which counts after an hour."""
+        later = [LaterToken(LATER, contract, 1)]
+        annex = PoolCommitment(
+            notes=ZERO, nullifiers=ZERO, keys=ZERO, tokens=tokens_hash(later), loans=None, hidden=[]
+        )
+        self.post_rollup(self.validators, root=balance_root(ZERO, annex))
+        self.rig.evm.send(OPERATOR, self.vault.address, register_call(annex, ZERO, later, 0))
 
     def stop(self):
         self.rig.wait(DAY + 1)
