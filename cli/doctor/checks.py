@@ -156,16 +156,22 @@ def check_journal(
     return False, ok("journal", "opens, belongs to this keystore, and may sign")
 
 
-def ask_running(config: Config) -> Status | None:
-    """The status of the node that answers at this one's API address; None if none answers."""
+def own_url(config: Config) -> str | None:
+    """Where this node's API answers; None if it takes another port at each start."""
     host, port = split_listen(config.api.listen)
     if port == 0:
         return None
     host = _LOOPBACK.get(host, host)
-    url = f"http://[{host}]:{port}/v1/status" if ":" in host else f"http://{host}:{port}/v1/status"
+    return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
+
+
+def ask_running(config: Config) -> Status | None:
+    """The status of the node that answers at this one's API address; None if none answers."""
+    if (url := own_url(config)) is None:
+        return None
     try:
         with httpx.Client(timeout=RPC_TIMEOUT_S, trust_env=False) as http:
-            return msgspec.json.decode(http.get(url).content, type=Status)
+            return msgspec.json.decode(http.get(f"{url}/v1/status").content, type=Status)
     except (httpx.HTTPError, httpx.InvalidURL, *UNDECODABLE):
         return None
 

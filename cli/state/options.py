@@ -97,18 +97,7 @@ class ChainOptions:
 
     def show(self, facts: Mapping[str, Any]) -> None:
         """Print a result, with bytes as addresses."""
-        from outcry.primitives.secp256k1 import checksum_address
-
-        facts = {
-            name: checksum_address(fact) if isinstance(fact, bytes) else fact
-            for name, fact in facts.items()
-        }
-        if self.as_json:
-            print_json(facts)
-            return
-        for name, fact in facts.items():
-            text = ("no", "yes")[fact] if isinstance(fact, bool) else fact
-            typer.echo(harmless(f"{name.replace('_', ' ')}: {text}"))
+        show_facts(facts, as_json=self.as_json)
 
 
 @dataclass(frozen=True)
@@ -174,6 +163,22 @@ class StateOptions(ContractOptions):
             state = StateContract(chain, self.number())
             state.standing()
             yield state
+
+
+def show_facts(facts: Mapping[str, Any], *, as_json: bool) -> None:
+    """Print a result, with bytes as addresses."""
+    from outcry.primitives.secp256k1 import checksum_address
+
+    facts = {
+        name: checksum_address(fact) if isinstance(fact, bytes) else fact
+        for name, fact in facts.items()
+    }
+    if as_json:
+        print_json(facts)
+        return
+    for name, fact in facts.items():
+        text = ("no", "yes")[fact] if isinstance(fact, bool) else fact
+        typer.echo(harmless(f"{name.replace('_', ' ')}: {text}"))
 
 
 def address_in(text: str) -> bytes:

@@ -12,6 +12,7 @@ from outcry.primitives.bn254.babyjubjub import JubjubKey, JubjubSignature
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.states.slots import StateOrder
 
+_SHOWN_DIGITS: Final = 16  # of a motion's name, which tell terms with the same markets apart
 _HEAD_BYTES: Final = 16
 _TERMS_BYTES: Final = 24
 _SIGNATURE_BYTES: Final = 160
@@ -56,7 +57,8 @@ class OperateState(Motion, tag=160):
     def text(self) -> str:
         location = self.terms.location
         symbols = ", ".join(market.symbol for market in self.terms.markets) or "no markets"
-        return f"state {location.state} of 0x{location.contract.hex()} with {symbols}"
+        state = f"state {location.state} of 0x{location.contract.hex()}"
+        return f"{state} with {symbols}, terms {self.name().hex()[:_SHOWN_DIGITS]}"
 
 
 class PlaceProven(Action, tag=161):

@@ -17,6 +17,7 @@ MotionKind = Literal[
     "terms",
     "fund",
     "treasury",
+    "proven",
 ]
 
 

@@ -2,7 +2,8 @@
 
 import pytest
 
-from benchmarks.states.gas import AIM_GAS, measure
+from benchmarks.states.gas import AIM_GAS, SHAPES, measure
+from outcry.features.proven.cli.operators.sizing import block_gas
 from outcry.primitives.evm.anchors import word
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 from outcry.primitives.secp256k1 import EvmKey
@@ -103,5 +104,8 @@ def test_deployment_and_the_dearest_block_claim_and_share_fit_a_transaction(rule
         print(rules, rig.creation_gas, gas)
 
 
-def test_a_trade_in_a_full_block_takes_no_more_gas_than_the_aim():
-    assert measure()[-1].ours <= AIM_GAS
+def test_a_trade_in_a_full_block_takes_no_more_gas_than_the_aim_and_what_sizing_expects():
+    rows = measure()
+    assert rows[-1].ours <= AIM_GAS
+    expected = [block_gas(pieces, size) / (pieces * size) for pieces, size in SHAPES]
+    assert [row.ours for row in rows[2::3]] == pytest.approx(expected, rel=0.01)

@@ -1,0 +1,1 @@
+"""The commands of `outcry proven` for the operators of validators."""

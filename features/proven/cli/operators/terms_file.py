@@ -1,0 +1,163 @@
+"""The terms of proven markets as operators read and edit them: TOML, with symbols and amounts."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+from pathlib import Path
+from typing import Any, Final, Self
+
+import msgspec
+
+from outcry.client import AmountOffGrid, amounts, parse_address
+from outcry.client.markets.known_tokens import KnownTokens
+from outcry.exchange.states.markets import STEP_UNITS_MIN
+from outcry.exchange.types.genesis import Market, Token
+from outcry.features.proven.types.terms import (
+    BACKLOG_SLOTS_MAX,
+    ProvenLocation,
+    ProvenMarket,
+    ProvenTerms,
+    ProvenToken,
+)
+from outcry.primitives.codec import Unsigned
+from outcry.primitives.faults import LocalFault
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.primitives.text.mismatch import mismatch, record_mismatch
+from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
+from outcry.settlement.states.quorum import QuorumContract
+
+FILE_BYTES_MAX: Final = 65_536  # a longer file: E793
+
+_REMARKS: Final = {
+    "block_s": "a block is cut after so many seconds",
+    "block_slots": "or with so many slots",
+    "backlog_slots": "markets wait while more slots are not final",
+    "fee": "for a withdrawal or transfer; choose one that covers its gas",
+    "minimum": "the least value of an order, in the quote token",
+}
+
+
+class TermsFileInvalid(LocalFault, code="E793"):
+    """The file with the terms of proven markets is missing or wrong."""
+
+    advice = "write it as docs/operations/proven.md shows"
+
+
+class _Token(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: str
+    fee: str
+
+
+class _Market(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    symbol: str
+    base: str
+    quote: str
+    lot: str
+    tick: str
+    maker_ppm: int
+    taker_ppm: int
+    minimum: str
+
+    @classmethod
+    def like(cls, signed: Market, known: KnownTokens) -> Self:
+        base, quote = known[signed.base], known[signed.quote]
+        lots = 1 if min(signed.lot_units, signed.tick_units) >= STEP_UNITS_MIN else 10
+        lot = amounts.text(lots * signed.lot_units, base)
+        tick = amounts.plain(Decimal(amounts.text(lots * signed.tick_units, quote)) / Decimal(lot))
+        fees = signed.maker_ppm, signed.taker_ppm
+        return cls(signed.symbol, base.symbol, quote.symbol, lot, tick, *fees, minimum="")
+
+    def in_units(self, known: KnownTokens, listed: Sequence[int]) -> ProvenMarket:
+        (base_id, base), (quote_id, quote) = known.find(self.base), known.find(self.quote)
+        if base_id not in listed or quote_id not in listed:
+            raise TermsFileInvalid(f"{self.symbol} has a token that is not among the [[tokens]]")
+        tick = amounts.number(self.tick, "tick") * amounts.number(self.lot, "lot")
+        return ProvenMarket(
+            self.symbol,
+            listed.index(base_id),
+            listed.index(quote_id),
+            _units(self.lot, base, f"the lot of {self.symbol}"),
+            _units(str(tick), quote, f"tick times lot of {self.symbol}"),
+            self.maker_ppm,
+            self.taker_ppm,
+            _units(self.minimum, quote, f"the minimum of {self.symbol}"),
+        )
+
+
+class TermsFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """`ProvenTerms` for people. `tokens` are in the state's order."""
+
+    contract: str
+    state: Unsigned
+    block_s: int
+    block_slots: int
+    backlog_slots: int
+    tokens: list[_Token]
+    markets: list[_Market] = []
+
+    @classmethod
+    def draft(
+        cls, quorum: QuorumContract, known: KnownTokens, signed: Sequence[Market], block_s: int
+    ) -> Self:
+        """Markets like the `signed` ones. Amounts that depend on prices are left empty."""
+        listed = quorum.tokens()
+        pairs = {frozenset((one.base, one.quote)): one for one in reversed(signed)}
+        offered = [one for pair, one in reversed(pairs.items()) if pair <= set(listed)]
+        return cls(
+            checksum_address(quorum.chain.states.address),
+            quorum.state.number,
+            block_s,
+            quorum.block_slots_max,
+            BACKLOG_SLOTS_MAX,
+            [_Token(known[token].symbol, fee="") for token in listed],
+            [_Market.like(one, known) for one in offered],
+        )
+
+    @classmethod
+    def read(cls, path: Path) -> Self:
+        """Errors: `TermsFileInvalid`."""
+        try:
+            return msgspec.convert(parse_toml(read_text(path, bytes_max=FILE_BYTES_MAX)), cls)
+        except OSError as error:
+            raise TermsFileInvalid(f"cannot read {path}: {error.strerror}") from None
+        except msgspec.ValidationError as error:
+            raise TermsFileInvalid(f"{path}: {mismatch(error, cls).sentence}") from None
+        except TextUnreadable as error:
+            raise TermsFileInvalid(f"{path}: {error}") from None
+
+    def text(self) -> str:
+        """The file's content."""
+        return "".join(f"{line}\n" for line in _toml_lines(msgspec.to_builtins(self)))
+
+    def in_units(self, known: KnownTokens, blocks: bytes) -> ProvenTerms:
+        """What operators vote for. Errors: `TermsFileInvalid`, `UnknownSymbol`, `AmountOffGrid`."""
+        listed = [known.find(one.symbol)[0] for one in self.tokens]
+        tokens = [
+            ProvenToken(token, _units(one.fee, known[token], f"the fee of {one.symbol}"))
+            for token, one in zip(listed, self.tokens, strict=True)
+        ]
+        markets = [one.in_units(known, listed) for one in self.markets]
+        location = ProvenLocation(parse_address(self.contract), blocks, self.state)
+        sizes = self.block_s, self.block_slots, self.backlog_slots
+        terms = ProvenTerms(location, tokens, markets, *sizes)
+        if reason := record_mismatch(terms):
+            raise TermsFileInvalid(reason)
+        return terms
+
+
+def _units(amount: str, token: Token, what: str) -> int:
+    if not amount:
+        raise TermsFileInvalid(f"{what} is empty; fill in an amount of {token.symbol}")
+    try:
+        return amounts.units(amount, token)
+    except AmountOffGrid as fault:
+        raise TermsFileInvalid(f"{what}: {fault.sentence}") from None
+
+
+def _toml_lines(table: Mapping[str, Any]) -> Iterator[str]:
+    for name, value in table.items():
+        if isinstance(value, list):
+            for item in value:
+                yield from ("", f"[[{name}]]", *_toml_lines(item))
+        else:
+            line = f"{name} = {msgspec.json.encode(value).decode()}"
+            yield f"{line:<22} # {_REMARKS[name]}" if name in _REMARKS else line

@@ -1,0 +1,16 @@
+"""Figures in docs/operations/proven.md."""
+
+from outcry.features.proven.cli.operators.sizing import SLOTS_PER_TRADE, needs_of
+from outcry.features.proven.types.terms import BACKLOG_SLOTS_MAX
+
+
+def _row(rate):
+    cores, memory_gb, gas, _, backlog_s, _ = needs_of(rate, 60, 5)
+    return f"| {rate} | {cores} | {memory_gb} | {round(gas, -2):,} | {backlog_s:,} |"
+
+
+FIGURES = [
+    *map(_row, (0.1, 1, 10, 100)),
+    f"instead of {SLOTS_PER_TRADE}",
+    f"about {int(BACKLOG_SLOTS_MAX / SLOTS_PER_TRADE / (13 * 60))} trades a second",
+]
