@@ -124,7 +124,7 @@ def event_fields() -> str:
     lines = []
     for name, kind in sorted(AccountEvent.kinds().items()):
         texts = [
-            f"{field.name}: {published(field)}"
+            published(field)
             for field in inspect.type_info(kind).fields
             if field.name not in AccountEvent.__struct_fields__
         ]
@@ -133,9 +133,12 @@ def event_fields() -> str:
 
 
 def published(field: inspect.Field) -> str:
-    """The type of an event's field on the stream: a market is its symbol, and bytes are hex."""
+    """An event's field on the stream: a market is its symbol, and None is left out."""
     kinds = {inspect.IntType: "Units", inspect.BoolType: "boolean"}
-    return "string" if field.name == "market" else kinds.get(type(field.type), "string")
+    is_optional = isinstance(field.type, inspect.UnionType)
+    kind = field.type.types[0] if is_optional else field.type
+    text = "string" if field.name == "market" else kinds.get(type(kind), "string")
+    return f"{field.name}{'?' * is_optional}: {text}"
 
 
 def declared_queries() -> list[tuple[str, str, Query[Any]]]:

@@ -7,6 +7,7 @@ account: without one the API does not start. An event that changes a balance is 
 """
 
 from collections.abc import Iterator, Mapping, Sequence
+from enum import IntEnum
 from functools import cache
 from typing import Final
 
@@ -157,8 +158,17 @@ def _as_it_is(event: happened.AccountEvent, names: Names) -> views.OtherView:
     source, _ = values.pop("source"), values.pop("account")
     if "market" in values:
         values["market"] = names.markets[values["market"]]
-    fields = {name: hexed(item) if type(item) is bytes else item for name, item in values.items()}
+    fields = {name: _scalar(item) for name, item in values.items() if item is not None}
     return views.OtherView(hexed(source), event.stream_name(), fields, hexed(codec.encode(event)))
+
+
+def _scalar(value: int | str | bytes | list[int]) -> int | str:
+    """A field as a number or a text, because released clients refuse an event with any other."""
+    if isinstance(value, IntEnum):
+        return value.name.lower()
+    if isinstance(value, list):
+        return ",".join(map(str, value))
+    return hexed(value) if isinstance(value, bytes) else value
 
 
 # ---- the table --------------------------------------------------------------------------------
