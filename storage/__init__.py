@@ -59,6 +59,10 @@ from outcry.storage.pins import Draft as Draft
 from outcry.storage.pins import Pin as Pin
 from outcry.storage.pins import Pins as Pins
 from outcry.storage.pins import PinStatistics as PinStatistics
+from outcry.storage.proven import ProvenBlockRow as ProvenBlockRow
+from outcry.storage.proven import ProvenEntryRow as ProvenEntryRow
+from outcry.storage.proven import ProvenOrderEnd as ProvenOrderEnd
+from outcry.storage.proven import ProvenOrderRow as ProvenOrderRow
 from outcry.storage.queries import QUERY_ROWS_MAX as QUERY_ROWS_MAX
 from outcry.storage.rows import MARGIN_TOKEN as MARGIN_TOKEN
 from outcry.storage.rows import BlockRow as BlockRow

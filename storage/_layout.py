@@ -87,6 +87,34 @@ CREATE TABLE locks(
 CREATE UNIQUE INDEX locks_by_id ON locks(lock, account);
 CREATE INDEX locks_of_account ON locks(account, position);
 """
+_PROVEN_TABLES: Final = """
+CREATE TABLE proven_blocks(
+    block INTEGER PRIMARY KEY, state TEXT NOT NULL, since INTEGER NOT NULL
+) STRICT;
+CREATE TABLE proven_orders(
+    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, owner BLOB NOT NULL,
+    account INTEGER NOT NULL, rank INTEGER NOT NULL, market TEXT NOT NULL, side INTEGER NOT NULL,
+    price INTEGER NOT NULL, size INTEGER NOT NULL, until_s INTEGER NOT NULL,
+    traded INTEGER NOT NULL, block INTEGER NOT NULL, void INTEGER NOT NULL, reason TEXT NOT NULL,
+    ended INTEGER NOT NULL, position INTEGER PRIMARY KEY
+) STRICT;
+CREATE UNIQUE INDEX proven_orders_by_rank ON proven_orders(account, rank);
+CREATE INDEX proven_orders_of_owner ON proven_orders(owner, position);
+CREATE INDEX proven_orders_open ON proven_orders(owner, position) WHERE ended = 0;
+CREATE TABLE proven_entries(
+    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, owner BLOB NOT NULL,
+    account INTEGER NOT NULL, block INTEGER NOT NULL, event BLOB NOT NULL, rank INTEGER NOT NULL,
+    lots INTEGER NOT NULL, market TEXT NOT NULL, trade INTEGER NOT NULL, voided INTEGER NOT NULL,
+    position INTEGER PRIMARY KEY
+) STRICT;
+CREATE INDEX proven_entries_of_block ON proven_entries(block);
+CREATE INDEX proven_entries_of_owner ON proven_entries(owner, position);
+CREATE INDEX proven_entries_void ON proven_entries(owner, position) WHERE voided != 0;
+CREATE INDEX proven_movements ON proven_entries(owner, position) WHERE lots = 0;
+CREATE INDEX proven_fills ON proven_entries(owner, position) WHERE lots != 0;
+CREATE INDEX proven_fills_of_order ON proven_entries(account, rank, position) WHERE lots != 0;
+CREATE INDEX proven_trades ON proven_entries(market, trade) WHERE trade != 0;
+"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
@@ -206,6 +234,7 @@ CREATE INDEX chat_of_room ON chat(room, position);
     + _PAYMENTS_TABLE
     + _TICKETS_TABLE
     + _LOCKS_TABLE
+    + _PROVEN_TABLES
 )
 
 
@@ -263,6 +292,11 @@ def _note_locks(connection: apsw.Connection) -> None:
     connection.execute(_LOCKS_TABLE)
 
 
+def _note_proven(connection: apsw.Connection) -> None:
+    """The orders, fills, movements and blocks of the proven ledger are kept."""
+    connection.execute(_PROVEN_TABLES)
+
+
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -279,6 +313,7 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", _note_payments),
         Migration("0.3.0", _note_tickets),
         Migration("0.3.0", _note_locks),
+        Migration("0.3.0", _note_proven),
     ),
     readable=11,
 )

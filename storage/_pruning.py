@@ -1,7 +1,8 @@
 """Removing old history from the index, as work for `storage._steps`.
 
 What stays at any age: open orders, what ended lately although it began long ago, the last trade of
-each market, candles, keys, rooms, rollup blocks, withdrawals, locks, chat and marks.
+each market, candles, keys, rooms, rollup blocks, withdrawals, locks, the states of proven blocks,
+chat and marks.
 """
 
 from collections.abc import Iterator
@@ -23,6 +24,8 @@ def prune(connection: apsw.Connection, below: int) -> Iterator[Freed]:
     yield from _prune_orders(connection, below)
     yield from _prune_trades(connection, below)
     yield from _prune_entries(connection, below)
+    yield from _prune_proven(connection, "proven_orders", "ended", below)
+    yield from _prune_proven(connection, "proven_entries", "height", below)
     yield from _prune_days(connection, below)
     yield from _prune_heights(connection, below)
 
@@ -109,6 +112,22 @@ def _prune_entries(connection: apsw.Connection, below: int) -> Iterator[Freed]:
         old = f"{table} WHERE position IN ({page}) AND height < ?"
         while (freed := _delete(connection, old, _PAGE_ROWS, below)).rows:
             yield freed
+
+
+def _prune_proven(connection: apsw.Connection, table: str, end: str, below: int) -> Iterator[Freed]:
+    """A row is over at the height in its column `end`, once its block is final or void."""
+    select = f"""SELECT position, height, {end},
+            block = 0 OR (state IN ('final', 'void') AND since < ?)
+        FROM {table} LEFT JOIN proven_blocks USING(block)
+        WHERE position > ? ORDER BY position LIMIT ?"""
+    position = 0
+    while page := _rows(connection, select, below, position, _PAGE_ROWS):
+        for position, height, ended, is_settled in page:
+            if height >= below:
+                return
+            if is_settled and 0 < ended < below:
+                yield _delete(connection, f"{table} WHERE position = ?", position)
+        yield Freed()
 
 
 def _prune_days(connection: apsw.Connection, below: int) -> Iterator[Freed]:

@@ -12,6 +12,7 @@ from outcry.storage._bulk import execute_rows
 from outcry.storage.blockstore import write_blocks
 from outcry.storage.candles import UPSERT, candles_of
 from outcry.storage.faults import IndexContradiction
+from outcry.storage.proven import write_proven
 from outcry.storage.rows import (
     BlockRow,
     ChainRecord,
@@ -90,6 +91,7 @@ _SHORTENED_ROWS: Final = {
         ON CONFLICT(lock, account) DO UPDATE SET record = excluded.record""",
     "service_payments": "INSERT INTO service_payments SELECT *, NULL FROM ({rows})",
 }
+_PROVEN_ROWS: Final = "proven_orders", "proven_entries", "proven_ends", "proven_blocks"
 
 
 def unrecorded(connection: apsw.Connection, records: Iterable[ChainRecord]) -> list[ChainRecord]:
@@ -127,6 +129,8 @@ def write_records(connection: apsw.Connection, records: Sequence[ChainRecord]) -
     _write_transactions(connection, _rows(records, "transactions"))
     _write_private_trades(connection, _rows(records, "private_trades"))
     _write_own_withdrawals(connection, records)
+    if any(proven := [_rows(records, field) for field in _PROVEN_ROWS]):
+        write_proven(connection, *proven)
     for field, sql in _WHOLE_ROWS.items():
         if rows := _rows(records, field):
             execute_rows(connection, sql, rows)

@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final, Literal, NamedTuple
 
+from outcry.storage.proven import ProvenBlockRow, ProvenEntryRow, ProvenOrderEnd, ProvenOrderRow
+
 ACCOUNT_BYTES: Final = 20
 MARGIN_TOKEN: Final = -1  # stands for the token of the margin, where an event does not name it
 RoomRole = Literal["owner", "moderator", ""]
@@ -440,3 +442,7 @@ class ChainRecord:
     service_payments: Sequence[ServicePaymentRow] = ()
     expired_tickets: Sequence[ExpiredTicketRow] = ()
     locks: Sequence[LockRow] = ()
+    proven_orders: Sequence[ProvenOrderRow] = ()
+    proven_entries: Sequence[ProvenEntryRow] = ()
+    proven_ends: Sequence[ProvenOrderEnd] = ()
+    proven_blocks: Sequence[ProvenBlockRow] = ()

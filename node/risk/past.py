@@ -22,12 +22,13 @@ from outcry.storage import (
     LiquidityEntryRow,
     MarginEntryRow,
     PrivateTradeRow,
+    ProvenEntryRow,
     TradeRow,
 )
 
 PAGE_ROWS: Final = 1_000  # of one read of the index
 
-Row = TypeVar("Row", TradeRow, PrivateTradeRow, MarginEntryRow, LiquidityEntryRow)
+Row = TypeVar("Row", TradeRow, PrivateTradeRow, MarginEntryRow, LiquidityEntryRow, ProvenEntryRow)
 
 
 class Lots(NamedTuple):

@@ -13,6 +13,7 @@ from outcry.storage.candles import DAY_MS
 from outcry.storage.queries._candle_queries import CandleQueries
 from outcry.storage.queries._chat_queries import ChatQueries
 from outcry.storage.queries._margin_queries import MarginQueries
+from outcry.storage.queries._proven_queries import ProvenQueries
 from outcry.storage.rows import (
     BlockRow,
     ExpiredTicketRow,
@@ -72,7 +73,7 @@ def _leaves_page(limit: int, before: Place | None) -> tuple[int, int, int]:
     return integer(rollup), integer(leaf), rows_at_most(limit)
 
 
-class Queries(CandleQueries, ChatQueries, MarginQueries):
+class Queries(CandleQueries, ChatQueries, MarginQueries, ProvenQueries):
     """The reading half of the index."""
 
     def block(self, height: int) -> BlockRow | None:

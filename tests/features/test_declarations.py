@@ -59,6 +59,7 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "Moderation": "NoStaking",
         "Notes": "PoolClosed",
         "Perpetuals": "NotPerpetual",
+        "Proven": "NoStaking",
         "Resolutions": "NoStaking",
         "ResumeVotes": "NoStaking",
         "Staking": "NoStaking",

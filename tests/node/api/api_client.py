@@ -11,6 +11,7 @@ from outcry.answers.blocks import BlocksData
 from outcry.answers.chat import ChatData, SealedData
 from outcry.answers.markets import BookData, CandlesData, StatisticsView, TradesData
 from outcry.features.perpetuals.types.responses import Liquidations, OwnMargins, PerpetualView
+from outcry.features.proven.types.responses import ProvenBook, ProvenStatus, ProvenTrades
 from outcry.node.api.topics import StreamMessage
 
 WAIT_S = 60
@@ -26,6 +27,9 @@ DATA = {
     "perpetual": (PerpetualView, PerpetualView),
     "liquidations": (Liquidations, Liquidations),
     "margin": (OwnMargins, OwnMargins),
+    "proven": (ProvenStatus, ProvenStatus),
+    "proven_book": (ProvenBook, ProvenBook),
+    "proven_trades": (ProvenTrades, ProvenTrades),
 }
 
 

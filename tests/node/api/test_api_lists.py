@@ -41,6 +41,9 @@ from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types.terms import PREMIUM_VARIANTS_ITEMS_MAX, Category
 from outcry.features.moderation.rules.reports import LISTING_REPORTS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.proven.service.routes import SHOWN_FILLS_MAX
+from outcry.features.proven.service.views import SHOWN_BLOCKS_MAX
+from outcry.features.proven.types import terms as proven
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
@@ -71,11 +74,13 @@ CURSORS = {
         Claims.withdrawals Claims.given Instalments.instalments Liquidations.liquidations
         MarginHistory.entries RoundsView.rounds Rollups.rollups Messages.messages
         LiquidityHistory.entries ServicePayments.payments LockHistory.locks
+        ProvenTrades.trades ProvenOrders.orders ProvenHistory.entries
         PurchaseList.purchases ReviewList.reviews""",
     "after": """BidsView.bids BlockDetail.transactions RollupDetail.withdrawals LeasesOfFile.leases
         ReportQueuePage.listings PendingLocks.locks SolverRequests.requests""",
     "from": "Candles.candles Blocks.blocks",
-    "offset": "ListingCards.listings ShieldingOwners.subaccounts SolverList.solvers",
+    "offset": """ListingCards.listings ShieldingOwners.subaccounts SolverList.solvers
+        ProvenAccounts.accounts""",
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
@@ -155,8 +160,13 @@ BOUNDS = [
     (OWNER_POSITIONS_MAX, "AccountLiquidity.positions"),
     (SPONSORS_MAX, "LiquidityPoolView.rewards LiquidityPoolDetail.rewards"),
     (DEPTH_MARKETS_MAX, "MarketDepths.markets"),
+    (proven.TOKENS_ITEMS_MAX, "ProvenStateView.tokens ProvenAccountView.balances"),
+    (proven.MARKETS_ITEMS_MAX, "ProvenStateView.markets"),
+    (OPEN_ORDERS_PER_ACCOUNT_MAX, "ProvenAccountView.open_orders"),
     # The best, the newest or the first ones, as the route says: nothing worse displaces them.
-    (BOOK_LEVELS_MAX, "BookView.bids BookView.asks"),
+    (BOOK_LEVELS_MAX, "BookView.bids BookView.asks ProvenBook.bids ProvenBook.asks"),
+    (SHOWN_BLOCKS_MAX, "ProvenStateView.pending"),
+    (SHOWN_FILLS_MAX, "ProvenOrderDetail.fills"),
     (QUERY_ROWS_MAX, "AccountFills.fills Activity.fills"),
     (FOK_MAKERS_MAX, "MarketDepthView.bids MarketDepthView.asks"),
     (2 * SHOWN_BOUNDS_MAX, "LiquidityPoolDetail.bounds CurveView.bounds"),

@@ -16,6 +16,7 @@ from outcry.exchange.types.faults import UnknownAccount
 from outcry.exchange.types.receipt import Receipt, check_receipt
 from outcry.features.crosschain import service as crosschain
 from outcry.features.marketplace import service as shop
+from outcry.features.proven.service import routes as proven
 from outcry.node.api.application import DOCUMENT, ROUTES
 from outcry.node.api.openapi import answers
 from outcry.node.api.route import JSON, Media
@@ -133,6 +134,7 @@ ELSEWHERE = {*PATHS, "/v1/pool/entries", "/v1/pool/keys", *LOAN_PATHS, *LIQUIDIT
 ELSEWHERE |= {route.path for route in shop.ROUTES} | {*SHOP_PATHS}  # `test_shop_routes` asks them
 ELSEWHERE |= {*FUND_PATHS}  # `tests.features.funds.service.test_monitor` asks them
 ELSEWHERE |= {route.path for route in crosschain.ROUTES}  # `test_lock_routes` asks them
+ELSEWHERE |= {route.path for route in proven.ROUTES}  # tests/features/proven asks them
 ELSEWHERE.add("/v1/downloads")  # sends a file: tests/features/pricing asks it
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 

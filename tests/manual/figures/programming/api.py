@@ -18,6 +18,9 @@ from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.routes import PAGE_ITEMS_MAX
 from outcry.features.perpetuals.service.liquidations_channel import SNAPSHOT_LIQUIDATIONS
 from outcry.features.perpetuals.types.queries import ROWS
+from outcry.features.proven.service.routes import SHOWN_FILLS_MAX
+from outcry.features.proven.service.views import SHOWN_BLOCKS_MAX
+from outcry.features.proven.types.queries import PAGE_ACCOUNTS_MAX
 from outcry.node.api.allowance import (
     DEPTH_MS_PER_SECOND_MAX,
     ENTRIES_PER_SECOND_MAX,
@@ -83,6 +86,9 @@ FIGURES = [
     f"if it has changed, at most {_OFTEN[LOOK_INTERVAL_S]}",
     f"has changed them, at most {_OFTEN[LOOK_INTERVAL_S]}",
     f"`size` of {_POWERS[SIZE_LOTS_MAX]} stands for the whole position",
+    f"the oldest {SHOWN_BLOCKS_MAX} blocks that are not final",
+    f"its newest {SHOWN_FILLS_MAX:,} fills",
+    f"up to {PAGE_ACCOUNTS_MAX} accounts",
     f"the newest {SNAPSHOT_CANDLES} candles",
     f"the newest {SNAPSHOT_MESSAGES} messages",
     f"the newest {SNAPSHOT_BLOCKS} blocks",

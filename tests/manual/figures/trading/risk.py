@@ -1,5 +1,6 @@
 """Limits in docs/trading/risk.md; `tests/node/test_risk_example.py` computes its example."""
 
+from outcry.features.proven.types.queries import PAGE_ACCOUNTS_MAX
 from outcry.node.risk.assessment import DAYS_MAX
 from outcry.node.risk.measures import DAYS_MIN, YEAR_DAYS
 
@@ -11,4 +12,5 @@ FIGURES = [
     f"fewer than {DAYS_MIN} give no figure",
     f"times √{YEAR_DAYS}",
     f"It needs {DAYS_MIN} complete days",
+    f"Your first {PAGE_ACCOUNTS_MAX} accounts",
 ]

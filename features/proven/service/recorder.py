@@ -1,0 +1,95 @@
+"""Builds the index's rows of the proven ledger."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from outcry.exchange import Event, Exchange
+from outcry.features.proven.rules.ledger import ProvenLedger
+from outcry.features.proven.service.views import ledger_of
+from outcry.features.proven.types.events import (
+    ProvenBlockChanged,
+    ProvenClosed,
+    ProvenFilled,
+    ProvenMoved,
+    ProvenPlaced,
+)
+from outcry.node.execution.history import Events
+from outcry.node.execution.recorder import Recorder
+from outcry.primitives import codec
+from outcry.storage import (
+    ChainRecord,
+    ProvenBlockRow,
+    ProvenEntryRow,
+    ProvenOrderEnd,
+    ProvenOrderRow,
+)
+
+_ENTRIES: Final = ProvenFilled, ProvenMoved
+_RECORDED: Final = *_ENTRIES, ProvenPlaced, ProvenClosed, ProvenBlockChanged
+
+
+class ProvenRecorder(Recorder):
+    """The recorder of orders, fills, movements, and the states of blocks."""
+
+    def add_block(
+        self, record: ChainRecord, events: Sequence[Event], by_type: Events
+    ) -> ChainRecord:
+        if not any(map(by_type.get, _RECORDED)):
+            return record
+        height, _ = at = record.block.height, record.block.time_ms
+        return replace(
+            record,
+            proven_orders=[_order_row(one, *at) for one in by_type[ProvenPlaced]],
+            proven_entries=[_entry_row(one, *at) for one in events if isinstance(one, _ENTRIES)],
+            proven_ends=[
+                ProvenOrderEnd(one.state_account, one.order, one.reason, height)
+                for one in by_type[ProvenClosed]
+            ],
+            proven_blocks=[
+                ProvenBlockRow(one.block, one.state, height) for one in by_type[ProvenBlockChanged]
+            ],
+        )
+
+    def add_snapshot(self, record: ChainRecord, exchange: Exchange) -> ChainRecord:
+        if (ledger := ledger_of(exchange)) is None:
+            return record
+        height, cut = exchange.height, ledger.backlog.cut
+        return replace(
+            record,
+            proven_orders=list(_open_orders(ledger, height)),
+            proven_blocks=[ProvenBlockRow(one.serial, one.state, height) for one in cut],
+        )
+
+
+def _order_row(event: ProvenPlaced, height: int, time_ms: int) -> ProvenOrderRow:
+    named = event.account, event.state_account, event.order, event.symbol
+    limit = int(event.side), event.ticks, event.lots
+    return ProvenOrderRow(height, time_ms, *named, *limit, event.until_s)
+
+
+def _entry_row(event: ProvenFilled | ProvenMoved, height: int, time_ms: int) -> ProvenEntryRow:
+    fields = height, time_ms, event.account, event.state_account, event.block, codec.encode(event)
+    if isinstance(event, ProvenMoved):
+        return ProvenEntryRow(*fields)
+    trade = ("", 0) if event.is_maker else (event.symbol, event.trade)
+    return ProvenEntryRow(*fields, event.order, event.lots, *trade)
+
+
+def _open_orders(ledger: ProvenLedger, height: int) -> Iterator[ProvenOrderRow]:
+    """The orders in the books, without a time. If all fills of one are final, it has no block."""
+    last = {
+        (one.slot.account, one.slot.rank): block.serial
+        for block in ledger.backlog.blocks
+        for one in block.draft.slots
+        if one.slot.is_order
+    }
+    for taken in ledger.sequencer.open_orders():
+        order, key = taken.order, (taken.order.account, taken.rank)
+        market = ledger.sequencer.terms.markets[ledger.sequencer.market_of(order)]
+        side, price, lots = market.limit(order)
+        fields = ledger.owners[order.account], *key, market.symbol, int(side), price, lots
+        yield ProvenOrderRow(height, 0, *fields, order.until, lots - taken.lots, last.get(key, 0))
+
+
+RECORDERS = [ProvenRecorder()]

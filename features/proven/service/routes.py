@@ -1,0 +1,104 @@
+"""Routes about proven markets, and about an owner's accounts, orders and history in them."""
+
+from collections.abc import Callable
+from typing import Any, Final, TypeVar
+
+from msgspec.structs import asdict
+
+from outcry.answers.queries import Nothing
+from outcry.features.proven.service import history, views
+from outcry.features.proven.service.faults import UnknownProvenOrder
+from outcry.features.proven.types import queries, responses
+from outcry.node.api.route import Call, Route
+from outcry.node.api.texts import unhexed
+
+SHOWN_FILLS_MAX: Final = 1_000  # of one order; older ones are only in its owner's history
+
+T = TypeVar("T")
+
+
+async def read_proven(call: Call[Nothing, Nothing]) -> responses.ProvenStatus:
+    """The state that the validators operate. If there is none, that is no error."""
+    async with call.services.allowance.computing_depth(call.client):
+        return views.status_view(call.node.exchange, call.node.time_ms())
+
+
+async def read_proven_book(call: Call[queries.ProvenBookQuery, Nothing]) -> responses.ProvenBook:
+    """The best levels of a market. Errors: `NoProvenState`, `UnknownMarket`."""
+    query = call.parameters
+    views.find_market(call.node.exchange, query.symbol)
+    async with call.services.allowance.computing_depth(call.client):
+        return views.book_view(call.node.exchange, query.symbol, query.depth)
+
+
+async def list_proven_trades(
+    call: Call[queries.ProvenTradesQuery, Nothing],
+) -> responses.ProvenTrades:
+    """A page of a market's trades. Errors: `NoProvenState`, `UnknownMarket`."""
+    query = call.parameters
+    views.find_market(call.node.exchange, query.symbol)
+    rows = await _read(call, call.node.index.proven_trades, query.symbol, query.limit, query.before)
+    return history.trades_view(query.symbol, rows)
+
+
+async def list_proven_accounts(
+    call: Call[queries.ProvenAccountsQuery, Nothing],
+) -> responses.ProvenAccounts:
+    """A page of an owner's accounts. An unknown owner has none; that is no error."""
+    query, exchange = call.parameters, call.node.exchange
+    async with call.services.allowance.computing_depth(call.client):
+        ledger, end = views.ledger_of(exchange), query.offset + query.limit
+        if ledger is None or not (owned := ledger.accounts.get(unhexed(query.address))):
+            return responses.ProvenAccounts(exchange.height, [], None)
+        page = views.account_views(ledger, owned[query.offset : end])
+        return responses.ProvenAccounts(exchange.height, page, end if end < len(owned) else None)
+
+
+async def list_proven_orders(
+    call: Call[queries.ProvenOrdersQuery, Nothing],
+) -> responses.ProvenOrders:
+    """A page of an owner's orders."""
+    query = call.parameters
+    page = unhexed(query.address), query.status, query.limit, query.before
+    rows = await _read(call, call.node.index.proven_orders, *page)
+    return responses.ProvenOrders([history.order_view(row) for row in rows])
+
+
+async def read_proven_order(
+    call: Call[queries.ProvenOrderQuery, Nothing],
+) -> responses.ProvenOrderDetail:
+    """An order, and its fills as of the same or a later block. Errors: `UnknownProvenOrder`."""
+    account, rank = call.parameters.state_account, call.parameters.order
+    order = await _read(call, call.node.index.proven_order, account, rank)
+    if order is None:
+        raise UnknownProvenOrder(f"this node knows no order {rank} of the proven account {account}")
+    rows = await call.services.read(call.node.index.proven_fills, account, rank, SHOWN_FILLS_MAX)
+    fills = [history.fill_view(row) for row in rows]
+    return responses.ProvenOrderDetail(**asdict(history.order_view(order)), fills=fills)
+
+
+async def list_proven_entries(
+    call: Call[queries.ProvenHistoryQuery, Nothing],
+) -> responses.ProvenHistory:
+    """A page of an owner's fills and movements."""
+    query = call.parameters
+    page = unhexed(query.address), query.only, query.limit, query.before
+    rows = await _read(call, call.node.index.proven_entries, *page)
+    return responses.ProvenHistory([history.entry_view(row) for row in rows])
+
+
+async def _read(call: Call[Any, Nothing], query: Callable[..., T], *arguments: object) -> T:
+    """Read the index once it is as new as any status or balance that the client has seen."""
+    await call.services.wait_recorded(call.node.exchange.height)
+    return await call.services.read(query, *arguments)
+
+
+ROUTES = [
+    Route.of(queries.STATUS, read_proven),
+    Route.of(queries.BOOK, read_proven_book),
+    Route.of(queries.TRADES, list_proven_trades),
+    Route.of(queries.ACCOUNTS, list_proven_accounts),
+    Route.of(queries.ORDERS, list_proven_orders),
+    Route.of(queries.ORDER, read_proven_order),
+    Route.of(queries.HISTORY, list_proven_entries),
+]

@@ -1,0 +1,62 @@
+"""An owner's money in the proven ledger, for its value over time. Void entries never count."""
+
+from collections.abc import Collection, Sequence
+from functools import partial
+
+from outcry.exchange import Exchange
+from outcry.features.proven.service.history import entry_view
+from outcry.features.proven.service.views import ledger_of
+from outcry.features.proven.types.queries import PAGE_ACCOUNTS_MAX
+from outcry.features.proven.types.responses import ProvenFillView, ProvenMovementView
+from outcry.node.risk import Amounts
+from outcry.node.risk.past import Reading
+from outcry.node.risk.worth import Holdings
+
+
+def proven_holdings(exchange: Exchange, owner: bytes) -> Holdings | None:
+    """Copy what an owner's first accounts hold now.
+
+    None if the state is closed, because the ledger does not learn who has left it.
+    """
+    ledger = ledger_of(exchange)
+    if ledger is None or ledger.condition == "closed" or owner not in ledger.accounts:
+        return None
+    accounts, now = ledger.accounts[owner][:PAGE_ACCOUNTS_MAX], Amounts()
+    for account in accounts:
+        for number, units in ledger.balances(account).items():
+            if (token := ledger.terms.token_id(number)) is not None:
+                now[token] += units
+    return partial(_over_time, owner, accounts, exchange.height, now)
+
+
+def _over_time(
+    owner: bytes,
+    accounts: Collection[int],
+    height: int,
+    now: Amounts,
+    reading: Reading,
+    times: Sequence[int],
+) -> list[Amounts | None]:
+    rows, known_ms = reading.since(times[0], partial(reading.index.proven_entries, owner, None))
+    rows = [
+        row
+        for row in reversed(rows)
+        if row.account in accounts and row.height <= height and not 0 < row.voided <= height
+    ]
+    held, found = now.copy(), list[Amounts | None]([now])
+    for time_ms in reversed(times):
+        while rows and rows[-1].time_ms >= time_ms:
+            held.subtract(_added(entry_view(rows.pop())))
+        found.append(held.copy() if time_ms >= known_ms else None)
+    return found[::-1]
+
+
+def _added(entry: ProvenFillView | ProvenMovementView) -> Amounts:
+    """What an entry has added to its account."""
+    if isinstance(entry, ProvenFillView):
+        return Amounts({entry.sells: -entry.sold, entry.buys: entry.got})
+    units = entry.units if entry.movement in ("deposit", "received") else -entry.units
+    return Amounts() if entry.token is None else Amounts({entry.token: units - entry.fee})
+
+
+HOLDINGS = [proven_holdings]
