@@ -156,13 +156,14 @@ class LocalNode:
         )
         self.groups = self.unsealing.groups = self.ledger.groups
         signing = keys[0].signing()
+        self.p2p, self.members = NoPeers(), Members(genesis, signing.public)
         self.intake = Intake(
             genesis.domain(),
             LocalState(self.exchange),
             self.mempool,
             cast(Any, None),  # there is nobody to hand envelopes on to
             signing,
-            members=Members(genesis, signing.public),
+            members=self.members,
             keeps=True,
             unsealing=self.unsealing,
             epoch_ends_ms=lambda: self.epoch_ends_ms,
@@ -180,7 +181,7 @@ class LocalNode:
         self.files = Files(
             index, self.network, self.exchange, self.config, self.deny_list, self.pruning.request
         )
-        self.downloads = Downloads(index.blocks, cast(Any, NoPeers()), self.deny_list)
+        self.downloads = Downloads(index.blocks, cast(Any, self.p2p), self.deny_list)
         self.services: dict[type[Service], Any] = {}
         for kind in service_types():
             self.services[kind] = kind(self)
