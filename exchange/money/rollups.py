@@ -153,8 +153,13 @@ class Rollups(Feature):
         """From now on count what a feature keeps for accounts; its `own` one belongs to nobody."""
         self._custodians.append(custodian)
         if own is not None:
-            self._nobodys.add(own.address)
-            self.context.touched.add(own)
+            self.mark_ownerless(own.address)
+
+    def mark_ownerless(self, address: bytes) -> None:
+        """From now on publish an account, which need not exist yet, as belonging to nobody."""
+        self._nobodys.add(address)
+        if (account := self.context.accounts.get(address)) is not None:
+            self.context.touched.add(account)
 
     def attach(self, keeper: PoolPublisher) -> None:
         """From now on publish the pool commitment of this feature, if it has one."""

@@ -1,5 +1,6 @@
 """The accounts and orders of a proven state, after all that is matched."""
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import count
 
@@ -49,7 +50,11 @@ class LiveAccount:
         self.ranks = {place: stored.order_at(place)[0] for place in stored.history.leaves}
         self.open: dict[int, int] = {}
         self.funds = Account(number, b"", 0)
-        for token, units in stored.balances.leaves.items():
+        self.restore(stored.balances.leaves.items())
+
+    def restore(self, balances: Iterable[tuple[int, int]]) -> None:
+        """Set its units by token, before it has orders."""
+        for token, units in balances:
             self.wallet(token).free = units
 
     def wallet(self, token: int) -> Wallet:

@@ -79,6 +79,11 @@ class Sequencer:
         return self._live[number]
 
     @property
+    def open_count(self) -> int:
+        """How many orders are in the books."""
+        return len(self._open)
+
+    @property
     def next_expiry_ms(self) -> int:
         """When `advance` closes the next order."""
         return min(self._expiry.next_ms + 1_000, NEVER)

@@ -72,7 +72,7 @@ class Backlog:
 
     def __init__(self, netting: Netting, emit: Callable[[Event], None]) -> None:
         self._netting, self._emit = netting, emit
-        self.final = 0
+        self.final = self._cut_slots = 0
         self.cut: list[PendingBlock] = []
         self.open = PendingBlock(1, netting.draft)
 
@@ -84,7 +84,7 @@ class Backlog:
     @property
     def slots(self) -> int:
         """How many slots are not final."""
-        return sum(len(block.draft.slots) for block in self.blocks)
+        return self._cut_slots + len(self.open.draft.slots)
 
     def age_s(self, now_s: int) -> int:
         """How long the oldest slot has waited."""
@@ -109,6 +109,7 @@ class Backlog:
         for draft in self._netting.drain():
             if draft is not self.open.draft:
                 self.cut.append(self.open)
+                self._cut_slots += len(self.open.draft.slots)
                 self.change(self.open, "matched")
                 self.open = PendingBlock(self.open.serial + 1, draft)
 
@@ -125,12 +126,14 @@ class Backlog:
             final.append(self.cut.pop(0))
             self.change(final[-1], "final")
             self.final += 1
+        self._cut_slots -= _slots_in(final)
         return final
 
     def drop(self, first: PendingBlock) -> list[PendingBlock]:
         """Remove a block and all later ones. The next block gets its number."""
         place = first.draft.number - self.final - 1
         void, self.cut = self.blocks[place:], self.cut[:place]
+        self._cut_slots = _slots_in(self.cut)
         for block in void:
             self.change(block, "void")
         self.open = PendingBlock(void[-1].serial + 1, BlockDraft(first.draft.number))
@@ -158,4 +161,9 @@ class Backlog:
             draft = BlockDraft(number, block.time_s, [one.authorized() for one in block.slots])
             self.cut.append(PendingBlock(block.serial, draft, block.state, tuple(block.senders)))
         self.open = self.cut.pop()
+        self._cut_slots = _slots_in(self.cut)
         self._netting.restore(self.open.draft, record.netted)
+
+
+def _slots_in(blocks: list[PendingBlock]) -> int:
+    return sum(len(block.draft.slots) for block in blocks)

@@ -8,13 +8,16 @@ from msgspec.structs import astuple
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
+from outcry.exchange.matching.fillability import RESTING
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.states.accounts import TakenOrder
 from outcry.exchange.states.faults import StateOrderInvalid
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.block import EpochInput
-from outcry.exchange.types.faults import ActionFault, UnknownOrder
+from outcry.exchange.types.faults import ActionFault, TooManyOrders, UnknownOrder
+from outcry.exchange.types.pauses import ActionPaused
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.proven.rules.ledger import ProvenLedger, ProvenLedgerRecord
 from outcry.features.proven.rules.motions import check_succession, check_terms
@@ -48,6 +51,8 @@ from outcry.primitives.sections import Form
 from outcry.primitives.states.slots import Target
 
 SIGNATURES_PER_BLOCK_ITEMS_MAX: Final = 500  # then only each envelope's first is checked: E790
+PROVEN_ORDERS_MAX: Final = 20_000  # in all books, since one block may have to cancel them all
+ASSURED_ORDERS_MAX: Final = 32  # that an account can have even beyond that; more: refused with E208
 CONDITION: Final = 0  # the only subject of its tally
 
 NEXT_STATES: Final = {
@@ -59,7 +64,7 @@ NEXT_STATES: Final = {
 
 
 class ProvenRecord(Record):
-    """The stored `Proven`."""
+    """The stored `Proven`. `height` is that of the last block in which it was not paused."""
 
     votes: list[tuple[Bytes20, OperateState]]
     ledger: ProvenLedgerRecord | None
@@ -67,6 +72,7 @@ class ProvenRecord(Record):
     blocks: Votes[ProvenBlockReport]
     conditions: Votes[ProvenCondition]
     work: list[tuple[Bytes20, Unsigned]]
+    height: Unsigned
 
 
 class Proven(StakedFeature):
@@ -78,7 +84,7 @@ class Proven(StakedFeature):
     actions = (OperateState, PlaceProven, CancelProven, PayProven)
     reports = (ProvenInboxReport, ProvenBlockReport, ProvenConditionReport)
     coupled = (CancelProven,)
-    needs = ("resolutions", "epochs")
+    needs = ("epochs",)  # not "resolutions": a long pause lets anybody close the state
     form = Form("proven", 1, ProvenRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
@@ -89,6 +95,7 @@ class Proven(StakedFeature):
         self.conditions = Tally[ProvenCondition]()
         self.rewards = ProverRewards(context)
         self._has_news = False
+        self._height = 0
         self._checked: list[bytes] = []  # the envelope of each signature in this block
         context.cancel_elsewhere.append(self._cancel_all)
 
@@ -129,9 +136,12 @@ class Proven(StakedFeature):
     def begin_block(self) -> None:
         """Move the ledger's time on, and carry out what a quorum has reported."""
         has_news, self._has_news = self._has_news, False
+        before, self._height = self._height, self.context.height
         self._checked.clear()
         if (ledger := self.ledger) is None:
             return
+        if self._height > before + 1:  # nobody could cancel meanwhile
+            ledger.clear_books("pause")
         ledger.advance(self.context.time_ms)
         if has_news:
             inbox = self.context.the(Inbox)
@@ -174,8 +184,7 @@ class Proven(StakedFeature):
         """Count a vote, or carry out a trader's action. Errors: those of its handler."""
         match action := request.action:
             case OperateState():
-                operate = partial(self._operate, request.source)
-                self.context.the(Resolutions).vote(request, action, self._check_motion, operate)
+                self._vote(request, action)
             case CancelProven():
                 self._cancel(request, action)
             case PlaceProven() | PayProven():
@@ -188,7 +197,8 @@ class Proven(StakedFeature):
         Checks: markets do not wait; the order is of the action's kind; then its signature.
         Effects: `ProvenPlaced` and `ProvenFilled`, or `ProvenMoved`; `ProvenClosed`. Orders that a
             higher fence or a payment's number ends stay closed even if this one is refused.
-        Errors: those of `_owned` and the `Sequencer`; `ProvenMarketsWait`, `TooManyProvenOrders`.
+        Errors: those of `_owned` and the `Sequencer`; `ProvenMarketsWait`, `TooManyOrders`,
+            `TooManyProvenOrders`.
         """
         order = action.consent.order
         ledger = self._owned(request, order.account)
@@ -201,9 +211,11 @@ class Proven(StakedFeature):
             raise StateOrderInvalid("an order cannot pay anybody; send a payment for that")
         if order.target == Target.PAYEE and order.other not in ledger.owners:
             raise StateOrderInvalid(f"no account {order.other} is confirmed; check it, or wait")
+        lifetime = action.lifetime if isinstance(action, PlaceProven) else Lifetime.IOC
+        if lifetime in RESTING and not order.whole:
+            _check_room(ledger, order.account)
         self._count_signature(request.source)
         consent = ledger.sequencer.authorize(order, unpack_signature(action.consent.signature))
-        lifetime = action.lifetime if isinstance(action, PlaceProven) else Lifetime.IOC
         taken = TakenOrder(order, consent, Lifetime.FOK if order.whole else lifetime)
         try:
             ledger.submit(taken, request.source)
@@ -228,7 +240,7 @@ class Proven(StakedFeature):
         ledger.cancel(orders, "cancelled", request.source)
 
     def _cancel_all(self, request: ActionContext) -> None:
-        if self.ledger is not None:
+        if self.ledger is not None and self not in self.context.the(Pauses).features:
             self.ledger.cancel_all(request.account.address, request.source)
 
     def _owned(self, request: ActionContext, account: int) -> ProvenLedger:
@@ -238,6 +250,14 @@ class Proven(StakedFeature):
             raise NotProvenOwner(f"you do not own account {account} of the proven state")
         return ledger
 
+    def _vote(self, request: ActionContext, motion: OperateState) -> None:
+        """Errors: `ActionPaused`, and those of `Resolutions.vote`."""
+        resolutions = self.context.the(Resolutions)
+        if resolutions in self.context.the(Pauses).features:
+            raise ActionPaused("the feature resolutions is paused")
+        operate = partial(self._operate, request.source)
+        resolutions.vote(request, motion, self._check_motion, operate)
+
     def _check_motion(self, motion: OperateState) -> None:
         check_terms(self.context, motion.terms)
         if self.ledger is not None and self.ledger.owners:
@@ -246,11 +266,12 @@ class Proven(StakedFeature):
     def _operate(self, source: bytes, motion: OperateState) -> None:
         old, new = self.ledger, self._open_ledger(motion.terms)
         if old is not None and old.terms.location == motion.terms.location:
-            old.end_terms(source)
+            old.clear_books("new terms", source)
             new.restore(old.record())
         else:
             self.entries, self.conditions = Tally(), Tally()
         new.advance(self.context.time_ms)
+        self.rewards.open_account()
 
     def _open_ledger(self, terms: ProvenTerms) -> ProvenLedger:
         self.ledger = ProvenLedger(terms, self.context.genesis.chain_id, self.context.engine.emit)
@@ -274,6 +295,7 @@ class Proven(StakedFeature):
             self.blocks.votes(),
             self.conditions.votes(),
             list(self.rewards.work),
+            self._height,
         )
 
     def restore(self, record: ProvenRecord) -> None:
@@ -283,6 +305,14 @@ class Proven(StakedFeature):
         self.entries, self.blocks = Tally(record.entries), Tally(record.blocks)
         self.conditions = Tally(record.conditions)
         self.rewards.work.extend(record.work)
+        self._height = record.height
+
+
+def _check_room(ledger: ProvenLedger, account: int) -> None:
+    """Check that one more order of an account may rest. Errors: `TooManyOrders`."""
+    own = len(ledger.sequencer.account(account).open)
+    if own >= ASSURED_ORDERS_MAX and ledger.sequencer.open_count >= PROVEN_ORDERS_MAX:
+        raise TooManyOrders(f"the books are full, and {own} orders are yours; cancel some first")
 
 
 def _in_exchange_terms(terms: ProvenTerms, sentence: str) -> str:

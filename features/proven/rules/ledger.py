@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable
 from outcry.exchange.states.accounts import TakenOrder
 from outcry.exchange.states.netting import Netting
 from outcry.exchange.states.sequencer import Sequencer, StateTrade
+from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.events import Event
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.scopes import NOBODY
@@ -56,7 +57,7 @@ class ProvenLedgerRecord(Record):
     entries: Unsigned
     trades: Unsigned
     accounts: list[ProvenAccountRecord]
-    orders: list[tuple[SlotRecord, Unsigned]]
+    orders: list[tuple[SlotRecord, Lifetime, Unsigned]]
     backlog: BacklogRecord
 
 
@@ -139,10 +140,10 @@ class ProvenLedger:
         for account in sorted(self._trading.pop(owner, ())):
             self.cancel(self.sequencer.orders_of(account), "cancelled", source)
 
-    def end_terms(self, source: bytes) -> None:
-        """Cancel all orders and cut the block, so that other terms can follow."""
+    def clear_books(self, reason: str, source: bytes = NO_SOURCE) -> None:
+        """Cancel all orders and cut the block."""
         self._netting.cut()
-        self.cancel(self.sequencer.open_orders(), "new terms", source)
+        self.cancel(self.sequencer.open_orders(), reason, source)
 
     def enter(self, entry: ProvenEntry) -> None:
         """Consume the next entry of the inbox."""
@@ -153,8 +154,7 @@ class ProvenLedger:
         """Follow the state's condition. Unless it is running, no order stays in the books."""
         self.condition = condition
         self._emit(ProvenConditionChanged(NO_SOURCE, NOBODY, condition))
-        self._netting.cut()
-        self.cancel(self.sequencer.open_orders(), condition.replace("_", " "), NO_SOURCE)
+        self.clear_books(condition.replace("_", " "))
 
     def undo(self, first: PendingBlock) -> None:
         """Undo a block and all later ones, and consume their inbox entries again.
@@ -268,7 +268,10 @@ class ProvenLedger:
             live, balances = self.sequencer.account(number), list(self.balances(number).items())
             key, ranks = live.key.to_bytes(32), sorted(live.ranks.values())
             accounts.append(ProvenAccountRecord(number, owner, key, ranks, balances))
-        orders = [(SlotRecord.of(one.consent), one.lots) for one in self.sequencer.open_orders()]
+        orders = [
+            (SlotRecord.of(one.consent), one.lifetime, one.lots)
+            for one in self.sequencer.open_orders()
+        ]
         counts = self.condition, self.entries, self._trades
         return ProvenLedgerRecord(self.terms, *counts, accounts, orders, self.backlog.record())
 
@@ -281,12 +284,11 @@ class ProvenLedger:
             live.key = int.from_bytes(stored.key)
             for rank in stored.ranks:
                 live.use(rank)
-            for token, units in stored.balances:
-                live.wallet(token).free = units
-        for slot, lots in record.orders:
+            live.restore(stored.balances)
+        for slot, lifetime, lots in record.orders:
             consent = slot.authorized()
             order = StateOrder.of(pack(consent.slot, HEAD), consent.terms)
-            self.sequencer.restore(TakenOrder(order, consent, lots=lots))
+            self.sequencer.restore(TakenOrder(order, consent, lifetime, lots=lots))
             self._trading[self.owners[order.account]].add(order.account)
         self.backlog.restore(record.backlog)
 

@@ -13,6 +13,8 @@ def check_terms(context: ExchangeContext, terms: ProvenTerms) -> None:
         raise MotionRefused("the terms list a token twice; list the state's tokens in their order")
     if not all(token.fee_units for token in terms.tokens):
         raise MotionRefused("free payments could fill the backlog; give each token a fee")
+    if not all(one.minimum_units and one.maker_ppm + one.taker_ppm for one in terms.markets):
+        raise MotionRefused("free trades could fill the backlog; give markets a fee and a minimum")
     pairs = {frozenset((one.base, one.quote)) for one in terms.markets if one.base != one.quote}
     if not len(terms.markets) == len(pairs) == len({one.symbol for one in terms.markets}):
         raise MotionRefused("a symbol or token is repeated; give each market its own pair")

@@ -4,7 +4,9 @@ from collections import Counter, deque
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.proven.rules.backlog import PendingBlock
@@ -14,33 +16,48 @@ PAID_CALLS_ITEMS_MAX: Final = 256  # the newest commits and proofs, which share 
 
 
 class ProverRewards:
-    """The newest `work` on final blocks: an operator, and the slots that it committed or proved.
+    """The newest `work` on final blocks: a payee, and the slots that it committed or proved.
 
     A payment does not clear it, or anybody could settle others' work with a gift of one unit.
     """
 
     def __init__(self, context: ExchangeContext) -> None:
-        self._context = context
+        self._context, self._address = context, provers_address(context.network)
         self.work: deque[tuple[bytes, int]] = deque(maxlen=PAID_CALLS_ITEMS_MAX)
+        context.the(Rollups).mark_ownerless(self._address)
+
+    def open_account(self) -> None:
+        """Open the provers' account, so that others can pay it."""
+        self._open(self._address)
 
     def count(self, block: PendingBlock) -> None:
-        """Note which validators have made a block final."""
+        """Note which validators have made a block final.
+
+        Nobody proves the address that it registers. So if several name one, that is the payee.
+        """
         registry = self._context.registry
         assert registry is not None, "only a network with staking has this feature"
-        for operator in self._context.the(Inbox).holders:
-            if registration := registry.registration(operator):
-                calls = block.senders.count(registration.node.evm)
-                self.work += [(operator, len(block.draft.slots))] * calls
+        found = {one: registry.registration(one) for one in self._context.the(Inbox).holders}
+        for sender in block.senders:
+            if operators := [one for one, own in found.items() if own and own.node.evm == sender]:
+                payee = operators[0] if len(operators) == 1 else sender
+                self.work.append((payee, len(block.draft.slots)))
 
     def pay(self) -> None:
         """Share out the provers' account by slots, rounded down. Effects: `Transferred`."""
         context, slots = self._context, Counter[bytes]()
-        if (provers := context.accounts.get(provers_address(context.network))) is None:
+        if (provers := context.accounts.get(self._address)) is None:
             return
-        for operator, count in self.work:
-            slots[operator] += count
+        for address, count in self.work:
+            slots[address] += count
         for token, free in enumerate([wallet.free for wallet in provers.wallets]):
-            for operator, count in slots.items():
-                units, payee = free * count // slots.total(), context.accounts.get(operator)
-                if units and payee is not None:
+            for address, count in slots.items():
+                if (units := free * count // slots.total()) and (payee := self._open(address)):
                     context.the(Transfers).move(provers, payee, token, units, NO_SOURCE)
+
+    def _open(self, address: bytes) -> Account | None:
+        """An address's account; None if there is no room for it."""
+        if not self._context.accounts.can_open(address):
+            return None
+        self._context.touched.add(account := self._context.accounts.open(address))
+        return account

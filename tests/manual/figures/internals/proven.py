@@ -1,0 +1,14 @@
+"""Limits in docs/internals/proven.md."""
+
+from outcry.features.proven.rules import feature, rewards
+from outcry.features.proven.types import terms
+
+FIGURES = [
+    f"After {feature.SIGNATURES_PER_BLOCK_ITEMS_MAX} such signatures",
+    f"the books have {feature.PROVEN_ORDERS_MAX:,} orders",
+    f"fewer than {feature.ASSURED_ORDERS_MAX} can add",
+    f"for up to {terms.BLOCK_S_MAX // 60} minutes",
+    f"at most {terms.BACKLOG_SLOTS_MAX:,}, or one",
+    f"has waited for {terms.WAITING_S_MAX // 60} minutes",
+    f"the last {rewards.PAID_CALLS_ITEMS_MAX} commits and proofs",
+]
