@@ -24,9 +24,15 @@ def check_rest(exchange: Exchange) -> int:
 
     Features whose time has come are switched off, or a busy one would excuse all others. So the
     exchange is of no use afterwards.
+
+    The prices in these blocks ask for no rollup block: `due_ms` cannot foresee them, and validators
+    wake by themselves if a price moves.
     """
     if exchange.due_ms() is None:
         return 0
+    if exchange.perpetuals is not None:
+        is_wanted = exchange.perpetuals.wants_rollup()
+        exchange.perpetuals.wants_rollup = lambda: is_wanted
     end_ms, blocks = exchange.time_ms + HORIZON_MS, 0
     waiting = [one for one in exchange.features if one not in exchange.pauses.features]
     while waiting and exchange.time_ms < end_ms:

@@ -12,9 +12,11 @@ from outcry.exchange.money.money import Money
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
+from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types import actions
-from outcry.exchange.types.genesis import Market
+from outcry.exchange.types.genesis import PPM, Market
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
+from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
 from outcry.features.pricing.rules import Budgets
 from outcry.features.staking.rules.stakes import Staking
 from outcry.node.api.channels import account_events
@@ -22,10 +24,12 @@ from outcry.node.execution import recording
 from tests.all_features.findings import Violation
 from tests.all_features.history import run_history
 from tests.all_features.ledger import Ledger
+from tests.all_features.rest import check_rest
 from tests.all_features.scenario import TOPICS, scenario_of
 from tests.all_features.search import run_seed
 from tests.all_features.values import Draw
 from tests.all_features.work import counting_steps, measured
+from tests.exchange.perpetual_world import BTC, FIRST, PerpetualWorld
 from tests.exchange.world import BASE, FEES, QUOTE, World, buy, sell
 
 IOC = actions.Lifetime.IOC
@@ -123,6 +127,16 @@ def test_a_mistake_is_found_by_its_check(topic, plant, expected):
     seeds = range(TOPICS.index(topic), 10 * len(TOPICS), len(TOPICS))
     finding = next(filter(None, (run_history(seed, plant).finding for seed in seeds)))
     assert f"{finding.check}: {finding.sentence}".startswith(expected), finding.line
+
+
+def test_the_prices_of_the_rest_check_make_no_rollup_block_due():
+    world = PerpetualWorld(version=NEWEST)
+    lowest = FIRST[BTC] * (PPM - ROLLUP_MOVE_PPM) // PPM + 1
+    for _ in range(30):
+        world.prices[BTC] = max(lowest, world.prices[BTC] * 997 // 1_000)
+        world.tick()
+    assert (world.market().mark, world.perpetuals.wants_rollup()) == (lowest, False)
+    assert check_rest(world.exchange)
 
 
 def test_each_turn_of_a_loop_is_a_step_and_the_code_is_restored():
