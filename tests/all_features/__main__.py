@@ -22,7 +22,8 @@ from rich.progress import Progress, TimeElapsedColumn
 import tests.pure  # noqa: F401  # before anything of the exchange
 from outcry.primitives.faults import Fault
 from tests.all_features.findings import Outcome
-from tests.all_features.search import Report, search
+from tests.all_features.scenario import TOPICS, seeds_of
+from tests.all_features.search import Report, run_seed, run_with_circuit, search
 
 USUAL_BLOCKS = 25_000  # if neither the seeds, nor --blocks, nor --minutes end the search
 NO_END = sys.maxsize
@@ -68,6 +69,8 @@ def parser() -> argparse.ArgumentParser:
     add("--seeds", type=seed_range, default="0:", metavar="A:B", help="A up to B, A: or one seed")
     add("--blocks", type=positive, default=inf, metavar="N", help="stop after so many blocks")
     add("--minutes", type=positive, default=inf, metavar="N", help="stop after so many minutes")
+    add("--topic", choices=TOPICS, metavar="NAME", help="only the seeds with this main topic")
+    add("--circuit", action="store_true", help="check proven blocks with the real circuit")
     add("--workers", type=count, default=1, metavar="N", help="the number of processes")
     add("--dask", metavar="ADDRESS", help="a scheduler whose workers have this checkout")
     add("--json", type=writable, metavar="FILE", help="write the report to this file")
@@ -79,6 +82,8 @@ def run(options: argparse.Namespace) -> Report:
     seeds, blocks, seconds = options.seeds, options.blocks, 60 * options.minutes
     if seeds.stop == NO_END and blocks == seconds == inf:
         blocks = USUAL_BLOCKS
+    if options.topic is not None:
+        seeds = seeds_of(options.topic, seeds)
     console, sums = Console(stderr=True), Report()
     columns = *Progress.get_default_columns(), TimeElapsedColumn()
     with Progress(*columns, console=console, transient=True, redirect_stdout=False) as bar:
@@ -93,7 +98,8 @@ def run(options: argparse.Namespace) -> Report:
                 print(outcome.finding.line, flush=True)
 
         spread = {"workers": options.workers, "dask": options.dask}
-        return search(seeds, blocks=blocks, seconds=seconds, progress=show, **spread)
+        each = run_with_circuit if options.circuit else run_seed
+        return search(seeds, run=each, blocks=blocks, seconds=seconds, progress=show, **spread)
 
 
 def main(arguments: list[str]) -> int:
@@ -108,6 +114,9 @@ def main(arguments: list[str]) -> int:
         print(report.findings[0].details)
     for fault, histories in report.known.items():
         print(f"{histories} histories ended at a known fault: {fault}")
+    if options.circuit:
+        names = "blocks", "slots", "trades", "reverts"
+        print("proven:", ", ".join(f"{report.seen[f'proven {name}']:,} {name}" for name in names))
     counts = f"{report.histories} histories, {report.blocks:,} blocks in {report.seconds} s"
     print(f"{counts}, {len(report.findings)} findings")
     if options.json is not None:

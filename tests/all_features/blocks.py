@@ -29,6 +29,7 @@ from outcry.primitives.prices import Price
 from tests.all_features.generators.credential_actions import showing_reports
 from tests.all_features.generators.key_reports import key_reports
 from tests.all_features.generators.moderation_actions import declines
+from tests.all_features.generators.proven_chain import StateChain
 from tests.all_features.generators.shop_actions import review_keys
 from tests.all_features.generators.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
@@ -57,7 +58,7 @@ class Blocks:
 
     def __init__(self, draw: Draw) -> None:
         self._draw, self._exchange, self._scenario = draw, draw.exchange, draw.scenario
-        self.traffic = Traffic(draw)
+        self.traffic, self.state_chain = Traffic(draw), StateChain(draw)
         self._quiet_until = 0
         self._epochs = 1
         self._trouble: tuple[str, str] | None = None  # with the reports of a market, by its symbol
@@ -79,6 +80,7 @@ class Blocks:
         reports = self._observations(places), epoch, version, self._prices(places, time_ms)
         found = *trials(draw, places), *showing_reports(draw, places), *review_keys(draw)
         found += declines(draw, places) + key_reports(draw, places)
+        found += self.state_chain.reports(places, epoch)
         block = BlockInput(height, time_ms, transactions, *reports, Verdicts(), reports=found)
         if height > 1 and scenario.rates.pause and draw.chance(scenario.rates.pause):
             return replace(block, pauses=(self._any_pause(block),))

@@ -24,12 +24,14 @@ class Finding:
     check: str
     sentence: str
     details: str
+    options: str = ""
 
     @property
     def line(self) -> str:
         """The command that replays it, with what was found as a comment."""
         where = f"block {self.height}, version {self.version}, {self.check}"
-        return f"python -m tests.all_features --seeds {self.seed}  # {where}: {self.sentence}"
+        command = f"python -m tests.all_features --seeds {self.seed}{self.options}"
+        return f"{command}  # {where}: {self.sentence}"
 
 
 @dataclass(slots=True)

@@ -20,6 +20,8 @@ from tests.all_features.blocks import Blocks
 from tests.all_features.conservation import check_conservation, check_reservations
 from tests.all_features.findings import Finding, Outcome, Violation, require
 from tests.all_features.ledger import Ledger
+from tests.all_features.proven_blocks import RestatedBlocks
+from tests.all_features.proven_ledger import ProvenAccounting
 from tests.all_features.readers import Recorder, RollupReader, Streams, recording
 from tests.all_features.released_faults import known_fault, negative_sizes
 from tests.all_features.rest import check_rest
@@ -42,7 +44,9 @@ def execute(exchange: Exchange, block: BlockInput) -> tuple[BlockResult, int]:
     return measured(exchange.apply, block)
 
 
-def run_history(seed: int, plant: Plant = nullcontext) -> Outcome:
+def run_history(
+    seed: int, plant: Plant = nullcontext, proven: type[RestatedBlocks] = RestatedBlocks
+) -> Outcome:
     """Run the history of a seed up to its first finding; `plant` may put a mistake in the code."""
     scenario = scenario_of(seed)
     with (
@@ -52,7 +56,7 @@ def run_history(seed: int, plant: Plant = nullcontext) -> Outcome:
         negative_sizes() as negative,
         recording(NETWORK) as recorder,
     ):
-        history = History(scenario, recorder)
+        history = History(scenario, recorder, proven)
         outcome = history.outcome
         while outcome.blocks < HISTORY_BLOCKS and not outcome.finding and not outcome.known:
             negative.clear()
@@ -66,12 +70,16 @@ def run_history(seed: int, plant: Plant = nullcontext) -> Outcome:
 class History:
     """An exchange, the source of its blocks, and all that checks them."""
 
-    def __init__(self, scenario: Scenario, recorder: Recorder) -> None:
+    def __init__(
+        self, scenario: Scenario, recorder: Recorder, proven: type[RestatedBlocks]
+    ) -> None:
         self.outcome = Outcome(scenario.seed)
         self.block = BlockInput(0, 0, ())
         self._exchange = exchange = scenario.first_state()
         self._blocks = Blocks(Draw(scenario, exchange))
         self._ledger = Ledger(exchange)
+        chain = self._blocks.state_chain
+        self._proven = ProvenAccounting(exchange, chain, proven, self.outcome.seen)
         self._proportion = Proportion(exchange) if scenario.has_small_limits else None
         self._recorder, self._streams = recorder, Streams(exchange)
         self._rollups = RollupReader(self._ledger)
@@ -95,6 +103,7 @@ class History:
         self._resolve_pauses()
         self._give_beacon()
         self.block = block = self._blocks.next()
+        self._proven.prepare(block)
         version, consumed, self._check = exchange.version, exchange.inbox.next_index, "execution"
         result, steps = execute(exchange, block)
         self._check = "ledger"
@@ -105,6 +114,8 @@ class History:
         check_reservations(exchange)
         self._check = "atomicity"
         check_atomicity(exchange, block, result)
+        self._check = "proven"
+        self._proven.check(block, result)
         self._check = "events"
         for event in result.events:
             codec.decode(type(event), codec.encode(event), bytes_max=AMOUNT_MAX)

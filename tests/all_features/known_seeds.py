@@ -20,7 +20,7 @@ def as_when_found() -> Iterator[None]:
     later = {kind: row._replace(weight=0) for kind, row in ACTIONS.items() if SINCE[kind] > VERSION}
     used = {row.topic for kind, row in ACTIONS.items() if kind not in later}
     topics = tuple(topic for topic in scenario.TOPICS if topic in used)
-    newer = pools_address(NETWORK), escrow_address(NETWORK)
+    newer = pools_address(NETWORK), escrow_address(NETWORK), values.PROVERS
     addresses = tuple(one for one in values.ADDRESSES if one not in newer)
     with (
         patch.dict(ACTIONS, later),

@@ -43,6 +43,7 @@ from tests.all_features.lock_ledger import LockLedger
 from tests.all_features.mandates import ANY, Mandates
 from tests.all_features.pool_ledger import PoolLedger
 from tests.all_features.shop_ledger import ShopLedger
+from tests.all_features.values import PROVERS
 
 NO_SOURCE = bytes(32)
 WALLET, STAKE, MARGIN, POSITION = "wallet", "stake", "margin", "position"
@@ -318,6 +319,7 @@ def _transferred(ledger: Ledger, event: events.Transferred) -> None:
         purposes.append(("transfer", event.token))
     returns = event.account in ledger.isolated and event.recipient == owner_of(event.account)
     is_rule = any(part.allows(event) for part in (ledger.locks, ledger.shop, ledger.funds))
+    is_rule = is_rule or event.account == PROVERS  # the check `proven` has its amounts
     if not is_rule and (event.source != NO_SOURCE or not (returns or ledger.budgets.allows(event))):
         ledger.mandates.use(event.source, event.account, event.units, *purposes)
     ledger.move(event.account, event.recipient, event.token, event.units)

@@ -29,6 +29,7 @@ from outcry.storage import ChainRecord, Index
 from tests.all_features.findings import require
 from tests.all_features.ledger import Ledger
 from tests.all_features.scenario import XOM
+from tests.all_features.values import PROVERS
 
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 RECORDS_ITEMS_MAX = 10  # in one transaction, as when a node's execution is behind
@@ -161,7 +162,7 @@ class RollupReader:
         missing.update(ledger.locks.claims())
         for (address, token), units in (ledger.liquidity.claims() + ledger.shop.claims()).items():
             missing[ledger.mandates.owner_of(address), token] += units
-        nobodys = ledger.fee_collector, ledger.pool, ledger.reserve, ledger.insurance
+        nobodys = ledger.fee_collector, ledger.pool, ledger.reserve, ledger.insurance, PROVERS
         for account in ledger.exchange.accounts.by_index:
             address, (payee, units) = account.address, self._balances.leaf(account.index)
             owner = ledger.mandates.owner_of(address)

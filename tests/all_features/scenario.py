@@ -44,6 +44,7 @@ OWNERS = (*(validator.evm for validator in VALIDATORS), b"\x01" * 20, b"\x02" * 
 TOPICS = (
     "orders", "triggers", "parents", "auctions", "offers", "margin", "listings", "liquidity",
     "shop", "money", "staking", "people", "notes", "loans", "resolutions", "funds", "locks",
+    "proven",
 )  # fmt: skip
 """The groups of actions. Consecutive seeds take turns in having each as their main topic."""
 
@@ -54,7 +55,7 @@ LIMITS = re.compile(
     r"\w+_PER_(BLOCK|UPDATE|MINUTE)_\w*MAX|(BIDS|KEYS|OUTDATED|UNWANTED|UNHASHED)_ITEMS_MAX"
     r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|IMPACT_ORDERS_MAX"
     r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX|(PURCHASES|ARBITERS)_ITEMS_MAX"
-    r"|TICKETS_MAX|OPEN_LOCKS_ITEMS_MAX"
+    r"|TICKETS_MAX|OPEN_LOCKS_ITEMS_MAX|(PROVEN|ASSURED)_ORDERS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -117,6 +118,11 @@ class Rates:
     pause: float
 
 
+def seeds_of(topic: str, seeds: range) -> range:
+    """Those of some consecutive seeds that have this main topic."""
+    return seeds[(TOPICS.index(topic) - seeds.start) % len(TOPICS) :: len(TOPICS)]
+
+
 def scenario_of(seed: int) -> Scenario:
     """The same scenario for the same seed, on every machine."""
     rng, main = Random(f"scenario {seed}"), TOPICS[seed % len(TOPICS)]
@@ -127,11 +133,12 @@ def scenario_of(seed: int) -> Scenario:
     focus = {"auctions": "auction", "listings": "listed", "margin": "one", "parents": "spot"}
     focus["liquidity"] = focus["funds"] = focus["shop"] = "spot"
     has_small_limits = rng.random() < 0.3
+    latest_ms = 1_000 * (2**32 - 200) if main == "proven" else 2**53  # its orders have 32 bits
     return Scenario(
         seed=seed,
         genesis=genesis,
         versions=_versions(rng),
-        first_ms=rng.choice([0, 1_800_000_000_000, 1_800_000_000_000, 2**53]),
+        first_ms=rng.choice([0, 1_800_000_000_000, 1_800_000_000_000, latest_ms]),
         traders=tuple(rng.sample(OWNERS, rng.choice([2, 3, 5]))),
         wealth=rng.choice([usual, usual, (AMOUNT_MAX // 7,) * len(TOKENS)]),
         topics=topics,
@@ -143,7 +150,7 @@ def scenario_of(seed: int) -> Scenario:
             trade=rng.choice([0.1, 0.2, 0.35]),
             flood=rng.choice([0, 0.004]) if has_small_limits else 0.0002,
             crash=rng.choice([0, 0.01, 0.05]),
-            pause=rng.choice([0, 0, 0, 0.04]),
+            pause=rng.choice([0.04, 0.04, 0, 0.04] if main == "resolutions" else [0, 0, 0, 0.04]),
         ),
         has_small_limits=has_small_limits,
     )

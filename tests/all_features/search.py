@@ -14,16 +14,18 @@ from collections import Counter
 from collections.abc import Callable, Generator, Iterable, Iterator
 from concurrent.futures import FIRST_COMPLETED, ProcessPoolExecutor, wait
 from contextlib import closing, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import islice
 from math import inf
 
 import tests.pure  # noqa: F401  # compiled modules count no steps, and keep their limits
 from tests.all_features.findings import Finding, Outcome
 from tests.all_features.history import run_history
+from tests.all_features.proven_blocks import CircuitBlocks
 
 SEEDS_AHEAD_MAX = 2  # for each process; further ones are not handed out yet
 
+Run = Callable[[int], Outcome]
 Outcomes = Generator[Outcome, None, None]
 _alone = threading.Lock()  # a history changes the modules of its process
 
@@ -56,9 +58,18 @@ def run_seed(seed: int) -> Outcome:
         return run_history(seed)
 
 
+def run_with_circuit(seed: int) -> Outcome:
+    """`run_seed` with the real circuit for the blocks of the proven ledger."""
+    with _alone:
+        outcome = run_history(seed, proven=CircuitBlocks)
+    outcome.finding = outcome.finding and replace(outcome.finding, options=" --circuit")
+    return outcome
+
+
 def search(
     seeds: Iterable[int],
     *,
+    run: Run = run_seed,
     blocks: float = inf,
     seconds: float = inf,
     workers: int = 1,
@@ -71,11 +82,11 @@ def search(
     """
     began, report = time.monotonic(), Report()
     if dask is not None:
-        outcomes = _on_dask(seeds, dask)
+        outcomes = _on_dask(run, seeds, dask)
     elif workers > 1:
-        outcomes = _on_processes(iter(seeds), workers)
+        outcomes = _on_processes(run, iter(seeds), workers)
     else:
-        outcomes = (run_seed(seed) for seed in seeds)
+        outcomes = (run(seed) for seed in seeds)
     with closing(outcomes), suppress(KeyboardInterrupt):
         for outcome in outcomes:
             report.add(outcome)
@@ -86,30 +97,30 @@ def search(
     return report
 
 
-def _on_processes(seeds: Iterator[int], workers: int) -> Outcomes:
+def _on_processes(run: Run, seeds: Iterator[int], workers: int) -> Outcomes:
     spawn, ignored = multiprocessing.get_context("spawn"), (signal.SIGINT, signal.SIG_IGN)
     pool = ProcessPoolExecutor(workers, spawn, signal.signal, ignored)  # the parent ends them
     try:
-        pending = {pool.submit(run_seed, seed) for seed in islice(seeds, workers * SEEDS_AHEAD_MAX)}
+        pending = {pool.submit(run, seed) for seed in islice(seeds, workers * SEEDS_AHEAD_MAX)}
         while pending:
             done, pending = wait(pending, return_when=FIRST_COMPLETED)
-            pending |= {pool.submit(run_seed, seed) for seed in islice(seeds, len(done))}
+            pending |= {pool.submit(run, seed) for seed in islice(seeds, len(done))}
             yield from (future.result() for future in done)
     finally:
         pool.shutdown(cancel_futures=True)
 
 
-def _on_dask(seeds: Iterable[int], address: str) -> Outcomes:
+def _on_dask(run: Run, seeds: Iterable[int], address: str) -> Outcomes:
     """As `outcry devnet simulate --dask`; the workers need this checkout on their path."""
     from outcry.devnet.lab.simulation import dask_cluster  # slow to import
 
-    unfit, module = dask_cluster.UNFIT, __name__
+    unfit, module, name = dask_cluster.UNFIT, run.__module__, run.__name__
 
     def over_there(chunk: tuple[int, ...]) -> list[Outcome]:  # sent as code, with what it encloses
         from importlib import import_module
 
         try:
-            run = import_module(module).run_seed
+            run = getattr(import_module(module), name)
         except ImportError as error:
             raise RuntimeError(f"{unfit}{error}; put this checkout on its PYTHONPATH") from None
         return [run(seed) for seed in chunk]

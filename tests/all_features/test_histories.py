@@ -22,6 +22,7 @@ from tests.devnet.lab.simulation.time_to_search import seconds_of_a_search
 HISTORIES_MAX = 6 * len(TOPICS)  # the normal run has one for each topic, more if it lacks something
 LONG_FIRST_SEED = 1_000
 KINDS_OF_TRANSACTIONS = {*get_args(Transaction), Refused, Void}
+PROVEN = ("proven trades", "proven reverts", "provers' pay", "event ProvenConditionChanged")
 WANTED = {
     *(kind.__name__ for kind in (*SINCE, *KINDS_OF_TRANSACTIONS)),
     *(f"entry {kind.name}" for kind in EntryKind),
@@ -32,6 +33,7 @@ WANTED = {
     "event PerpetualListed",
     "event TicketFilled",
     "event TicketSponsored",
+    *PROVEN,
     "event Paused",
     "event Resumed",
 }
@@ -47,6 +49,7 @@ def test_the_tables_have_every_action_transaction_and_entry():
 def test_everything_succeeds_in_some_history_and_no_check_fails():
     seen, topics = Counter(), {kind.__name__: row.topic for kind, row in ACTIONS.items()}
     topics |= dict.fromkeys(("event TicketFilled", "event TicketSponsored"), "funds")
+    topics |= dict.fromkeys(PROVEN, "proven")
     for seed in range(HISTORIES_MAX):
         main = TOPICS[seed % len(TOPICS)]
         is_promising = any(topics.get(name, main) == main for name in WANTED - seen.keys())

@@ -40,6 +40,7 @@ from tests.all_features.generators import (  # noqa: F401
     token_actions,
 )
 from tests.all_features.generators.pool_actions import rest_of_group
+from tests.all_features.generators.proven_actions import preferred_action
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM
 from tests.all_features.values import SUBACCOUNTS, Draw
 from tests.exchange.world import DOMAIN, NETWORK, InboxChain
@@ -183,6 +184,8 @@ class Traffic:
     def _row(self) -> Row:
         """Orders and their cancellations are frequent under every topic."""
         draw, version = self.draw, self.draw.exchange.version
+        if preferred := preferred_action(draw):
+            return ACTIONS[preferred]
         if draw.chance(0.25):
             return ACTIONS[Place] if draw.chance(0.7) else draw.choice(_ORDERS)
         if version not in self._weights:

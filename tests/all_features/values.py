@@ -27,6 +27,7 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.features.amm.types.terms import pools_address
 from outcry.features.marketplace.types.terms import escrow_address
+from outcry.features.proven.types.terms import provers_address
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.scenario import AUCTION_MARKET, OWNERS, TOKENS, Scenario
@@ -35,6 +36,7 @@ from tests.exchange.world import NETWORK
 
 T = TypeVar("T")
 
+PROVERS = provers_address(NETWORK)
 SUBACCOUNTS = (0, 1, 16)
 ADDRESSES = (
     *(subaccount_address(NETWORK, owner, number) for owner in OWNERS[3:] for number in SUBACCOUNTS),
@@ -44,6 +46,7 @@ ADDRESSES = (
     ),
     pools_address(NETWORK),
     escrow_address(NETWORK),
+    PROVERS,
     VAULT,
     b"\x57" * 20,
 )

@@ -111,5 +111,7 @@ def _cancel(draw: Draw, _fund: Fund) -> Action:
 def _allocate(draw: Draw, fund: Fund) -> Action:
     if (address := draw.exchange.context.the(Treasury).address) in OWNERS and draw.chance(0.9):
         draw.account = draw.exchange.accounts.known(address)
-    amounts = draw.one(0, 25, draw.units(XOM)), draw.one(0, draw.units(USD))
-    return actions.Allocate(fund.id, _shares(draw, fund), *amounts)
+    amounts = draw.one(0, 25, 10**4, draw.units(XOM)), draw.one(0, draw.units(USD))
+    ticket = draw.exchange.context.the(FundQueues).tickets.oldest()
+    queue = ticket.queue if ticket and draw.chance(0.7) else (fund.id, _shares(draw, fund))
+    return actions.Allocate(*queue, *amounts)

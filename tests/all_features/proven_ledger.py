@@ -1,0 +1,241 @@
+"""An accounting of the proven ledger from its events, compared with the feature and the trees.
+
+accounting.prepare(block)           # before each block
+accounting.check(block, result)     # after it
+"""
+
+from collections import Counter, defaultdict
+from dataclasses import replace
+from typing import NamedTuple
+
+from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
+from outcry.exchange.snapshots import sections_of, take
+from outcry.exchange.states.netting import BlockDraft
+from outcry.exchange.types.actions import Side
+from outcry.exchange.types.events import Event, Transferred
+from outcry.features.proven.rules import Proven
+from outcry.features.proven.rules.ledger import ProvenLedger
+from outcry.features.proven.rules.rewards import PAID_CALLS_ITEMS_MAX
+from outcry.features.proven.types import events
+from outcry.features.proven.types.reports import ProvenBlockReport
+from outcry.primitives.states.blocks import state_domain
+from outcry.primitives.states.slots import Target
+from tests.all_features.findings import require
+from tests.all_features.generators.proven_actions import LOCATION, proven_ledger
+from tests.all_features.generators.proven_chain import StateChain
+from tests.all_features.proven_blocks import RestatedBlocks
+from tests.all_features.values import PROVERS
+from tests.exchange.world import restored
+
+
+class Posting(NamedTuple):
+    """A change of a balance, perhaps by an `order` of the account."""
+
+    block: int
+    token: int
+    units: int
+    order: int | None
+
+
+class ProvenAccounting:
+    """Balances, open orders and provers' work. `seen` counts the blocks, slots and trades that
+    `blocks` has checked, and the reverts."""
+
+    def __init__(
+        self,
+        exchange: Exchange,
+        chain: StateChain,
+        blocks: type[RestatedBlocks],
+        seen: Counter[str],
+    ) -> None:
+        self._exchange, self._chain, self._seen = exchange, chain, seen
+        domain = state_domain(exchange.genesis.chain_id, LOCATION.blocks, LOCATION.state)
+        self._blocks = blocks(chain, domain)
+        self._drafts: dict[int, BlockDraft] = {}  # by serial, as the next
+        self._trades = Counter[int]()
+        self._postings: defaultdict[int, list[Posting]] = defaultdict(list)  # by account
+        self._balances = Counter[tuple[int, int]]()
+        self._orders: dict[tuple[int, int], tuple[events.ProvenPlaced, int]] = {}  # with lots left
+        self._work: list[tuple[bytes, int]] = []
+        self._is_running, self._final, self._slots_max = True, 0, 0
+        self._funds: list[int] = []
+        self._snapshot = b""
+
+    @property
+    def _ledger(self) -> ProvenLedger:
+        return proven_ledger(self._exchange)
+
+    def prepare(self, block: BlockInput) -> None:
+        """Remember what `check` needs of the state before a block."""
+        provers = self._exchange.accounts.get(PROVERS)
+        self._funds = [] if provers is None else [wallet.free for wallet in provers.wallets]
+        if any(self._is_revert(report) for _, report in block.reports):
+            self._snapshot = take(self._exchange)
+
+    def check(self, block: BlockInput, result: BlockResult) -> None:
+        """Errors: `Violation`, `Untrue`."""
+        self._check_pay(block, result)
+        if (ledger := self._ledger) is None:
+            return
+        self._drafts |= {one.serial: one.draft for one in ledger.backlog.blocks}
+        self._slots_max = max(self._slots_max, ledger.terms.block_slots)  # of old and new terms
+        sent = (one for one in block.transactions if isinstance(one, Admitted))
+        senders = {one.id: one.transaction.account for one in sent}
+        for event in result.events:
+            if hasattr(event, "state_account"):
+                owner = self._chain.owners[event.state_account]
+                require(event.account == owner, f"{event} names another owner")
+                if _is_consent(event):
+                    require(senders.get(event.source, owner) == owner, "another one has sent it")
+                    require(self._is_running, "the state is not running, but takes an order")
+            self._book(event)
+        self._slots_max = ledger.terms.block_slots
+        self._compare_balances()
+        self._compare_orders()
+        if events.ProvenVoided in map(type, result.events):
+            self._compare_without_revert(block)
+
+    def _book(self, event: Event) -> None:
+        match event:
+            case events.ProvenPlaced():
+                self._orders[event.state_account, event.order] = event, event.lots
+            case events.ProvenClosed():
+                del self._orders[event.state_account, event.order]
+            case events.ProvenFilled():
+                self._fill(event)
+            case events.ProvenMoved():
+                self._move(event)
+            case events.ProvenVoided():
+                self._void(event)
+            case events.ProvenBlockChanged():
+                self._follow(event)
+            case events.ProvenConditionChanged():
+                is_true = event.condition != "closed" or self._chain.condition == "closed"
+                require(is_true, "the chain has not closed the state")
+                self._is_running = event.condition == "running"
+
+    def _post(self, account: int, posting: Posting) -> None:
+        self._postings[account].append(posting)
+        self._balances[account, posting.token] += posting.units
+
+    def _number(self, token: int) -> int:
+        return [one.token for one in self._ledger.terms.tokens].index(token)
+
+    def _amounts(self, order: events.ProvenPlaced, ticks: int, lots: int) -> list[tuple[int, int]]:
+        """The token and units that so many lots of an order sell, and those that they buy."""
+        (market,) = (one for one in self._ledger.terms.markets if one.symbol == order.symbol)
+        base = market.base, lots * market.lot_units
+        quote = market.quote, lots * ticks * market.tick_units
+        return [quote, base] if order.side is Side.BUY else [base, quote]
+
+    def _fill(self, event: events.ProvenFilled) -> None:
+        account, sells, buys = event.state_account, *map(self._number, (event.sells, event.buys))
+        order, lots = self._orders[account, event.order]
+        told = [(sells, event.sold), (buys, event.got + event.fee)]
+        require(told == self._amounts(order, event.ticks, event.lots), f"{event} does not add up")
+        self._orders[account, event.order] = order, lots - event.lots
+        self._post(account, Posting(event.block, sells, -event.sold, event.order))
+        self._post(account, Posting(event.block, buys, event.got, event.order))
+        self._trades[event.block] += event.is_maker
+
+    def _move(self, event: events.ProvenMoved) -> None:
+        if event.token is None:
+            token = self._chain.entries[event.reference][0].buys
+        else:
+            token = self._number(event.token)
+        units = event.units if event.movement in ("deposit", "received") else -event.units
+        order = event.reference if _is_consent(event) else None
+        self._post(event.state_account, Posting(event.block, token, units - event.fee, order))
+
+    def _void(self, event: events.ProvenVoided) -> None:
+        postings, orders = self._postings[event.state_account], set()
+        while postings and event.first_block <= postings[-1].block <= event.last_block:
+            _, token, units, order = postings.pop()
+            self._balances[event.state_account, token] -= units
+            orders.add(order)
+        require(orders - {None} == set(event.orders), f"{event} names other orders")
+
+    def _follow(self, event: events.ProvenBlockChanged) -> None:
+        senders, seen = self._chain.senders, self._seen
+        if event.state == "matched":
+            now_s = self._exchange.time_ms // 1_000
+            self._blocks.commit(self._drafts[event.block], self._slots_max, now_s)
+            seen["proven blocks"] += 1
+            seen["proven slots"] += event.slots
+            seen["proven trades"] += self._trades[event.block]
+        elif event.state == "final":
+            self._final += 1
+            require(event.number == self._final, "a block is final before an earlier one")
+            calls = (senders[event.block, state] for state in ("committed", "proved"))
+            self._work += [(one, event.slots) for one in calls if self._is_validator(one)]
+        elif event.state == "void":
+            if (event.block, "void") in senders:  # the others follow it
+                self._blocks.revert(event.number)
+                seen["proven reverts"] += 1
+        else:
+            require((event.block, event.state) in senders, f"the chain has not {event.state} it")
+
+    def _is_validator(self, address: bytes) -> bool:
+        """In all histories, an operator's address is also that of its node."""
+        exchange = self._exchange
+        return address in exchange.inbox.holders and bool(exchange.staking.registration(address))
+
+    def _is_revert(self, report: object) -> bool:
+        is_void = isinstance(report, ProvenBlockReport) and report.state == "void"
+        return is_void and (report.block, "void") in self._chain.senders
+
+    def _check_pay(self, block: BlockInput, result: BlockResult) -> None:
+        exchange, slots, owed = self._exchange, Counter[bytes](), Counter[tuple[bytes, int]]()
+        if block.epoch and exchange.context.get(Proven) not in exchange.pauses.features:
+            for operator, count in self._work[-PAID_CALLS_ITEMS_MAX:]:
+                slots[operator] += count
+        for operator, count in slots.items():
+            for token, units in enumerate(self._funds):
+                owed[operator, token] = units * count // slots.total()
+        for event in result.events:
+            if type(event) is Transferred and event.account == PROVERS:
+                owed[event.recipient, event.token] -= event.units
+                self._seen["provers' pay"] += 1
+        require(not any(owed.values()), "provers are not paid by their slots")
+
+    def _compare_balances(self) -> None:
+        ledger, live, stored = self._ledger, Counter(), Counter()
+        for account in ledger.owners:
+            live.update({(account, at): units for at, units in ledger.balances(account).items()})
+        for account, one in self._blocks.trees.accounts.items():
+            stored.update({(account, at): units for at, units in one.balances.leaves.items()})
+        for slot, *_ in ledger.backlog.open.draft.slots:
+            stored[slot.account, slot.sells] -= slot.sold
+            stored[slot.account, slot.buys] += slot.got * (slot.target == Target.OWN)
+        require(live == self._balances, "the feature has other balances than its events say")
+        require(stored == self._balances, "the trees have other balances than the events say")
+        waiting = sum(len(one.draft.slots) for one in ledger.backlog.blocks)
+        require(ledger.backlog.slots == waiting, "the backlog miscounts its slots")
+
+    def _compare_orders(self) -> None:
+        sequencer, needed = self._ledger.sequencer, Counter[tuple[int, int]]()
+        found = {(one.order.account, one.rank): one.lots for one in sequencer.open_orders()}
+        told = {name: lots for name, (_, lots) in self._orders.items()}
+        require(found == told, "the books have other orders than the events say")
+        for order, lots in self._orders.values():
+            token, units = self._amounts(order, order.ticks, lots)[0]
+            needed[order.state_account, token] += units
+        for account, token in self._balances:
+            wallet = sequencer.account(account).wallet(token)
+            is_covered = wallet.free >= 0 and wallet.reserved == needed[account, token]
+            require(is_covered, f"account {account} does not reserve what its orders need")
+
+    def _compare_without_revert(self, block: BlockInput) -> None:
+        """All records but the feature's own and that of the root are as without the revert."""
+        twin = restored(self._exchange, self._snapshot)
+        others = tuple(one for one in block.reports if not self._is_revert(one[1]))
+        twin.apply(replace(block, reports=others))
+        pairs = zip(sections_of(twin), sections_of(self._exchange), strict=True)
+        changed = {one.name for one, other in pairs if one != other} - {"proven", "time"}
+        require(not changed, f"a revert has changed {sorted(changed)}")
+
+
+def _is_consent(event: Event) -> bool:
+    """Whether an event tells that an order or a payment was accepted."""
+    is_payment = getattr(event, "movement", "") in ("sent", "withdrawal", "fence")
+    return is_payment or type(event) is events.ProvenPlaced
