@@ -273,6 +273,7 @@ def test_what_a_broker_can_ask_for_is_known():
         *("AddMargin", "RemoveMargin", "SetLeverage", "Leveraged", "Backstop", "Bid"),
         *("AddLiquidity", "RemoveLiquidity", "Collect", "Convert", "FlashLoan"),
         *("StepLock", "TakeLock"),  # these need a key share, which only the wallet can derive
+        *("PlaceProven", "CancelProven"),  # an order also needs the proven account's key
     }
 
 

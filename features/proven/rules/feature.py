@@ -60,7 +60,7 @@ NEXT_STATES: Final = {
     "committed": ("proved", "void"),
     "proved": (),
 }
-"""What validators can report of a block. A proved one is final or void with those before it."""
+"""The states that validators can report. A proved block is final or void with those before it."""
 
 
 class ProvenRecord(Record):
