@@ -19,6 +19,7 @@ from tests.page import vector_files, vectors
 from tests.page.crosschain import vectors as swap_vectors
 from tests.page.notes import vectors as note_vectors
 from tests.page.shop import vectors as shop_vectors
+from tests.page.states import vectors as state_vectors
 
 VIEWS = Path(__file__).resolve().parents[2] / "scripts" / "views.py"
 DIGESTS = Path(__file__).with_name("vector_digests.json")
@@ -50,7 +51,7 @@ def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vect
     }
     private = *note_vectors.ACTIONS, *note_vectors.story().actions
     found = *vectors.ACTIONS.values(), *shop_vectors.ACTIONS, *swap_vectors.ACTIONS, *private
-    assert set(map(type, found)) == wanted | {Bid, Spend, Deal}
+    assert set(map(type, found + state_vectors.ACTIONS)) == wanted | {Bid, Spend, Deal}
 
 
 def test_the_types_of_answers_are_current():

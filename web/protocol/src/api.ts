@@ -81,8 +81,8 @@ export class Api {
     return this.#patiently({ path, body });
   }
 
-  bytes(path: string, query?: Query): Promise<Uint8Array> {
-    return this.#patiently({ path, query, isRaw: true });
+  bytes(path: string, query?: Query, waitMs = 0): Promise<Uint8Array> {
+    return this.#patiently({ path, query, isRaw: true }, waitMs);
   }
 
   /** Ask this one of `nodes`, and no other. */

@@ -4,17 +4,15 @@ import * as AbiEvent from "ox/AbiEvent";
 import * as AbiFunction from "ox/AbiFunction";
 import { type Hex, padLeft } from "ox/Hex";
 import type { ClaimView, Network, Token } from "../index.ts";
-import { pause } from "../waiting.ts";
+import { allowance, approve } from "./approval.ts";
 import { type Chain, ChainFault, type Log } from "./chain.ts";
 import { ENTRY, TOKEN, VAULT, view } from "./contracts.ts";
-import { type Allowance, type Permit, signPermit } from "./permit.ts";
+import { type Permit, signPermit } from "./permit.ts";
 
 const COIN = `0x${"00".repeat(20)}`; // stands for the chain's own coin
 const DEPOSIT_KIND = 0n;
 const ACT_KIND = 4n;
-const APPROVAL_MS_MAX = 600_000; // an approval that is in no block by then is "silent"
 const GAS_RESERVE_FACTOR = 3n; // wallets add to the estimate, and to the price
-const POLL_MS = 1_000;
 
 /** How the vault gets leave to take tokens; "approving" is while the approval waits for a block. */
 export type Leave = "permit" | "approval" | "approving";
@@ -93,14 +91,10 @@ export class Vault {
       throw new ChainFault("refuses_coin");
     }
     const wanted = { token: token.address as Hex, owner, spender, value };
-    const allowed = await this.#allowed(wanted);
-    if (allowed >= value) return null;
+    if ((await allowance(this.chain, wanted)) >= value) return null;
     const permit = await signPermit(this.chain, wanted, () => onLeave("permit"));
-    if (permit) return permit;
-    // Some tokens, such as USDT, change an approval to nothing else than zero.
-    if (allowed > 0n) await this.#approve({ ...wanted, value: 0n }, onLeave);
-    await this.#approve(wanted, onLeave);
-    return null;
+    if (!permit) await approve(this.chain, wanted, onLeave);
+    return permit;
   }
 
   /** Send a deposit for the owner's account, after `allow`; the hash of its transaction. */
@@ -181,26 +175,6 @@ export class Vault {
   #entriesIn(from: bigint, to: bigint): Promise<Log[]> {
     const { topics } = AbiEvent.encode(ENTRY, { account: this.#owner });
     return this.chain.logs(this.#address, topics, from, to);
-  }
-
-  /** Waits for the allowance, since a wallet can send the approval again under another hash. */
-  async #approve(wanted: Allowance, onLeave: (leave: Leave) => void): Promise<void> {
-    onLeave("approval");
-    const data = AbiFunction.encodeData(TOKEN.approve, [wanted.spender, wanted.value]);
-    const transaction = await this.chain.send(this.#owner, { to: wanted.token, data });
-    onLeave("approving");
-    for (const end = Date.now() + APPROVAL_MS_MAX; Date.now() < end; ) {
-      const allowed = await this.#allowed(wanted);
-      if (wanted.value ? allowed >= wanted.value : allowed === 0n) return;
-      if ((await this.chain.receipt(transaction))?.isSuccess === false)
-        throw new ChainFault("reverted");
-      await pause(POLL_MS);
-    }
-    throw new ChainFault("silent");
-  }
-
-  #allowed({ token, owner, spender }: Allowance): Promise<bigint> {
-    return view(this.chain, token, TOKEN.allowance, owner, spender);
   }
 
   #scale(token: Token): bigint {
