@@ -5,11 +5,12 @@ import { relative, resolve } from "node:path";
 import { type Metafile, type Plugin, transform } from "esbuild";
 
 const ON_DEMAND =
-  /^(src\/(calls|crosschain|funds|liquidity|loans|network|notes|private|shop)|protocol\/src\/(crosschain|funds|notes|shop))\//;
+  /^(src\/(calls|crosschain|funds|liquidity|loans|network|notes|private|proven|shop)|protocol\/src\/(crosschain|funds|notes|shop|states))\//;
 /** By their first modules, which call `noteUseOf`: until then, nothing of them is prefetched. */
 const LARGE_AREAS = {
   crosschain: "src/crosschain/Panel.tsx",
   notes: "src/notes/PrivatePage.tsx", // never calls it
+  proven: "src/proven/ProvenPage.tsx",
   rooms: "src/private/PrivateRooms.tsx",
   shop: "src/shop/ShopPage.tsx",
 };

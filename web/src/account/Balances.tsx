@@ -2,6 +2,7 @@
 
 import type { Token } from "@outcry/protocol";
 import { network } from "../app/connection.ts";
+import { linkTo } from "../app/route.ts";
 import { t } from "../app/texts.ts";
 import { margins } from "../orders/margin/margins.ts";
 import { amount } from "../ui/format.ts";
@@ -12,6 +13,7 @@ import {
   askToDeposit,
   askToWithdraw,
   balances,
+  hasProvenLedger,
   isOpened,
   wallet,
 } from "./session.ts";
@@ -68,14 +70,22 @@ function Holdings() {
     </>
   );
   return (
-    <Table
-      label={t("account.balances")}
-      columns={columns}
-      rows={rows}
-      keyOf={({ token }) => token.id}
-      empty={empty}
-      stacks
-    />
+    <>
+      <Table
+        label={t("account.balances")}
+        columns={columns}
+        rows={rows}
+        keyOf={({ token }) => token.id}
+        empty={empty}
+        stacks
+      />
+      {hasProvenLedger.value && (
+        <p class="empty">
+          {t("account.balances.signed")}
+          <a href={linkTo("proven")}>{t("account.balances.proven")}</a>
+        </p>
+      )}
+    </>
   );
 }
 

@@ -50,6 +50,8 @@ export const contracts = signal<ReadonlySet<string>>(new Set());
 export const isContract = computed(
   () => wallet.value !== null && contracts.value.has(address.value ?? ""),
 );
+/** Whether the network is known to have proven markets, beside the ledger of these `balances`. */
+export const hasProvenLedger = signal(false);
 /** By the keys in hex. */
 export const grants = signal<ReadonlyMap<string, Grant>>(new Map());
 export const dialog = signal<AccountDialog | null>(null);

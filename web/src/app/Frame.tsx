@@ -1,7 +1,7 @@
 // What is around every page: the top bar and the notices.
 
 import { AccountButton } from "../account/AccountButton.tsx";
-import { swapper, wallet } from "../account/session.ts";
+import { address, swapper, wallet } from "../account/session.ts";
 import { ProofDialog } from "../trust/ProofButton.tsx";
 import { SecondOpinion } from "../trust/SecondOpinion.tsx";
 import { Guarded } from "../ui/Guarded.tsx";
@@ -11,7 +11,7 @@ import { Written } from "../ui/Written.tsx";
 import { ShopCount } from "./Counts.tsx";
 import { chosenTheme, theme } from "./display.ts";
 import { Nodes } from "./Nodes.tsx";
-import { dismiss, notices } from "./notices.ts";
+import { dismiss, notices, notifyError } from "./notices.ts";
 import { linkTo, PAGES, route } from "./route.ts";
 import { TradePage } from "./TradePage.tsx";
 import { t } from "./texts.ts";
@@ -19,6 +19,7 @@ import "./app.css";
 
 const VIEWS = {
   trade: TradePage,
+  proven: lazy(async () => (await import("../proven/ProvenPage.tsx")).ProvenPage),
   swap: lazy(async () => (await import("../liquidity/SwapPage.tsx")).SwapPage),
   liquidity: lazy(async () => (await import("../liquidity/LiquidityPage.tsx")).LiquidityPage),
   funds: lazy(async () => (await import("../funds/Monitor.tsx")).Monitor),
@@ -28,6 +29,8 @@ const VIEWS = {
   shop: lazy(async () => (await import("../shop/ShopPage.tsx")).ShopPage),
   network: lazy(async () => (await import("../network/NetworkPage.tsx")).NetworkPage),
 };
+
+address.subscribe((shown) => shown && import("../proven/watching.ts").catch(notifyError));
 
 export function Frame() {
   const View = VIEWS[route.value];

@@ -9,6 +9,7 @@ import { t } from "./texts.ts";
 
 export const PAGES = [
   "trade",
+  "proven",
   "swap",
   "liquidity",
   "funds",

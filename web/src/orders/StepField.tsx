@@ -13,7 +13,7 @@ export type Measure = "price" | "size";
 
 interface Props {
   label: string;
-  market: Market;
+  market: Pick<Market, "grid" | "base" | "quote">;
   measure: Measure;
   value: string;
   onValue: (text: string) => void;

@@ -50,7 +50,7 @@ export function Holdings({ estate }: { estate: Estate }) {
   );
 }
 
-function holdingsOf({ accounts, risks, now, pooled }: Estate): Holding[] {
+function holdingsOf({ accounts, risks, now, elsewhere }: Estate): Holding[] {
   const tokens = network.tokens.flatMap(({ id, symbol, decimals }): Holding[] => {
     const own = accounts.flatMap(({ balances }) => balances.filter(({ token }) => token === id));
     const [free, reserved] = [sum(own.map((one) => one.free)), sum(own.map((one) => one.reserved))];
@@ -62,8 +62,9 @@ function holdingsOf({ accounts, risks, now, pooled }: Estate): Holding[] {
   });
   const value = BigInt(now.margin);
   const margin = { name: t("portfolio.margin"), free: NOTHING, reserved: NOTHING, value };
-  const pools = { ...margin, name: t("portfolio.pools"), value: pooled };
-  return [...tokens, ...[margin, pools].filter((one) => one.value)].sort((one, other) =>
+  const name = elsewhere.places.map((place) => t(`portfolio.${place}`)).join(" + ");
+  const rest = { ...margin, name, value: elsewhere.value };
+  return [...tokens, ...[margin, rest].filter((one) => one.value)].sort((one, other) =>
     Number((other.value ?? 0n) - (one.value ?? 0n)),
   );
 }

@@ -82,7 +82,7 @@ function Report({ estate }: { estate: Estate }) {
   );
 }
 
-function Overview({ estate: { now, pooled, risks, margins, reference } }: { estate: Estate }) {
+function Overview({ estate: { now, elsewhere, risks, margins, reference } }: { estate: Estate }) {
   const positions = margins.flatMap((margin) => margin.positions);
   const profit = sum(positions.map((position) => position.profit));
   const text = (units: bigint) => valueText(units, reference);
@@ -90,7 +90,7 @@ function Overview({ estate: { now, pooled, risks, margins, reference } }: { esta
     { name: t("portfolio.total"), value: text(BigInt(now.value)), note: t("portfolio.total.note") },
     {
       name: t("portfolio.balances"),
-      value: text(BigInt(now.value) - BigInt(now.margin) - pooled),
+      value: text(BigInt(now.value) - BigInt(now.margin) - elsewhere.value),
       note: t("portfolio.inOrders", { value: text(sum(risks.map((risk) => risk.in_orders))) }),
     },
     {

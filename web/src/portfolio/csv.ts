@@ -1,7 +1,13 @@
 // A history as a table for spreadsheets and taxes, with the columns and words of `outcry export`.
 // Programs read these words, so they are not translated.
 
-import { formatUnits, type MarginEntryView, type Network, type Units } from "@outcry/protocol";
+import {
+  formatUnits,
+  type MarginEntryView,
+  type Network,
+  type ProvenMovementView,
+  type Units,
+} from "@outcry/protocol";
 import type { Happening } from "./history.ts";
 
 const COLUMNS = [
@@ -28,6 +34,12 @@ const POOL_TYPES: Record<string, [string, string]> = {
   ticket_fee: ["ticket fee", "ticket fee"],
   reward_funding: ["reward returned", "reward funded"],
   cover_funding: ["cover returned", "cover funded"],
+};
+const PROVEN_TYPES: Record<string, string> = {
+  forced_withdrawal: "withdrawal",
+  sent: "payment sent",
+  received: "payment received",
+  fence: "cancellation fee",
 };
 
 export const HEAD = `${COLUMNS.join(",")}\n`;
@@ -69,6 +81,8 @@ function written(line: Line): string {
 function linesOf(happening: Happening, network: Known): Line[] {
   if (happening.kind === "margin") return marginLines(happening.entry, network);
   if (happening.kind === "liquidity") return [poolLine(happening, network)];
+  if (happening.kind === "proven")
+    return [{ account: "proven", ...provenLine(happening, network) }];
   return [happening.kind === "move" ? moveLine(happening, network) : tradeLine(happening, network)];
 }
 
@@ -127,6 +141,37 @@ function poolLine({ entry }: Of<"liquidity">, network: Known): Line {
   return units > 0n
     ? { ...about, type: came, ...cells("received", token, units, network) }
     : { ...about, type: went, ...cells("sent", token, -units, network) };
+}
+
+function provenLine({ entry, grid }: Of<"proven">, network: Known): Line {
+  if (entry.type === "movement") return provenMovementLine(entry, network);
+  if (!grid) throw new Unlisted();
+  return {
+    type: "trade",
+    market: entry.market,
+    side: entry.side,
+    price: plain(grid.price(entry.price)),
+    ...cells("received", Number(entry.buys), BigInt(entry.got) + BigInt(entry.fee), network),
+    ...cells("sent", Number(entry.sells), entry.sold, network),
+    ...cells("fee", Number(entry.buys), entry.fee, network),
+    reference: `proven trade ${entry.trade}`,
+  };
+}
+
+function provenMovementLine(entry: ProvenMovementView, network: Known): Line {
+  const { movement, block, units, fee } = entry;
+  const token = Number(entry.token);
+  const other = ["sent", "received"].includes(movement) ? ` with account ${entry.other}` : "";
+  const column = ["deposit", "received"].includes(movement) ? "received" : "sent";
+  const sum = BigInt(units) + BigInt(fee);
+  return {
+    type: PROVEN_TYPES[movement] ?? movement,
+    ...(entry.token === null
+      ? { [column]: `${sum}`, [`${column} token`]: "unlisted units" }
+      : cells(column, token, sum, network)),
+    ...(BigInt(fee) > 0n && cells("fee", token, fee, network)),
+    reference: `proven block ${block}${other}`,
+  };
 }
 
 function moveLine({ move, account }: Of<"move">, network: Known): Line {

@@ -14,6 +14,7 @@ import {
   type ValuePointView,
 } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
+import { readAccounts } from "../proven/accounts.ts";
 import { amount } from "../ui/format.ts";
 import { type Happening, listsOf, newestFirst } from "./history.ts";
 
@@ -31,8 +32,8 @@ export interface Estate {
   risks: RiskView[];
   margins: MarginView[];
   now: ValuePointView;
-  /** The part of that value which is in liquidity pools. */
-  pooled: bigint;
+  /** The part of that value which is in liquidity pools or the proven ledger. */
+  elsewhere: { value: bigint; places: ("pools" | "proven")[] };
   /** The token in which values are. */
   reference: Token;
 }
@@ -56,18 +57,32 @@ export async function readEstate(address: string): Promise<Estate | null> {
     Promise.all(
       accounts.map((one) => api.get<T>(`/v1/accounts/${encodeURIComponent(one.address)}/${what}`)),
     );
-  const [risks, margins, liquidity] = await Promise.all([
+  const [risks, margins, liquidity, proven] = await Promise.all([
     ofEach<RiskView>("risk"),
     network.hasPerpetuals ? ofEach<OwnMargins>("margin") : [],
-    ofEach<AccountLiquidity>("liquidity").catch((error) =>
-      isRefused(error, NO_SUCH_ROUTE) ? [] : Promise.reject(error),
-    ),
+    ofEach<AccountLiquidity>("liquidity").catch(noneIfUnknown),
+    readAccounts(owner).catch(noneIfUnknown),
   ]);
   const own = margins.flatMap((found) => found.margins.slice(0, 1));
   const hasPooled = liquidity.some((one) => one.positions[0] ?? one.rewards[0] ?? one.cover[0]);
   const held = risks.flatMap(({ holdings }) => holdings.map((one) => one.value ?? 0));
-  const pooled = hasPooled ? BigInt(now.value) - sum([now.margin, ...held]) : 0n;
-  return { owner, accounts, risks, margins: own, now, pooled, reference };
+  const isIn = { pools: hasPooled, proven: proven.length > 0 };
+  const places = (["pools", "proven"] as const).filter((place) => isIn[place]);
+  const rest = places.length > 0 ? BigInt(now.value) - sum([now.margin, ...held]) : 0n;
+  return {
+    owner,
+    accounts,
+    risks,
+    margins: own,
+    now,
+    elsewhere: { value: rest, places },
+    reference,
+  };
+}
+
+function noneIfUnknown(error: unknown): never[] {
+  if (!isRefused(error, NO_SUCH_ROUTE)) throw error;
+  return [];
 }
 
 export async function readRecent({ accounts }: Estate): Promise<Recent> {

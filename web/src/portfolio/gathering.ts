@@ -4,9 +4,17 @@ import { allClaims, type Blocks, hasLiquidityPools, type Status } from "@outcry/
 import { Chain, moves, readOnly } from "@outcry/protocol/vault";
 import { wallet } from "../account/session.ts";
 import { api, directory, network } from "../app/connection.ts";
+import { readTerms } from "../proven/terms.ts";
 import { csvLines, HEAD, Unlisted } from "./csv.ts";
 import type { Estate } from "./estate.ts";
-import { BrokenList, type Happenings, listsOf, newestFirst, poolPaymentsOf } from "./history.ts";
+import {
+  BrokenList,
+  type Happenings,
+  listsOf,
+  newestFirst,
+  poolPaymentsOf,
+  provenEntriesOf,
+} from "./history.ts";
 import { t } from "./texts.ts";
 
 const PIECE_LINES = 500; // become one blob, which the browser may keep on disk
@@ -43,6 +51,8 @@ export async function gather(
   if (hasLiquidityPools(await api.get<Status>("/v1/status"))) {
     lists.push(...estate.accounts.map((account) => poolPaymentsOf(api, account)));
   }
+  const proven = await readTerms();
+  if (proven) lists.push(provenEntriesOf(api, estate.owner, proven.markets));
   const searching = (searched: number) => goOn(Object.assign(progress, { searched }));
   if (chain) lists.push(chainList(chain, estate, searching));
   const pieces: Blob[] = [];

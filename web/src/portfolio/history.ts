@@ -4,6 +4,7 @@
 import type {
   AccountView,
   Api,
+  Grid,
   LiquidityEntryView,
   LiquidityHistory,
   MarginEntryView,
@@ -13,6 +14,7 @@ import type {
   OwnTradeView,
   PrivateTrades,
   PrivateTradeView,
+  ProvenHistory,
   Query,
 } from "@outcry/protocol";
 import type { Move } from "@outcry/protocol/vault";
@@ -25,6 +27,7 @@ export type Happening = { timeMs: number; account: number | null } & (
   | { kind: "private"; symbol: string; trade: PrivateTradeView }
   | { kind: "margin"; entry: MarginEntryView }
   | { kind: "liquidity"; entry: LiquidityEntryView }
+  | { kind: "proven"; entry: ProvenHistory["entries"][number]; grid?: Grid }
   | { kind: "move"; move: Move }
 );
 export type Happenings = AsyncGenerator<Happening>;
@@ -77,6 +80,24 @@ export function poolPaymentsOf(api: Reader, { address, subaccount: account }: Ac
       Number(entry.number),
       { kind: "liquidity", timeMs: Number(entry.time_ms), account, entry },
     ]),
+  );
+}
+
+/** What is final of an owner's fills and movements in the proven ledger. */
+export function provenEntriesOf(
+  api: Reader,
+  owner: string,
+  markets: readonly Pick<Market, "symbol" | "grid">[],
+) {
+  return paged<ProvenHistory>(api, `/v1/owners/${owner}/proven/history`, {}, (page) =>
+    page.entries.map((entry) => {
+      const market = markets.find(({ symbol }) => entry.type === "fill" && symbol === entry.market);
+      const found = { timeMs: Number(entry.time_ms), account: 0, entry, grid: market?.grid };
+      return [
+        Number(entry.position),
+        entry.state === "final" ? { kind: "proven", ...found } : null,
+      ];
+    }),
   );
 }
 

@@ -1,0 +1,56 @@
+// What an owner has in each ledger, and what each guarantees.
+
+import type { ProvenAccountView, Token } from "@outcry/protocol";
+import { address, balances, trader } from "../account/session.ts";
+import { amount } from "../ui/format.ts";
+import { Card } from "../ui/Report.tsx";
+import { type Column, Table } from "../ui/Table.tsx";
+import { balanceOf } from "./accounts.ts";
+import { Form } from "./controls.tsx";
+import { saveExitKey } from "./exit.ts";
+import { t } from "./texts.ts";
+
+export function Ledgers({ tokens, accounts }: { tokens: Token[]; accounts: ProvenAccountView[] }) {
+  const proven = (["free", "reserved", "final"] as const).map((part) =>
+    column(t(`proven.balance.${part}`), (token) => balanceOf(accounts.at(-1), token)[part]),
+  );
+  const signed = (["free", "reserved"] as const).map((part) =>
+    column(t(`proven.balance.${part}`), ({ id }) =>
+      BigInt(balances.value.find(({ token }) => token === id)?.[part] ?? 0),
+    ),
+  );
+  const ledger = (name: "proven" | "signed", figures: Column<Token>[]) => (
+    <Card title={t(`proven.ledger.${name}`)}>
+      <p class="report-note">{t(`proven.ledger.${name}.about`)}</p>
+      <Table
+        label={t(`proven.ledger.${name}`)}
+        columns={[{ title: t("account.token"), cell: ({ symbol }) => <b>{symbol}</b> }, ...figures]}
+        rows={address.value ? tokens : []}
+        keyOf={({ id }) => id}
+        empty={t("account.balances.nobody")}
+      />
+      {name === "proven" && accounts.length > 1 && <p class="warning">{t("proven.older")}</p>}
+    </Card>
+  );
+  return (
+    <>
+      {ledger("proven", proven)}
+      {ledger("signed", signed)}
+    </>
+  );
+}
+
+export function Guarantee() {
+  const button = trader.value && <Form action={t("proven.exit.save")} onSubmit={saveExitKey} />;
+  return (
+    <Card title={t("proven.limits")} columns={3} beside={button}>
+      <p>{t("proven.limits.orders")}</p>
+      <p>{t("proven.limits.ceremony")}</p>
+      <p>{t("proven.limits.exit")}</p>
+    </Card>
+  );
+}
+
+function column(title: string, unitsOf: (token: Token) => bigint): Column<Token> {
+  return { title, kind: "number", cell: (token) => amount(unitsOf(token), token.decimals) };
+}

@@ -1,0 +1,46 @@
+// Tells a trader in every view of void trades, and of a move that an earlier visit has left.
+
+import { every, type ProvenHistory, queries } from "@outcry/protocol";
+import { effect, untracked } from "@preact/signals";
+import { address, hasProvenLedger } from "../account/session.ts";
+import { api, network } from "../app/connection.ts";
+import { notify } from "../app/notices.ts";
+import { remembered } from "../app/remembered.ts";
+import { route } from "../app/route.ts";
+import { isUnderWay, move } from "./moves.ts";
+import { readTerms } from "./terms.ts";
+import { t } from "./texts.ts";
+
+const LOOK_MS = 60_000;
+const REPEATED = ["deposit", "forced_withdrawal"]; // come again in a later block
+
+export type Entry = ProvenHistory["entries"][number];
+
+/** The newest void block that the trader has acknowledged in this browser. */
+export function acknowledged(account: string) {
+  return remembered(`proven.void.${network.id}.${account}`, -1, Number.isSafeInteger);
+}
+
+/** What reverts have undone since then, newest first. */
+export async function newlyVoid(account: string): Promise<Entry[]> {
+  const { entries } = await queries.proven.history(api, { address: account, only: "void" });
+  const seen = acknowledged(account).peek();
+  return entries.filter(
+    (one) => Number(one.block) > seen && (one.type === "fill" || !REPEATED.includes(one.movement)),
+  );
+}
+
+async function look(account: string): Promise<void> {
+  hasProvenLedger.value ||= (await readTerms()) !== null;
+  if (!hasProvenLedger.value || route.peek() === "proven") return;
+  if ((await newlyVoid(account)).length > 0) notify(t("proven.void.notice"), "error");
+}
+
+effect(() => {
+  const account = address.value;
+  if (!account) return;
+  if (isUnderWay(move.peek()) && route.peek() !== "proven") notify(t("proven.move.notice"));
+  const lookNow = () => void look(account).catch(() => null); // the next look asks again
+  untracked(lookNow);
+  return every(LOOK_MS, lookNow);
+});
