@@ -1,12 +1,31 @@
 """The money of an account that its table of balances does not show."""
 
+import sys
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from contextlib import AbstractContextManager, nullcontext, suppress
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from outcry.cli.extensions import Remark, remarks_on
 
 if TYPE_CHECKING:
     from outcry.client import AccountView, Viewer
+
+ANSWER_S_MAX = 2.0  # then the command goes on without the answer
+
+T = TypeVar("T")
+
+
+async def quick_answer(viewer: "Viewer", path: str, shape: type[T], **given: Any) -> T | None:
+    """A node's response; None if it is old, slow or wrong."""
+    from outcry.client.faults import ClientFault
+    from outcry.client.glance import TakesLonger
+
+    deadline: AbstractContextManager[object] = nullcontext()  # a glance has its own
+    if (trio := sys.modules.get("trio")) and trio.lowlevel.in_trio_task():
+        deadline = trio.move_on_after(ANSWER_S_MAX)
+    with deadline, suppress(ClientFault, TakesLonger):
+        return await viewer._nodes.get(path, shape, **given)
+    return None
 
 
 async def money_elsewhere(viewer: "Viewer", account: "AccountView") -> list[Remark]:

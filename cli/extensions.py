@@ -66,6 +66,8 @@ wallet_remarks: "Hook[Callable[[Wallet, Path, Path | None], Awaitable[list[Remar
     "chains"
 )
 """The remarks of `outcry wallet balance` on other chains, given `--wallet` and `--chains`."""
+market_remarks: "Hook[Callable[[Viewer], Awaitable[list[Remark]]]]" = Hook("notices")
+"""The remarks of `outcry market list` and `outcry status` on further markets. They load little."""
 node_warnings: "Hook[Callable[[Viewer, Wallet], Awaitable[list[str]]]]" = Hook("warnings")
 """The warnings of each command about a wallet's deadlines. They raise nothing, and load little."""
 stored_warnings: "Hook[Callable[[Wallet], list[str]]]" = Hook("warnings")
@@ -92,6 +94,11 @@ def subcommands(module: str) -> list[App]:
 def reserved_in(remarks: list[Remark], token: int) -> int:
     """The reserved units of a token that these remarks explain, and so are in no order."""
     return sum(remark.reserved.get(token, 0) for remark in remarks if remark.reserved)
+
+
+async def further_markets(viewer: "Viewer") -> list[Remark]:
+    """The remarks of all features on their markets."""
+    return [remark for find in market_remarks for remark in await find(viewer)]
 
 
 async def remarks_on(viewer: "Viewer", address: bytes) -> list[Remark]:

@@ -8,7 +8,8 @@ from outcry.cli._connect import ask
 from outcry.cli._option_groups import App, QueryOptions
 from outcry.cli._options import LimitOption, MarketArgument, moment
 from outcry.cli._output import instant, print_json, print_table
-from outcry.cli.extensions import subcommands
+from outcry.cli.extensions import Remark, further_markets, subcommands
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import Grid, StatisticsView, Viewer
@@ -27,7 +28,7 @@ _PERCENT_DIGITS = 4  # parts per million to percent
 def list_markets(options: QueryOptions) -> None:
     """List the spot markets with their price and size steps, fees and matching rules."""
 
-    async def work(viewer: "Viewer") -> tuple[list[dict[str, Any]], list[str]]:
+    async def work(viewer: "Viewer") -> tuple[list[dict[str, Any]], list[str], list[Remark]]:
         from outcry.client import plain
 
         rows = []
@@ -49,16 +50,19 @@ def list_markets(options: QueryOptions) -> None:
                 "opening_ms": item.opening_ms,
             }
             rows.append(row)
-        return rows, viewer.perpetuals.symbols()
+        return rows, viewer.perpetuals.symbols(), await further_markets(viewer)
 
-    rows, others = ask(options.node, work)
+    rows, others, remarks = ask(options.node, work)
     if options.as_json:
-        print_json({"markets": rows, "perpetuals": others})
+        further = {one.place: one.figures for one in remarks}
+        print_json({"markets": rows, "perpetuals": others, **further})
         return
     columns = ["market", "price step>", "size step>", "maker %>", "taker %>", "rule"]
     print_table("markets", columns, [list(row.values())[: len(columns)] for row in rows])
     if others:
         typer.echo(f"{', '.join(others)} are perpetual futures: outcry market perpetuals")
+    for remark in remarks:
+        typer.echo(harmless(remark.text))
 
 
 @app.command("statistics", epilog="Example: outcry market statistics XOM-USD")

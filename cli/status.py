@@ -11,6 +11,8 @@ from outcry.cli._output import print_json
 from outcry.cli._shares import ppm_percent
 from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose
 from outcry.cli.doctor.findings import COLOURS
+from outcry.cli.extensions import Remark, further_markets
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.answers.node import GasView, PauseView, PoolStatus, ProtocolView
@@ -38,10 +40,11 @@ def status(
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.primitives.secp256k1 import checksum_address
 
-    async def work(viewer: "Viewer") -> tuple[Status, NetworkGenesis]:
-        return await viewer.status(), viewer.genesis
+    async def work(viewer: "Viewer") -> tuple[Status, NetworkGenesis, list[Remark]]:
+        remarks = [] if options.as_json else await further_markets(viewer)
+        return await viewer.status(), viewer.genesis, remarks
 
-    found, genesis = ask(options.node, work)
+    found, genesis, remarks = ask(options.node, work)
     if options.as_json:
         print_json(found)
     else:
@@ -75,6 +78,7 @@ def status(
             "vault": f"{checksum_address(genesis.vault)} on chain {genesis.exchange.chain_id}",
             "rollup": str(found.rollup),
             **({} if found.pool is None else {"pool": _pool(found.pool)}),
+            **{remark.place: harmless(remark.text) for remark in remarks},
             "memory": f"{found.rss_mb:.0f} MB",
         }
         for name, value in lines.items():

@@ -100,7 +100,8 @@ def take_out(
     Withdrawals that are ready are paid at any time; balances, private notes, collateral and lent
     money only after the exchange was stopped. If validators were silent for too long, or ignored a
     request, this command stops the exchange permanently, for all users. Otherwise it shows when
-    that will be possible. It pays a debt only if you agree.
+    that will be possible. It pays a debt only if you agree. For money in the proven ledger, use
+    outcry state exit.
     """
     from outcry.primitives.faults import Fault
 
@@ -128,6 +129,17 @@ def take_out(
                 show()
             raise
         show()
+    _name_proven_states(wallet)
+
+
+def _name_proven_states(wallet: Path) -> None:
+    from outcry.states.holder.folder import kept_states
+
+    for kept in kept_states(wallet):
+        say(
+            "money in a proven ledger is not in the vault; take it out with: outcry state exit "
+            f"--contract 0x{kept.deployment.address().hex()} --state {kept.number}"
+        )
 
 
 class _Run:

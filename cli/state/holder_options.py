@@ -35,7 +35,8 @@ class KeptOptions(StateOptions):
         from outcry.settlement.states.chain import StatesChain
         from outcry.settlement.states.state import StateContract
 
-        if not self.local() and (kept := self._kept()):
+        local = self.local()
+        if not (local and local.address_file.exists()) and (kept := self._kept()):
             with StatesChain(urls, kept.deployment, secret) as chain:
                 yield StateContract(chain, kept.number)
         else:

@@ -3,14 +3,12 @@
 The feature's types are loaded only if there is a swap, and no node can make these functions fail.
 """
 
-import sys
-from contextlib import AbstractContextManager, nullcontext, suppress
-from typing import TYPE_CHECKING, Any, TypeVar
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from outcry.client.faults import ClientFault
-from outcry.client.glance import TakesLonger
+from outcry.cli._elsewhere import quick_answer
 from outcry.primitives.codec import UNDECODABLE
 
 if TYPE_CHECKING:
@@ -18,20 +16,7 @@ if TYPE_CHECKING:
     from outcry.features.crosschain.client.answers import SeenLock
     from outcry.features.crosschain.client.journal import SwapEntry
 
-ANSWER_S_MAX = 2.0  # then the command goes on without the answer
 PAGES_MAX = 4  # further locks are left out
-
-T = TypeVar("T")
-
-
-async def quick_answer(viewer: "Viewer", path: str, shape: type[T], **given: Any) -> T | None:
-    """A node's response; None if it is old, slow or wrong."""
-    deadline: AbstractContextManager[object] = nullcontext()  # a glance has its own
-    if (trio := sys.modules.get("trio")) and trio.lowlevel.in_trio_task():
-        deadline = trio.move_on_after(ANSWER_S_MAX)
-    with deadline, suppress(ClientFault, TakesLonger):
-        return await viewer._nodes.get(path, shape, **given)
-    return None
 
 
 async def told_locks(viewer: "Viewer", address: bytes) -> "list[SeenLock]":

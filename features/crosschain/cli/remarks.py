@@ -5,9 +5,10 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
+from outcry.cli._elsewhere import quick_answer
 from outcry.cli.extensions import Remark, balance_remarks
 from outcry.features.amm.cli.previews import money, money_text
-from outcry.features.crosschain.cli.pending import quick_answer, told_locks
+from outcry.features.crosschain.cli.pending import told_locks
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

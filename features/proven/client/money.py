@@ -106,6 +106,8 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
                     f"a move needs gas; send the chain's coin to {self._client.wallet.address}"
                 )
             with self._continued(f"move {moved} to {to}", another=another) as steps:
+                if steps.has_begun:
+                    on_step("continuing an equal move that was interrupted")
                 if to == "proven":
                     await self._prepare_deposit(owner)
                     await self._leave_signed(moved, steps, waiting)

@@ -36,6 +36,11 @@ class Steps:
         saved = note.signed[-1] if note.signed[1:] else b"{}"
         self.done = msgspec.json.decode(saved, type=StepsDone)
 
+    @property
+    def has_begun(self) -> bool:
+        """Whether anything may be signed."""
+        return self.done != StepsDone() or self.records.exists()
+
     def save(self, **changes: Any) -> None:
         """Note a step on the disk. Errors: `StateFolderUnusable`."""
         self.done = msgspec.structs.replace(self.done, **changes)
@@ -63,7 +68,7 @@ def continued(notes: LockedNotes, folder: Path, intent: str, *, another: bool) -
         try:
             yield steps
         except BaseException:
-            if steps.done == StepsDone() and not steps.records.exists():  # nothing is signed
+            if not steps.has_begun:
                 steps.end()
             raise
         steps.end()

@@ -4,9 +4,9 @@ import time
 
 import pytest
 
+from outcry.cli import _elsewhere
 from outcry.cli._connect import as_viewer
 from outcry.client import Wallet
-from outcry.features.crosschain.cli import pending
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS
 from tests.cli.test_quick_commands import printed_and_loaded
@@ -52,9 +52,11 @@ def test_an_old_or_broken_node_fails_no_command(outcry, wallet, locks):
 
 
 def test_a_late_answer_is_not_awaited(wallet, monkeypatch):
-    monkeypatch.setattr(pending, "ANSWER_S_MAX", 0)
+    monkeypatch.setattr(_elsewhere, "ANSWER_S_MAX", 0)
     with node_of(wallet, None) as node:
-        assert as_viewer(node.url, lambda it: pending.quick_answer(it, "/v1/status", dict)) is None
+        assert (
+            as_viewer(node.url, lambda it: _elsewhere.quick_answer(it, "/v1/status", dict)) is None
+        )
 
 
 def test_a_private_command_warns_without_naming_the_account(outcry, wallet, tmp_path, monkeypatch):

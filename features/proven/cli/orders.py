@@ -1,0 +1,158 @@
+"""The commands that place, follow and cancel orders in proven markets."""
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Annotated, Any, Literal
+
+import typer
+
+from outcry.cli._connect import as_trader, finish, say_done, sending_may_end
+from outcry.cli._option_groups import App, OwnerOptions
+from outcry.cli._options import EvmOption, LimitOption, MarketArgument, span
+from outcry.cli._output import print_json, progress, say
+from outcry.features.proven.cli.reports import ROWS_DEFAULT, Rows, show_rows
+
+if TYPE_CHECKING:
+    from outcry.client import Trader
+    from outcry.features.proven.client import ProvenSubmission
+
+ORDER_MAX = 2**56 - 1  # a higher id: wrong use
+_COLUMNS = "order> market side price> size> filled> void> state reason"
+_CHECK = "Before you repeat it, check: outcry proven orders --all"
+
+_Size = Annotated[str, typer.Argument(help="Size in base tokens, such as 0.5.")]
+_Price = Annotated[str, typer.Argument(help="The worst price that you accept, before the fee.")]
+_Order = Annotated[int | None, typer.Argument(min=0, max=ORDER_MAX, help="The order's id.")]
+_Until = Annotated[
+    Literal["open", "matched", "committed", "proved", "final"],
+    typer.Option("--until", help="Wait until the order has reached this state."),
+]
+
+app = App()
+
+
+@dataclass(frozen=True)
+class _OrderOptions(OwnerOptions):
+    ioc: Annotated[
+        bool,
+        typer.Option("--ioc", "--market", help="Trade at once up to the price; cancel the rest."),
+    ] = False
+    fok: Annotated[bool, typer.Option("--fok", help="Trade all at once, or nothing.")] = False
+    post_only: Annotated[
+        bool, typer.Option("--post-only", help="Refuse the order if it would trade at once.")
+    ] = False
+    expires: Annotated[
+        str, typer.Option(help="Such as 2h; default: a day, or a minute for an immediate order.")
+    ] = ""
+    max_fee: Annotated[
+        str | None, typer.Option(help="The highest fee, in percent; default: 1.")
+    ] = None
+    until: _Until = "open"
+    evm: EvmOption = ""
+
+
+@app.command("buy", epilog="Example: outcry proven buy XOM-USD 20 1.05 --market --until final")
+def buy(options: _OrderOptions, market: MarketArgument, size: _Size, price: _Price) -> None:
+    """Buy in a proven market, with a sealed order."""
+    _place(options, "buy", market, size, price)
+
+
+@app.command("sell", epilog="Example: outcry proven sell XOM-USD 20 1.05 --post-only")
+def sell(options: _OrderOptions, market: MarketArgument, size: _Size, price: _Price) -> None:
+    """Sell in a proven market, with a sealed order."""
+    _place(options, "sell", market, size, price)
+
+
+@app.command("orders", epilog="Example: outcry proven orders 7 --until final")
+def orders(
+    options: OwnerOptions,
+    order: _Order = None,
+    closed: Annotated[bool, typer.Option("--all", help="Also those that left the book.")] = False,
+    until: _Until = "open",
+    limit: LimitOption = ROWS_DEFAULT,
+) -> None:
+    """List your open orders in proven markets, or follow one.
+
+    An order is open while it is in the book. Then it is matched, committed, proved and final; or
+    closed without a trade; or void after a revert.
+    """
+    if order is None and until != "open":
+        raise typer.BadParameter("--until follows one order; give its id")
+
+    async def work(trader: "Trader") -> Rows:
+        from outcry.features.proven.cli.texts import order_row
+
+        if order is not None:
+            return await _follow(trader, order, until)
+        state = await trader.proven.status()
+        found = await trader.proven.orders(closed=closed, limit=limit)
+        return [order_row(state, one) for one in found]
+
+    show_rows(options, "orders", _COLUMNS, as_trader(options, work))
+
+
+@app.command("cancel", epilog="Example: outcry proven cancel 7")
+def cancel(
+    options: OwnerOptions,
+    order: _Order = None,
+    every: Annotated[bool, typer.Option("--all", help="Cancel all your proven orders.")] = False,
+    binding: Annotated[
+        str, typer.Option(metavar="TOKEN", help="Have it proved, for a fee in this token.")
+    ] = "",
+    max_fee: Annotated[str, typer.Option(help="The highest fee for --binding, in tokens.")] = "0",
+    evm: EvmOption = "",
+) -> None:
+    """Cancel orders in proven markets.
+
+    That is free, but colluding validators could fill them until an hour after their expiry. With
+    --binding they cannot, once the cancellation is final.
+    """
+    if every == (order is not None):
+        raise typer.BadParameter("give either an order's id or --all")
+
+    async def work(trader: "Trader") -> dict[str, Any]:
+        if binding:
+            sent = await trader.proven.revoke(order, token=binding, max_fee=max_fee)
+        else:
+            sent = await trader.proven.cancel(order)
+        return await finish(trader, sent, wait=True)
+
+    with sending_may_end(_CHECK):
+        result = as_trader(options, work, evm if binding else "")
+    if options.as_json:
+        print_json(result)
+    else:
+        say_done(result, "cancelled all proven orders" if every else f"cancelled order {order}")
+    if binding:
+        say("this binds the validators once it is final: outcry proven history")
+
+
+def _place(options: _OrderOptions, side: str, *terms: str) -> None:
+    flags = {"IOC": options.ioc, "FOK": options.fok, "POST_ONLY": options.post_only}
+    chosen, *others = [name for name, is_given in flags.items() if is_given] or ["GTC"]
+    if others:
+        raise typer.BadParameter("give only one of --ioc, --fok and --post-only")
+    span_s = span(options.expires) if options.expires else None
+
+    async def work(trader: "Trader") -> Rows:
+        from outcry.exchange.types.actions import Lifetime
+
+        send, lifetime = (
+            trader.proven.buy if side == "buy" else trader.proven.sell,
+            Lifetime[chosen],
+        )
+        with progress("placing the order"):
+            sent = await send(*terms, lifetime=lifetime, good_for_s=span_s, max_fee=options.max_fee)
+        await finish(trader, sent, wait=True)
+        say(f"order {sent.order} is placed")
+        return await _follow(trader, sent, options.until)
+
+    with sending_may_end(_CHECK):
+        show_rows(options, "orders", _COLUMNS, as_trader(options, work, options.evm))
+
+
+async def _follow(trader: "Trader", order: "ProvenSubmission | int", until: _Until) -> Rows:
+    from outcry.features.proven.cli.texts import order_row
+
+    with progress(f"waiting until the order is {until}"):
+        found = await trader.proven.wait(order, until)
+    return [order_row(await trader.proven.status(), found)]

@@ -1,0 +1,21 @@
+"""The command in this process, and contracts that are verified once for all tests."""
+
+import pytest
+
+from outcry.settlement.states.deployment import verify_states
+from tests.cli.conftest import outcry  # noqa: F401
+
+_VERIFIED = {}
+
+
+@pytest.fixture(autouse=True, scope="module")
+def _verified_once():
+    def verify(chain, address):
+        if address not in _VERIFIED:
+            _VERIFIED[address] = verify_states(chain, address)
+        return _VERIFIED[address]
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr("outcry.settlement.states.chain.verify_states", verify)
+        patch.setattr("outcry.states.holder.folder.verify_states", verify)
+        yield

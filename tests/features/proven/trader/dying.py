@@ -1,0 +1,52 @@
+"""Ends a move at each point where it notes a step, once. As a program: `outcry`, by SIGKILL."""
+
+import os
+import signal
+from pathlib import Path
+
+from outcry.cli.main import main
+from outcry.features.proven.client.steps import Steps
+from outcry.settlement._sender import Sender
+from outcry.settlement.states.connection import _record
+
+PASSED = Path("passed-points")
+
+
+def arm(replace, die):
+    """Call `die` at the next point that the file `PASSED` lacks."""
+
+    def reach(point):
+        PASSED.touch()
+        if point not in (passed := PASSED.read_text()).splitlines():
+            PASSED.write_text(f"{passed}{point}\n")
+            die()
+
+    def around(point, call):
+        if not point:
+            return call()
+        reach(f"before {point}")
+        result = call()
+        reach(f"after {point}")
+        return result
+
+    def saving(steps, **changes):
+        around(" ".join(changes), lambda: save(steps, **changes))
+
+    def sending(sender, sent):
+        record = _record.get()  # a node in this process sends without one
+        return around(record and record.name, lambda: broadcast(sender, sent))
+
+    def ending(steps):
+        if steps.has_begun:
+            reach("before the end")
+        end(steps)
+
+    save, broadcast, end = Steps.save, Sender._broadcast, Steps.end
+    replace(Steps, "save", saving)
+    replace(Sender, "_broadcast", sending)
+    replace(Steps, "end", ending)
+
+
+if __name__ == "__main__":
+    arm(setattr, lambda: os.kill(os.getpid(), signal.SIGKILL))
+    main()

@@ -1,0 +1,144 @@
+"""`outcry proven`, and what other commands say of the proven ledger."""
+
+import json
+import signal
+import subprocess
+import sys
+from decimal import Decimal
+
+import pytest
+
+from outcry.devnet.outside.chain import DevChain
+from outcry.settlement.evm import local_chain
+from tests.features.proven.nodes import proven_copy
+from tests.features.proven.trader import dying
+from tests.waiting import wait_until
+
+pytestmark = pytest.mark.process
+
+BOB = "--wallet bob.json"
+
+
+@pytest.fixture
+def run(outcry):
+    """Run a line, and return its JSON or all its output."""
+
+    def run_line(line, code=0):
+        done = outcry(*line.split())
+        assert done.code == code, done.err + done.out
+        if line.startswith("export"):
+            return [json.loads(row) for row in done.out.splitlines()]
+        return json.loads(done.out) if "--json" in line else done.err + done.out
+
+    return run_line
+
+
+def join(node, run, monkeypatch):
+    """The default wallet has 100 USD in the signed ledger, and 500 on the chain; bob has XOM."""
+    monkeypatch.setenv("OUTCRY_NODE", node.url)
+    monkeypatch.setenv("OUTCRY_EVM", node.evm)
+    for file, token in ("outcry-wallet.json", "USD"), ("bob.json", "XOM"):
+        wallet = node.wallet(USD=100)
+        node.mint(wallet.address, **{token: 500})
+        wallet.save(file, "secret", light=True)
+        run(f"wallet authorize --wallet {file}")
+
+
+def dollars(run):
+    """In the signed ledger, on the chain, and in the proven ledger."""
+    shown = run("wallet balance --json")
+    (own,) = (row for row in shown["tokens"] if row["token"] == "USD")
+    (proven,) = (row for row in shown["elsewhere"][0]["proven"] if row["token"] == "USD")
+    return Decimal(own["free"]), Decimal(own["chain"]), Decimal(proven["free"])
+
+
+def interrupt():
+    raise KeyboardInterrupt
+
+
+@pytest.mark.parametrize("is_killed", [False, pytest.param(True, marks=pytest.mark.full)])
+def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
+    proven_template, tmp_path, run, outcry, monkeypatch, is_killed
+):
+    def crashes(words):
+        if is_killed:
+            code = subprocess.run([sys.executable, dying.__file__, *words], check=False).returncode
+            assert code in (0, -signal.SIGKILL)
+            return code
+        with monkeypatch.context() as patch:
+            dying.arm(patch.setattr, interrupt)
+            done = outcry(*words)
+        assert done.code in (0, 130), done.err
+        return done.code
+
+    def move(line):
+        count = next(count for count in range(20) if not crashes(f"proven move {line}".split()))
+        assert count >= 4
+        dying.PASSED.unlink()
+
+    with proven_copy(proven_template, tmp_path / "node") as node:
+        join(node, run, monkeypatch)
+        assert "E105" in run("proven move USD 101", 1)
+        move("USD 30")
+        signed, wallet, proven = dollars(run)
+        assert (round(signed), round(wallet), proven) == (70, 500, 30)
+        run(f"proven deposit XOM 10 {BOB}")
+        run(f"proven sell XOM-USD 5 1.05 {BOB}")
+        (order,) = run("proven buy XOM-USD 2 1.1 --market --until final --json")["orders"]
+        assert (order["filled"], order["state"]) == ("2", "final")
+        move("USD 10 --to signed")
+        assert dollars(run) == (signed + 10, wallet, Decimal("17.89"))
+        assert "safe even if all do" in run("wallet balance")
+        assert "no final withdrawal" in run("proven claim")
+        rows = [row for row in run("export --json") if row["account"] == "proven"]
+        assert [(row["type"], row["received"], row["sent"], row["fee"]) for row in rows] == [
+            ("withdrawal", "", "10.01", "0.01"),
+            ("trade", "2", "2.1", "0.004"),
+            ("deposit", "30", "", ""),
+        ]
+        vault = run("status").partition("vault")[2].split()[0]
+    with local_chain(node.layout.evm) as evm, DevChain(evm) as chain:
+        monkeypatch.setenv("OUTCRY_EVM", evm)
+        assert "outcry state exit --contract" in run(f"exit --vault {vault} --rpc {evm} --dry-run")
+        assert "wait up to" in run("state exit", 3)
+        chain.keep_ahead(2 * 86_400)
+        left = run("state exit")
+    assert "exited 17.89 USD" in left
+    assert "exited 1.996 XOM" in left
+
+
+def test_a_trader_learns_that_markets_wait_and_which_trades_are_void(
+    proven_template, tmp_path, run, monkeypatch
+):
+    with proven_copy(proven_template, tmp_path / "node", settings="[proven]\nprovers = 0") as node:
+        join(node, run, monkeypatch)
+        run("proven deposit USD 50")
+        run(f"proven deposit XOM 10 {BOB}")
+        run(f"proven sell XOM-USD 5 1.05 --post-only {BOB}")
+        run("proven buy XOM-USD 2 1.05")
+        run("proven transfer 2 USD 3")
+        with monkeypatch.context() as patch:
+            dying.arm(patch.setattr, lambda: "the end" in dying.PASSED.read_text() and interrupt())
+            run("proven withdraw USD 4", 130)
+        assert run("proven book XOM-USD --json")["asks"] == [["1.05", "3"]]
+
+        node.advance(1_300, step=650)
+        for line in "status", "market list", "proven status":
+            assert "WAIT, because a block" in run(line)
+        assert "E788" in run("proven buy XOM-USD 1 1", 1)
+        run(f"proven cancel 1 {BOB}")
+
+        node.advance(2_700, step=900)
+        wait_until(lambda: "void" in run("proven trades XOM-USD"))
+        told = run("wallet balance")
+        assert "void: trade 1 of order 1: buy 2 XOM at 1.05 USD" in told
+        assert "void: transfer of 3 USD to account 2" in told
+        assert "void" not in run("proven balance")
+        assert "withdrawal of 4 USD" in run("proven history --void")
+        assert "E943" in run("proven orders 1 --until final", 1)
+        assert "E944" in run("proven withdraw USD 4", 1)
+        assert [row for row in run("export --json") if row["account"] == "proven"] == []
+        run("proven withdraw USD 4 --another")
+        assert dollars(run)[2] == Decimal("45.99")
+        run("proven withdraw USD --force")
+        wait_until(lambda: "forced withdrawal of 45.99 USD" in run("proven history"))
