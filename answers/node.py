@@ -147,6 +147,7 @@ class Status(msgspec.Struct, frozen=True):
     pool                   private payments; null while the network has none
     paused                 the parts of the exchange that are paused after a block has failed
     resting                whether the network makes no blocks because nothing is due
+    proven_trouble         what holds up its duties in proven markets; empty if nothing does
     """
 
     name: str
@@ -185,6 +186,7 @@ class Status(msgspec.Struct, frozen=True):
     pool: PoolStatus | None = None
     paused: Annotated[list[PauseView], ALWAYS] = []
     resting: Annotated[bool, ALWAYS] = False
+    proven_trouble: str = ""
 
 
 class Health(msgspec.Struct, frozen=True):

@@ -64,6 +64,7 @@ class Status(msgspec.Struct, frozen=True):
     said what it signed before it was started. A new order would wait `wait_ms` to be executed.
     `pool` is None while the network has no private payments. If it has a successor, it runs until
     `ends_ms` at least. `paused` are the parts of the exchange that have made a block fail.
+    `proven_trouble` says what holds up its duties in proven markets.
     A network that is `resting` makes no blocks because nothing is due.
     """
 
@@ -103,6 +104,7 @@ class Status(msgspec.Struct, frozen=True):
     ends_ms: int = 0
     paused: list[PauseView] = []
     resting: bool = False
+    proven_trouble: str = ""
 
 
 class AccountView(msgspec.Struct, frozen=True):

@@ -54,6 +54,9 @@ def diagnose(status: "Status") -> Iterator[Finding]:
         what, _, advice = status.signer_trouble.partition("; ")
         advice = advice or "check on its machine that it runs: outcry signer run"
         yield fail("signer", f"signs nothing: {what}", advice)
+    if status.proven_trouble:
+        what, _, advice = status.proven_trouble.partition("; ")
+        yield warn("proven", what, advice)
     yield from _stalled(status)
     if status.role == "validator":
         yield from _duty(status)

@@ -381,6 +381,65 @@ groups:
             Look for watch_report_refused in the log: the account of the node's EVM key needs a
             deposit. If all validators lack the key, too few of them take part: see docs/trading/loans.md.
 
+  - name: outcry-proven
+    rules:
+      - alert: OutcryProvenBacklog
+        expr: max(outcry_proven_backlog_share) > 0.8 or max(outcry_proven_backlog_seconds) > 900
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Proven markets will soon wait for proofs"
+          description: >-
+            outcry proven status shows the blocks. If they are not committed, check the validators'
+            bonds and gas. If they are not proved, add provers.
+      - alert: OutcryProvenDeadline
+        expr: min(outcry_proven_deadline_seconds) < 1800
+        labels:
+          severity: critical
+        annotations:
+          summary: "A committed block has less than half an hour left for its proof"
+          description: >-
+            Then its trades are undone, and its committer loses the bond. Look for prover_failed in
+            the log, and start provers on any validator.
+      - alert: OutcryProvenBondMissing
+        expr: outcry_proven_has_bond == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has no bond for proven markets"
+          description: >-
+            It commits no blocks, and never posts a bond by itself. If it has lost one, repair its
+            provers first. Then run: outcry proven bond --config node.toml --post
+      - alert: OutcryProvenRevert
+        expr: max(delta(outcry_proven_reverts[1h])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Blocks of proven markets were reverted"
+          description: >-
+            Their trades are void, and a bond is lost. Find out with the other operators why nobody
+            has proved the first of them.
+      - alert: OutcryProvenForeignBlock
+        expr: max(outcry_proven_foreign_block) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "The proven state has a block that the exchange has not made"
+          description: >-
+            Somebody may have the anchor keys of a quorum, which also control the vault. Tell the
+            other operators at once. Proven markets wait until the block is reverted.
+      - alert: OutcryProvenDutiesFail
+        expr: outcry_proven_troubles > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} fails in its duties for proven markets"
+          description: >-
+            Look for proven_duty_failed in the log. It has the reason and the next step.
+
   - name: outcry-funds
     rules:
       - alert: OutcryTicketsExpire

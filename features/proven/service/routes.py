@@ -7,6 +7,7 @@ from msgspec.structs import asdict
 
 from outcry.answers.queries import Nothing
 from outcry.features.proven.service import history, views
+from outcry.features.proven.service.duties.routes import EXIT_KEY_ROUTE
 from outcry.features.proven.service.faults import UnknownProvenOrder
 from outcry.features.proven.types import queries, responses
 from outcry.node.api.route import Call, Route
@@ -101,4 +102,5 @@ ROUTES = [
     Route.of(queries.ORDERS, list_proven_orders),
     Route.of(queries.ORDER, read_proven_order),
     Route.of(queries.HISTORY, list_proven_entries),
+    EXIT_KEY_ROUTE,
 ]

@@ -95,6 +95,18 @@ CASES: dict[str, tuple[Values, Values]] = {
     ),
     "OutcryProofsWrong": ({"pool_wrong_proofs": "0+1"}, {"pool_wrong_proofs": "7+0"}),
     "OutcryPoolDrains": ({"pool_hidden_units": "10000-5"}, {"pool_hidden_units": "10000-3"}),
+    "OutcryProvenBacklog": (
+        {"proven_backlog_seconds": "901+0"},
+        {"proven_backlog_seconds": "60+0"},
+    ),
+    "OutcryProvenDeadline": (
+        {"proven_deadline_seconds": "1799+0"},
+        {"proven_deadline_seconds": "3600+0"},
+    ),
+    "OutcryProvenBondMissing": ({"proven_has_bond": "0+0"}, {"proven_has_bond": "1+0"}),
+    "OutcryProvenRevert": ({"proven_reverts": "0+1"}, {"proven_reverts": "2+0"}),
+    "OutcryProvenForeignBlock": ({"proven_foreign_block": "1+0"}, {"proven_foreign_block": "0+0"}),
+    "OutcryProvenDutiesFail": ({"proven_troubles": "1+0"}, {"proven_troubles": "0+0"}),
     "OutcryTicketsExpire": ({"funds_expired_tickets": "1+0"}, {"funds_expired_tickets": "0+0"}),
     "OutcryFundSizeRare": ({"funds_rare_sizes": "1+0"}, {"funds_rare_sizes": "0+0"}),
     "OutcryFundDrains": ({"funds_outflow_percent": "10+0"}, {"funds_outflow_percent": "9+0"}),

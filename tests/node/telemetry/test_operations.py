@@ -30,6 +30,7 @@ ROWS = {
     "Execution",
     "Funds",
     "Cross-chain swaps",
+    "Proven markets",
 }
 GRID_WIDTH = 24
 

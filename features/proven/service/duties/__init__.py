@@ -4,6 +4,7 @@ Each step compares the exchange with the chain, and only a cache of logs is stor
 snapshot, a revert and a reorganisation take the same path.
 
 service     waits for a resolution; status and metrics
+routes      the exit's proving key
 operation   the steps for one state
 views       what a step knows of exchange and chain
 reports     which facts to report; no I/O

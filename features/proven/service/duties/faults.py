@@ -1,5 +1,6 @@
-"""Why a validator cannot commit a block of proven markets."""
+"""The errors of a node's duties in proven markets."""
 
+from outcry.node.faults import RequestFault
 from outcry.primitives.faults import RemoteFault
 
 
@@ -7,3 +8,10 @@ class CommitUnsigned(RemoteFault, code="E886"):
     """Too few of the vault's signers have signed the next block of proven markets."""
 
     advice = "if it lasts, have the other operators look at their nodes' status"
+
+
+class ExitKeyNotServed(RequestFault, code="E887"):
+    """The node does not have the proving key for leaving the validators' proven state."""
+
+    advice = "use another node, or ask its operator to set keys under [proven]"
+    status = 404

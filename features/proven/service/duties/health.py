@@ -15,7 +15,10 @@ RESTART_PAUSE_S: Final = 10  # before duties or provers that have failed begin a
 
 
 class DutyHealth:
-    """The present `troubles` by task; the `failures` and the calls `sent` since the start."""
+    """The present `troubles` by task; the `failures` and the calls `sent` since the start.
+
+    A trouble is only a code, because anybody can read it: sentences name paths and Dask's address.
+    """
 
     def __init__(self) -> None:
         self.troubles: dict[Hashable, str] = {}
@@ -29,10 +32,10 @@ class DutyHealth:
         self.failures += 1
         if isinstance(error, Fault):
             reason, step = error.told()
-            self.troubles[task] = f"{error.code}: {reason}; {step}"
+            self.troubles[task] = error.code
             self._lines.log(error.code, code=error.code, reason=reason, next=step)
         else:
-            self.troubles[task] = "its duties have failed, and begin again; look at its log"
+            self.troubles[task] = type(error).__name__
             self._lines.exception(type(error))
 
     def clear(self, task: Hashable) -> None:

@@ -43,7 +43,7 @@ LOGS_FILE: Final = "proven.logs"
 
 
 class StateOperation:
-    """A node's `provers`, and the chain's `head` as a validator has last read it."""
+    """A node's `provers`, and the chain's `head` and `confirmed` part as last read."""
 
     def __init__(
         self,
@@ -56,7 +56,7 @@ class StateOperation:
         self._node, self._ledger, self._quorum = node, ledger, quorum
         self._signatures, self._health = signatures, health
         self._poll_s = (node.config.evm.fixed_poll_ms or POLL_MS) / 1_000
-        self._confirmed: ConfirmedView | None = None
+        self.confirmed: ConfirmedView | None = None
         self._handed: tuple[int, ...] = ()  # the serials whose drafts the worker has
         self._head_s = self._logs_s = -math.inf
         self.provers = ValidatorProvers(node.config, quorum.chain.plan.keys, health)
@@ -89,9 +89,9 @@ class StateOperation:
         if head.has_bond and not self._quorum.chain.plan.has_development_keys:
             self.provers.wanted.set()  # large keys take longer to load than a turn lasts
         if self._has_news(head):
-            self._confirmed, self._logs_s = await self._look(worker), trio.current_time()
+            self.confirmed, self._logs_s = await self._look(worker), trio.current_time()
         proven = node.exchange.context.the(Proven)
-        if (confirmed := self._confirmed) is None or proven.ledger is not self._ledger:
+        if (confirmed := self.confirmed) is None or proven.ledger is not self._ledger:
             return
         if operator := node.reports.operator:
             for report in reports_due(proven, operator, confirmed):
@@ -121,7 +121,7 @@ class StateOperation:
 
     def _has_news(self, head: HeadView) -> bool:
         """Whether the worker may find anything else than the last time."""
-        known = self._confirmed
+        known = self.confirmed
         return (
             known is None
             or (known.position, known.outline) != (LedgerPosition.of(self._ledger), head.outline)

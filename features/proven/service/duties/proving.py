@@ -11,10 +11,12 @@ from outcry.node.config import Config
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.runtime.threads import in_thread
 from outcry.primitives.states.keys import StateKeys, StatementKey
+from outcry.privacy.states.faults import ProversStalled
 from outcry.privacy.states.keys import ensure_key, has_key, keep_key
 from outcry.privacy.states.provers import Provers, open_provers
 
 READY_POLL_S: Final = 0.1
+READY_S_MAX: Final = 120  # a longer wait for a worker is logged as E776
 
 
 class ValidatorProvers:
@@ -34,9 +36,12 @@ class ValidatorProvers:
         return self._provers.statistics().workers if self._provers else 0
 
     async def ready(self) -> Provers:
-        """Wait until a worker has loaded the keys."""
+        """Wait until a worker has loaded the keys. Errors: `ProversStalled`."""
         self.wanted.set()
+        deadline_s = trio.current_time() + READY_S_MAX
         while self._provers is None or not self.workers:
+            if trio.current_time() > deadline_s:
+                raise ProversStalled(f"no worker has loaded the keys within {READY_S_MAX} s")
             await trio.sleep(READY_POLL_S)
         return self._provers
 

@@ -83,7 +83,8 @@ class JobRunner:
                     await self._repeat(partial(self._send, "revert", number, revert))
                 case jobs.PayJob(number):
                     await self._wait_turn(self._senders(), number)
-                    await self._retry(partial(self._pay, number))
+                    await self._retry(partial(self._claim, number))
+                    await self._retry(partial(self._forward, trio.current_time()))
                 case jobs.CloseJob():
                     await self._wait_turn(self._senders(), 0)
                     await self._repeat(partial(in_thread, self._calls.close_state))
@@ -108,17 +109,21 @@ class JobRunner:
     async def _prove(self, job: jobs.ProveJob, chain_time_s: int) -> None:
         turns = self._senders(), self._calls.address, job.commit, self._takeover_s
         await trio.sleep(jobs.takeover_wait_s(*turns, chain_time_s))
-        provers, number = await self._provers.ready(), job.block.number
+        provers, number = await self._retry(self._provers.ready), job.block.number
         block, pieces = await self._retry(partial(self._worker.call, StateMirror.built, job.block))
         proofs = await self._retry(partial(provers.prove, await in_thread(block.claims), pieces))
         prove = partial(self._calls.prove, number, block, proofs)
         await self._repeat(partial(self._send, "prove", number, prove))
 
-    async def _pay(self, number: int) -> None:
+    async def _claim(self, number: int) -> None:
         async with self._paying:
             payouts = await self._worker.call(StateMirror.payouts, number)
             await in_thread(self._calls.claim, number, payouts)
-            if trio.current_time() >= self._forwarded_s + FORWARD_S_MIN:
+
+    async def _forward(self, claimed_s: float) -> None:
+        await trio.sleep_until(self._forwarded_s + FORWARD_S_MIN)
+        async with self._paying:
+            if self._forwarded_s < claimed_s:
                 tokens = self._node.exchange.context.the(Proven).operated().terms.tokens
                 await in_thread(self._calls.forward_fees, [one.token for one in tokens])
                 self._forwarded_s = trio.current_time()

@@ -4,7 +4,7 @@ from typing import NamedTuple, Self
 
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.types.reports import ProvenEntry
-from outcry.primitives.states.blocks import AGE_S_MAX, StateBlock
+from outcry.primitives.states.blocks import AGE_S_MAX, PROVING_S, StateBlock
 
 
 class LedgerPosition(NamedTuple):
@@ -76,6 +76,10 @@ class HeadView(NamedTuple):
     commits: int
     has_bond: bool
 
+    def proving_left_s(self, now_s: int) -> int:
+        """The time until the first deadline, or that which a new commit would have."""
+        return min((one.deadline_s - now_s for one in self.unproved.values()), default=PROVING_S)
+
 
 class ConfirmedCommit(NamedTuple):
     """A block with the senders of its commit and its proof; `prover` is empty until then."""
@@ -92,6 +96,7 @@ class ConfirmedView(NamedTuple):
     commits  the chain's blocks with the same numbers, and at most one more
     entries  the next of the inbox
     paying   the numbers of the newest final blocks with payouts
+    reverts  how many there ever were
     """
 
     position: LedgerPosition
@@ -101,6 +106,7 @@ class ConfirmedView(NamedTuple):
     commits: list[ConfirmedCommit]
     entries: list[ProvenEntry]
     paying: list[int]
+    reverts: int
 
     @property
     def standing(self) -> int:

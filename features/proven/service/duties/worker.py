@@ -86,6 +86,7 @@ class StateMirror:
             [ConfirmedCommit(one.block.hash(), one.committer, one.prover) for one in blocks],
             [ProvenEntry.of(slot, key, history.owners[slot.account]) for slot, key in entries],
             list(self._payouts),
+            history.reverts,
         )
 
     def built(self, header: BuiltHeader) -> BuiltBlock:

@@ -1,6 +1,7 @@
 """Limits in docs/internals/proven.md."""
 
 from outcry.features.proven.rules import feature, rewards
+from outcry.features.proven.service.duties import jobs, worker
 from outcry.features.proven.types import terms
 
 FIGURES = [
@@ -11,4 +12,8 @@ FIGURES = [
     f"at most {terms.BACKLOG_SLOTS_MAX:,}, or one",
     f"has waited for {terms.WAITING_S_MAX // 60} minutes",
     f"the last {rewards.PAID_CALLS_ITEMS_MAX} commits and proofs",
+    f"fewer than {jobs.OWN_UNPROVED_BLOCKS_MAX} of its commits",
+    f"the last {worker.PAYING_BLOCKS_MAX} final blocks",
+    f"its turn within {jobs.TURNS_S_MAX // 60} minutes",
+    f"a missing proof within {jobs.TAKEOVERS_S_MAX // 60} minutes",
 ]

@@ -8,6 +8,7 @@ from outcry.features.marketplace.service import service as shop
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.notes.rules.publishing import BACKLOG_ITEMS_MAX
 from outcry.features.notes.service import account, proofs, relayer
+from outcry.features.proven.service.duties import signatures
 from outcry.node.api import (
     allowance,
     connection,
@@ -56,6 +57,7 @@ def _room_mib(what: str, most: int) -> str:
 
 
 FIGURES = [
+    f"can ask {signatures.REQUESTS_PER_SECOND:.0f} times in a second",
     f"the marketplace | {shop.FILES_MAX} | {shop.FILES_PER_CLIENT_MAX} |",
     f"of listings | {shop.SEARCHES_MAX} | {shop.SEARCHES_PER_CLIENT_MAX} |",
     f"if more than {_mib(outbox.OUTGOING_BYTES_MAX)} of messages wait",

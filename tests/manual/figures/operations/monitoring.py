@@ -103,6 +103,15 @@ FIGURES = [
         "a private position has been weak for a minute, and nobody has liquidated it",
     ),
     row("OutcryWatchKeyMissing", "the validator signs, and cannot read private positions"),
+    row(
+        "OutcryProvenBacklog",
+        "the backlog of proven markets is over {:.0%} full, or older than {:.0f} s",
+    ),
+    row("OutcryProvenDeadline", "a committed block has less than {:,.0f} s left for its proof"),
+    row("OutcryProvenBondMissing", "a validator with provers has no bond"),
+    row("OutcryProvenRevert", "blocks of proven markets were reverted in the last hour"),
+    row("OutcryProvenForeignBlock", "the proven state has a block that the exchange has not made"),
+    row("OutcryProvenDutiesFail", "a node's duties in proven markets fail"),
     row("OutcryTicketsExpire", "a ticket of a fund expired in the last hour"),
     row(
         "OutcryFundSizeRare",

@@ -12,6 +12,7 @@ from outcry.features.loans.service.service import PROVERS_USUAL_ITEMS_MAX
 from outcry.features.notes.service.settings import WORKERS_MAX
 from outcry.features.perpetuals.service.oracle.choice import REPORT_IDLE_MS_MAX
 from outcry.features.perpetuals.service.settings import LAG_MS_MAX, NOISE_PPM_MAX, SOURCES_MAX
+from outcry.features.proven.service.settings import PROVERS_MAX
 from outcry.node import config
 from outcry.node.directory import ADDRESSES_MAX, KEY_CHARS_MIN
 from outcry.node.passphrase import PASSPHRASE_BYTES_MAX
@@ -29,6 +30,7 @@ _least_ms, _most_ms = range_of(config.TimingSection, "idle_interval_ms")
 assert Timing().patience(1) == 1.5 * Timing().patience(0)
 
 FIGURES = [
+    f"up to {PROVERS_MAX}, that prove blocks",
     f"`stun` | `[]` | Up to {URLS_MAX} URLs",
     f"`turn` | `[]` | Up to {URLS_MAX} URLs",
     f"share, of at least {SECRET_BYTES_MIN} bytes",

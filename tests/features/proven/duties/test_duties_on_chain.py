@@ -1,0 +1,165 @@
+"""One validator in this process does its duties on the embedded chain, with real proofs."""
+
+import re
+import time
+from contextlib import ExitStack
+from hashlib import sha256
+
+import httpx
+import msgspec
+import pytest
+import trio
+
+from outcry.devnet.outside.chain import DevChain
+from outcry.devnet.proven.opening import BOND, open_proven
+from outcry.devnet.states import DevnetStates
+from outcry.features.proven.service.duties.faults import ExitKeyNotServed
+from outcry.node.keys import load_keys
+from outcry.node.settlement.signers import first_signers
+from outcry.primitives.bls import AnchorKey
+from outcry.primitives.states.blocks import PROVING_S, build_block
+from outcry.primitives.states.ledger import StateLedger
+from outcry.settlement.states.chain import StatesChain
+from outcry.settlement.states.connection import BoundContract
+from outcry.settlement.states.faults import QuorumTermsUnfit
+from outcry.settlement.states.follower import StateFollower
+from outcry.settlement.states.quorum import QuorumContract
+from outcry.settlement.states.state import StateContract
+from tests.devnet.test_operations import OF_PROVEN_MARKETS, queries
+from tests.features.proven.nodes import proven_copy
+from tests.waiting import WAIT_S, wait_until
+
+pytestmark = pytest.mark.process
+
+XOM, UNITS, KEY = 0, 1_000, 7
+SCRAPE_S = 0.2
+METRICS = re.compile(rf"{OF_PROVEN_MARKETS}\w+")
+
+
+class Operated:
+    """A node whose clock stands, and a stranger's connection to its state."""
+
+    def __init__(self, node, stack):
+        self.node, location, layout = node, node.terms.location, node.layout
+        self.http = stack.enter_context(
+            httpx.Client(base_url=node.url, trust_env=False, timeout=WAIT_S)
+        )
+        chain = StatesChain.connect([node.evm], location.contract, DevnetStates(layout).secret)
+        self.chain, self.state = stack.enter_context(chain), StateContract(chain, location.state)
+        operators = self.state.standing().terms.operators
+        self.quorum = QuorumContract(self.state, operators, node.genesis.vault)
+        self.keys = load_keys(layout.node("v0") / "keys.json", layout.passphrase.read_text())
+
+    def metric(self, name):
+        lines = dict(line.rsplit(" ", 1) for line in self.http.get("/metrics").text.splitlines())
+        return float(lines.get(f"outcry_proven_{name}", "nan"))
+
+    def reach(self, name, value):
+        wait_until(lambda: time.sleep(SCRAPE_S) or self.metric(name) == value)
+
+    def trouble(self):
+        return self.http.get("/v1/status").json()["proven_trouble"]
+
+    def cut_opening(self):
+        """Open an account; the time of the block with its slot."""
+        self.chain.send(self.state.open(KEY))
+        self.reach("backlog_slots", 1)
+        time_s = self.node.time_ms // 1_000
+        self.node.advance(1)
+        return time_s
+
+
+@pytest.fixture
+def operate(proven_template, tmp_path):
+    def start(settings="", **options):
+        settings = f"[proven]\nturn_ms = 1\n{settings}"
+        copy = proven_copy(proven_template, tmp_path, realtime=False, settings=settings, **options)
+        return Operated(stack.enter_context(copy), stack)
+
+    with ExitStack() as stack:
+        yield start
+
+
+def test_entries_become_final_and_then_payouts_and_fees_are_sent(operate):
+    own = operate()
+    chain, state = own.chain, own.state
+    token, amount = state.amount(XOM, UNITS)
+    chain.send(chain.erc20(token).call("transfer", own.quorum.address, amount))
+    chain.send(state.open(KEY, XOM, UNITS))
+    chain.send(state.force_withdrawal(1, XOM))
+    own.reach("backlog_slots", 3)
+    own.node.wait_for_proofs()
+    wait_until(lambda: state.held(XOM) == 0 == own.quorum.fees(XOM))
+    (block,) = StateFollower(state).sync().blocks
+    assert block.committer == block.prover == own.keys.evm_address()
+    assert own.trouble() == ""
+    watched = {name for _, query in queries() for name in METRICS.findall(query)}
+    assert set() < watched <= set(METRICS.findall(own.http.get("/metrics").text))
+    assert sha256(own.http.get("/v1/proven/exit-key").content).digest() == chain.plan.keys.exit.file
+
+
+def test_a_block_with_a_false_root_is_foreign_and_is_reverted_for_a_share_of_the_bond(operate):
+    own = operate("provers = 0")
+    chain, state, quorum, time_s = own.chain, own.state, own.quorum, own.cut_opening()
+    slot = StateFollower(state).sync().inbox[0].authorized(StateLedger())
+    block, _ = build_block(StateLedger(), state.domain, time_s, [slot], 1)
+    false, key = block._replace(ends=[(1, block.ends[0][1])]), AnchorKey(own.keys.anchor)
+    chain.send(state.post_bond())
+    chain.send(quorum.set_signers(first_signers(own.node.genesis)))
+    chain.send(quorum.commit(false, 0, key.sign(quorum.statement(0, false.hash()).digest())))
+    own.reach("foreign_block", 1)
+    stake = chain.plan.stake_token, own.keys.evm_address()
+    before, wait_s = chain.balance(*stake), state.block(1).deadline_s + 2 - time_s
+    own.node.advance(wait_s, step=wait_s)
+    wait_until(lambda: chain.balance(*stake) == before + BOND // 10)
+    own.reach("foreign_block", 0)
+    wait_until(lambda: own.metric("backlog_seconds") < PROVING_S)
+    assert (own.metric("reverts"), own.metric("backlog_slots")) == (1, 1)
+
+
+def test_nothing_is_reported_or_served_under_terms_that_the_chain_contradicts(operate):
+    own = operate(is_resolved=False)
+    terms, layout = own.node.terms, own.node.layout
+    swapped = msgspec.structs.replace(terms, tokens=terms.tokens[::-1])
+    (layout.proven / "terms.json").write_bytes(msgspec.json.encode(swapped))
+    own.chain.send(own.state.open(KEY))
+    trio.run(open_proven, layout, [own.node.url])
+    assert QuorumTermsUnfit.code in wait_until(own.trouble)
+    assert own.metric("backlog_slots") == 0
+    assert ExitKeyNotServed.code in own.http.get("/v1/proven/exit-key").text
+
+
+@pytest.mark.full
+def test_a_validator_without_a_bond_says_so_and_commits_once_it_has_one(operate):
+    own = operate()
+    with StatesChain([own.node.evm], own.chain.deployment, own.keys.evm) as chain:
+        state = StateContract(chain, own.state.number)
+        chain.send(state.withdraw_bond())
+        own.cut_opening()
+        own.reach("signed_total", 1)
+        assert "without a bond" in own.trouble()
+        assert (state.last(), own.metric("provers")) == (0, 0)
+        chain.send(state.post_bond())
+    own.node.wait_for_proofs()
+
+
+@pytest.mark.full
+def test_a_validator_without_keys_commits_nothing(operate, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    own = operate('keys = "nowhere"')
+    own.cut_opening()
+    assert "E773" in wait_until(own.trouble)
+    assert own.state.last() == 0
+    assert "E773" in own.http.get("/v1/proven/exit-key").text
+
+
+@pytest.mark.full
+def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_void(operate):
+    own = operate("provers = 0")
+    with DevChain(own.node.evm) as chain:
+        chain.keep_ahead(365 * 86_400)
+    own.chain.send(own.state.open(KEY))
+    own.reach("backlog_slots", 1)
+    own.chain.send(BoundContract(own.chain.web3, "Vault", own.node.genesis.vault).call("stop", 0))
+    own.reach("closed", 1)
+    own.reach("backlog_slots", 0)
