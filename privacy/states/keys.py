@@ -57,9 +57,9 @@ def key_path(key: StatementKey) -> Path:
     return cache_folder() / f"{key.file.hex()}.key"
 
 
-def has_key(key: StatementKey) -> bool:
-    """Whether the cache has the proving key, undamaged."""
-    with suppress(OSError), key_path(key).open("rb") as file:
+def has_key(key: StatementKey, path: Path | None = None) -> bool:
+    """Whether a file, or else the cache, has the proving key, undamaged."""
+    with suppress(OSError), (path or key_path(key)).open("rb") as file:
         return file_digest(file, "sha256").digest() == key.file
     return False
 
