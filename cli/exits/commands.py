@@ -129,7 +129,8 @@ def take_out(
                 show()
             raise
         show()
-    _name_proven_states(wallet)
+    if Path(f"{wallet}.states").is_dir():
+        _name_proven_states(wallet)
 
 
 def _name_proven_states(wallet: Path) -> None:

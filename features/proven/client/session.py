@@ -16,6 +16,7 @@ import trio
 from msgspec.structs import astuple
 
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved, UnknownSymbol
+from outcry.client.transport.polling import poll
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, Token
 from outcry.features.proven.client.faults import ProvenStateDoubtful
 from outcry.features.proven.client.files import advance, network_folder, wallet_path
@@ -39,6 +40,7 @@ if TYPE_CHECKING:
 VIEW_S_MAX: Final = 60.0  # then fees and open orders are read again
 VIEW_NUMBERS_MAX: Final = HISTORY_PLACES // 2  # likewise after so many numbers
 SKIPPED_FENCES_MAX: Final = 64  # beyond the wallet's and the chain's; more: E443
+SIGNED_S_MAX: Final = 30.0  # until a root after a new resolution is signed; then E941
 KEYS_MAX: Final = 256  # that are tried for an account; then E870
 
 T = TypeVar("T")
@@ -152,7 +154,7 @@ class ProvenSession:
 
     async def _signed_location(self, state: ProvenStateView) -> ProvenLocation:
         try:
-            signed = await self._client.proven_counter(OPERATED)
+            signed = await poll(lambda: self._client.proven_counter(OPERATED), SIGNED_S_MAX)
         except ValueError:
             signed = None
         if signed != list(astuple(location := _location(state))):
@@ -243,7 +245,7 @@ class ProvenSession:
 
 async def in_thread(call: Callable[..., T], *given: Any) -> T:
     """Wait for a blocking call. If that is cancelled, it ends when its connection is closed."""
-    return await trio.to_thread.run_sync(call, *given, abandon_on_cancel=True)
+    return await trio.to_thread.run_sync(call, *given, abandon_on_cancel=True)  # type: ignore[call-arg]
 
 
 def _location(state: ProvenStateView) -> ProvenLocation:

@@ -1,12 +1,13 @@
 """Reading proven markets. All of it is one node's word."""
 
 from collections.abc import AsyncIterator, Sequence
-from typing import Literal
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Literal
 
 import msgspec
 
 from outcry.client.amounts import Grid
-from outcry.client.faults import NodeMisbehaved, UnknownSymbol
+from outcry.client.faults import NodeMisbehaved, RefusedByNode, UnknownSymbol
 from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import Namespace
 from outcry.client.transport.pages import PAGES_MAX
@@ -25,6 +26,10 @@ from outcry.features.proven.types.responses import (
     ProvenTradeView,
 )
 
+if TYPE_CHECKING:
+    from outcry.client.moving import Staying
+    from outcry.client.wallet import Wallet
+
 
 class ProvenGrid(Grid):
     """The steps of a proven market, which has the `terms` that are offered."""
@@ -36,8 +41,8 @@ class ProvenGrid(Grid):
 
 
 def find_grid(state: ProvenStateView, market: str, tokens: Sequence[Token] = ()) -> ProvenGrid:
-    """The market of two tokens, whatever the node calls it. Without `tokens`, the node's count,
-    and so does its name for the market. Errors: `UnknownSymbol`."""
+    """A market by the symbols of these `tokens`, whatever the node calls it; without any, by the
+    node's word. Errors: `UnknownSymbol`."""
     known = tokens or [Token(one.symbol, one.decimals) for one in state.tokens]
     pairs = {f"{known[one.base].symbol}-{known[one.quote].symbol}": one for one in state.markets}
     named = pairs if tokens else {one.symbol: one for one in state.markets} | pairs
@@ -108,6 +113,18 @@ class ProvenViewer(Namespace):
         """Fills, deposits and payments with their `state`, newest first."""
         given = {"only": only, "limit": limit, "before": before}
         return (await self._query(queries.HISTORY, address=f"0x{owner.hex()}", **given)).entries
+
+    async def _staying(self, wallet: "Wallet", /) -> "list[Staying]":
+        from outcry.client.moving import Staying
+
+        try:
+            accounts = await self.accounts_of(wallet.account)
+        except RefusedByNode as fault:
+            if fault.status != HTTPStatus.NOT_FOUND:  # as from a node of an earlier release
+                raise
+            return []
+        has_money = any(one.free or one.reserved for own in accounts for one in own.balances)
+        return [Staying("the proven ledger has tokens", ["outcry state exit"])] if has_money else []
 
 
 def _is_possible(market: ProvenMarketView, tokens: int) -> bool:

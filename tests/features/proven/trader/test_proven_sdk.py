@@ -7,7 +7,7 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.client import Lifetime, Trader, Wallet, faults
+from outcry.client import Lifetime, Trader, Wallet, faults, moving
 from outcry.exchange.states.faults import StateBalanceShort
 from outcry.features.proven.client.faults import (
     ProvenOrderEnded,
@@ -186,6 +186,12 @@ async def test_without_the_exits_key_nothing_is_moved(alice, monkeypatch):
     with pytest.raises(ExitKeyMissing):
         await alice.proven.move("USD", 10)
     assert await alice.balances() == before
+
+
+async def test_a_move_to_a_successor_names_the_proven_money_that_stays(alice):
+    assert [one.commands for one in await moving.staying(alice, alice.wallet)] == [
+        ["outcry state exit"]
+    ]
 
 
 def with_market(**changes):
