@@ -42,6 +42,7 @@ RemoteFault
     SteeringRefused   E939  see `devnet.steering`
     OutsidePoolsFailed E599  the chain has not taken the pools for swaps
     OtherChainsFailed E089  the other chains cannot start, do not run, or give no money
+    ProvenUnavailable E954  the network cannot open a proven market at present
 """
 
 from pathlib import Path
@@ -359,3 +360,9 @@ class OtherChainsFailed(DevnetFault, code="E089"):
     """The other chains of a development network cannot start, do not run, or give no money."""
 
     advice = "look at outcry devnet status, and if they have ended, run outcry devnet start chains"
+
+
+class ProvenUnavailable(DevnetFault, code="E954"):
+    """This development network cannot open a proven market at present."""
+
+    advice = "look at outcry status, or start a new network with another --dir"

@@ -13,6 +13,7 @@ import trio
 
 from outcry.client import ClientFault, Trader
 from outcry.exchange.types.actions import Action
+from outcry.primitives.faults import RemoteFault
 
 LIFETIME_BLOCKS = 200  # what was not executed by then is out of date
 TROUBLE_S_MAX = 60.0  # nothing has worked for so long: the fault is raised
@@ -43,7 +44,7 @@ class Outcomes:
         self.accepted += len(actions) - len(done.rejections)
         self._troubled_since = float("inf")
 
-    def fail(self, fault: ClientFault, count: int = 1) -> None:
+    def fail(self, fault: RemoteFault, count: int = 1) -> None:
         """Count a fault that kept `count` actions from being executed.
 
         Errors: the fault, when nothing has worked for `TROUBLE_S_MAX`.

@@ -49,9 +49,10 @@ async def open_traders(
     genesis, nodes = load_genesis(cluster.layout.genesis), running_nodes(cluster)
     wanted = names if isinstance(names, Mapping) else dict.fromkeys(names, spot_tokens(genesis))
     wallets = [wallet_of(name, genesis.network_id()) for name in wanted]
+    evm = cluster.state.evm
     async with AsyncExitStack() as stack:
         traders = [
-            await stack.enter_async_context(Trader.connect(nodes, wallet, sealed=sealed))
+            await stack.enter_async_context(Trader.connect(nodes, wallet, evm=evm, sealed=sealed))
             for wallet in wallets
         ]
         needs = list(zip(traders, wanted.values(), strict=True))
@@ -62,7 +63,7 @@ async def open_traders(
         }
         if poor:
             progress(f"funding {len(poor)} accounts on the chain; this can take a while")
-            await trio.to_thread.run_sync(_fund_all, cluster.state.evm, genesis, poor)
+            await trio.to_thread.run_sync(_fund_all, evm, genesis, poor)
         async with trio.open_nursery() as nursery:
             for trader, tokens in needs:
                 nursery.start_soon(_make_ready, trader, tokens)

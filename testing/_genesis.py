@@ -43,6 +43,8 @@ def local_node(
         raise LocalNodeMisused(f"markets is a list; write markets=[{markets!r}]")
     if not all(isinstance(one, bool) for one in (vault, realtime, proven)):
         raise LocalNodeMisused("vault, realtime and proven are switches; give True or False")
+    if proven and version != NEWEST:
+        raise LocalNodeMisused("a proven market needs the newest protocol; leave out version")
     folder = None if folder is None else Path(folder)
     plan = Plan(
         1, traders=0, epoch_ms=DAY_S * 1_000, markets=read_markets(markets), version=version

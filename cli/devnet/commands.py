@@ -47,6 +47,10 @@ LOAD_BATCH_ITEMS_MAX = 64
 EPOCH_SECONDS_MIN, EPOCH_SECONDS_MAX = 10, 604_800
 DAY_S = 86_400  # as in devnet.plan, which takes a while to import
 DEMO_DIRECTORY = Path("devnet-state") / "demo"
+PROVEN_HINT = """There, trade in the proven market:
+  outcry wallet deposit USD 200
+  outcry proven move USD 100
+  outcry proven buy XOM-USD 5 1.1 --until final"""
 
 app = App(no_args_is_help=True)
 app.command(epilog=attacks.EXAMPLES)(attacks.attacks)
@@ -111,6 +115,19 @@ DeadlineOption = Annotated[
         help="Time without an answer to a request after which anyone may stop it.",
     ),
 ]
+MarketsOption = Annotated[
+    list[str] | None,
+    typer.Option(
+        "--market",
+        metavar="NAME:RULES",
+        help="Add a market to a new network. Rules: auction=MS, cancels-first, reveal=MS, "
+        "bond=UNITS, band=PERCENT, halt=MS, opening=MS.",
+    ),
+]
+ProvenSwitch = Annotated[
+    bool,
+    typer.Option("--proven", help="Add a proven market from now on, and let bots trade there."),
+]
 ChainsSwitch = Annotated[
     bool,
     typer.Option("--chains", help="Add a second EVM chain, Solana and a solver, from now on."),
@@ -137,15 +154,7 @@ def up(
         ),
     ] = False,
     epoch_seconds: EpochOption = 60,
-    markets: Annotated[
-        list[str] | None,
-        typer.Option(
-            "--market",
-            metavar="NAME:RULES",
-            help="Add a market to a new network. Rules: auction=MS, cancels-first, reveal=MS, "
-            "bond=UNITS, band=PERCENT, halt=MS, opening=MS.",
-        ),
-    ] = None,
+    markets: MarketsOption = None,
     silence_s: SilenceOption = DAY_S,
     deadline_s: DeadlineOption = DAY_S,
     funding_s: FundingOption = 60,
@@ -153,6 +162,7 @@ def up(
         bool, typer.Option("--live", help="Let bots trade, as outcry devnet live does.")
     ] = False,
     has_chains: ChainsSwitch = False,
+    is_proven: ProvenSwitch = False,
     json_file: JsonFileOption = None,
 ) -> None:
     """Start a network on this machine, and run it until Ctrl-C.
@@ -176,15 +186,30 @@ def up(
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
-        cluster.up(replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains))
+        plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains)
+        if is_proven or cluster.layout.proven.exists():
+            _up_proven(cluster, plan)
+        else:
+            cluster.up(plan)
         if has_chains:
             services.start_all(cluster, say)
         _show_cluster(cluster)
         write_json(json_file, cluster.state)
-        _stay_up(cluster, directory, is_live=is_live, detach=detach)
+        _stay_up(cluster, directory, is_live=is_live, is_proven=is_proven, detach=detach)
 
 
-def _stay_up(cluster: "Cluster", directory: Path, *, is_live: bool, detach: bool) -> None:
+def _up_proven(cluster: "Cluster", plan: Any) -> None:
+    from outcry.devnet.proven.starting import prepare_market, start_market
+
+    cluster.prepare(plan)
+    prepare_market(cluster, say)
+    cluster.start_nodes()
+    run(lambda: start_market(cluster, say))
+
+
+def _stay_up(
+    cluster: "Cluster", directory: Path, *, is_live: bool, is_proven: bool, detach: bool
+) -> None:
     """Say what to try, and unless the network is detached, wait for its end."""
     there = quote(str(directory))
     typer.echo(f'Act for alice in another terminal: eval "$(outcry devnet env --dir {there})"')
@@ -193,7 +218,9 @@ def _stay_up(cluster: "Cluster", directory: Path, *, is_live: bool, detach: bool
             "There, deposit from another chain: outcry wallet deposit USDC 100 --from solana"
         )
         typer.echo("Or withdraw to one: outcry withdraw USD 100 --to-chain base")
-    if is_live and trade_while_up(cluster):
+    if cluster.layout.proven.exists():
+        typer.echo(PROVEN_HINT)
+    if (is_live or is_proven) and not detach and trade_while_up(cluster, everywhere=is_live):
         return
     if not cluster.is_running():
         _let_go(cluster)

@@ -40,8 +40,8 @@ def live(
         str,
         typer.Option(
             "--market",
-            help="Trade only in this market, such as BTC-PERP. Default: XOM-USD and all perpetual "
-            "markets.",
+            help="Trade only in this market, such as BTC-PERP. Default: XOM-USD, and all perpetual "
+            "and proven markets.",
         ),
     ] = "",
     prices: Annotated[
@@ -84,20 +84,30 @@ def live(
         )
     check_target(json_file)
     cluster = running_cluster(directory)
-    plan = LivePlan(market or "XOM-USD", seed, prices, sealed=not is_open, perpetuals=not market)
+    plan = LivePlan(
+        market or "XOM-USD",
+        seed,
+        prices,
+        sealed=not is_open,
+        perpetuals=not market,
+        proven=not market,
+    )
     write_json(json_file, run(lambda: _trade(cluster, plan, minutes)))
 
 
-def trade_while_up(cluster: "Cluster") -> bool:
-    """Let the bots trade in all markets until Ctrl-C or SIGTERM. False if another command has
-    stopped the network before, or if the bots have given up."""
+def trade_while_up(cluster: "Cluster", *, everywhere: bool = True) -> bool:
+    """Let the bots trade `everywhere`, or in both ledgers' XOM-USD, until Ctrl-C or SIGTERM.
+
+    False if another command has stopped the network before, or if the bots have given up.
+    """
     import trio
 
     from outcry.client import ClientFault
     from outcry.devnet.live import LivePlan
 
     async def trade(watch_scope: trio.CancelScope) -> None:
-        await _trade(cluster, LivePlan(perpetuals=True, pools=True, shop=True), None)
+        plan = LivePlan(perpetuals=everywhere, pools=everywhere, shop=everywhere, proven=True)
+        await _trade(cluster, plan, None)
         watch_scope.cancel()
 
     async def work() -> None:

@@ -4,13 +4,15 @@ Both go on when an order is refused, a node restarts or a connection is lost; se
 `devnet.outcomes` for when they give up.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 import trio
 
+from outcry.answers.markets import Level
 from outcry.client import ClientFault, Grid, Trader
 from outcry.devnet.live.quoting import Quote, limit_taken, lots_worth, quotes, side_taken, takings
 from outcry.devnet.outcomes import Outcomes
+from outcry.devnet.traders import count_trades
 from outcry.exchange.types import actions
 from outcry.exchange.types.genesis import Market
 
@@ -22,6 +24,14 @@ LEAVING_S_MAX = 10.0  # then the dead man's switch cancels
 Price = Callable[[], int]
 """The price in ticks now."""
 
+BestPrices = tuple[int | None, int | None]
+"""Bid and ask in ticks."""
+
+
+def best_of(side: Sequence[Level]) -> int | None:
+    """The best price of one side of a book."""
+    return side[0][0] if side else None
+
 
 class Bot:
     """Common to both bots: a trader, its market, and the outcomes of its orders."""
@@ -31,6 +41,18 @@ class Bot:
         self._trader = trader
         self._grid = grid
         self._price = price
+
+    async def best(self) -> BestPrices:
+        """The best prices of its market."""
+        book = await self._trader.book(self._grid.symbol, 1)
+        return best_of(book.bids), best_of(book.asks)
+
+    async def trades(self) -> int:
+        """How many trades its market has had."""
+        return await count_trades(self._trader, self._grid.symbol)
+
+    async def _act(self, wanted: Sequence[actions.Place | actions.CancelAll]) -> None:
+        await self.outcomes.act(self._trader, wanted)
 
     @property
     def _market(self) -> Market:
@@ -79,13 +101,16 @@ class Maker(Bot):
 
     async def look(self) -> None:
         """Learn what the account holds. Errors: those of `Trader.balances`."""
-        units = {item.token: item.free + item.reserved for item in await self._trader.balances()}
-        held = units[self._market.base], units[self._market.quote]
+        units = await self._units()
+        held = units.get(self._market.base, 0), units.get(self._market.quote, 0)
         self._began_with = self._began_with or held
         base, quote = (now - then for now, then in zip(held, self._began_with, strict=True))
         self.excess = base // self._market.lot_units
         worth = base * self._price() * self._market.tick_units // self._market.lot_units
         self.gain = quote + worth
+
+    async def _units(self) -> dict[int | None, int]:
+        return {item.token: item.free + item.reserved for item in await self._trader.balances()}
 
     def _offers(self) -> list[Quote]:
         return quotes(self._price(), self._lots(LEVEL_TOKENS), self.excess)
@@ -98,7 +123,7 @@ class Maker(Bot):
             self.outcomes.fail(fault)
             return
         orders = [self._order(*offer, actions.Lifetime.POST_ONLY) for offer in offers]
-        await self.outcomes.act(self._trader, [actions.CancelAll(self._grid.market), *orders])
+        await self._act([actions.CancelAll(self._grid.market), *orders])
 
     async def _leave(self) -> None:
         """Quotes may still be under way: a fence stops them, too."""
@@ -112,22 +137,23 @@ class Maker(Bot):
 class Taker(Bot):
     """Takes what is offered, at random times; the same ones for a seed."""
 
+    slowness = 1  # a factor for its pauses
+
     async def run(self, seed: int) -> None:
         """Trade until cancelled."""
         for after_s, tokens, coin in takings(seed):
-            await trio.sleep(after_s)
+            await trio.sleep(after_s * self.slowness)
             try:
                 order = await self._wanted(tokens, coin)
             except ClientFault as fault:
                 self.outcomes.fail(fault)
                 continue
             if order is not None:
-                await self.outcomes.act(self._trader, [order])
+                await self._act([order])
 
     async def _wanted(self, tokens: float, coin: float) -> actions.Place | None:
         """The next order, if the book offers anything. Errors: those of `Trader.book`."""
-        book = await self._trader.book(self._grid.symbol, 1)
-        bid, ask = (side[0][0] if side else None for side in (book.bids, book.asks))
+        bid, ask = await self.best()
         price = self._price()
         side = side_taken(coin, price, bid, ask)
         if side is None:

@@ -16,10 +16,12 @@ from outcry.devnet.live.fund import open_fund
 from outcry.devnet.live.perpetuals import Index, PerpetualMaker, PerpetualTaker, fill_margin
 from outcry.devnet.live.pools import PROVIDER, fill_pools
 from outcry.devnet.live.price import PriceFeed, random_walk, read_prices, repeated
+from outcry.devnet.live.proven import PROVEN, ProvenMaker, ProvenTaker, fill_accounts
 from outcry.devnet.live.shop.bots import SHOP_BOTS, run_shop
 from outcry.devnet.oracle import perpetuals_of
-from outcry.devnet.traders import count_trades, open_traders, running_nodes, spot_tokens
+from outcry.devnet.traders import open_traders, running_nodes, spot_tokens
 from outcry.features.perpetuals.types.responses import PerpetualView
+from outcry.features.proven.types.errors import NoProvenState
 from outcry.node.genesis.document import load_genesis
 
 PROGRESS_INTERVAL_S = 5.0  # between two looks at how it goes
@@ -34,6 +36,7 @@ class LivePlan:
     `seed` decides the walk and the taker's orders. Unless `sealed`, validators can read orders
     before their order is fixed. With `pools`, a provider first fills three liquidity pools,
     and operators open a fund. With `shop`, a sample shop opens while the bots trade.
+    With `proven`, two more bots trade in the proven market, if the network has one.
     """
 
     market: str = "XOM-USD"
@@ -43,6 +46,7 @@ class LivePlan:
     perpetuals: bool = False
     pools: bool = False
     shop: bool = False
+    proven: bool = False
 
 
 class Moment(msgspec.Struct, frozen=True):
@@ -96,6 +100,9 @@ async def trade_live(
     views = await _perpetual_markets(cluster, plan)
     needs = {name: spot_tokens(genesis) for grid in grids for name in bot_names(grid.symbol)}
     needs |= {name: [view.quote_token] for view in views for name in bot_names(view.symbol)}
+    has_proven = plan.proven and await _is_proven_running(cluster)
+    if has_proven:
+        needs |= dict.fromkeys(bot_names(PROVEN), spot_tokens(genesis))
     if plan.pools:
         needs[PROVIDER] = list(range(len(genesis.exchange.tokens)))
     if plan.shop and genesis.exchange.staking is not None:
@@ -107,14 +114,19 @@ async def trade_live(
         async with trio.open_nursery() as nursery:
             if plan.pools:
                 nursery.start_soon(fill_pools, named[PROVIDER], progress)
+            if has_proven:
+                bots = [named[name] for name in bot_names(PROVEN)]
+                nursery.start_soon(fill_accounts, cluster.state.evm, bots)
             for view in views:
                 for name in bot_names(view.symbol):
                     nursery.start_soon(fill_margin, named[name], view)
         began = trio.current_time()
         pairs = [_spot(named, grid, feed, began) for grid, feed in zip(grids, feeds, strict=True)]
         pairs += [_perpetual(named, view) for view in views]
+        if has_proven:
+            pairs.append(_proven(named, pairs[0]))
         for pair in pairs:
-            pair.trades_before = await count_trades(pair.viewer, pair.grid.symbol)
+            pair.trades_before = await pair.taker.trades()
         async with trio.open_nursery() as nursery:
             for number, pair in enumerate(pairs):
                 nursery.start_soon(pair.maker.run)
@@ -142,6 +154,16 @@ async def _perpetual_markets(cluster: Cluster, plan: LivePlan) -> list[Perpetual
             return []
 
 
+async def _is_proven_running(cluster: Cluster) -> bool:
+    if not cluster.layout.proven.exists():
+        return False
+    async with Viewer.connect(running_nodes(cluster)) as viewer:
+        try:
+            return (await viewer.proven.status()).condition == "running"
+        except NoProvenState:
+            return False
+
+
 def _feed(plan: LivePlan, grid: Grid) -> PriceFeed:
     if plan.prices is not None:
         return PriceFeed(repeated(read_prices(plan.prices, grid)))
@@ -150,9 +172,9 @@ def _feed(plan: LivePlan, grid: Grid) -> PriceFeed:
 
 @dataclass
 class _Pair:
-    """The bots of one market, in which `base` is traded, and the market as it looks to `viewer`."""
+    """The bots of one market, in which `base` is traded."""
 
-    viewer: Trader
+    market: str
     grid: Grid
     base: str
     price: Price
@@ -162,22 +184,20 @@ class _Pair:
 
     async def moment(self, seconds: float) -> Moment:
         """How it goes."""
-        grid, maker, book = self.grid, self.maker, await self.viewer.book(self.grid.symbol, 1)
-        bid, ask = (
-            grid.price_text(side[0][0]) if side else None for side in (book.bids, book.asks)
-        )
+        grid, maker, best = self.grid, self.maker, await self.taker.best()
+        bid, ask = (grid.price_text(price) if price else None for price in best)
         return Moment(
             seconds=seconds,
             price=grid.price_text(self.price()),
             bid=bid,
             ask=ask,
-            trades=await count_trades(self.viewer, grid.symbol) - self.trades_before,
+            trades=await self.taker.trades() - self.trades_before,
             maker_position=grid.size_text(maker.excess),
             maker_gain=text(maker.gain, grid.quote),
             refused=dict(sorted((maker.outcomes.refused + self.taker.outcomes.refused).items())),
             base=self.base,
             quote=grid.quote.symbol,
-            market=grid.symbol,
+            market=self.market,
         )
 
 
@@ -187,14 +207,21 @@ def _spot(named: dict[str, Trader], grid: Grid, feed: PriceFeed, began: float) -
 
     first, second = (named[name] for name in bot_names(grid.symbol))
     bots = Maker(first, grid, price), Taker(second, grid, price)
-    return _Pair(second, grid, grid.base.symbol, price, *bots)
+    return _Pair(grid.symbol, grid, grid.base.symbol, price, *bots)
+
+
+def _proven(named: dict[str, Trader], signed: _Pair) -> _Pair:
+    first, second = (named[name] for name in bot_names(PROVEN))
+    grid, price = signed.grid, signed.price
+    bots = ProvenMaker(first, grid, price), ProvenTaker(second, grid, price)
+    return _Pair(PROVEN, grid, signed.base, price, *bots)
 
 
 def _perpetual(named: dict[str, Trader], view: PerpetualView) -> _Pair:
     first, second = (named[name] for name in bot_names(view.symbol))
     index = Index(view)
     bots = PerpetualMaker(first, index), PerpetualTaker(second, index)
-    return _Pair(second, second.grid(view.symbol), view.asset, index.price, *bots)
+    return _Pair(view.symbol, second.grid(view.symbol), view.asset, index.price, *bots)
 
 
 async def _moment(pairs: Sequence[_Pair], began: float) -> Moment:

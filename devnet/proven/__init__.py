@@ -1,1 +1,1 @@
-"""A proven market in a development network: its opening, and its bots."""
+"""A proven market in a development network; its bots are in `devnet.live`."""

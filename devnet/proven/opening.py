@@ -12,19 +12,17 @@ from dataclasses import dataclass
 import msgspec
 import trio
 
-from outcry.client import Trader
-from outcry.devnet.cluster import Cluster
+from outcry.client import Trader, Viewer
+from outcry.devnet.cluster import Cluster, Progress
+from outcry.devnet.faults import ProvenUnavailable
 from outcry.devnet.layout import Layout
 from outcry.devnet.membership import operator_wallet
+from outcry.devnet.proven.market import MARKET, TOKENS
 from outcry.devnet.states import DevnetStates
+from outcry.devnet.traders import POLL_S
 from outcry.features.proven.types.actions import OperateState
-from outcry.features.proven.types.terms import (
-    ProvenLocation,
-    ProvenMarket,
-    ProvenTerms,
-    ProvenToken,
-    provers_address,
-)
+from outcry.features.proven.types.errors import NoProvenState
+from outcry.features.proven.types.terms import ProvenLocation, ProvenTerms, provers_address
 from outcry.node.genesis.document import deployment_of, load_genesis
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.states.blocks import PIECES_MAX
@@ -35,11 +33,11 @@ from outcry.settlement.states.deployment import StatesPlan, deploy_states
 from outcry.settlement.states.quorum import QuorumPlan, deploy_quorum
 from outcry.settlement.states.state import StateContract
 
+VERSION = 7  # of the protocol, which brings proven markets
+VERSION_EPOCHS_MAX = 30  # an upgrade that takes longer: E954
 BOND = 1_000 * 10**18  # of the stake token's smallest unit, as is the next
 REGISTRY_FEE = 100 * 10**18
 INBOX_FEE_WEI = 10**14
-TOKENS = [ProvenToken(0, 10**6), ProvenToken(1, 10**4)]  # a payment costs 0.01 XOM or USD
-MARKET = ProvenMarket("XOM-USD", 0, 1, 10**7, 10, 1_000, 2_000, 10**5)  # steps of 0.1 and 0.0001
 
 
 @dataclass(frozen=True)
@@ -55,22 +53,53 @@ QUICK = ProvenPlan()
 
 
 async def open_proven(
-    layout: Layout, nodes: Sequence[str], plan: ProvenPlan = QUICK
+    layout: Layout,
+    nodes: Sequence[str],
+    plan: ProvenPlan = QUICK,
+    progress: Progress = lambda _: None,
 ) -> ProvenTerms:
-    """Do `deploy_proven`, and let the operators vote through these nodes.
+    """Do `deploy_proven`, wait for any upgrade, and let the operators vote through these nodes.
 
-    Errors: `ChainFault`, those of `client`.
+    Errors: `ProvenUnavailable`, `ChainFault`, those of `client`.
     """
     terms = await trio.to_thread.run_sync(deploy_proven, layout, plan)
+    async with Viewer.connect(nodes) as viewer:
+        await _wait_for_version(viewer, progress)
+        if await _is_open(viewer):
+            return terms
+        members = {
+            one.name for one in (await viewer.validators()).validators if one.place is not None
+        }
+    progress("the operators vote for the proven market")
     cluster = Cluster(layout.root)
-    for node in cluster.state.nodes:
-        async with Trader.connect(nodes, operator_wallet(cluster, node.name)) as operator:
-            found = (await operator.validators()).find(operator.wallet.address)
-            if found and found.place is not None:
-                if sent := await operator.validators.authorize_staking():
-                    await operator.confirm(sent)
-                await operator.confirm(await operator.batch([OperateState(terms)]))
-    return terms
+    for name in sorted(members & {node.name for node in cluster.state.nodes}):
+        async with Trader.connect(nodes, operator_wallet(cluster, name)) as operator:
+            if sent := await operator.validators.authorize_staking():
+                await operator.confirm(sent)
+            await operator.confirm(await operator.batch([OperateState(terms)]))
+            if await _is_open(operator):
+                return terms
+    raise ProvenUnavailable("the validators in this directory have too little power to resolve it")
+
+
+async def _wait_for_version(viewer: Viewer, progress: Progress) -> None:
+    epochs_s, told = VERSION_EPOCHS_MAX * viewer.genesis.epoch_ms / 1_000, 0
+    with trio.move_on_after(epochs_s):
+        while not (status := await viewer.status()).height or status.protocol.version < VERSION:
+            if status.height and status.protocol.version > told:
+                told = status.protocol.version
+                progress(f"waiting for the upgrade from protocol version {told} to {VERSION}")
+            await trio.sleep(POLL_S)
+        return
+    raise ProvenUnavailable(f"the network has not reached version {VERSION} in {epochs_s:g} s")
+
+
+async def _is_open(viewer: Viewer) -> bool:
+    try:
+        await viewer.proven.status()
+    except NoProvenState:
+        return False
+    return True
 
 
 def deploy_proven(layout: Layout, plan: ProvenPlan = QUICK) -> ProvenTerms:
