@@ -126,7 +126,7 @@ MarketsOption = Annotated[
 ]
 ProvenSwitch = Annotated[
     bool,
-    typer.Option("--proven", help="Add a proven market from now on, and let bots trade there."),
+    typer.Option("--proven", help="Open a proven market, and let bots trade there."),
 ]
 ChainsSwitch = Annotated[
     bool,
@@ -187,7 +187,7 @@ def up(
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
         plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains)
-        if is_proven or cluster.layout.proven.exists():
+        if is_proven:
             _up_proven(cluster, plan)
         else:
             cluster.up(plan)
@@ -218,7 +218,7 @@ def _stay_up(
             "There, deposit from another chain: outcry wallet deposit USDC 100 --from solana"
         )
         typer.echo("Or withdraw to one: outcry withdraw USD 100 --to-chain base")
-    if cluster.layout.proven.exists():
+    if is_proven:
         typer.echo(PROVEN_HINT)
     if (is_live or is_proven) and not detach and trade_while_up(cluster, everywhere=is_live):
         return

@@ -102,8 +102,8 @@ def trade_while_up(cluster: "Cluster", *, everywhere: bool = True) -> bool:
     """
     import trio
 
-    from outcry.client import ClientFault
     from outcry.devnet.live import LivePlan
+    from outcry.primitives.faults import RemoteFault
 
     async def trade(watch_scope: trio.CancelScope) -> None:
         plan = LivePlan(perpetuals=everywhere, pools=everywhere, shop=everywhere, proven=True)
@@ -120,7 +120,7 @@ def trade_while_up(cluster: "Cluster", *, everywhere: bool = True) -> bool:
 
     try:
         run(work)
-    except ClientFault as fault:
+    except RemoteFault as fault:
         say(f"the bots have given up ({fault.code}): {fault.sentence}")
         return False
     return cluster.is_running()
@@ -134,6 +134,7 @@ def show_page(cluster: "Cluster") -> None:
 async def _trade(cluster: "Cluster", plan: "LivePlan", minutes: float | None) -> "Moment":
     """Let the bots trade until Ctrl-C, SIGTERM or the end of the time, and print the progress."""
     from outcry.devnet.live import trade_live
+    from outcry.devnet.live.proven import PROVEN
 
     show = partial(_show, cluster, count(1))
     last = await trade_live(cluster, plan, partial(_wait_for_stop, cluster, minutes), say, show)
@@ -141,8 +142,9 @@ async def _trade(cluster: "Cluster", plan: "LivePlan", minutes: float | None) ->
     trades = sum(one.trades for one in markets)
     typer.echo(f"The bots stopped after {last.seconds:g} s and {trades} trades.")
     for one in markets:
+        market = "the proven market" if one.market == PROVEN else one.market
         typer.echo(
-            f"In {one.market} the maker's gain is {one.maker_gain} {one.quote}, and its position "
+            f"In {market} the maker's gain is {one.maker_gain} {one.quote}, and its position "
             f"{one.maker_position} {one.base}."
         )
     return last

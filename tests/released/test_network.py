@@ -12,11 +12,15 @@ import pytest
 import trio
 
 from outcry.client import Trader, Viewer
+from outcry.devnet.cluster import Cluster
 from outcry.devnet.layout import Layout
+from outcry.devnet.plan import Plan
+from outcry.devnet.proven.opening import ProvenPlan, deploy_proven, open_proven
 from outcry.exchange.protocol import NEWEST
 from outcry.features.notes.client import cache
 from tests.devnet.faults.test_recovery import take_out
 from tests.devnet.scenarios import together, until
+from tests.features.proven.network.rig import trade_finally
 from tests.released.check import facts, lost, stored_facts
 from tests.released.people import belongings
 from tests.released.stored_network import (
@@ -46,11 +50,11 @@ def outcry(*words: str | Path) -> None:
 
 
 @contextmanager
-def running(directory: Path) -> Iterator[dict[str, Any]]:
+def running(directory: Path, *options: str) -> Iterator[dict[str, Any]]:
     """The network in `directory`, as `outcry devnet up` describes it."""
     told = directory / "up.json"
     try:
-        outcry("devnet", "up", "--dir", directory, "--detach", "--json", told)
+        outcry("devnet", "up", "--dir", directory, "--detach", "--json", told, *options)
         yield json.loads(told.read_text())
     finally:
         outcry("devnet", "down", "--dir", directory)
@@ -104,6 +108,14 @@ async def trade_and_withdraw(stored: StoredNetwork, node: dict[str, Any]) -> Non
         await together(take_out(alice), take_out(bob), *private)
 
 
+async def trade_in_the_proven_market(stored: StoredNetwork, node: dict[str, Any]) -> None:
+    async with connected(stored, "alice", node) as alice, connected(stored, "bob", node) as bob:
+        await together(alice.proven.deposit("USD", 5), bob.proven.deposit("XOM", 5))
+        for trader in (alice, bob):
+            await trader.confirm(await trader.authorize())
+        await trade_finally(alice, bob)
+
+
 @pytest.mark.cluster
 @pytest.mark.parametrize(
     "release",
@@ -115,11 +127,24 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
     # In the shared cache, later runs of the same network would find this one's repayment.
     monkeypatch.setattr(cache, "cache_folder", lambda: tmp_path / "cache")
     stored = unpack(release, tmp_path)
+    with Cluster(tmp_path / "network") as cluster:
+        cluster.prepare(Plan())
+        deploy_proven(cluster.layout, ProvenPlan(block_s=5))  # so one prover mostly has all slots
     with running(tmp_path / "network") as up:
         assert lost(*holdings(stored, up)) == []
         trio.run(reach_the_newest_version, up["nodes"][0])
         assert lost(*holdings(stored, up)) == []
         trio.run(trade_and_withdraw, stored, up["nodes"][0])
+        trio.run(open_proven, cluster.layout, [up["nodes"][0]["api"]])
+        trio.run(trade_in_the_proven_market, stored, up["nodes"][0])
+
+
+@pytest.mark.cluster
+@pytest.mark.full
+def test_one_command_upgrades_a_stored_network_and_opens_a_proven_market(tmp_path: Path) -> None:
+    stored = unpack(RELEASES[-1], tmp_path)
+    with running(tmp_path / "network", "--proven") as up:
+        trio.run(trade_in_the_proven_market, stored, up["nodes"][0])
 
 
 @pytest.mark.cluster

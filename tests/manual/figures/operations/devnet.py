@@ -14,11 +14,13 @@ from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
 from outcry.devnet.creation import BONDS, STAKE, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
+from outcry.devnet.live.proven import ProvenTaker
 from outcry.devnet.live.shop.samples import SAMPLES
 from outcry.devnet.outcomes import TROUBLE_S_MAX
 from outcry.devnet.outside.pools import FEES_BPS, PRICES_USD
 from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
+from outcry.devnet.proven import opening, starting
 from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.types.actions import CLIENT_ID_CHARS_MAX
 from outcry.features.notes.cli.devnet.payments import payments
@@ -45,6 +47,11 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
+    "A piece has {} or {} slots".format(*starting.PLAN.pieces),
+    f"cut after {starting.PLAN.block_s} seconds",
+    f"of {opening.BOND // 10**18:,} XOM, and a prover",
+    f"every {quoting.TAKEN_S_MEAN * ProvenTaker.slowness:g} seconds on average",
+    f"more than {starting.CHAIN_AHEAD_S_MAX // 60} minutes ahead",
     f"with the id {CHAIN_ID}",
     f"final after about {FINALITY_S} seconds",
     f"a bond of {STAKE // 10 ** TOKENS[STAKE_TOKEN].decimals:,} XOM",
