@@ -15,9 +15,12 @@ from outcry.exchange.types.events import (
     Forfeited,
     Placed,
     Rejected,
+    Transferred,
 )
 from outcry.features.amm.types.actions import Convert, FlashLoan
 from outcry.features.amm.types.events import Converted, FlashLoanRepaid
+from outcry.features.crosschain.types.actions import TakeLock
+from outcry.features.crosschain.types.events import LockChanged, SolverBondSet
 from outcry.features.marketplace.types.actions import BuyItem
 from tests.all_features.findings import require
 
@@ -36,6 +39,8 @@ def _check_envelope(exchange: Exchange, item: Admitted, events: Sequence[Event])
     kinds = list(map(type, own))
     if Rejected in kinds:
         effects = set(kinds) - {Rejected, ActionRejected, Fenced, Forfeited}
+        if TakeLock in map(type, item.actions) and LockChanged in kinds:  # its share is public now
+            effects -= {LockChanged, SolverBondSet, Transferred}
         require(not effects, f"a refused envelope has the effects {effects}")
         return
     refused = {event.position for event in own if type(event) is ActionRejected}
