@@ -36,7 +36,7 @@ class DutyHealth:
             self._lines.log(error.code, code=error.code, reason=reason, next=step)
         else:
             self.troubles[task] = type(error).__name__
-            self._lines.exception(type(error))
+            self._lines.exception(self.troubles[task])
 
     def clear(self, task: Hashable) -> None:
         """Note that a task works, or has ended."""

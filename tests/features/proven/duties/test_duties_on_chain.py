@@ -9,11 +9,13 @@ import httpx
 import msgspec
 import pytest
 import trio
+from msgspec.structs import replace
 
 from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.proven.opening import BOND, open_proven
 from outcry.devnet.states import DevnetStates
 from outcry.features.proven.service.duties.faults import ExitKeyNotServed
+from outcry.node.config import load_config
 from outcry.node.keys import load_keys
 from outcry.node.settlement.signers import first_signers
 from outcry.primitives.bls import AnchorKey
@@ -25,6 +27,7 @@ from outcry.settlement.states.faults import QuorumTermsUnfit
 from outcry.settlement.states.follower import StateFollower
 from outcry.settlement.states.quorum import QuorumContract
 from outcry.settlement.states.state import StateContract
+from outcry.testing import _node
 from tests.devnet.test_operations import OF_PROVEN_MARKETS, queries
 from tests.features.proven.nodes import proven_copy
 from tests.waiting import WAIT_S, wait_until
@@ -120,7 +123,7 @@ def test_a_block_with_a_false_root_is_foreign_and_is_reverted_for_a_share_of_the
 def test_nothing_is_reported_or_served_under_terms_that_the_chain_contradicts(operate):
     own = operate(is_resolved=False)
     terms, layout = own.node.terms, own.node.layout
-    swapped = msgspec.structs.replace(terms, tokens=terms.tokens[::-1])
+    swapped = replace(terms, tokens=terms.tokens[::-1])
     (layout.proven / "terms.json").write_bytes(msgspec.json.encode(swapped))
     own.chain.send(own.state.open(KEY))
     trio.run(open_proven, layout, [own.node.url])
@@ -163,3 +166,27 @@ def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_voi
     own.chain.send(BoundContract(own.chain.web3, "Vault", own.node.genesis.vault).call("stop", 0))
     own.reach("closed", 1)
     own.reach("backlog_slots", 0)
+
+
+@pytest.mark.full
+def test_a_block_is_proved_at_once_and_final_only_after_its_confirmations(operate, monkeypatch):
+    def patient(path):
+        config = load_config(path)
+        return replace(config, evm=replace(config.evm, confirmations=5))
+
+    def confirm():
+        with DevChain(own.node.evm) as chain:
+            for _ in range(5):
+                chain.rpc("evm_mine")
+
+    monkeypatch.setattr(_node, "load_config", patient)
+    own = operate()
+    own.chain.send(own.state.open(KEY))
+    confirm()
+    own.reach("backlog_slots", 1)
+    own.node.advance(1)
+    own.reach('sent_total{call="prove"}', 1)
+    own.reach("deadline_seconds", PROVING_S)
+    assert (own.state.final(), own.metric("final_blocks")) == (1, 0)
+    confirm()
+    own.reach("final_blocks", 1)
