@@ -35,8 +35,8 @@ def local_node(
 
     Its files are in the empty `folder`, or in a temporary one. `markets` are further spot markets,
     as `--market` takes them, and `version` is that of the protocol. With a `vault`, the embedded
-    chain runs too. If `realtime`, the clock moves as the machine's does. `proven` adds a vault and
-    a proven market.
+    chain runs too. If `realtime`, the clock moves as the machine's does. `proven` implies both, and
+    adds a proven market.
     Errors: `LocalNodeMisused`, `MarketUnreadable`, `GenesisInvalid`.
     """
     if isinstance(markets, str):
@@ -45,6 +45,7 @@ def local_node(
         raise LocalNodeMisused("vault, realtime and proven are switches; give True or False")
     if proven and version != NEWEST:
         raise LocalNodeMisused("a proven market needs the newest protocol; leave out version")
+    realtime = realtime or proven  # traders wait for a signed root, which takes further blocks
     folder = None if folder is None else Path(folder)
     plan = Plan(
         1, traders=0, epoch_ms=DAY_S * 1_000, markets=read_markets(markets), version=version

@@ -15,7 +15,9 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import Amount, UnknownSymbol, Wallet, parse_address, units
+from outcry.client.synchronous import Viewer
 from outcry.devnet.faults import DevnetFault, NotReadyInTime
+from outcry.devnet.layout import Layout
 from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.processes import tail
 from outcry.devnet.steering import steer_file
@@ -67,6 +69,7 @@ class LocalNode:
         self._keys = load_keys(found.path(found.node.keystore), passphrase)
         self._steering = found.path(found.node.genesis).with_name(FILE_NAME)
         self._is_realtime = realtime
+        self._is_proven = Layout(self._steering.parent).proven.exists()
         self._chain_ahead_s = 0
         self._thread = threading.Thread(target=self._run, name="outcry node", daemon=True)
         self._started: Future[None] = Future()
@@ -167,23 +170,25 @@ class LocalNode:
                 f"{seconds} seconds are more than {STEPS_MAX} steps; pass a larger step, such as "
                 f"step={math.ceil(seconds / 1_000)}"
             )
-        if self.evm and self._validator.proven_ledger:
+        if self.evm and self._is_proven:
             self._move_chain_to(self.time_ms / 1_000 + seconds)
         self._call(lambda: self._validator.advance(round(seconds * 1_000), round(step * 1_000)))
 
     def wait_for_proofs(self) -> None:
-        """Advance until all that the proven ledger has taken so far is final.
+        """Wait until all that the proven ledger has taken so far is final.
 
         Errors: `LocalNodeMisused` without a proven market, `NotReadyInTime`.
         """
-        if (ledger := self._validator.proven_ledger) is None:
+        if not self._is_proven:
             raise LocalNodeMisused("this node has no proven market; start it with proven=True")
         deadline_s = time.monotonic() + PROVING_S_MAX
-        while ledger.backlog.slots:
-            if time.monotonic() > deadline_s:
-                raise self._stalled(f"proofs are missing after {PROVING_S_MAX} s")
-            time.sleep(POLL_MS / 1_000)
-            self.advance(POLL_MS / 1_000 if ledger.backlog.cut else ledger.terms.block_s)
+        with Viewer.connect(self.url) as viewer:
+            while viewer.proven.status().pending_slots:
+                if time.monotonic() > deadline_s:
+                    raise self._stalled(f"proofs are missing after {PROVING_S_MAX} s")
+                time.sleep(POLL_MS / 1_000)
+                if not self._is_realtime:
+                    self.advance(POLL_MS / 1_000)
         self.advance(0)
 
     def set_price(self, asset: str, price: Amount) -> None:

@@ -9,8 +9,6 @@ from msgspec.structs import replace
 
 from outcry.consensus import Observed
 from outcry.exchange import Entry, EntryKind, Observation
-from outcry.features.proven.rules import Proven
-from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.node.api.server import open_port
 from outcry.node.config import Config, split_listen
 from outcry.node.directory import DIRECTORY_NAME, load_directory
@@ -35,12 +33,6 @@ class Validator:
         self._clock = clock
         self._recorded = trio.Event()
         self._turn = trio.Lock()
-
-    @property
-    def proven_ledger(self) -> ProvenLedger | None:
-        """The ledger of the proven markets, if there are any."""
-        proven = self.node.exchange.context.get(Proven)
-        return proven.ledger if proven else None
 
     async def advance(self, ms: int, step_ms: int) -> None:
         """Move the clock in steps, with fresh prices at each; until the last block is recorded."""

@@ -17,6 +17,6 @@ def test_the_examples_pass_and_a_failure_shows_the_log(tmp_path):
     (tmp_path / "conftest.py").write_text(conftest)
     (tmp_path / "test_bot.py").write_text("\n\n".join([*blocks, FAILING]))
     command = [sys.executable, "-m", "pytest", "--strict-markers"]
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=120)
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=300)
     assert f"1 failed, {len(blocks)} passed" in done.stdout, done.stdout
     assert '"event": "api_listening"' in done.stdout
