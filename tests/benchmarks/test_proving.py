@@ -1,4 +1,4 @@
-"""The benchmark of proven states' proofs, with pieces of one slot."""
+"""The benchmarks of proven states, with pieces of one slot."""
 
 import pytest
 
@@ -8,4 +8,13 @@ def test_every_row_has_a_figure_and_a_reference():
     from benchmarks.states.proving import measure
 
     rows = measure(size=1, runs=1)
+    assert [row.ratio > 0 for row in rows] == [True] * 6
+
+
+@pytest.mark.full
+@pytest.mark.cluster
+def test_every_row_of_proven_markets_has_a_figure_and_a_reference():
+    from benchmarks.states.validators import Sizes, measure
+
+    rows = measure(Sizes(piece=1, orders=2, turns=1))
     assert [row.ratio > 0 for row in rows] == [True] * 6
