@@ -15,9 +15,9 @@ import { Card, Facts } from "../ui/Report.tsx";
 import { type Step, Steps } from "../ui/Steps.tsx";
 import { balanceOf } from "./accounts.ts";
 import { bound, Form, State } from "./controls.tsx";
-import { depositNow, isAtVault, isDepositing, trouble } from "./following.ts";
+import { isAtVault, trouble } from "./following.ts";
 import { forgetMove, isUnderWay, type Move, move, STAGES } from "./moves.ts";
-import { feeOf, type Source, sendPayment, startMove } from "./moving.ts";
+import { enter, feeOf, isSending, type Source, sendPayment, startMove } from "./moving.ts";
 import { type ProvenToken, REFRESH, type Terms } from "./terms.ts";
 import { t } from "./texts.ts";
 import { sumText } from "./wording.ts";
@@ -120,11 +120,9 @@ function Present({ of }: { of: Move }) {
     return transfer ? <Progress transfer={transfer} /> : t("proven.move.unsigned");
   }
   if (of.stage === "entering") return t(of.transaction ? "proven.move.sent" : "proven.move.asked");
+  if (isSending.value) return t("account.inWallet");
   if (of.stage === "in_wallet") {
-    if (isDepositing.value) return t("account.inWallet");
-    return (
-      <Form action={t("proven.move.continue")} tone="primary" onSubmit={() => depositNow(of)} />
-    );
+    return <Form action={t("proven.move.continue")} tone="primary" onSubmit={() => enter(of)} />;
   }
   if (of.payment?.state === "final") return t("proven.move.unpaid");
   if (of.payment?.state) return <State state={of.payment.state} />;

@@ -27,7 +27,10 @@ const COLUMNS: Column<Row>[] = [
   { title: t("orders.column.size"), cell: (row) => sizeText(row.grid, row.size) },
   { title: t("orders.column.filled"), cell: (row) => sizeText(row.grid, row.filled) },
   { title: t("proven.state"), cell: (row) => <State state={row.state} /> },
-  { title: t("proven.orders.reason"), cell: (row) => row.reason },
+  {
+    title: t("proven.orders.reason"),
+    cell: (row) => (row.state === "void" ? t("proven.orders.undone") : row.reason),
+  },
 ];
 
 export function Orders({ owner, markets }: { owner: string; markets: ProvenMarket[] }) {

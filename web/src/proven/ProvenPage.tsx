@@ -63,7 +63,9 @@ function Report({ terms }: { terms: Terms }) {
       {owner && <VoidTrades owner={owner} />}
       {market && <Market key={market.symbol} market={market} account={account} waits={!!reason} />}
       {owner && account && <Orders owner={owner} markets={terms.markets} />}
-      <Ledgers tokens={terms.tokens} accounts={accounts.value ?? []} />
+      <Loaded from={accounts}>
+        {(found) => <Ledgers tokens={terms.tokens} accounts={found} />}
+      </Loaded>
       <MoveCard key={owner} terms={terms} account={account} />
       {owner && account && <History owner={owner} />}
       <Guarantee />

@@ -18,21 +18,12 @@ const POLL_MS = 1_000;
 
 /** Why the last look at the move has failed. */
 export const trouble = signal("");
-/** Whether this tab is asking the wallet for the move's deposit. */
-export const isDepositing = signal(false);
 
 let isRunning = false;
 
 /** Whether the present stage is a withdrawal from the vault, or a deposit to it. */
 export function isAtVault({ to, stage }: Move): boolean {
   return stage === (to === "proven" ? "leaving" : "entering");
-}
-
-export async function depositNow(one: Move): Promise<void> {
-  begunHere.delete(one.id);
-  isDepositing.value = true;
-  await enter(one).catch((error) => notify(explainFault(error), "error"));
-  isDepositing.value = false;
 }
 
 async function run(): Promise<void> {
@@ -48,7 +39,7 @@ async function look(one: Move): Promise<void> {
   if (isAtVault(one)) followTransfer(one);
   else if (one.stage === "entering") await followDeposit(one);
   else if (one.stage === "leaving") await followPayment(one);
-  else if (begunHere.has(one.id)) void depositNow(one);
+  else if (begunHere.has(one.id)) enter(one).catch((error) => notify(explainFault(error), "error"));
 }
 
 function followTransfer(one: Move): void {

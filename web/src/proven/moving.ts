@@ -3,6 +3,7 @@
 import { hex, newSecret, SCOPE, unhex } from "@outcry/protocol";
 import { accountKey, payProven, Target } from "@outcry/protocol/states";
 import { ChainFault } from "@outcry/protocol/vault";
+import { signal } from "@preact/signals";
 import type { Hex } from "ox/Hex";
 import { expectedOfDeposit } from "../account/deposits.ts";
 import { enterChain, type Owner, presentOwner, withdrawingTrader } from "../account/owner.ts";
@@ -24,6 +25,8 @@ export type Source = "signed" | "wallet" | "proven";
 
 /** The ids of the moves that this tab has begun, and may continue without a click. */
 export const begunHere = new Set<string>();
+/** Whether this tab is sending a step of the move. */
+export const isSending = signal(false);
 
 /** The part of an amount that leaving its source costs. */
 export function feeOf(source: Source, token: ProvenToken, units: bigint): bigint {
@@ -58,14 +61,24 @@ export async function startMove(source: Source, listed: ProvenToken, units: bigi
 export async function sendPayment({ payment }: Move, owner = presentOwner()): Promise<void> {
   const [head, terms, signature] = payment?.consent.map(unhex) ?? [];
   if (!head || !terms || !signature) return;
-  const payer = await withdrawingTrader(owner, SCOPE.transfer);
-  await executeAs(payer, [payProven([head, terms, signature])]);
+  await sending(async () => {
+    const payer = await withdrawingTrader(owner, SCOPE.transfer);
+    await executeAs(payer, [payProven([head, terms, signature])]);
+  });
 }
 
 /** Deposit what a move has brought to the wallet. */
 export async function enter(move: Move, owner = presentOwner()): Promise<void> {
-  await enterChain(owner);
-  await (move.to === "proven" ? enterProven : enterSigned)(owner, move);
+  begunHere.delete(move.id);
+  await sending(async () => {
+    await enterChain(owner);
+    await (move.to === "proven" ? enterProven : enterSigned)(owner, move);
+  });
+}
+
+function sending(work: () => Promise<void>): Promise<void> {
+  isSending.value = true;
+  return work().finally(() => (isSending.value = false));
 }
 
 function store(draft: Move): void {

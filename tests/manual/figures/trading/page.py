@@ -4,6 +4,7 @@ TypeScript."""
 import re
 
 from outcry.cli.page import HOST, PORT_DEFAULT
+from outcry.features.proven.types.queries import ROWS as PROVEN_ROWS
 from outcry.node.api.routes.activity import FILLS_ITEMS_MAX
 from outcry.node.settlement.claims import WITHDRAWALS_ITEMS_MAX
 from outcry.storage.queries import QUERY_ROWS_MAX
@@ -18,6 +19,8 @@ def constant(path: str, name: str) -> int:
 
 SWAPS = "protocol/src/crosschain/"
 FIGURES = [
+    f"its fee is at most {constant('src/proven/OrderForm.tsx', 'FEE_PPM_MAX') // 10_000}%",
+    f"lists the newest {PROVEN_ROWS} until",
     f"it is over {constant('src/crosschain/SwapForm.tsx', 'COST_PPM_MAX') // 10_000}%",
     f"expire after {constant(SWAPS + 'quotes.ts', 'REQUEST_MS') // 60_000} minutes",
     f"not paid {constant(SWAPS + 'policy.ts', 'PATIENCE_MS') // 60_000} minutes after",

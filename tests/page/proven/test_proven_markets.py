@@ -1,0 +1,247 @@
+"""Proven markets in the page, with real contracts and proofs."""
+
+import hashlib
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import trio
+from playwright.sync_api import expect
+
+from outcry.client.synchronous import Trader
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.layout import Layout
+from outcry.devnet.proven.opening import ProvenPlan, open_proven
+from outcry.exchange.envelope import Scope
+from outcry.features.proven.types.terms import BLOCK_S_MAX
+from outcry.primitives.states.keys import development_state_keys
+from outcry.states.holder.signing import COMMIT_S
+from outcry.testing import local_node
+from tests.page.browser import DESKTOP, PHONE, serious_faults
+from tests.page.test_money import ROLLUP_MS
+from tests.page.test_pages import fits
+from tests.page.trading import cell, fact, press, rows, show
+from tests.page.wallet import BrowserWallet
+from tests.sizes import sized
+from tests.waiting import wait_until
+
+SEND, SIGN, UNLOCK = "eth_sendTransaction", "eth_signTypedData_v4", "personal_sign"
+
+
+@pytest.fixture
+def node(tmp_path):
+    """It cuts a proven block only when the test moves its clock."""
+    with local_node(tmp_path / "network", vault=True, realtime=True) as running:
+        plan = ProvenPlan(block_s=BLOCK_S_MAX)
+        with ThreadPoolExecutor() as apart:  # Playwright's loop may run in this thread
+            layout = Layout(tmp_path / "network")
+            apart.submit(trio.run, open_proven, layout, [running.url], plan).result()
+        yield running
+
+
+@pytest.fixture
+def cluster(node, tmp_path):
+    """Its proven market offers 100 XOM at 1.05."""
+    wallet = node.wallet(USD=10)
+    node.mint(wallet.address, XOM=100)
+    with Trader.connect(node.url, wallet, evm=node.evm) as seller:
+        seller.confirm(seller.authorize(Scope.TRADE))
+        seller.proven.deposit("XOM", 100)
+        seller.confirm(seller.proven.sell("XOM-USD", 100, "1.05"))
+    return Cluster(tmp_path / "network")
+
+
+def card(page, name):
+    return page.get_by_role("region", name=name, exact=True)
+
+
+def expect_free(page, ledger, symbol, amount):
+    expect(cell(rows(page, f"{ledger} ledger", symbol), "Free")).to_have_text(amount)
+
+
+def falsify(page, path, change):
+    """Have the node's answers changed, until `page.unroute_all`."""
+
+    def answer(route):
+        change(body := route.fetch().json())
+        route.fulfill(json=body)
+
+    page.route(lambda url: url.partition("?")[0].endswith(path), answer)
+
+
+def buy(page, size, price):
+    form = card(page, "Limit order")
+    form.get_by_label("Price").fill(price)
+    form.get_by_label("Size").fill(size)
+    press(form, "Buy XOM")
+    return form
+
+
+def test_a_trader_moves_money_trades_learns_of_a_revert_and_moves_back(node, cluster, sign_in):
+    wallet = BrowserWallet(cluster.layout)
+    node.deposit(wallet.address, USD=500)
+    node.mint(wallet.address, USD=1_000)  # enough for a deposit that is wrongly repeated
+    page = sign_in(wallet=wallet)
+    show(page, "Balances")
+    page.get_by_role("link", name="Balances in the proven ledger").click()
+    expect(page.get_by_text("could steal your key")).to_be_visible()
+    refuse_false_answers(page)
+    move_in(page)
+    trade(node, page)
+    revert(node, page)
+    move_out(node, page)
+    saved = export(page)
+    if sized(False, True):
+        compare_with_command(node, page, saved)
+        deposit(page)
+
+
+def refuse_false_answers(page):
+    move = card(page, "Move money")
+    move.get_by_label("Amount").fill("200")
+    page.wallet.asked()
+
+    def relocate(body):
+        body["proof"]["counters"] = body["proof"]["counters"].replace(contract[2:], "11" * 20)
+
+    contract = page.evaluate("fetch('v1/proven').then((it) => it.json())")["operated"]["contract"]
+    falsify(page, "/signed-proof", relocate)
+    press(move, "Move to the proven ledger")
+    expect(move.get_by_role("alert")).to_contain_text("the validators have not signed")
+    page.unroute_all(behavior="wait")
+
+    page.route("**/exit-key*", lambda route: route.fulfill(body=b"another key"), times=1)
+    press(move, "Move to the proven ledger")
+    expect(move.get_by_role("alert")).to_contain_text("not the one that the chain names")
+
+    falsify(page, "/v1/proven", lambda body: body["operated"]["tokens"].reverse())
+    expect(page.get_by_role("button", name="Buy USD")).to_be_visible()
+    press(move, "Move to the proven ledger")
+    expect(move.get_by_role("alert")).to_contain_text("does not have USD as the node describes")
+    page.unroute_all(behavior="wait")
+    expect(page.get_by_role("button", name="Buy XOM")).to_be_visible()
+    assert page.wallet.asked() == [UNLOCK]
+
+
+def move_in(page):
+    """With a reload during the withdrawal, and one after a deposit whose answer is lost."""
+    move, wallet = card(page, "Move money"), page.wallet
+    # Until the reload, the page does not learn that the withdrawal is paid.
+    page.route("**/withdrawals?*", lambda route: route.fulfill(json={"withdrawals": []}))
+    with page.expect_download() as download:
+        press(move, "Move to the proven ledger")
+    saved = hashlib.sha256(download.value.path().read_bytes()).digest()
+    assert saved == development_state_keys().exit.file
+    expect_free(page, "Signed", "USD", "300")
+    page.reload()
+    page.unroute_all(behavior="ignoreErrors")
+    expect(move.get_by_role("button", name="Continue")).to_be_visible(timeout=ROLLUP_MS)
+    assert wallet.asked() == [SIGN]
+
+    def lose_the_deposits_answer(call, transact=wallet.transact):
+        if [method for method, _ in wallet.prompts].count(SEND) == 2:
+            wallet.losing.add(SEND)
+        return transact(call)
+
+    wallet.transact = lose_the_deposits_answer
+    press(move, "Continue")
+    wait_until(lambda: move.is_visible() and len(wallet.prompts) == 3)
+    del wallet.transact
+    page.reload()
+    press(move, "New move")
+    expect_free(page, "Proven", "USD", "200")
+    assert wallet.asked() == [UNLOCK, SEND, SEND]
+
+
+def trade(node, page):
+    form = buy(page, "1000", "1")
+    expect(form.get_by_role("alert")).to_contain_text("Only 200 USD are free")
+    expect(fact(form, "For that you get at least")).to_have_text("998 XOM")
+    falsify(
+        page, "/proven", lambda body: [one.update(fence=2**23) for one in body.get("accounts", ())]
+    )
+    expect(buy(page, "10", "1").get_by_role("alert")).to_contain_text("make your account unusable")
+    page.unroute_all(behavior="wait")
+
+    expect(buy(page, "10", "1").get_by_label("Size")).to_have_value("")
+    expect(rows(page, "Bids", "1.0000", "10.0")).to_be_visible()
+    expect(buy(page, "20", "1.05").get_by_label("Size")).to_have_value("")
+    expect(rows(page, "Your orders", "20.0", "Matched")).to_be_visible()
+    node.wait_for_proofs()
+    expect(rows(page, "Your orders", "20.0", "Final")).to_be_visible()
+    expect(rows(page, "Trades", "1.0500", "Final")).to_be_visible()
+    expect(cell(rows(page, "Proven ledger", "XOM"), "Final")).to_have_text("19.96")
+    assert page.wallet.asked() == [UNLOCK]
+
+    falsify(page, "/v1/proven", lambda body: body["operated"].update(waiting="provers lag"))
+    expect(page.get_by_text("Proven markets wait, because provers lag.")).to_be_visible()
+    expect(form.get_by_role("button", name="Buy XOM")).to_be_disabled()
+    press(rows(page, "Your orders", "In the book"), "Cancel")
+    expect(rows(page, "Your orders", "Not filled", "cancelled")).to_be_visible()
+    page.unroute_all(behavior="wait")
+
+
+def revert(node, page):
+    """While the trader is away, a trade's block becomes too old to commit."""
+    buy(page, "40", "1.05")
+    expect_free(page, "Proven", "XOM", "59.88")
+    home = page.url.partition("#")[0]
+    page.goto(f"{node.url}/v1/health")
+    node.advance(2 * COMMIT_S, step=2 * COMMIT_S)
+    node.wait_for_proofs()
+    page.set_viewport_size(PHONE["viewport"])
+    page.goto(home)
+    expect(page.get_by_text("Some of your proven trades or payments are void")).to_be_visible()
+    page.get_by_role("link", name="Proven", exact=True).click()
+    expect(cell(rows(page, "Void trades"), "Gave")).to_have_text(["42 USD"])
+    expect_free(page, "Proven", "XOM", "19.96")
+    expect(rows(page, "Your orders", "40.0", "Void")).to_be_visible()
+    assert fits(page)
+    assert serious_faults(page) == []
+    press(page, "I have seen this")
+    expect(card(page, "Void trades")).to_be_hidden()
+    page.set_viewport_size(DESKTOP["viewport"])
+
+
+def move_out(node, page):
+    """With one click."""
+    move = card(page, "Move money")
+    move.get_by_label("From proven").check()
+    move.get_by_label("Amount").fill("50")
+    press(move, "Move to the signed ledger")
+    expect(move.get_by_text("Matched")).to_be_visible()
+    node.wait_for_proofs()
+    expect(move.get_by_role("button", name="New move")).to_be_visible(timeout=ROLLUP_MS)
+    expect_free(page, "Proven", "USD", "129")
+    expect_free(page, "Signed", "USD", "349.99")
+
+
+def export(page):
+    page.get_by_role("link", name="Portfolio").click()
+    expect(rows(page, "Holdings", "Proven ledger")).to_be_visible()
+    press(page, "Download CSV")
+    with page.expect_download() as download:
+        press(page, "Download")
+    press(page.get_by_role("dialog"), "Close")
+    saved = download.value.path().read_text()
+    assert saved.count("proven trade") == 1
+    return saved
+
+
+def compare_with_command(node, page, saved):
+    command = [sys.executable, "-m", "outcry.cli.main", "export", page.wallet.address]
+    exported = subprocess.check_output([*command, "--node", node.url, "--evm", node.evm], text=True)
+    assert sorted(saved.splitlines()) == sorted(exported.splitlines())
+
+
+def deposit(page):
+    """From the wallet, which the moves have left as it was."""
+    page.get_by_role("link", name="Proven", exact=True).click()
+    move = card(page, "Move money")
+    press(move, "New move")
+    move.get_by_label("From wallet").check()
+    expect(fact(move, "Available")).to_have_text("1\u202f000 USD")
+    move.get_by_label("Amount").fill("1")
+    press(move, "Move to the proven ledger")
+    expect_free(page, "Proven", "USD", "130")
