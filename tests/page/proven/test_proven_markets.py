@@ -3,17 +3,17 @@
 import hashlib
 import subprocess
 import sys
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-import trio
+from msgspec.structs import replace
 from playwright.sync_api import expect
 
 from outcry.client.synchronous import Trader
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.layout import Layout
-from outcry.devnet.proven.opening import ProvenPlan, open_proven
+from outcry.devnet.membership import operator_wallet
+from outcry.devnet.proven.opening import deploy_proven
 from outcry.exchange.envelope import Scope
+from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.terms import BLOCK_S_MAX
 from outcry.primitives.states.keys import development_state_keys
 from outcry.states.holder.signing import COMMIT_S
@@ -32,11 +32,13 @@ SEND, SIGN, UNLOCK = "eth_sendTransaction", "eth_signTypedData_v4", "personal_si
 @pytest.fixture
 def node(tmp_path):
     """It cuts a proven block only when the test moves its clock."""
-    with local_node(tmp_path / "network", vault=True, realtime=True) as running:
-        plan = ProvenPlan(block_s=BLOCK_S_MAX)
-        with ThreadPoolExecutor() as apart:  # Playwright's loop may run in this thread
-            layout = Layout(tmp_path / "network")
-            apart.submit(trio.run, open_proven, layout, [running.url], plan).result()
+    with local_node(tmp_path / "network", proven=True) as running:
+        cluster = Cluster(tmp_path / "network")
+        terms = replace(deploy_proven(cluster.layout), block_s=BLOCK_S_MAX)
+        with Trader.connect(running.url, operator_wallet(cluster, "v0")) as operator:
+            if sent := operator.validators.authorize_staking():
+                operator.confirm(sent)
+            operator.confirm(operator.batch([OperateState(terms)]))
         yield running
 
 
@@ -78,7 +80,7 @@ def buy(page, size, price):
     return form
 
 
-def test_a_trader_moves_money_trades_learns_of_a_revert_and_moves_back(node, cluster, sign_in):
+def test_a_trader_moves_money_trades_and_learns_of_a_revert(node, cluster, sign_in):
     wallet = BrowserWallet(cluster.layout)
     node.deposit(wallet.address, USD=500)
     node.mint(wallet.address, USD=1_000)  # enough for a deposit that is wrongly repeated
@@ -90,10 +92,9 @@ def test_a_trader_moves_money_trades_learns_of_a_revert_and_moves_back(node, clu
     move_in(page)
     trade(node, page)
     revert(node, page)
-    move_out(node, page)
-    saved = export(page)
     if sized(False, True):
-        compare_with_command(node, page, saved)
+        move_out(node, page)
+        export(node, page)
         deposit(page)
 
 
@@ -168,6 +169,7 @@ def trade(node, page):
     expect(rows(page, "Bids", "1.0000", "10.0")).to_be_visible()
     expect(buy(page, "20", "1.05").get_by_label("Size")).to_have_value("")
     expect(rows(page, "Your orders", "20.0", "Matched")).to_be_visible()
+    node.advance(BLOCK_S_MAX, step=BLOCK_S_MAX)
     node.wait_for_proofs()
     expect(rows(page, "Your orders", "20.0", "Final")).to_be_visible()
     expect(rows(page, "Trades", "1.0500", "Final")).to_be_visible()
@@ -211,13 +213,14 @@ def move_out(node, page):
     move.get_by_label("Amount").fill("50")
     press(move, "Move to the signed ledger")
     expect(move.get_by_text("Matched")).to_be_visible()
+    node.advance(BLOCK_S_MAX, step=BLOCK_S_MAX)
     node.wait_for_proofs()
     expect(move.get_by_role("button", name="New move")).to_be_visible(timeout=ROLLUP_MS)
     expect_free(page, "Proven", "USD", "129")
     expect_free(page, "Signed", "USD", "349.99")
 
 
-def export(page):
+def export(node, page):
     page.get_by_role("link", name="Portfolio").click()
     expect(rows(page, "Holdings", "Proven ledger")).to_be_visible()
     press(page, "Download CSV")
@@ -226,10 +229,6 @@ def export(page):
     press(page.get_by_role("dialog"), "Close")
     saved = download.value.path().read_text()
     assert saved.count("proven trade") == 1
-    return saved
-
-
-def compare_with_command(node, page, saved):
     command = [sys.executable, "-m", "outcry.cli.main", "export", page.wallet.address]
     exported = subprocess.check_output([*command, "--node", node.url, "--evm", node.evm], text=True)
     assert sorted(saved.splitlines()) == sorted(exported.splitlines())
