@@ -384,7 +384,7 @@ groups:
   - name: outcry-proven
     rules:
       - alert: OutcryProvenBacklog
-        expr: max(outcry_proven_backlog_share) > 0.8 or max(outcry_proven_backlog_seconds) > 900
+        expr: max(outcry_proven_backlog_share) > 0.8 or max(outcry_proven_backlog_seconds) > 2100
         for: 1m
         labels:
           severity: warning

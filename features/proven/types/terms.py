@@ -15,7 +15,7 @@ TOKENS_ITEMS_MAX: Final = 256
 BLOCK_S_MAX: Final = 600
 BLOCK_SLOTS_MAX: Final = 752
 BACKLOG_SLOTS_MAX: Final = 12_000
-WAITING_S_MAX: Final = 1_200  # of a block that is not final; longer: orders are refused with E788
+WAITING_S_MAX: Final = 2_400  # of a block that is not final; longer: orders are refused with E788
 OPERATED: Final = "outcry/proven/1"  # stands before the `ProvenLocation` in the root's counters
 
 StateAccountNumber = Annotated[int, msgspec.Meta(ge=0, lt=1 << 24)]

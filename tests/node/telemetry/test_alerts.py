@@ -96,7 +96,7 @@ CASES: dict[str, tuple[Values, Values]] = {
     "OutcryProofsWrong": ({"pool_wrong_proofs": "0+1"}, {"pool_wrong_proofs": "7+0"}),
     "OutcryPoolDrains": ({"pool_hidden_units": "10000-5"}, {"pool_hidden_units": "10000-3"}),
     "OutcryProvenBacklog": (
-        {"proven_backlog_seconds": "901+0"},
+        {"proven_backlog_seconds": "2101+0"},
         {"proven_backlog_seconds": "60+0"},
     ),
     "OutcryProvenDeadline": (

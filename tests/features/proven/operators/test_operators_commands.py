@@ -84,7 +84,7 @@ def operated(node):
 def test_sizing_follows_the_benchmarks_and_the_rule_for_bonds(proven):
     busy, quiet = proven("size", 100), proven("size", 1, "--value", 50, "--move", 20)
     assert (busy["cores"], busy["trades_at_risk"]) == (31, 11_321)
-    assert (quiet["backlog_s"], quiet["bond"]) == (1_200, 1_200 * 10)
+    assert (quiet["backlog_s"], quiet["bond"]) == (2_400, 2_400 * 10)
     assert proven("size", "nan", code=2)
 
 

@@ -31,7 +31,12 @@ from outcry.features.proven.types.reports import (
     ProvenEntry,
     ProvenInboxReport,
 )
-from outcry.features.proven.types.terms import WAITING_S_MAX, ProvenToken, provers_address
+from outcry.features.proven.types.terms import (
+    BLOCK_S_MAX,
+    WAITING_S_MAX,
+    ProvenToken,
+    provers_address,
+)
 from outcry.features.staking.types.resolutions import MotionRefused
 from outcry.primitives import codec
 from outcry.primitives.states.slots import Target
@@ -180,6 +185,13 @@ def test_a_late_block_holds_up_neither_cancellations_nor_other_markets(world):
     world.wait(WAITING_S_MAX + 1)
     result = world.send(ALICE, world.order(ALICE, Side.SELL), CancelProven(ALICE, None), sell(9, 1))
     assert (codes(result), reasons(result)) == (WAITS, ["cancelled"])
+
+
+def test_markets_go_on_while_a_long_block_waits_for_ethereums_finality(world):
+    proving_s, finality_s = 300, 3 * 32 * 12
+    world.trade()
+    world.wait(BLOCK_S_MAX + proving_s + finality_s)
+    assert not codes(world.trade())
 
 
 def test_a_revert_undoes_trades_and_keeps_the_inbox(world):

@@ -105,7 +105,7 @@ FIGURES = [
     row("OutcryWatchKeyMissing", "the validator signs, and cannot read private positions"),
     row(
         "OutcryProvenBacklog",
-        "the backlog of proven markets is over {:.0%} full, or older than {:.0f} s",
+        "the backlog of proven markets is over {:.0%} full, or older than {:,.0f} s",
     ),
     row("OutcryProvenDeadline", "a committed block has less than {:,.0f} s left for its proof"),
     row("OutcryProvenBondMissing", "a validator with provers has no bond"),
