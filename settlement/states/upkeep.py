@@ -44,10 +44,14 @@ class StateUpkeep:
         try:
             if (gas := self._chain.gas_of(call)) > gas_max:
                 raise TransactionReverted(f"it takes {gas} gas")
-            self._chain.send(call._replace(gas=gas))
         except TransactionReverted as fault:
             if half := len(indexes) // 2:
                 self._claim(number, payouts, indexes[:half])
                 self._claim(number, payouts, indexes[half:])
             else:
                 log.warning("payout_left", block=number, index=indexes[0], why=fault.reason)
+            return
+        try:
+            self._chain.send(call._replace(gas=gas))
+        except TransactionReverted as fault:  # halving would pay for each further failure too
+            log.warning("payouts_left", block=number, count=len(indexes), why=fault.reason)

@@ -10,6 +10,7 @@ from outcry.exchange.states.faults import StateOrderInvalid
 from outcry.exchange.types.actions import Side
 from outcry.primitives.states.slots import Target
 from outcry.settlement.faults import TransactionRefused
+from outcry.settlement.states import upkeep
 from outcry.states.operator import faults, operator
 from outcry.states.operator.store import OperatorStore
 from outcry.states.operator.terms import read_terms
@@ -99,6 +100,16 @@ def test_a_payout_that_runs_out_of_gas_holds_up_no_other(world, rig, monkeypatch
     monkeypatch.setattr(sender, "estimate", as_geth)
     rig.take("claim")
     assert world.state.unpaid(1, payouts) == [0]
+
+
+def test_payouts_that_fail_only_when_they_are_mined_cost_one_transaction(world, rig, monkeypatch):
+    for party, token in (world.bob, XOM), (world.alice, USD):
+        rig.send(party, world.order(party, token, token, 15, 10, target=Target.WALLET))
+    rig.take(*STEPS[:-1])
+    before = world.chain.sender.sent
+    monkeypatch.setattr(world.chain, "gas_of", lambda _: 40_000)  # as a receiver can feign
+    upkeep.StateUpkeep(world.state).claim(1, rig.operator.history.blocks[0].payouts)
+    assert world.chain.sender.sent == before + 1
 
 
 def test_a_second_operator_of_a_folder_is_told_of_the_first(tmp_path):
