@@ -23,17 +23,13 @@ from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, WithdrawalRepeated
 from outcry.exchange.types.genesis import Token
 from outcry.features.proven.client.faults import ProvenPaymentLapsed, ProvenStepLate
-from outcry.features.proven.client.session import (
-    CheckedState,
-    ProvenSession,
-    SigningView,
-    in_thread,
-)
+from outcry.features.proven.client.session import CheckedState, ProvenSession, SigningView
 from outcry.features.proven.client.steps import Steps, continued
 from outcry.features.proven.client.viewer import ProvenViewer
 from outcry.features.proven.types.actions import PayProven
 from outcry.features.proven.types.errors import ProvenMarketsWait
 from outcry.features.proven.types.responses import ProvenMovementView
+from outcry.primitives.runtime.threads import in_thread
 from outcry.primitives.states.slots import StateOrder, Target
 from outcry.states.holder.faults import OperatorFeeHigh, StateRequestInvalid
 from outcry.states.holder.signing import PAYMENT_S, payment_fee_max

@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from itertools import count
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Final
 
 import msgspec
 import trio
@@ -27,6 +27,7 @@ from outcry.features.proven.types.terms import OPERATED, ProvenLocation
 from outcry.primitives.bn254.babyjubjub import JubjubKey
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.threads import in_thread
 from outcry.primitives.states.blocks import state_domain
 from outcry.primitives.states.ledger import HISTORY_PLACES
 from outcry.primitives.states.slots import StateOrder, account_key
@@ -42,8 +43,6 @@ VIEW_NUMBERS_MAX: Final = HISTORY_PLACES // 2  # likewise after so many numbers
 SKIPPED_FENCES_MAX: Final = 64  # beyond the wallet's and the chain's; more: E443
 SIGNED_S_MAX: Final = 30.0  # until a root after a new resolution is signed; then E941
 KEYS_MAX: Final = 256  # that are tried for an account; then E870
-
-T = TypeVar("T")
 
 
 class CheckedState(msgspec.Struct, frozen=True, tag="outcry/proven/checked/1"):
@@ -241,11 +240,6 @@ class ProvenSession:
 
     async def _count(self, account: ProvenAccountView, following: Callable[[int], int]) -> int:
         return await advance(self.folder / f"{account.state_account}.rank", following)
-
-
-async def in_thread(call: Callable[..., T], *given: Any) -> T:
-    """Wait for a blocking call. If that is cancelled, it ends when its connection is closed."""
-    return await trio.to_thread.run_sync(call, *given, abandon_on_cancel=True)  # type: ignore[call-arg]
 
 
 def _location(state: ProvenStateView) -> ProvenLocation:
