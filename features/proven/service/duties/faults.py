@@ -15,3 +15,9 @@ class ExitKeyNotServed(RequestFault, code="E887"):
 
     advice = "use another node, or ask its operator to set keys under [proven]"
     status = 404
+
+
+class FinalBlockMissing(RemoteFault, code="E892"):
+    """A block of proven markets is final for the exchange, but not on the node's chain."""
+
+    advice = "check the endpoints, and that confirmations under [evm] is the same as the others'"

@@ -11,18 +11,14 @@ from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.service.duties import jobs
 from outcry.features.proven.service.duties.calls import ValidatorCalls
+from outcry.features.proven.service.duties.faults import FinalBlockMissing
 from outcry.features.proven.service.duties.health import DutyHealth
 from outcry.features.proven.service.duties.proving import ValidatorProvers
 from outcry.features.proven.service.duties.reports import reports_due
 from outcry.features.proven.service.duties.sending import JobRunner
 from outcry.features.proven.service.duties.signatures import CommitSignatures
 from outcry.features.proven.service.duties.views import ConfirmedView, HeadView, LedgerPosition
-from outcry.features.proven.service.duties.worker import (
-    MirrorSetup,
-    MirrorWorker,
-    StateMirror,
-    open_worker,
-)
+from outcry.features.proven.service.duties.worker import MirrorSetup, MirrorWorker, open_worker
 from outcry.features.proven.types.terms import provers_address
 from outcry.node.node import Node
 from outcry.node.reading import read
@@ -38,6 +34,7 @@ from outcry.settlement.states.state import StateContract
 POLL_MS: Final = 4_000  # between two steps, unless `[evm]` has a fixed `poll_ms`
 IDLE_POLLS: Final = 8  # while nothing is under way, one of so many steps reads the chain
 LOGS_S_MAX: Final = 600  # the logs are read this often even without news
+MISSING_S_MAX: Final = 60  # for which the confirmed chain may lack a final block; then E892
 RECORDED_POLL_S: Final = 0.02
 LOGS_FILE: Final = "proven.logs"
 
@@ -59,6 +56,7 @@ class StateOperation:
         self.confirmed: ConfirmedView | None = None
         self._handed: tuple[int, ...] = ()  # the serials whose drafts the worker has
         self._head_s = self._logs_s = -math.inf
+        self._missing_s = math.inf  # since when the chain lacks a final block
         self.provers = ValidatorProvers(node.config, quorum.chain.plan.keys, health)
         self.head: HeadView | None = None
 
@@ -79,7 +77,7 @@ class StateOperation:
                     if not (node.is_behind or self._may_skip()):
                         await self._step(calls, worker, runner)
                         self._health.clear(self)
-                except ChainFault as fault:
+                except (ChainFault, FinalBlockMissing) as fault:
                     self._health.fail(self, fault)
                 await next_tick(self._poll_s)
 
@@ -90,6 +88,7 @@ class StateOperation:
             self.provers.wanted.set()  # large keys take longer to load than a turn lasts
         if self._has_news(head):
             self.confirmed, self._logs_s = await self._look(worker), trio.current_time()
+            self._check_final()
         proven = node.exchange.context.the(Proven)
         if (confirmed := self.confirmed) is None or proven.ledger is not self._ledger:
             return
@@ -111,6 +110,14 @@ class StateOperation:
         if not node.members.is_member:
             due = [job for job in due if jobs.is_own_proof(job, calls.address)]
         runner.assign(due, head.time_s)
+
+    def _check_final(self) -> None:
+        """Errors: `FinalBlockMissing` if the looks have lacked a final block for too long."""
+        self._missing_s = math.inf if self.confirmed else min(self._missing_s, self._logs_s)
+        if self._logs_s > self._missing_s + MISSING_S_MAX:
+            raise FinalBlockMissing(
+                f"the chain has not confirmed block {self._ledger.backlog.final}"
+            )
 
     def _may_skip(self) -> bool:
         """Whether nothing is under way, and the chain was read lately."""
@@ -137,7 +144,7 @@ class StateOperation:
         while new and await self._recorded_height() < height:
             await trio.sleep(RECORDED_POLL_S)
         self._handed = position.serials
-        return await worker.call(StateMirror.look, position, new)
+        return await worker.look(position, new)
 
     async def _recorded_height(self) -> int:
         newest = await read(self._node.index.newest)

@@ -1,7 +1,7 @@
 """The process that follows a state's logs and hashes its trees, which would hold up the node.
 
     async with open_worker(setup) as worker:
-        confirmed = await worker.call(StateMirror.look, position, new_drafts)
+        confirmed = await worker.look(position, new_drafts)
 
 It has no key, and is trusted like the node's other process.
 """
@@ -38,6 +38,7 @@ from outcry.settlement.states.state import StateContract
 
 ANSWER_S_MAX: Final = 1_800  # beyond this or the next, the process is replaced
 ANSWER_BYTES_MAX: Final = 16 << 20
+REPLAY_S_PER_BLOCK: Final = 0.1  # more time for each final block, as a look may replay them all
 PAYING_BLOCKS_MAX: Final = 64  # payouts of older final blocks are left for their receivers
 
 T = TypeVar("T")
@@ -116,10 +117,18 @@ class MirrorWorker:
 
     def __init__(self, child: Child, setup: MirrorSetup) -> None:
         self._child, self._setup = child, encode(tuple(setup))
+        self._allowed_s: float = ANSWER_S_MAX
+
+    async def look(
+        self, position: LedgerPosition, new: dict[int, BlockDraft]
+    ) -> ConfirmedView | None:
+        """`StateMirror.look`, with time for the whole history. Errors: those of `call`."""
+        self._allowed_s = ANSWER_S_MAX + REPLAY_S_PER_BLOCK * position.final
+        return await self.call(StateMirror.look, position, new)
 
     async def call(self, method: Callable[[StateMirror, *Ts], T], *arguments: *Ts) -> T:
         """Run a method of its `StateMirror`. Errors: the method's; `trio.TooSlowError`."""
-        with trio.fail_after(ANSWER_S_MAX):
+        with trio.fail_after(self._allowed_s):
             answer = decode(await self._child.call(self._setup, method.__name__, encode(arguments)))
         if isinstance(answer, Exception):
             raise answer

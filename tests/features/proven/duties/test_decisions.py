@@ -1,13 +1,15 @@
 """What a validator reports, signs and sends, given the exchange and a view of the chain."""
 
 import pytest
+import trio
 
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.proven.rules import Proven
-from outcry.features.proven.service.duties import jobs, views
+from outcry.features.proven.service.duties import jobs, views, worker
 from outcry.features.proven.service.duties.builder import ProvenBuilder
 from outcry.features.proven.service.duties.reports import reports_due
 from outcry.features.proven.types.reports import ProvenBlockReport, ProvenConditionReport
+from outcry.node.ipc.encoding import encode
 from outcry.primitives.states.blocks import AGE_S_MAX, PROVING_S
 from outcry.primitives.states.keys import development_state_keys
 from outcry.primitives.states.slots import Target
@@ -193,3 +195,16 @@ def test_each_of_many_validators_steps_in_alone_and_in_time(committer):
     assert (0 in waits) == (committer in SENDERS)
     assert jobs.takeover_wait_s(SENDERS, OWN, commit, 600, PROVING_S) == 0
     assert max(jobs.turn_wait_s(SENDERS, own, 1, 60) for own in SENDERS) < jobs.TURNS_S_MAX
+
+
+async def test_a_worker_has_more_time_to_replay_a_longer_history(mock_clock):
+    class SlowChild:
+        async def call(self, *_):
+            mock_clock.jump(2 * worker.ANSWER_S_MAX)
+            await trio.lowlevel.checkpoint()
+            return encode(None)
+
+    slow = worker.MirrorWorker(SlowChild(), ())
+    await slow.look(views.LedgerPosition(100_000, 0, ()), {})
+    with pytest.raises(trio.TooSlowError):
+        await slow.look(views.LedgerPosition(1, 0, ()), {})

@@ -14,7 +14,9 @@ from msgspec.structs import replace
 from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.proven.opening import BOND, open_proven
 from outcry.devnet.states import DevnetStates
-from outcry.features.proven.service.duties.faults import ExitKeyNotServed
+from outcry.features.proven.service.duties import operation
+from outcry.features.proven.service.duties.faults import ExitKeyNotServed, FinalBlockMissing
+from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.node.config import load_config
 from outcry.node.keys import load_keys
 from outcry.node.settlement.signers import first_signers
@@ -190,3 +192,13 @@ def test_a_block_is_proved_at_once_and_final_only_after_its_confirmations(operat
     assert (own.state.final(), own.metric("final_blocks")) == (1, 0)
     confirm()
     own.reach("final_blocks", 1)
+
+
+@pytest.mark.full
+def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkeypatch):
+    own, true = operate("provers = 0"), LedgerPosition.of
+    with monkeypatch.context() as patch:
+        patch.setattr(operation, "MISSING_S_MAX", 0)
+        patch.setattr(LedgerPosition, "of", lambda ledger: true(ledger)._replace(final=1))
+        wait_until(lambda: FinalBlockMissing.code in own.trouble())
+    wait_until(lambda: not own.trouble())
