@@ -2,6 +2,7 @@
 
 from outcry.features.proven.cli.operators.sizing import SLOTS_PER_TRADE, needs_of
 from outcry.features.proven.types.terms import BACKLOG_SLOTS_MAX
+from outcry.primitives.states.blocks import CLAIM_PAYOUTS_MAX
 
 
 def _row(rate):
@@ -11,6 +12,8 @@ def _row(rate):
 
 FIGURES = [
     *map(_row, (0.1, 1, 10, 100)),
+    f"about {round(needs_of(0.001, 60, 5).gas_per_trade, -4):,} gas with five",
+    f"up to {CLAIM_PAYOUTS_MAX} receivers",
     f"instead of {SLOTS_PER_TRADE}",
     f"about {int(BACKLOG_SLOTS_MAX / SLOTS_PER_TRADE / (13 * 60))} trades a second",
 ]
