@@ -14,14 +14,14 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.types.events import ActionRejected, Deposited, Rejected
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
-from tests.all_features import margin_ledger  # noqa: F401  # enters its rules
 from tests.all_features.atomicity import check_atomicity
 from tests.all_features.blocks import Blocks
 from tests.all_features.conservation import check_conservation, check_reservations
 from tests.all_features.findings import Finding, Outcome, Violation, require
 from tests.all_features.ledger import Ledger
+from tests.all_features.ledgers import margin_ledger  # noqa: F401  # enters its rules
+from tests.all_features.ledgers.proven_ledger import ProvenAccounting
 from tests.all_features.proven_blocks import RestatedBlocks
-from tests.all_features.proven_ledger import ProvenAccounting
 from tests.all_features.readers import Recorder, RollupReader, Streams, recording
 from tests.all_features.released_faults import known_fault, negative_sizes
 from tests.all_features.rest import check_rest

@@ -36,13 +36,13 @@ from outcry.features.perpetuals.types.events import BackstopPlaced, Isolated
 from outcry.features.pricing.types.events import ServicePaid
 from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.features.tokens.types.events import TokenAdmitted
-from tests.all_features.budget_ledger import BudgetLedger
 from tests.all_features.findings import Violation, require
-from tests.all_features.fund_ledger import FundLedger
-from tests.all_features.lock_ledger import LockLedger
+from tests.all_features.ledgers.budget_ledger import BudgetLedger
+from tests.all_features.ledgers.fund_ledger import FundLedger
+from tests.all_features.ledgers.lock_ledger import LockLedger
+from tests.all_features.ledgers.pool_ledger import PoolLedger
+from tests.all_features.ledgers.shop_ledger import ShopLedger
 from tests.all_features.mandates import ANY, Mandates
-from tests.all_features.pool_ledger import PoolLedger
-from tests.all_features.shop_ledger import ShopLedger
 from tests.all_features.values import PROVERS
 
 NO_SOURCE = bytes(32)

@@ -29,7 +29,7 @@ from outcry.exchange.types.genesis import (
 from outcry.features.crosschain.types import terms
 from outcry.features.funds.rules import tickets
 from outcry.primitives.codec import AMOUNT_MAX
-from tests.all_features.lock_ledger import UnsignedWallet
+from tests.all_features.ledgers.lock_ledger import UnsignedWallet
 from tests.all_features.work import exchange_modules
 from tests.exchange.pool_world import KEYS
 from tests.exchange.staking.staking_world import VALIDATORS, VAULT, make_staking

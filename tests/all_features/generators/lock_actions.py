@@ -11,7 +11,7 @@ from outcry.features.crosschain.types.quotes import QuoteSheet, SolverQuote
 from outcry.features.crosschain.types.terms import LockTerms
 from outcry.primitives.codec import AMOUNT_MAX
 from tests.all_features.actions import generates
-from tests.all_features.lock_ledger import UnsignedWallet
+from tests.all_features.ledgers.lock_ledger import UnsignedWallet
 from tests.all_features.scenario import OWNERS, XOM
 from tests.all_features.values import Draw
 from tests.exchange.world import DOMAIN, NETWORK

@@ -9,8 +9,8 @@ from outcry.features.funds.rules import Funds
 from outcry.features.funds.types import events
 from outcry.primitives.notes.entries import decode_entry, hidden_by
 from tests.all_features.findings import require
+from tests.all_features.ledgers.pool_ledger import PoolLedger
 from tests.all_features.mandates import Mandates
-from tests.all_features.pool_ledger import PoolLedger
 
 
 class FundLedger:
