@@ -85,12 +85,15 @@ async def open_proven(
 async def _wait_for_version(viewer: Viewer, progress: Progress) -> None:
     epochs_s, told = VERSION_EPOCHS_MAX * viewer.genesis.epoch_ms / 1_000, 0
     with trio.move_on_after(epochs_s):
-        while not (status := await viewer.status()).height or status.protocol.version < VERSION:
-            if status.height and status.protocol.version > told:
-                told = status.protocol.version
+        while True:
+            status = await viewer.status()
+            version = status.protocol.version if status.height and status.protocol else 0
+            if version >= VERSION:
+                return
+            if version > told:
+                told = version
                 progress(f"waiting for the upgrade from protocol version {told} to {VERSION}")
             await trio.sleep(POLL_S)
-        return
     raise ProvenUnavailable(f"the network has not reached version {VERSION} in {epochs_s:g} s")
 
 

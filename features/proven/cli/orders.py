@@ -15,13 +15,15 @@ if TYPE_CHECKING:
     from outcry.client import Trader
     from outcry.features.proven.client import ProvenSubmission
 
-ORDER_MAX = 2**56 - 1  # a higher id: wrong use
+ORDER_BITS_MAX = 56  # a longer id: wrong use
 _COLUMNS = "order> market side price> size> filled> void> state reason"
 _CHECK = "Before you repeat it, check: outcry proven orders --all"
 
 _Size = Annotated[str, typer.Argument(help="Size in base tokens, such as 0.5.")]
 _Price = Annotated[str, typer.Argument(help="The worst price that you accept, before the fee.")]
-_Order = Annotated[int | None, typer.Argument(min=0, max=ORDER_MAX, help="The order's id.")]
+_Order = Annotated[
+    int | None, typer.Argument(min=0, max=2**ORDER_BITS_MAX - 1, help="The order's id.")
+]
 _Until = Annotated[
     Literal["open", "matched", "committed", "proved", "final"],
     typer.Option("--until", help="Wait until the order has reached this state."),
