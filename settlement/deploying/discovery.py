@@ -137,12 +137,12 @@ def _token(web3: Web3, number: int, address: str, scale: int) -> TokenDeployment
     """A token by what its contract says; its decimals are those of an exchange unit."""
     symbol, decimals = "ETH", COIN_DECIMALS
     if address != THE_COIN:
-        symbol, decimals = _token_metadata(web3, address)
+        symbol, decimals = token_metadata(web3, address)
     digits = len(str(scale)) - 1
     return TokenDeployment(symbol or f"token{number}", address, max(0, decimals - digits), scale)
 
 
-def _token_metadata(web3: Web3, address: str) -> tuple[str, int]:
+def token_metadata(web3: Web3, address: str) -> tuple[str, int]:
     """The symbol and the decimals of a token; ERC-20 asks for neither."""
     raw_symbol = view_if_there(web3, address, "symbol()(string)", "")
     symbol = "".join(filter(str.isprintable, raw_symbol))[:_SYMBOL_CHARS_MAX]

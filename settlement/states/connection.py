@@ -3,6 +3,7 @@
 import re
 from collections.abc import Sequence
 from contextvars import ContextVar
+from decimal import MAX_PREC, Context, Decimal
 from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple, cast
@@ -29,7 +30,7 @@ from outcry.settlement._reading import (
 )
 from outcry.settlement._sender import Receipt, Sender, Sent
 from outcry.settlement._signing import TransactionKey
-from outcry.settlement.deploying.discovery import COIN_DECIMALS
+from outcry.settlement.deploying.discovery import COIN_DECIMALS, token_metadata
 from outcry.settlement.faults import (
     ChainContradiction,
     ChainUnreachable,
@@ -85,6 +86,10 @@ class BoundContract(NamedTuple):
 def _outputs(name: str, function: str) -> list[str]:
     (declared,) = (item for item in artifacts.load(name).abi if item.get("name") == function)
     return get_abi_output_types(cast(Any, declared))
+
+
+def _in_tokens(amount: int, decimals: int) -> str:
+    return format(Decimal(f"{amount}e-{decimals}").normalize(Context(prec=MAX_PREC)), "f")
 
 
 def _with_bytes(value: Any) -> Any:
@@ -197,9 +202,10 @@ class EvmConnection(Closing):
         """Let a contract take so much. Errors: `StateCallUnfunded`, and those of `send`."""
         owner, erc20 = self.sender.address, self.erc20(token)
         if (held := self.balance(token, owner)) < amount:
+            symbol, decimals = token_metadata(self.web3, address := checksum_address(token))
             raise StateCallUnfunded(
-                f"this takes {amount:,} of the smallest unit of {checksum_address(token)}, "
-                f"and {checksum_address(owner)} has {held:,}"
+                f"this takes {_in_tokens(amount, decimals)} {symbol or 'tokens'} ({address}), "
+                f"and {checksum_address(owner)} has {_in_tokens(held, decimals)} on the chain"
             )
         if (allowed := erc20.read("allowance", owner, spender)) < amount:
             if allowed:  # some tokens change an allowance only from 0

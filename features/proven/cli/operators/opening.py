@@ -174,6 +174,7 @@ def vote(
     if not yes:
         confirm("Vote for this?")
     cast_vote(motion, options)
+    say("once the motion is no longer open, see the terms in force: outcry proven status")
 
 
 def _network(options: OwnerOptions) -> "tuple[NetworkGenesis, KnownTokens]":

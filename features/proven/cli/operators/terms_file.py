@@ -72,7 +72,7 @@ class _Market(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             raise TermsFileInvalid(f"{self.symbol} has a token that is not among the [[tokens]]")
         tick = amounts.number(self.tick, "tick") * amounts.number(self.lot, "lot")
         return ProvenMarket(
-            self.symbol,
+            self.symbol.upper(),
             listed.index(base_id),
             listed.index(quote_id),
             _units(self.lot, base, f"the lot of {self.symbol}"),
