@@ -220,6 +220,8 @@ def _stay_up(
         typer.echo("Or withdraw to one: outcry withdraw USD 100 --to-chain base")
     if is_proven:
         typer.echo(PROVEN_HINT)
+        if detach:
+            typer.echo("That order waits for a seller, so first let bots trade.")
     if (is_live or is_proven) and not detach and trade_while_up(cluster, everywhere=is_live):
         return
     if not cluster.is_running():

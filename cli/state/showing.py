@@ -35,7 +35,7 @@ def balance(options: HolderOptions) -> None:
             row["operator_reserved"] = tokens.amount(token, one.reserved) if one else None
             rows.append(row)
     _show(options, {"account": holder.account}, balances=rows)
-    if view is None:
+    if view is None and options.operator:
         say("no operator answers for this account; check --operator")
 
 

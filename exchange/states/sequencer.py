@@ -320,7 +320,8 @@ def _action(market: int, side: Side, price: int, lots: int, lifetime: Lifetime) 
 def _check_balance(account: LiveAccount, order: StateOrder) -> None:
     if (free := account.wallet(order.sells).free) < order.most:
         raise StateBalanceShort(
-            f"the order sells {order.most} units of token {order.sells}, and {free} are free"
+            f"the order sells {order.most} units of token {order.sells}, "
+            f"and {free} units of token {order.sells} are free"
         )
 
 

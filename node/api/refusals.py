@@ -10,6 +10,7 @@ from typing import Final
 
 from outcry.answers.node import Refusal
 from outcry.exchange.types.faults.lookup import fault_with
+from outcry.node.api.meanings import meaning_of
 from outcry.node.faults import RequestFault
 from outcry.primitives.faults import RemoteFault
 from outcry.settlement.faults import ChainFault
@@ -110,7 +111,7 @@ def refusal_of(fault: RemoteFault) -> Refusal:
 def action_refusal(code: str, sentence: str) -> Refusal:
     """Code, message and next step of an error of which only the code and the sentence are known."""
     kind = fault_with(code)
-    return _refusal(code, sentence, "" if kind is None else kind.advice)
+    return _refusal(code, sentence, meaning_of(code).next if kind is None else kind.advice)
 
 
 def _refusal(code: str, sentence: str, advice: str) -> Refusal:

@@ -18,7 +18,10 @@ class ExitKeyMissing(LocalFault, code="E868"):
 class StateAccountMissing(RemoteFault, code="E869"):
     """The chain shows no such account in the proven state, or several."""
 
-    advice = "check the address or number. An owner opens an account with outcry state deposit"
+    advice = (
+        "check the address or number. An owner opens an account with outcry proven deposit, or "
+        "outside of proven markets with outcry state deposit"
+    )
 
 
 class StateKeyForeign(LocalFault, code="E870"):

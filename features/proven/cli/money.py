@@ -11,6 +11,7 @@ from outcry.cli._connect import as_trader
 from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import EvmOption, TokenArgument
 from outcry.cli._output import instant, print_json, progress, say, waiting_may_end
+from outcry.features.proven.cli.advice import proven_advice
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -38,18 +39,13 @@ class _MoneyOptions(OwnerOptions):
 
     def run(self, what: str, work: "Callable[[Trader], Awaitable[_Result]]") -> None:
         """Do work that a repetition continues, and print its result."""
-        from outcry.client import NodeUnreachable
 
         async def shown(trader: "Trader") -> _Result:
             with progress(what):
                 return await work(trader)
 
-        try:
-            with waiting_may_end("the same command"):
-                line, fields = as_trader(self, shown, self.evm)
-        except NodeUnreachable as fault:
-            fault.add_note("if no node is running any more, leave with: outcry state exit")
-            raise
+        with waiting_may_end("the same command"), proven_advice():
+            line, fields = as_trader(self, shown, self.evm)
         print_json(fields) if self.as_json else typer.echo(harmless(line))
 
 

@@ -9,6 +9,7 @@ from outcry.cli._connect import as_trader, finish, say_done, sending_may_end
 from outcry.cli._option_groups import App, OwnerOptions
 from outcry.cli._options import EvmOption, LimitOption, MarketArgument, span
 from outcry.cli._output import print_json, progress, say
+from outcry.features.proven.cli.advice import proven_advice
 from outcry.features.proven.cli.reports import ROWS_DEFAULT, Rows, show_rows
 
 if TYPE_CHECKING:
@@ -118,7 +119,7 @@ def cancel(
             sent = await trader.proven.cancel(order)
         return await finish(trader, sent, wait=True)
 
-    with sending_may_end(_CHECK):
+    with sending_may_end(_CHECK), proven_advice():
         result = as_trader(options, work, evm if binding else "")
     if options.as_json:
         print_json(result)
@@ -148,7 +149,7 @@ def _place(options: _OrderOptions, side: str, *terms: str) -> None:
         say(f"order {sent.order} is placed")
         return await _follow(trader, sent, options.until)
 
-    with sending_may_end(_CHECK):
+    with sending_may_end(_CHECK), proven_advice():
         show_rows(options, "orders", _COLUMNS, as_trader(options, work, options.evm))
 
 

@@ -10,6 +10,7 @@ from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._options import MAIN_ACCOUNT, ROWS_MAX, LimitOption, MarketArgument, OwnerArgument
 from outcry.cli._output import instant, print_json, print_rows, print_table, say
 from outcry.cli._who import shown_account
+from outcry.features.proven.cli.advice import proven_advice
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -121,7 +122,8 @@ def balance(options: OwnerOptions, who: OwnerArgument = None) -> None:
         state, (owner, _) = await viewer.proven.status(), await find(viewer)
         return balance_rows(state, await viewer.proven.accounts_of(owner))
 
-    rows = as_viewer(options.node, work)
+    with proven_advice():
+        rows = as_viewer(options.node, work)
     show_rows(options, "balances", "account> token free> reserved> final>", rows)
     say(GUARANTEES)
     say("to check them on the chain: outcry state balance" if rows else "next: outcry proven move")

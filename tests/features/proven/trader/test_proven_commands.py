@@ -107,6 +107,20 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
     assert "exited 1.996 XOM" in left
 
 
+def test_refusals_name_a_step_that_fits_the_proven_ledger(
+    proven_template, tmp_path, run, monkeypatch
+):
+    with proven_copy(proven_template, tmp_path / "node", settings="[proven]\nprovers = 0") as node:
+        join(node, run, monkeypatch)
+        run("proven deposit USD 50")
+        assert "50 USD are free\n  next: deposit" in run("proven buy XOM-USD 60 1", 1)
+        assert "outcry proven deposit" in run(f"proven transfer 0x{'12' * 20} USD 3", 1)
+        assert "--operator" not in run("state balance")
+        run("withdraw USD all")
+        assert "signed ledger" in run("proven buy XOM-USD 1 1", 1)
+    assert "outcry state exit" in run("proven balance", 3)
+
+
 def test_a_trader_learns_that_markets_wait_and_which_trades_are_void(
     proven_template, tmp_path, run, monkeypatch
 ):
