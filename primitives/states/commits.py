@@ -9,17 +9,17 @@ _DOMAIN: Final = b"outcry/states/commit/1"
 
 
 class CommitStatement(Record):
-    """After so many `commits`, the contract `operators` may admit the block with this hash."""
+    """The contract `operators` may admit this `block` after `commits` with this running hash."""
 
     chain_id: Unsigned
     operators: Bytes20
     state: Unsigned
-    commits: Unsigned
+    commits: Bytes32
     block: Bytes32
 
     def digest(self) -> bytes:
         """The 32 bytes to sign. They have a hash where a rollup block has its number, so they are
         neither a rollup block nor evidence, even if `operators` is a vault."""
-        content = keccak(word(self.state) + word(self.commits) + self.block)
+        content = keccak(word(self.state) + self.commits + self.block)
         domain = int.from_bytes(keccak(_DOMAIN))
         return rollup_digest(self.chain_id, self.operators, domain, content)

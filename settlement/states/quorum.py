@@ -91,9 +91,9 @@ class QuorumContract:
 
     # commits
 
-    def commits(self, at: BlockId | None = None) -> int:
-        """How many blocks it has admitted, with those that were reverted."""
-        return int(self._own.read("commits", at=at))
+    def commits(self, at: BlockId | None = None) -> bytes:
+        """The running hash of the blocks that it has admitted, with those that were reverted."""
+        return bytes(self._own.read("commits", at=at))
 
     def signers_hash(self, at: BlockId | None = None) -> bytes:
         """The hash of those who have to sign, as the vault has it."""
@@ -107,8 +107,8 @@ class QuorumContract:
         """Store the vault's signers. That is due before the first commit, and after a change."""
         return self._own.call("set_signers", signers_table(signers))
 
-    def statement(self, commits: int, block_hash: bytes) -> CommitStatement:
-        """What admits a block after so many commits."""
+    def statement(self, commits: bytes, block_hash: bytes) -> CommitStatement:
+        """What admits a block after these `commits`."""
         place = self.chain.chain_id, self.address, self.state.number
         return CommitStatement(*place, commits, block_hash)
 

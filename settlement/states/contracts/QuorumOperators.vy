@@ -60,7 +60,7 @@ _BOND: immutable(uint256)
 _INBOX_FEE: immutable(uint256)
 
 state: public(uint256)
-commits: public(uint256)  # with those that were reverted
+commits: public(bytes32)  # their running hash, with those that were reverted
 signers: public(Bytes[TABLE_BYTES_MAX])  # five are too many for a credential
 _listed: DynArray[uint256, 256]
 
@@ -86,7 +86,7 @@ def __init__(states: States, vault: Vault, provers: address, bond: uint256, inbo
 @external
 def admits(state: uint256, sender: address, hash: bytes32, credential: Bytes[1_024]) -> bool:
     """
-    @notice Count a commit, if those who sign the vault's next rollup block have signed it.
+    @notice Admit a commit, if those who sign the vault's next rollup block have signed it.
     @param credential A word with a bit for each absent signer, then the others' signature.
     @dev The sender is not signed: a stranger could only commit the same block, with its own bond.
     """
@@ -99,7 +99,7 @@ def admits(state: uint256, sender: address, hash: bytes32, credential: Bytes[1_0
     absent: uint256 = extract32(credential, 0, output_type=uint256)
     signature: Bytes[256] = slice(credential, 32, 256)
     quorum.check(convert(COMMIT_DOMAIN, uint256), content, signers, absent, signature)
-    self.commits += 1
+    self.commits = content
     return True
 
 

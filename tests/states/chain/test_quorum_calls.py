@@ -61,7 +61,8 @@ def test_an_impossible_plan_sends_nothing(world, plan, tmp_path):
 def test_a_commit_needs_the_stored_signers(world, quorum):
     validators = Validators()
     block, _ = build_block(StateLedger(), quorum.state.domain, world.now(), [PADDING], 1)
-    call = quorum.commit(block, 2, validators.sign(quorum.statement(0, block.hash()), absent=2))
+    statement = quorum.statement(quorum.commits(), block.hash())
+    call = quorum.commit(block, 2, validators.sign(statement, absent=2))
     world.send(quorum.state.post_bond())
     assert quorum.signers_hash() == validators.hash
     assert not quorum.has_signers(validators.signers)
@@ -69,7 +70,7 @@ def test_a_commit_needs_the_stored_signers(world, quorum):
         world.send(call)
     world.send(quorum.set_signers(validators.signers))
     world.send(call)
-    assert (quorum.commits(), quorum.has_signers(validators.signers)) == (1, True)
+    assert (quorum.state.last(), quorum.has_signers(validators.signers)) == (1, True)
 
 
 def test_inbox_fees_count_until_they_are_forwarded(world, quorum):

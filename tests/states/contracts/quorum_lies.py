@@ -15,7 +15,7 @@ def a_stranger_uses_up_a_credential(rig):
 
 
 @lie("not the quorum's state")
-def another_state_moves_the_count(rig):
+def another_state_moves_the_running_hash(rig):
     quorum = QuorumRig(rig)
     quorum.commit(rig.register(quorum.contract, tokens=()).build())
 

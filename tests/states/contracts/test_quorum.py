@@ -78,12 +78,20 @@ def test_after_a_dispute_nobody_commits_and_traders_leave_at_once(rig, vault):
     assert rig.usd.balanceOf(ALICE) == wallet
 
 
-def test_a_signature_holds_for_one_chain_contract_state_count_and_block(rig):
+def test_a_signature_holds_for_one_chain_contract_state_past_and_block(rig):
     quorum = QuorumRig(rig)
-    lies = {"chain_id": 1, "operators": BOB, "state": 1, "commits": 1, "block": ZERO}
+    lies = {"chain_id": 1, "operators": BOB, "state": 1, "commits": word(1), "block": ZERO}
     for name, value in lies.items():
         with refused("bad signature"):
             quorum.commit(**{name: value})
+
+
+def test_a_signature_does_not_hold_after_another_parent_with_the_same_root(rig):
+    dropped, quorum = QuorumRig(rig), QuorumRig(rig)  # as two branches of the chain
+    dropped.commit()
+    quorum.commit()
+    with refused("bad signature"):
+        quorum.commit(commits=dropped.contract.commits())
 
 
 def test_a_signature_in_the_form_of_a_rollup_block_admits_nothing(rig):
@@ -105,7 +113,7 @@ def test_a_stranger_who_copies_a_credential_risks_its_own_bond(rig):
     quorum.commit(by=BOB)
     quorum.state.revert()
     assert [rig.blocks.bonds(quorum.state.number, one) for one in (OPERATOR, BOB)] == [BOND, 0]
-    assert quorum.commit(commits=1).place == (quorum.state.number, 1)
+    assert quorum.commit().place == (quorum.state.number, 1)
 
 
 def test_the_deployer_has_no_power_over_the_state(rig):

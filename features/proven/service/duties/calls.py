@@ -35,7 +35,7 @@ class ValidatorCalls(StateUpkeep):
         bond = self._state.standing().terms.bond
         return [sender for sender in senders if self._state.bond(sender) >= bond]
 
-    def digest(self, commits: int, block_hash: bytes) -> bytes:
+    def digest(self, commits: bytes, block_hash: bytes) -> bytes:
         """What validators sign. It asks no endpoint."""
         return self._quorum.statement(commits, block_hash).digest()
 

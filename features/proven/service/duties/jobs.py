@@ -19,10 +19,10 @@ TAKEOVERS_S_MAX: Final = PROVING_S // 2  # likewise for proofs, from the commit 
 
 @dataclass(frozen=True)
 class CommitJob:
-    """Commit a block after so many `commits`."""
+    """Commit a block after the `commits` with this running hash."""
 
     block: BuiltHeader
-    commits: int
+    commits: bytes
 
 
 @dataclass(frozen=True)

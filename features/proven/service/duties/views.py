@@ -73,7 +73,7 @@ class HeadView(NamedTuple):
     time_s: int
     outline: StateOutline
     unproved: dict[int, UnprovedCommit]
-    commits: int
+    commits: bytes
     has_bond: bool
 
     def proving_left_s(self, now_s: int) -> int:

@@ -78,7 +78,7 @@ def head(*roots, final=0, committer=OWN, time_s=0, is_closed=False, has_bond=Tru
     commits = (views.UnprovedCommit(root, committer, PROVING_S) for root in roots[1:])
     unproved = dict(enumerate(commits, final + 1))
     outline = views.StateOutline(0, is_closed, final, roots, tuple(unproved))
-    return views.HeadView(time_s, outline, unproved, outline.last, has_bond)
+    return views.HeadView(time_s, outline, unproved, bytes(32), has_bond)
 
 
 def test_commit_and_proof_are_reported_in_order_with_their_senders(world):

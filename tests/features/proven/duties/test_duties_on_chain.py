@@ -111,7 +111,8 @@ def test_a_block_with_a_false_root_is_foreign_and_is_reverted_for_a_share_of_the
     false, key = block._replace(ends=[(1, block.ends[0][1])]), AnchorKey(own.keys.anchor)
     chain.send(state.post_bond())
     chain.send(quorum.set_signers(first_signers(own.node.genesis)))
-    chain.send(quorum.commit(false, 0, key.sign(quorum.statement(0, false.hash()).digest())))
+    digest = quorum.statement(quorum.commits(), false.hash()).digest()
+    chain.send(quorum.commit(false, 0, key.sign(digest)))
     own.reach("foreign_block", 1)
     stake = chain.plan.stake_token, own.keys.evm_address()
     before, wait_s = chain.balance(*stake), state.block(1).deadline_s + 2 - time_s
