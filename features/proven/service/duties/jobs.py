@@ -70,11 +70,16 @@ def next_commit(head: HeadView, built: Sequence[BuiltHeader]) -> CommitJob | Non
     return None
 
 
-def proving_jobs(head: HeadView, built: Sequence[BuiltHeader], own: bytes) -> Iterator[ChainJob]:
-    """The jobs of a validator with provers, which sends from the address `own`."""
+def proofs_due(head: HeadView, built: Sequence[BuiltHeader]) -> Iterator[ProveJob]:
+    """A job for each built block that is committed and unproved."""
     for block in built:
         if (commit := head.unproved.get(block.number)) and commit.root == block.root:
             yield ProveJob(block, commit)
+
+
+def proving_jobs(head: HeadView, built: Sequence[BuiltHeader], own: bytes) -> Iterator[ChainJob]:
+    """The jobs of a validator with provers, which sends from the address `own`."""
+    yield from proofs_due(head, built)
     owed = sum(commit.committer == own for commit in head.unproved.values())
     if head.has_bond and owed < OWN_UNPROVED_BLOCKS_MAX and (job := next_commit(head, built)):
         yield job

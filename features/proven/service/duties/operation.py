@@ -28,6 +28,7 @@ from outcry.settlement.faults import ChainFault
 from outcry.settlement.states.chain import StatesChain
 from outcry.settlement.states.connection import EvmConnection
 from outcry.settlement.states.deployment import verify_states
+from outcry.settlement.states.faults import QuorumTermsUnfit
 from outcry.settlement.states.quorum import QuorumContract
 from outcry.settlement.states.state import StateContract
 
@@ -59,6 +60,15 @@ class StateOperation:
         self._missing_s = math.inf  # since when the chain lacks a final block
         self.provers = ValidatorProvers(node.config, quorum.chain.plan.keys, health)
         self.head: HeadView | None = None
+        self.has_fit_terms = False
+
+    async def check_terms(self) -> None:
+        """Compare the terms with the chain, until they fit. Errors: `ChainFault`."""
+        if not self.has_fit_terms:
+            terms = self._ledger.terms
+            tokens = [one.token for one in terms.tokens]
+            await in_thread(self._quorum.check, terms.location.blocks, tokens, terms.block_slots)
+            self.has_fit_terms = True
 
     async def run(self) -> None:
         """Do a validator's duties until cancelled. Errors: those of the worker's process."""
@@ -76,6 +86,7 @@ class StateOperation:
                 try:
                     if not (node.is_behind or self._may_skip()):
                         await self._step(calls, worker, runner)
+                        await self.check_terms()
                         self._health.clear(self)
                 except (ChainFault, FinalBlockMissing) as fault:
                     self._health.fail(self, fault)
@@ -91,6 +102,10 @@ class StateOperation:
             self._check_final()
         proven = node.exchange.context.the(Proven)
         if (confirmed := self.confirmed) is None or proven.ledger is not self._ledger:
+            return
+        if not self.has_fit_terms:  # bonds still depend on the proofs
+            proofs = jobs.proofs_due(head, confirmed.built) if self.provers.is_enabled else ()
+            runner.assign([*proofs], head.time_s)
             return
         if operator := node.reports.operator:
             for report in reports_due(proven, operator, confirmed):
@@ -156,12 +171,17 @@ async def open_operation(
     node: Node, ledger: ProvenLedger, signatures: CommitSignatures, health: DutyHealth
 ) -> AsyncIterator[StateOperation]:
     """Connect to the ledger's state, and check its code and its terms. Errors: `ChainFault`."""
-    terms, location = ledger.terms, ledger.terms.location
+    location = ledger.terms.location
     endpoints, provers = node.config.evm.endpoints, provers_address(node.network)
     with EvmConnection(endpoints, chain_id=node.genesis.exchange.chain_id) as plain:
         deployment = await in_thread(verify_states, plain, location.contract)
     with StatesChain(endpoints, deployment) as chain:
-        state, tokens = StateContract(chain, location.state), [one.token for one in terms.tokens]
+        state = StateContract(chain, location.state)
         quorum = await in_thread(QuorumContract.verified, state, node.genesis.vault, provers)
-        await in_thread(quorum.check, location.blocks, tokens, terms.block_slots)
-        yield StateOperation(node, ledger, quorum, signatures, health)
+        operation = StateOperation(node, ledger, quorum, signatures, health)
+        try:
+            await operation.check_terms()
+        except QuorumTermsUnfit:
+            if node.role != "validator":  # a validator checks again after each step
+                raise
+        yield operation

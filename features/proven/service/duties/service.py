@@ -100,7 +100,7 @@ class ProvenDuties(Service):
         with trio.move_on_after(CHECKING_S_MAX):
             while not (self._operation or self._health.troubles):
                 await trio.sleep(CHECKING_POLL_S)
-        if self._operation is None:
+        if self._operation is None or not self._operation.has_fit_terms:
             raise ExitKeyNotServed("this node has not verified the contracts; use another one")
         try:
             content = await self._operation.provers.exit_key()

@@ -11,12 +11,16 @@ import pytest
 import trio
 from msgspec.structs import replace
 
+from outcry.client.synchronous import Trader
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.membership import operator_wallet
 from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.proven.opening import BOND, open_proven
 from outcry.devnet.states import DevnetStates
-from outcry.features.proven.service.duties import operation
+from outcry.features.proven.service.duties import jobs, operation
 from outcry.features.proven.service.duties.faults import ExitKeyNotServed, FinalBlockMissing
 from outcry.features.proven.service.duties.views import LedgerPosition
+from outcry.features.proven.types.actions import OperateState
 from outcry.node.config import load_config
 from outcry.node.keys import load_keys
 from outcry.node.settlement.signers import first_signers
@@ -203,3 +207,18 @@ def test_a_validator_says_so_while_its_chain_lacks_a_final_block(operate, monkey
         patch.setattr(LedgerPosition, "of", lambda ledger: true(ledger)._replace(final=1))
         wait_until(lambda: FinalBlockMissing.code in own.trouble())
     wait_until(lambda: not own.trouble())
+
+
+@pytest.mark.full
+def test_a_committed_block_is_proved_under_later_terms_that_do_not_fit(operate, monkeypatch):
+    own = operate()
+    wallet = operator_wallet(Cluster(own.node.layout.root), "v0")
+    terms = replace(own.node.terms, block_slots=752, backlog_slots=12_000)
+    with monkeypatch.context() as patch:
+        patch.setattr(jobs, "proofs_due", lambda *_: ())
+        own.cut_opening()
+        wait_until(own.state.last)
+        with Trader.connect(own.node.url, wallet) as voter:
+            voter.confirm(voter.batch([OperateState(terms)]))
+        wait_until(lambda: QuorumTermsUnfit.code in own.trouble())
+    wait_until(own.state.final)
