@@ -60,6 +60,7 @@ async def test_a_node_joins_by_snapshot_amid_pending_blocks_and_signs_for_a_new_
         node = await trio.to_thread.run_sync(membership.add_node, cluster)
         (joined,) = (one for one in events(cluster, node.name) if one["event"] == "joined")
         assert joined["height"] > before.height
+        assert network.history().pending
         network.signal_provers(signal.SIGCONT)
         await rig.settled(alice)
 
