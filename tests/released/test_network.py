@@ -135,8 +135,9 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
         trio.run(reach_the_newest_version, up["nodes"][0])
         assert lost(*holdings(stored, up)) == []
         trio.run(trade_and_withdraw, stored, up["nodes"][0])
-        trio.run(open_proven, cluster.layout, [up["nodes"][0]["api"]])
-        trio.run(trade_in_the_proven_market, stored, up["nodes"][0])
+        if release in sized([FIRST_RELEASE], RELEASES):  # only its vault differs from a devnet's
+            trio.run(open_proven, cluster.layout, [up["nodes"][0]["api"]])
+            trio.run(trade_in_the_proven_market, stored, up["nodes"][0])
 
 
 @pytest.mark.cluster
