@@ -98,6 +98,63 @@ def test_a_trader_moves_money_trades_and_learns_of_a_revert(node, cluster, sign_
         deposit(page)
 
 
+@pytest.fixture
+def funded(node, cluster, sign_in):
+    """A page whose owner has 100 USD in the proven ledger, and as much in the wallet."""
+    wallet = BrowserWallet(cluster.layout)
+    node.deposit(wallet.address, USD=10)
+    node.mint(wallet.address, USD=200)
+    page = sign_in(wallet=wallet)
+    page.get_by_role("link", name="Proven", exact=True).click()
+    deposit_100(page)
+    return page
+
+
+def deposit_100(page):
+    move = card(page, "Move money")
+    move.get_by_label("From wallet").check()
+    expect(fact(move, "Available")).to_contain_text("00 USD")
+    move.get_by_label("Amount").fill("100")
+    press(move, "Move to the proven ledger")
+    press(move, "New move")
+
+
+@pytest.mark.full
+def test_no_second_account_is_opened_while_the_first_is_unconfirmed(funded):
+    def lag(body):
+        body.update(accounts=[]) if "accounts" in body else body["operated"].update(entries=2)
+
+    falsify(funded, "/proven", lag)
+    deposit_100(funded)
+    funded.unroute_all(behavior="wait")
+    expect_free(funded, "Proven", "USD", "200")
+    expect(buy(funded, "10", "1").get_by_label("Size")).to_have_value("")
+
+
+@pytest.mark.full
+def test_a_node_cannot_raise_the_fee_of_a_typed_move(funded):
+    move = card(funded, "Move money")
+    move.get_by_label("From proven").check()
+    move.get_by_label("Amount").fill("100")
+    expect(fact(move, "Available")).to_have_text("100 USD")
+    dear = {"fee_units": 99_000_000}
+    falsify(funded, "/v1/proven", lambda body: body["operated"]["tokens"][1].update(dear))
+    expect(fact(move, "Fee, without gas")).to_have_text("99 USD")
+    press(move, "Move to the signed ledger")
+    expect(move.get_by_role("alert")).to_contain_text("no fee above 1%")
+    funded.unroute_all(behavior="wait")
+
+
+@pytest.mark.full
+def test_a_node_cannot_swap_the_tokens_of_a_typed_order(funded):
+    size, swapped = card(funded, "Limit order").get_by_label("Size"), {"base": 1, "quote": 0}
+    size.fill("10")
+    falsify(funded, "/v1/proven", lambda body: body["operated"]["markets"][0].update(swapped))
+    expect(funded.get_by_role("button", name="Buy USD")).to_be_visible()
+    expect(size).to_have_value("")
+    funded.unroute_all(behavior="wait")
+
+
 def refuse_false_answers(page):
     move = card(page, "Move money")
     move.get_by_label("Amount").fill("200")

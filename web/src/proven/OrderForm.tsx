@@ -13,11 +13,10 @@ import { Facts } from "../ui/Report.tsx";
 import { balanceOf } from "./accounts.ts";
 import { bound, Form } from "./controls.tsx";
 import { sign } from "./signing.ts";
-import type { ProvenMarket } from "./terms.ts";
+import { FEE_PPM_MAX, type ProvenMarket } from "./terms.ts";
 import { t } from "./texts.ts";
 import { sumText } from "./wording.ts";
 
-const FEE_PPM_MAX = 10_000; // a higher fee is not signed
 const SPANS_S = { gtc: 86_400, post_only: 86_400, ioc: 60 }; // until an order expires
 const SIDES = (["buy", "sell"] as const).map((value) => ({
   value,

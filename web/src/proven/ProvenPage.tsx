@@ -35,6 +35,7 @@ function Report({ terms }: { terms: Terms }) {
   const owner = address.value;
   const chosen = useSignal("");
   const market = terms.markets.find(({ symbol }) => symbol === chosen.value) ?? terms.markets[0];
+  const pair = `${market?.base.id} ${market?.quote.id}`; // what was typed holds for no other tokens
   const accounts = useLoaded(async () => (owner ? readAccounts(owner) : []), [owner], REFRESH);
   const account = accounts.value?.at(-1);
   const { waiting: reason, condition } = terms.view;
@@ -61,7 +62,7 @@ function Report({ terms }: { terms: Terms }) {
         </p>
       )}
       {owner && <VoidTrades owner={owner} />}
-      {market && <Market key={market.symbol} market={market} account={account} waits={!!reason} />}
+      {market && <Market key={pair} market={market} account={account} waits={!!reason} />}
       {owner && account && <Orders owner={owner} markets={terms.markets} />}
       <Loaded from={accounts}>
         {(found) => <Ledgers tokens={terms.tokens} accounts={found} />}

@@ -15,7 +15,7 @@ import { readAccounts } from "./accounts.ts";
 import { saveExitKey } from "./exit.ts";
 import { advanceMove, beginMove, forgetMove, type Move } from "./moves.ts";
 import { contractOf, sign, unlockKeys } from "./signing.ts";
-import type { ProvenToken } from "./terms.ts";
+import { FEE_PPM_MAX, type ProvenToken, readTerms } from "./terms.ts";
 import { t } from "./texts.ts";
 
 const PAYMENT_S = 600; // until a withdrawal from the proven ledger expires
@@ -100,6 +100,9 @@ async function prepareDeposit(owner: Owner, { token }: Move): Promise<void> {
 
 async function leaveProven(owner: Owner, draft: Move, most: bigint): Promise<void> {
   const { token, units } = draft;
+  if ((most - BigInt(units)) * 1_000_000n > most * BigInt(FEE_PPM_MAX)) {
+    throw new Error(t("proven.move.feeHigh"));
+  }
   const amounts = { sells: token.number, buys: token.number, most, least: BigInt(units) };
   const wanted = { ...amounts, whole: 1, target: Target.wallet };
   const { rank, order, consent } = await sign(owner, [token], wanted, PAYMENT_S);
@@ -112,9 +115,11 @@ async function leaveProven(owner: Owner, draft: Move, most: bigint): Promise<voi
 async function enterProven(owner: Owner, move: Move): Promise<void> {
   const [token, units] = [move.token, BigInt(move.units)];
   const contract = await contractOf(owner, token);
-  const account = (await readAccounts(owner.account)).at(-1);
+  const consumed = Number((await readTerms())?.view.entries ?? 0); // before the accounts are read
+  const known = (await readAccounts(owner.account)).at(-1)?.state_account;
+  const account = known ?? (await contract.recentAccount(consumed));
   const call = account
-    ? await contract.deposit(Number(account.state_account), token, units)
+    ? await contract.deposit(Number(account), token, units)
     : await contract.open(accountKey((await unlockKeys(owner)).key().public), token, units);
   await contract.allow(token, units);
   await payOnce(move, { entry: (await contract.inbox()).entries }, async (entering) => {

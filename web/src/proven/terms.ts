@@ -5,6 +5,7 @@ import type { StateMarket, StateToken } from "@outcry/protocol/states";
 import { api } from "../app/connection.ts";
 import { tokenOf } from "../app/tokens.ts";
 
+export const FEE_PPM_MAX = 10_000; // a higher fee is not signed
 const NOT_OFFERED = ["E133", "E404"]; // by the network's version; by an old node
 
 /** A withdrawal costs `fee` units. */

@@ -19,7 +19,7 @@ def constant(path: str, name: str) -> int:
 
 SWAPS = "protocol/src/crosschain/"
 FIGURES = [
-    f"its fee is at most {constant('src/proven/OrderForm.tsx', 'FEE_PPM_MAX') // 10_000}%",
+    f"its fee is at most {constant('src/proven/terms.ts', 'FEE_PPM_MAX') // 10_000}%",
     f"lists the newest {PROVEN_ROWS} until",
     f"it is over {constant('src/crosschain/SwapForm.tsx', 'COST_PPM_MAX') // 10_000}%",
     f"expire after {constant(SWAPS + 'quotes.ts', 'REQUEST_MS') // 60_000} minutes",

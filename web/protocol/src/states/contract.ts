@@ -12,12 +12,15 @@ import { view } from "../vault/contracts.ts";
 import { isCoin } from "../vault/vault.ts";
 import { type StateLocation, stateDomain } from "./location.ts";
 
+const SEARCHED_ACCOUNTS_MAX = 256; // an older one that is still unconfirmed is not found
+
 const STATES = {
   open: AbiFunction.from("function open(uint256, uint256, uint256, uint256)"),
   deposit: AbiFunction.from("function deposit(uint256, uint256, address, uint256, uint256)"),
   states: AbiFunction.from(
     "function states(uint256) returns (uint256[4], uint256, uint256, uint256, bool)",
   ),
+  owners: AbiFunction.from("function owners(uint256, uint256) returns (address)"),
   tokens: AbiFunction.from("function tokens(uint256) returns (uint256[])"),
   registry: AbiFunction.from("function REGISTRY() returns (address)"),
   verifier: AbiFunction.from("function VERIFIER() returns (address)"),
@@ -52,6 +55,17 @@ export class StateContract {
     const found = await view(this.chain, this.address, STATES.states, this.state);
     const [, fee, , entries, isClosed] = found;
     return { fee, entries: Number(entries), isClosed };
+  }
+
+  /** The owner's newest account, if it was opened after so many `consumed` entries of the inbox. */
+  async recentAccount(consumed: number): Promise<number | undefined> {
+    const [, , accounts, entries] = await view(this.chain, this.address, STATES.states, this.state);
+    const oldest = Number(accounts) - Math.min(Number(entries) - consumed, SEARCHED_ACCOUNTS_MAX);
+    for (let account = accounts - 1n; account >= Math.max(1, oldest); account--) {
+      const owner = await view(this.chain, this.address, STATES.owners, this.state, account);
+      if (BigInt(owner) === BigInt(this.#owner)) return Number(account);
+    }
+    return undefined;
   }
 
   /** Whether the state has this contract and unit under the token's number. */
