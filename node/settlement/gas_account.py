@@ -77,7 +77,7 @@ class GasAccount:
                 pause_ms = RETRY_PAUSE_MS
             await trio.sleep(pause_ms / 1_000)
 
-    async def look(self) -> None:
+    async def look(self) -> GasView:
         """Read the balance, and warn if it is low. Errors: those of `settlement.Chain`."""
         balance = await self._chain.gas_balance(self._account)
         price = await self._chain.gas_price()
@@ -90,6 +90,7 @@ class GasAccount:
                 rollups=rollups,
                 next="send coins of the chain to this account: it pays for rollup blocks",
             )
+        return self._seen
 
     def statistics(self) -> GasAccountStatistics:
         if self._seen is None:

@@ -17,6 +17,12 @@ class ExitKeyNotServed(RequestFault, code="E887"):
     status = 404
 
 
+class GasReserved(RemoteFault, code="E888"):
+    """The validator commits and pays out nothing, to keep its gas for proofs and rollup blocks."""
+
+    advice = "send coins of the chain to the validator's EVM account"
+
+
 class FinalBlockMissing(RemoteFault, code="E892"):
     """A block of proven markets is final for the exchange, but not on the node's chain."""
 

@@ -15,7 +15,7 @@ from outcry.exchange.types.network import decode_node_record
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.service.duties import jobs
 from outcry.features.proven.service.duties.calls import ValidatorCalls
-from outcry.features.proven.service.duties.faults import CommitUnsigned
+from outcry.features.proven.service.duties.faults import CommitUnsigned, GasReserved
 from outcry.features.proven.service.duties.health import DutyHealth
 from outcry.features.proven.service.duties.proving import ValidatorProvers
 from outcry.features.proven.service.duties.signatures import CommitSignatures
@@ -33,6 +33,7 @@ RETRY_S_MAX: Final = 30
 QUIET_ATTEMPTS_MAX: Final = 8  # fail unlogged: other validators or the chain's clock may be behind
 RESEND_S: Final = 60  # if a job is still due then, a reorganisation has undone its transaction
 FORWARD_S_MIN: Final = 3_600  # between two times that one validator forwards fees
+RESERVED_ROLLUPS_MIN: Final = 100  # with gas for fewer, commits and payouts wait: E888
 
 _PASSING: Final = CommitUnsigned, StateBlockOutdated, StateCallEarly
 
@@ -99,6 +100,7 @@ class JobRunner:
 
         async def attempt() -> None:
             await self._provers.ready()
+            await self._check_gas()
             signers = await rollups.signers_after(rollups.settled)
             absent, signature = await self._signatures.collect(digest, signers)
             commit = partial(calls.commit, block, signers, absent, signature)
@@ -117,6 +119,7 @@ class JobRunner:
 
     async def _claim(self, number: int) -> None:
         async with self._paying:
+            await self._check_gas()
             payouts = await self._worker.call(StateMirror.payouts, number)
             await in_thread(self._calls.claim, number, payouts)
 
@@ -127,6 +130,13 @@ class JobRunner:
                 tokens = self._node.exchange.context.the(Proven).operated().terms.tokens
                 await in_thread(self._calls.forward_fees, [one.token for one in tokens])
                 self._forwarded_s = trio.current_time()
+
+    async def _check_gas(self) -> None:
+        """Proven markets must not use up what the signed ledger needs. Errors: `GasReserved`."""
+        account = self._node.gas_account
+        assert account is not None, "a validator has one"
+        if (rollups := (await account.look()).rollups) < RESERVED_ROLLUPS_MIN:
+            raise GasReserved(f"its gas pays for only {rollups} rollup blocks")
 
     async def _send(self, call: str, number: int, send: Callable[[], None]) -> None:
         def count_sent() -> None:

@@ -17,8 +17,12 @@ from outcry.devnet.membership import operator_wallet
 from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.proven.opening import BOND, open_proven
 from outcry.devnet.states import DevnetStates
-from outcry.features.proven.service.duties import jobs, operation
-from outcry.features.proven.service.duties.faults import ExitKeyNotServed, FinalBlockMissing
+from outcry.features.proven.service.duties import jobs, operation, sending
+from outcry.features.proven.service.duties.faults import (
+    ExitKeyNotServed,
+    FinalBlockMissing,
+    GasReserved,
+)
 from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.features.proven.types.actions import OperateState
 from outcry.node.config import load_config
@@ -137,6 +141,16 @@ def test_nothing_is_reported_or_served_under_terms_that_the_chain_contradicts(op
     assert QuorumTermsUnfit.code in wait_until(own.trouble)
     assert own.metric("backlog_slots") == 0
     assert ExitKeyNotServed.code in own.http.get("/v1/proven/exit-key").text
+
+
+def test_a_validator_commits_only_with_gas_to_spare_for_rollup_blocks(operate, monkeypatch):
+    own = operate()
+    with monkeypatch.context() as patch:
+        patch.setattr(sending, "RESERVED_ROLLUPS_MIN", 10**30)
+        own.cut_opening()
+        wait_until(lambda: GasReserved.code in own.trouble())
+        assert own.state.last() == 0
+    own.node.wait_for_proofs()
 
 
 @pytest.mark.full

@@ -1,6 +1,7 @@
 """Figures in docs/operations/proven.md."""
 
 from outcry.features.proven.cli.operators.sizing import SLOTS_PER_TRADE, needs_of
+from outcry.features.proven.service.duties.sending import RESERVED_ROLLUPS_MIN
 from outcry.features.proven.types.terms import BACKLOG_SLOTS_MAX
 from outcry.primitives.states.blocks import CLAIM_PAYOUTS_MAX
 
@@ -11,6 +12,7 @@ def _row(rate):
 
 
 FIGURES = [
+    f"fewer than {RESERVED_ROLLUPS_MIN} of them",
     *map(_row, (0.1, 1, 10, 100)),
     f"about {round(needs_of(0.001, 60, 5).gas_per_trade, -4):,} gas with five",
     f"up to {CLAIM_PAYOUTS_MAX} receivers",
