@@ -215,7 +215,8 @@ def test_a_room_that_is_closed_and_opened_in_one_block_begins_anew(node, author)
 
 
 def test_a_full_disk_leaves_memory_and_disk_the_same(tmp_path, author):
-    index = Index.open(tmp_path / "small.db", NETWORK, bytes_max=360_000)
+    Index.open(path := tmp_path / "small.db", NETWORK).close()
+    index = Index.open(path, NETWORK, bytes_max=path.stat().st_size + 80_000)
     chat = ChatService(index, NETWORK, Chain())
     chat.set_rooms([ROOM])
     posted = []

@@ -58,8 +58,9 @@ async def test_so_much_is_kept(index, keep, oldest):
     assert await oldest_after(index, keep) == oldest
 
 
-async def test_a_size_is_kept_to_within_a_few_looks(index, monkeypatch):
-    monkeypatch.setattr(pruning, "_GB", 1_000_000)
+async def test_a_size_is_kept_to_within_a_few_looks(index, monkeypatch, tmp_path):
+    Index.open(empty := tmp_path / "empty.db", NETWORK).close()
+    monkeypatch.setattr(pruning, "_GB", empty.stat().st_size + 17 * BLOCK_BYTES)
     for _ in range(5):
         oldest = await oldest_after(index, "1 GB")
     assert 15 <= HEIGHTS + 1 - oldest <= 20
