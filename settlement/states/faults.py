@@ -73,7 +73,7 @@ class StateBlockOutdated(TransactionReverted, code="E772"):
 class QuorumNotGenuine(ChainFault, code="E791"):
     """The state is not one that only this network's validators can operate."""
 
-    advice = "do not vote for it, and deposit nothing there; make one with outcry proven deploy"
+    advice = "do not vote for it or deposit there. To make one: outcry proven deploy"
 
 
 class QuorumTermsUnfit(ChainFault, code="E792"):

@@ -10,7 +10,7 @@ class ProvenStateDoubtful(ClientFault, code="E941"):
 
 
 class ProvenStepLate(ClientFault, code="E942"):
-    """An order, deposit or move has not reached the awaited state in time. It still can."""
+    """An order, deposit or move has not reached the awaited state in time, but still can."""
 
     advice = "look at outcry proven status, and repeat this: it goes on where it has stopped"
 
@@ -22,7 +22,7 @@ class ProvenOrderEnded(ClientFault, code="E943"):
 
 
 class ProvenPaymentLapsed(ClientFault, code="E944"):
-    """A payment is void or has lost its number. Colluding validators could still make it."""
+    """A payment is void or has lost its number, though colluders could still make it."""
 
     advice = (
         "sign a new one with --another. To rule out that both are made, first wait for 70 minutes "
