@@ -9,6 +9,8 @@ from decimal import Decimal
 import pytest
 
 from outcry.devnet.outside.chain import DevChain
+from outcry.features.proven.types.terms import WAITING_S_MAX
+from outcry.primitives.states.blocks import AGE_S_MAX
 from outcry.settlement.evm import local_chain
 from tests.features.proven.nodes import proven_copy
 from tests.features.proven.trader import dying
@@ -136,13 +138,13 @@ def test_a_trader_learns_that_markets_wait_and_which_trades_are_void(
             run("proven withdraw USD 4", 130)
         assert run("proven book XOM-USD --json")["asks"] == [["1.05", "3"]]
 
-        node.advance(1_300, step=650)
+        node.advance(WAITING_S_MAX + 100, step=900)
         for line in "status", "market list", "proven status":
             assert "WAIT, because a block" in run(line)
         assert "E788" in run("proven buy XOM-USD 1 1", 1)
         run(f"proven cancel 1 {BOB}")
 
-        node.advance(2_700, step=900)
+        node.advance(AGE_S_MAX - WAITING_S_MAX + 300, step=900)
         wait_until(lambda: "void" in run("proven trades XOM-USD"))
         told = run("wallet balance")
         assert "void: trade 1 of order 1: buy 2 XOM at 1.05 USD" in told
