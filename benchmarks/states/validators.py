@@ -1,12 +1,11 @@
 """Proven markets beside signed ones: `python -m benchmarks.states.validators`.
 
-Two networks of five validators take turns, and only one of them operates a proven state. An order
-is sealed, and counts from the SDK's call until its result is there.
+Of two networks of five validators, one operates a proven state. An order is sealed, and counts from
+the SDK's call until the account's stream has it.
 """
 
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
-from functools import partial
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from time import perf_counter
@@ -27,19 +26,19 @@ from outcry.features.proven.client.trader import ProvenTrader
 from outcry.primitives.states.blocks import SMALL_PIECE
 
 VALIDATORS = 5
-SENDERS = 16  # at once, to keep a network busy
 FUNDS = 2_000
+ASK = 2  # the seller's price
 POLL_S = 0.05
 SETTLING_S_MAX = 600
 PROVER = "outcry.privacy.states.provers._worker"
 
 
 class Sizes(NamedTuple):
-    """The slots of a `piece`, the `orders` of each kind, and the `turns` under load."""
+    """The slots of a `piece`; the `orders` of each kind that meet none, and the `trades`."""
 
     piece: int = SMALL_PIECE
-    orders: int = 150
-    turns: int = 40
+    orders: int = 400
+    trades: int = 60
 
 
 FULL = Sizes()
@@ -69,45 +68,56 @@ async def _measure(proven: Cluster, plain: Cluster, sizes: Sizes) -> list[Row]:
     ):
         await buyer.proven.deposit("USD", FUNDS)
         await seller.proven.deposit("XOM", FUNDS)
-        await seller.confirm(await seller.proven.sell(MARKET.symbol, FUNDS, 2))
-        await seller.confirm(await seller.sell(MARKET.symbol, FUNDS, 2))
+        await seller.confirm(await seller.proven.sell(MARKET.symbol, FUNDS, ASK))
+        await seller.confirm(await seller.sell(MARKET.symbol, FUNDS, ASK))
         await _settled(buyer)
         finality = [await _final_s(buyer) for _ in range(2 * VALIDATORS)]
         del finality[:VALIDATORS]  # each has started its prover in its first turn
         return [
-            *await _idle_rows(buyer, other, sizes),
-            *await _busy_rows(proven, buyer, sizes),
+            await _latency_row("a proven order", buyer, sizes.orders, ASK - 1),
+            *await _signed_rows({proven: buyer, plain: other}, sizes.orders),
+            *await _proving_rows(proven, buyer, sizes.trades),
             compared("from a lone trade until it is final", finality, "block time", [1], "s"),
         ]
 
 
-async def _idle_rows(buyer: Trader, other: Trader, sizes: Sizes) -> list[Row]:
-    """While nothing is being proved; the orders meet none."""
-    kinds = (buyer, buyer.proven), (buyer, buyer), (other, other)
-    proven, signed, alone = await _in_turns(
-        sizes.orders, *(partial(_order_ms, *it) for it in kinds)
+async def _latency_row(name: str, buyer: Trader, orders: int, price: int) -> Row:
+    """Proven and signed orders take turns."""
+    proven, signed = list[float](), list[float]()
+    async with _stopwatch(buyer, price) as time_order:
+        for _ in range(orders):
+            await time_order(buyer.proven, proven)
+            await time_order(buyer, signed)
+    return compared(name, proven, "a signed one", signed, "ms")
+
+
+async def _signed_rows(traders: dict[Cluster, Trader], orders: int) -> list[Row]:
+    """Both networks get signed orders at the same moments, while nothing is being proved."""
+    (one, other), late, alone = traders.values(), list[float](), list[float]()
+    before_s = {cluster: sum(_used_s(cluster).values()) for cluster in traders}
+    async with _stopwatch(one, ASK - 1) as time_one, _stopwatch(other, ASK - 1) as time_other:
+        for _ in range(orders):
+            async with trio.open_nursery() as nursery:
+                nursery.start_soon(time_one, one, late)
+                nursery.start_soon(time_other, other, alone)
+    used, used_alone = (
+        [1_000 * (sum(_used_s(cluster).values()) - before_s[cluster]) / orders / VALIDATORS]
+        for cluster in traders
     )
-    rate, rate_alone = await _in_turns(sizes.turns, partial(_rate, buyer), partial(_rate, other))
+    peer = "without a proven state"
     return [
-        compared("a proven order", proven, "a signed one", signed, "ms"),
-        compared("a signed order", signed, "without a proven state", alone, "ms"),
-        compared(
-            "signed orders under load", rate, "without a proven state", rate_alone, "a second"
-        ),
+        compared("a signed order", late, peer, alone, "ms"),
+        compared("a validator's processor time for it", used, peer, used_alone, "ms"),
     ]
 
 
-async def _busy_rows(cluster: Cluster, buyer: Trader, sizes: Sizes) -> list[Row]:
-    """Each order trades, so the provers have work. Their time includes the padding of pieces."""
-    before_s = _proving_s(cluster)
-    kinds = (partial(_order_ms, buyer, ledger, price=2) for ledger in (buyer.proven, buyer))
-    proven, signed = await _in_turns(sizes.orders, *kinds)
+async def _proving_rows(cluster: Cluster, buyer: Trader, trades: int) -> list[Row]:
+    """The provers' time includes the padding of each block's last piece."""
+    before_s = _used_s(cluster)[PROVER]
+    latency = await _latency_row("a proven trade, while provers work", buyer, trades, ASK)
     await _settled(buyer)
-    rate = 2 * sizes.orders / (_proving_s(cluster) - before_s)
-    return [
-        compared("a proven trade, while provers work", proven, "a signed one", signed, "ms"),
-        compared("trades proved", [rate], "aim", [2.5], "a core-second"),
-    ]
+    rate = trades / (_used_s(cluster)[PROVER] - before_s)
+    return [latency, compared("trades proved", [rate], "aim", [2.5], "a core-second")]
 
 
 @asynccontextmanager
@@ -119,36 +129,28 @@ async def _trader(cluster: Cluster, number: int, token: str) -> AsyncIterator[Tr
         yield trader
 
 
-async def _in_turns(turns: int, *works: Callable[[], Awaitable[float]]) -> list[list[float]]:
-    """The results of each work. A run before each one wakes its network."""
-    results: list[list[float]] = [[] for _ in works]
-    for _ in range(turns):
-        for work, found in zip(works, results, strict=True):
-            await work()
-            found.append(await work())
-    return results
+@asynccontextmanager
+async def _stopwatch(
+    trader: Trader, price: int
+) -> AsyncIterator[Callable[[Trader | ProvenTrader, list[float]], Awaitable[None]]]:
+    """A function that buys in a ledger, and adds the milliseconds to a list."""
 
+    async def time_order(ledger: Trader | ProvenTrader, times: list[float]) -> None:
+        began = perf_counter()
+        sent = await ledger.buy(MARKET.symbol, 1, price, lifetime=Lifetime.IOC)
+        async for update in updates:
+            if any(one.get("envelope") == f"0x{sent.id.hex()}" for one in update.data["events"]):
+                break
+        times.append(1_000 * (perf_counter() - began))
+        await trader.confirm(sent)
 
-async def _order_ms(trader: Trader, ledger: Trader | ProvenTrader, price: int = 1) -> float:
-    began = perf_counter()
-    await trader.confirm(await ledger.buy(MARKET.symbol, 1, price, lifetime=Lifetime.IOC))
-    return 1_000 * (perf_counter() - began)
-
-
-async def _rate(trader: Trader, each: int = 4) -> float:
-    async def send() -> None:
-        for _ in range(each):
-            await _order_ms(trader, trader)
-
-    began = perf_counter()
-    async with trio.open_nursery() as nursery:
-        for _ in range(SENDERS):
-            nursery.start_soon(send)
-    return SENDERS * each / (perf_counter() - began)
+    async with trader.stream("account", account=trader.wallet.address) as updates:
+        await anext(updates)  # the snapshot
+        yield time_order
 
 
 async def _final_s(buyer: Trader) -> float:
-    await _order_ms(buyer, buyer.proven, price=2)
+    await buyer.confirm(await buyer.proven.buy(MARKET.symbol, 1, ASK))
     began = perf_counter()
     await _settled(buyer)
     return perf_counter() - began
@@ -160,11 +162,10 @@ async def _settled(trader: Trader) -> None:
             await trio.sleep(POLL_S)
 
 
-def _proving_s(cluster: Cluster) -> float:
-    nodes = (psutil.Process(node.pid) for node in cluster.state.nodes)
-    return seconds_by_program(one for node in nodes for one in node.children(recursive=True))[
-        PROVER
-    ]
+def _used_s(cluster: Cluster) -> dict[str, float]:
+    """The processor time of all validators so far, by program."""
+    nodes = [psutil.Process(node.pid) for node in cluster.state.nodes]
+    return seconds_by_program(nodes + [one for it in nodes for one in it.children(recursive=True)])
 
 
 if __name__ == "__main__":

@@ -16,5 +16,5 @@ def test_every_row_has_a_figure_and_a_reference():
 def test_every_row_of_proven_markets_has_a_figure_and_a_reference():
     from benchmarks.states.validators import Sizes, measure
 
-    rows = measure(Sizes(piece=1, orders=2, turns=1))
+    rows = measure(Sizes(piece=1, orders=2, trades=1))
     assert [row.ratio > 0 for row in rows] == [True] * 6
