@@ -58,7 +58,7 @@ MINUTES = {  # that each part takes on two cores
     "proofs": 1,
     "proving": 4,
     "state-gas": 1,
-    "proven": 8,
+    "proven": 5,
     "browser": 1,
     "notes": 1,
     "loans": 1,
