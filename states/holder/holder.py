@@ -17,6 +17,7 @@ from outcry.client.faults import RefusedByNode
 from outcry.exchange.states.faults import StateBalanceShort
 from outcry.exchange.states.markets import StateMarket
 from outcry.exchange.types.actions import Side
+from outcry.primitives.states.blocks import AGE_S_MAX
 from outcry.primitives.states.ledger import HISTORY_PLACES
 from outcry.primitives.states.slots import HEAD, Slot, StateOrder, Target, pack
 from outcry.primitives.text.wording import quoted
@@ -34,7 +35,6 @@ from outcry.states.holder.faults import OperatorFeeHigh, StatePaymentRepeated, S
 from outcry.states.holder.journal import SigningJournal, open_journal
 from outcry.states.holder.link import NO_ANSWER
 from outcry.states.holder.signing import (
-    COMMIT_S,
     FENCE,
     IMMEDIATE_S,
     PAYMENT_S,
@@ -199,7 +199,7 @@ class StateHolder(StateOwner):
         account = self.history.ledger.account(order.account)
         return (
             self.history.is_closed
-            or self.history.head.time_s > order.until + COMMIT_S
+            or self.history.head.time_s > order.until + AGE_S_MAX
             or account.fence > order.fence
             or account.order_at(order.number) >= (order.rank, order.most)
         )

@@ -17,7 +17,6 @@ from outcry.states.holder.faults import OperatorFeeHigh
 RESTING_S: Final = 86_400  # until an order expires, by default
 IMMEDIATE_S: Final = 60  # likewise if it never rests in the book
 PAYMENT_S: Final = 600  # likewise for a payment, and an all-or-none order that goes over the chain
-COMMIT_S: Final = 3_600  # the contract takes no older block
 FEE_PPM_MAX: Final = 10_000  # of an order or payment, by default; more: E871
 FENCE: Final = 1 << HEAD["number"]  # in a rank
 

@@ -15,8 +15,8 @@ from outcry.devnet.proven.opening import deploy_proven
 from outcry.exchange.envelope import Scope
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.terms import BLOCK_S_MAX
+from outcry.primitives.states.blocks import AGE_S_MAX
 from outcry.primitives.states.keys import development_state_keys
-from outcry.states.holder.signing import COMMIT_S
 from outcry.testing import local_node
 from tests.page.browser import DESKTOP, PHONE, serious_faults
 from tests.page.test_money import ROLLUP_MS
@@ -247,7 +247,7 @@ def revert(node, page):
     expect_free(page, "Proven", "XOM", "59.88")
     home = page.url.partition("#")[0]
     page.goto(f"{node.url}/v1/health")
-    node.advance(2 * COMMIT_S, step=2 * COMMIT_S)
+    node.advance(2 * AGE_S_MAX, step=2 * AGE_S_MAX)
     node.wait_for_proofs()
     page.set_viewport_size(PHONE["viewport"])
     page.goto(home)

@@ -9,11 +9,11 @@ import trio
 from msgspec.structs import replace
 
 from outcry.answers.node import Status
-from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.service.duties.faults import ExitKeyNotServed
 from outcry.features.proven.service.duties.health import RESTART_PAUSE_S, DutyHealth
 from outcry.features.proven.service.duties.signatures import CommitSignatures
+from outcry.features.proven.service.views import ledger_of
 from outcry.features.proven.types.errors import NoProvenState
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
@@ -80,8 +80,7 @@ class ProvenDuties(Service):
 
     @property
     def _ledger(self) -> ProvenLedger | None:
-        proven = self._node.exchange.context.get(Proven)
-        return proven.ledger if proven else None
+        return ledger_of(self._node.exchange)
 
     async def run(self) -> None:
         self._signatures.serve()

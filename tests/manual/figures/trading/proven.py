@@ -2,11 +2,12 @@
 
 from outcry.client.pending import KEPT_MS
 from outcry.features.proven.client.money import STEP_S
+from outcry.primitives.states.blocks import AGE_S_MAX
 from outcry.states.holder import signing
 
 FIGURES = [
     f"within {KEPT_MS // 86_400_000} days",
     f"up to {STEP_S / 60:g} minutes",
-    f"for {(signing.PAYMENT_S + signing.COMMIT_S) // 60} minutes",
+    f"for {(signing.PAYMENT_S + AGE_S_MAX) // 60} minutes",
     f"at most {signing.FEE_PPM_MAX // 10_000}%",
 ]
