@@ -24,7 +24,7 @@ class RestatedBlocks:
         self.trees = StateLedger()
 
     def commit(self, draft: BlockDraft, slots_max: int, now_s: int) -> None:
-        """Errors: `Violation`, `Untrue`."""
+        """Check a block as contract and circuit do, and add it. Errors: `Violation`, `Untrue`."""
         last = self._standing[-1] if self._standing else BlockDraft(0)
         require(draft.number == last.number + 1, f"block {draft.number} follows {last.number}")
         require(last.time_s <= draft.time_s <= now_s, "a block's time goes back, or is ahead")

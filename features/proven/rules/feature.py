@@ -223,13 +223,13 @@ class Proven(StakedFeature):
             raise type(fault)(_in_exchange_terms(ledger.terms, fault.sentence)) from None
 
     def _count_signature(self, source: bytes) -> None:
-        """Errors: `TooManyProvenOrders`."""
+        """Count a signature towards the block's limit. Errors: `TooManyProvenOrders`."""
         if len(self._checked) >= SIGNATURES_PER_BLOCK_ITEMS_MAX and self._checked[-1] == source:
             raise TooManyProvenOrders("this block takes only one proven order of each envelope")
         self._checked.append(source)
 
     def _cancel(self, request: ActionContext, action: CancelProven) -> None:
-        """Effects: `ProvenClosed`. Errors: those of `_owned`; `UnknownOrder`."""
+        """Cancel orders. Effects: `ProvenClosed`. Errors: those of `_owned`; `UnknownOrder`."""
         ledger = self._owned(request, action.state_account)
         if action.order is None:
             orders = ledger.sequencer.orders_of(action.state_account)
@@ -251,7 +251,7 @@ class Proven(StakedFeature):
         return ledger
 
     def _vote(self, request: ActionContext, motion: OperateState) -> None:
-        """Errors: `ActionPaused`, and those of `Resolutions.vote`."""
+        """Count a vote for terms. Errors: `ActionPaused`, and those of `Resolutions.vote`."""
         resolutions = self.context.the(Resolutions)
         if resolutions in self.context.the(Pauses).features:
             raise ActionPaused("the feature resolutions is paused")

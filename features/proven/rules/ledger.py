@@ -255,7 +255,7 @@ class ProvenLedger:
     # ---- what is kept --------------------------------------------------------------------------
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if a balance is negative."""
+        """Check that no balance is negative. Errors: `StateCorrupt`."""
         for number in self.owners:
             wallets = self.sequencer.account(number).funds.wallets
             if any(wallet.free < 0 or wallet.reserved < 0 for wallet in wallets):

@@ -73,7 +73,7 @@ class ProvenAccounting:
             self._snapshot = take(self._exchange)
 
     def check(self, block: BlockInput, result: BlockResult) -> None:
-        """Errors: `Violation`, `Untrue`."""
+        """Compare a block's events with the proven ledger. Errors: `Violation`, `Untrue`."""
         self._check_pay(block, result)
         if (ledger := self._ledger) is None:
             return

@@ -114,7 +114,7 @@ class TermsFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     @classmethod
     def read(cls, path: Path) -> Self:
-        """Errors: `TermsFileInvalid`."""
+        """The terms in a TOML file. Errors: `TermsFileInvalid`."""
         try:
             return msgspec.convert(parse_toml(read_text(path, bytes_max=FILE_BYTES_MAX)), cls)
         except OSError as error:

@@ -127,7 +127,7 @@ class StateOperation:
         runner.assign(due, head.time_s)
 
     def _check_final(self) -> None:
-        """Errors: `FinalBlockMissing` if the looks have lacked a final block for too long."""
+        """Check that the chain lacks no final block for long. Errors: `FinalBlockMissing`."""
         self._missing_s = math.inf if self.confirmed else min(self._missing_s, self._logs_s)
         if self._logs_s > self._missing_s + MISSING_S_MAX:
             raise FinalBlockMissing(
