@@ -15,7 +15,7 @@ LONG_TESTS := (long or hypothesis) $(if $(OUTCRY_TEST_FULL),,and not full)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow page-testing mutants contract-mutants setup-extras model lint bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow rehearsal page-testing mutants contract-mutants setup-extras model lint bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
@@ -57,6 +57,9 @@ test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, slow tests
 
 test-slow: page-testing ## test-cluster and test-long in one run, which takes less time than two
 	@$(PYTEST) --hypothesis-profile=long -m "($(CLUSTER_TESTS)) or ($(LONG_TESTS))" $(ARGS)
+
+rehearsal: setup ## found and run a network by the operators' manual, on hosts in network namespaces (--short)
+	@.venv/bin/python -m tests.rehearsal $(ARGS)
 
 page-testing: setup
 	@.venv/bin/python scripts/page testing || echo "the tests of the page will try that again"
