@@ -12,6 +12,9 @@ LocalFault
   NextKeysInUse      E479  the next keys of a validator are already in use
   NodeDown           E480  the validator's own node does not run
   NodeBehind         E489  the validator's own node has not caught up with the network
+  RequestInvalid     E722  a validator's request file is damaged, or was altered
+  RequestMismatch    E723  the request is for another operator, network or command
+  RequestOutdated    E724  the request is too old, or other keys were registered since
   NoPage             E428  this installation was made without the trading page
   PagePortTaken      E427  the port for the trading page cannot be used
   PathUnusable       E760  the operating system refuses a file or folder
@@ -99,6 +102,24 @@ class NodeBehind(LocalFault, code="E489"):
             f"the validator's node is at block {height} of {wanted}, and could not vote yet; "
             "repeat the command when it has caught up: outcry status shows its height"
         )
+
+
+class RequestInvalid(LocalFault, code="E722"):
+    """A validator's request file is damaged, or was altered."""
+
+    advice = "copy the file that outcry validator request-join or request-rotation wrote again"
+
+
+class RequestMismatch(LocalFault, code="E723"):
+    """A validator's request is for another operator, network or command."""
+
+    advice = "check --request, --wallet and --node"
+
+
+class RequestOutdated(LocalFault, code="E724"):
+    """A validator's request is too old, or other keys were registered after it was written."""
+
+    advice = "write a new request on the node's machine"
 
 
 class NoPage(LocalFault, code="E428"):

@@ -1,35 +1,38 @@
 """Shared by the commands for validators: reading a node's files, tables, and waiting."""
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import finish
+from outcry.cli._connect import finish, open_trader
 from outcry.cli._options import passphrase
-from outcry.cli._output import print_table, progress
+from outcry.cli._output import print_table, progress, waiting_may_end
 from outcry.cli._shares import percent
-from outcry.cli.faults import NodeBehind, NodeDown, NotAValidator, WaitedInVain
+from outcry.cli.faults import NotAValidator, WaitedInVain
 
 if TYPE_CHECKING:
-    from outcry.client import Trader, ValidatorsView, ValidatorView, Viewer
+    from outcry.client import Submission, Trader, ValidatorsView, ValidatorView, Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config
     from outcry.node.keys import NodeKeys
 
 FOLLOW_PAUSE_S = 1.0
 EPOCHS_WAITED_MAX = 64  # then waiting ends with a fault that says why
-BEHIND_BLOCKS_MAX = 50  # a validator whose node lacks more blocks is not registered
 STALLED_S_MAX = 180.0  # without a new block; then likewise
-_EVERYWHERE = {"0.0.0.0", "::"}
+
+FollowOption = Annotated[
+    bool, typer.Option("--wait", help="Wait until the set of validators has changed.")
+]
 
 
 @dataclass(frozen=True)
 class NodeFiles:
     """A validator's configuration and the files that it names, read and checked."""
 
+    path: Path
     config: "Config"
     keystore: Path
     genesis: "NetworkGenesis"
@@ -64,7 +67,7 @@ def open_files(path: Path) -> NodeFiles:
         if signer is not None:
             signer.connect()
             keys = replace(keys, signer=signer)
-    return NodeFiles(config, keystore, genesis, keys, given)
+    return NodeFiles(path, config, keystore, genesis, keys, given)
 
 
 def check_least(path: Path, stake: str) -> None:
@@ -88,23 +91,6 @@ def check_least(path: Path, stake: str) -> None:
             f"a stake of {stake} is too small: a validator needs {wanted} at least; "
             "see how much it needs at present with outcry validator status"
         )
-
-
-def dialled(files: NodeFiles, peer_id: str, given: str) -> str:
-    """The multiaddr at which others dial the node: the `given` one, or where it listens.
-
-    Empty if it listens on all addresses, or accepts only known peers. Errors: `AddressMalformed`.
-    """
-    from outcry.node.config import split_listen
-    from outcry.p2p.addresses import parse_address
-
-    if not given:
-        host, port = split_listen(files.config.p2p.listen)
-        if host in _EVERYWHERE or port == 0 or not files.config.p2p.strangers:
-            return ""
-        kind = "ip6" if ":" in host else "ip4" if host.replace(".", "").isdigit() else "dns4"
-        given = f"/{kind}/{host}/tcp/{port}"
-    return str(parse_address(f"{given.partition('/p2p/')[0]}/p2p/{peer_id}"))
 
 
 async def allow_staking(trader: "Trader") -> None:
@@ -207,21 +193,56 @@ def tokens(units: int, decimals: int) -> str:
     return str(whole) + (f".{digits}" if digits else "")
 
 
-# ---- waiting ----------------------------------------------------------------------------------
+# ---- acting and waiting -----------------------------------------------------------------------
 
 
-def check_node_runs(files: NodeFiles, path: Path, height: int) -> None:
-    """Refuse unless the validator's own node runs here and has nearly reached `height`.
+def act(
+    work: "Callable[[Trader], Awaitable[Submission | None]]",
+    node: str,
+    owner: "Wallet",
+    network: bytes | None = None,
+    *,
+    check: "Callable[[Trader], Awaitable[None]] | None" = None,
+    wait_for: str = "",
+) -> dict[str, Any]:
+    """Have the operator's action executed, and wait for its effect if `wait_for` names one:
+    "voting", "out of the set", or the consensus key that is to take effect. `check` refuses before
+    anything is signed."""
+    from outcry.cli._run import run
 
-    Errors: `NodeDown`, `NodeBehind`.
-    """
-    from outcry.cli.doctor.checks import ask_running, is_of
+    async def submit() -> dict[str, Any]:
+        async with open_trader(node, owner, network=network) as trader:
+            if check is not None:
+                await check(trader)
+            await allow_staking(trader)
+            sent = await work(trader)
+            result: dict[str, Any] = {"operator": owner.address, "state": "registered before"}
+            if sent is not None:
+                result |= await finish(trader, sent, wait=True)
+            if wait_for:
+                wish = "voting with the new keys" if wait_for.startswith("0x") else wait_for
+                result |= await follow(trader, "0x" + owner.account.hex(), _reached(wait_for), wish)
+            return result
 
-    status = ask_running(files.config)
-    if status is None or not is_of(status, files.config, files.genesis):
-        raise NodeDown(files.config.api.listen, path)
-    if not status.ready or status.height < height - BEHIND_BLOCKS_MAX:
-        raise NodeBehind(status.height, height)
+    if not wait_for:
+        return run(submit)
+    with waiting_may_end("outcry validator status"):
+        return run(submit)
+
+
+def _reached(wish: str) -> "Callable[[Any], bool]":
+    if wish == "voting":
+        return lambda one: one is not None and one.status == "voting"
+    if wish.startswith("0x"):
+        return lambda one: one is not None and one.place is not None and one.keys.consensus == wish
+    return lambda one: one is None or one.is_outside
+
+
+def effect_text(result: dict[str, Any]) -> str:
+    """The effect of an action, for people."""
+    if "epoch" in result:
+        return f"its status in epoch {result['epoch']}: {result['status']}"
+    return "watch it with: outcry validator status"
 
 
 async def follow(

@@ -63,6 +63,11 @@ class ValidatorView(msgspec.Struct, frozen=True):
         return self.stake + sum(item.units for item in self.unbonding)
 
     @property
+    def newest_keys(self) -> KeysView:
+        """The keys that were registered last, whether or not they are in force yet."""
+        return self.keys_next or self.keys
+
+    @property
     def is_outside(self) -> bool:
         """Whether it is in no set, nor elected for the next one, and no rollup block needs its
         signature any more: its node may be stopped."""

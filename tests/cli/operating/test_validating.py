@@ -18,7 +18,7 @@ import trio
 
 from outcry.cli.main import EXIT_INTERRUPTED
 from outcry.client import Wallet
-from outcry.features.staking.cli import shared
+from outcry.features.staking.cli import requesting, shared
 from outcry.features.staking.cli.evidence_file import read_file
 from outcry.node.config import load_config
 from outcry.node.genesis.document import load_genesis, save_genesis
@@ -237,7 +237,7 @@ def test_a_node_that_has_not_caught_up_is_not_registered(
     name = f"late-{next(iter(lack))}"
     config, mine = make(told, network, name), wallet(EVE + 5)
     network.fund(Trader(EVE + 5), 3 * STAKE_MIN)
-    while network.world.node.exchange.height <= shared.BEHIND_BLOCKS_MAX:
+    while network.world.node.exchange.height <= requesting.BEHIND_BLOCKS_MAX:
         network.call(trio.sleep, 0.05)
     status = httpx.get(f"{network.url}/v1/status", trust_env=False).json()
     with saying(status | {"name": name, "role": "validator"} | lack) as listen:
@@ -248,6 +248,10 @@ def test_a_node_that_has_not_caught_up_is_not_registered(
             "error E489: the validator's node is at"
             in told("validator", "join", *words, code=1).err
         )
+        words = ["--config", config, "--operator", "0x" + Trader(EVE + 5).address.hex()]
+        assert "E489" in told("validator", "request-join", *words, code=1).err
+    assert "E480" in told("validator", "request-join", *words, code=1).err
+    assert not Path("join.json").exists()
 
 
 def test_too_small_a_stake_is_refused_before_any_key_is_opened(

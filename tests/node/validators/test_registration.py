@@ -1,11 +1,9 @@
 """The address that a validator registers when nobody names one."""
 
-from types import SimpleNamespace
-
 import pytest
 
-from outcry.features.staking.cli.shared import dialled
 from outcry.node.config import P2pSection
+from outcry.node.validators.registration import dialled
 from outcry.p2p import peer_id_of_seed
 
 PEER = peer_id_of_seed(bytes(32))
@@ -21,5 +19,4 @@ PEER = peer_id_of_seed(bytes(32))
     ids=["one address", "all addresses", "behind gateways"],
 )
 def test_it_is_where_the_node_listens_if_others_get_in_there(section, expected):
-    files = SimpleNamespace(config=SimpleNamespace(p2p=section))
-    assert dialled(files, PEER, "") == expected
+    assert dialled(section, PEER, "") == expected

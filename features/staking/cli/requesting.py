@@ -1,0 +1,85 @@
+"""The part of joining and of a key rotation that runs on the node's machine, without a wallet."""
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+import trio
+
+from outcry.cli._connect import open_viewer
+from outcry.cli._output import progress
+from outcry.cli._run import run
+from outcry.cli.doctor.checks import ask_running, is_of
+from outcry.cli.faults import NextKeysInUse, NodeBehind, NodeDown
+from outcry.cli.operating.init import LIGHT_SCRYPT_N
+from outcry.features.staking.cli.request_file import Request
+from outcry.features.staking.cli.shared import NodeFiles
+from outcry.node.keys import SCRYPT_N, NodeKeys, following_keys, next_keystore
+from outcry.node.validators.registration import registration
+
+if TYPE_CHECKING:
+    from outcry.client import ValidatorView, Viewer
+
+BEHIND_BLOCKS_MAX = 50  # a validator whose node lacks more blocks is not registered
+
+
+async def join_request(
+    viewer: "Viewer", files: NodeFiles, operator: bytes, address: str, *, elsewhere: bool
+) -> Request:
+    """Make the request to join, after checking the node unless it runs `elsewhere`.
+
+    Errors: `NoStaking`; those of `check_node_runs` and `registration`.
+    """
+    _ = viewer.staking
+    keys = registration(files.config, files.genesis, files.keys, operator, address)
+    status = await viewer.status()
+    if not elsewhere:
+        await trio.to_thread.run_sync(check_node_runs, files, status.height)
+    return Request(files.genesis.network_id(), operator, status.time_ms, None, keys)
+
+
+def check_node_runs(files: NodeFiles, height: int) -> None:
+    """Check that the validator's node runs on this machine, and could vote at `height`.
+
+    Errors: `NodeDown`, `NodeBehind`.
+    """
+    status = ask_running(files.config)
+    if status is None or not is_of(status, files.config, files.genesis):
+        raise NodeDown(files.config.api.listen, files.path)
+    if not status.ready or status.height < height - BEHIND_BLOCKS_MAX:
+        raise NodeBehind(status.height, height)
+
+
+def rotation_request(
+    node: str, files: NodeFiles, operator: bytes, address: str, *, light: bool
+) -> Request:
+    """Create the next keys unless they exist, and make the request to register them.
+
+    Errors: `RefusedByNode` if the operator has no validator; `NextKeysInUse`; as `registration`.
+    """
+    network = files.genesis.network_id()
+
+    async def look_up() -> "tuple[ValidatorView, int]":
+        async with open_viewer(node, network) as viewer:
+            known = await viewer.validators.get("0x" + operator.hex())
+            return known, (await viewer.status()).time_ms
+
+    known, time_ms = run(look_up)
+    following, registered = _next_keys(files, light=light), known.newest_keys
+    keys = registration(
+        files.config, files.genesis, following, operator, address or registered.address
+    )
+    replaces = bytes.fromhex(registered.consensus.removeprefix("0x"))
+    return Request(network, operator, time_ms, replaces, keys)
+
+
+def _next_keys(files: NodeFiles, *, light: bool) -> NodeKeys:
+    """The keys to switch to. Errors: `NextKeysInUse`."""
+    path = next_keystore(files.keystore)
+    with progress("opening the next keys" if path.exists() else "encrypting the next keys"):
+        scrypt_n = LIGHT_SCRYPT_N if light else SCRYPT_N
+        found = following_keys(files.keystore, files.keys, files.given, scrypt_n=scrypt_n)
+    if found.consensus == files.keys.consensus:
+        raise NextKeysInUse(
+            f"{path} holds keys that are already in use; move it away, then repeat the command"
+        )
+    return replace(found, evm_account=files.keys.evm_account)

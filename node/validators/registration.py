@@ -1,0 +1,42 @@
+"""Builds the registration of a validator from its configuration and keys.
+
+    proven = registration(config, genesis, keys, operator)
+    await trader.validators.join(proven, stake)        # or rotate_keys(proven), with the next keys
+
+A registration holds no secret, and is valid only for one operator on one network. So it can be
+built on the node's machine, and submitted from the machine that has the operator's wallet.
+"""
+
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.exchange.types.registration import ValidatorKeys
+from outcry.node.config import Config, P2pSection, split_listen
+from outcry.node.keys import NodeKeys
+from outcry.p2p.addresses import parse_address
+
+_ALL_INTERFACES = {"0.0.0.0", "::"}
+
+
+def registration(
+    config: Config, genesis: NetworkGenesis, keys: NodeKeys, operator: bytes, address: str = ""
+) -> ValidatorKeys:
+    """The public halves of `keys`, with proofs of possession for the account `operator`.
+
+    Other nodes dial `address`, by default the one at which the node listens.
+    Errors: `AddressMalformed`, `KeysMismatch`, `SignerAway`.
+    """
+    where = dialled(config.p2p, keys.peer_id(), address)
+    return keys.prove(genesis.network_id(), operator, config.node.name, where)
+
+
+def dialled(p2p: P2pSection, peer_id: str, given: str) -> str:
+    """The multiaddr at which others dial the node: the `given` one, or where it listens.
+
+    Empty if it listens on all addresses, or accepts only known peers. Errors: `AddressMalformed`.
+    """
+    if not given:
+        host, port = split_listen(p2p.listen)
+        if host in _ALL_INTERFACES or port == 0 or not p2p.strangers:
+            return ""
+        kind = "ip6" if ":" in host else "ip4" if host.replace(".", "").isdigit() else "dns4"
+        given = f"/{kind}/{host}/tcp/{port}"
+    return str(parse_address(f"{given.partition('/p2p/')[0]}/p2p/{peer_id}"))

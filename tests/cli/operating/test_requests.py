@@ -1,0 +1,135 @@
+"""An operator whose wallet is on another machine than the keys of the node."""
+
+import json
+import shutil
+from contextlib import chdir
+from pathlib import Path
+
+import pytest
+
+from outcry.features.staking.cli import request_file, shared
+from outcry.node.keys import create_keys, load_keys
+from tests.cli.operating import test_validating
+from tests.cli.operating.test_validating import make, sign_for, wallet
+from tests.node.api.api_world import STAKE_MIN, Trader
+
+network, told = test_validating.network, test_validating.told
+OWNER, STRANGER = 31, 32
+JOIN = ("validator", "join", "--request", "join.json", "--stake", "2000")
+
+
+def request(told, kind, *words, owner=OWNER, code=0):
+    """Write a request on the node's machine, which is the folder `cora`, and fetch it."""
+    operator = "0x" + Trader(owner).address.hex()
+    with chdir("cora"):
+        words = ("--config", "node.toml", "--operator", operator, "--json", *words)
+        written = told("validator", f"request-{kind}", *words, code=code)
+    if not code:
+        shutil.move(f"cora/{written['file']}", written["file"])
+    return written
+
+
+@pytest.fixture
+def unsent(told, network):
+    """A request to join for the wallet `STRANGER`."""
+    make(told, network, "cora")
+    request(told, "join", "--elsewhere", owner=STRANGER)
+    return Path("join.json")
+
+
+def test_a_validator_joins_rotates_and_leaves_with_a_cold_wallet(told, network, monkeypatch):
+    def cold(*words, code=0):
+        """Run a command while the node's files are away, and remove the wallet afterwards."""
+        Path("cora").rename("away")
+        done = told(*words, "--wallet", wallet(OWNER), code=code)
+        Path(wallet(OWNER)).unlink()
+        Path("away").rename("cora")
+        return done
+
+    monkeypatch.setattr(shared, "FOLLOW_PAUSE_S", 0.05)
+    make(told, network, "cora")
+    sign_for(network, Path("cora/keys.json"))
+    network.fund(Trader(OWNER), 3 * STAKE_MIN)
+    written = request(told, "join", "--elsewhere", "--address", "/ip4/127.0.0.1/tcp/4078")
+    joined = cold(*JOIN, "--wait", "--yes")
+    assert written["fingerprint"] in joined.err
+    assert joined.out.endswith(": voting\n")
+
+    request(told, "rotation", "--light", "--out", "lost.json")
+    Path("cora/keys.next.json").unlink()
+    written = request(told, "rotation", "--light")
+    assert request(told, "rotation")["consensus"] == written["consensus"]
+    sign_for(network, Path("cora/keys.next.json"))
+    rotate = ("validator", "rotate-keys", "--yes", "--json", "--request")
+    cold(*rotate, "rotation.json", "--wait")
+    keys = told("validator", "status", "cora", "--json")["keys"]
+    assert keys["consensus"] == written["consensus"]
+    assert keys["address"] == f"/ip4/127.0.0.1/tcp/4078/p2p/{keys['peer_id']}"
+    assert cold(*rotate, "rotation.json")["state"] == "registered before"
+    assert "E724: other keys were registered" in cold(*rotate, "lost.json", code=1).err
+
+    assert "staked 1 more" in cold("validator", "top-up", "1").out
+    assert "is leaving" in cold("validator", "leave").out
+
+
+def test_a_request_holds_no_secret(unsent):
+    keys, text = load_keys(Path("cora/keys.json"), "secret"), unsent.read_text()
+    assert keys.signing().public.hex() in text
+    for secret in (keys.consensus, keys.network, keys.sealing, keys.anchor, keys.evm):
+        assert secret.hex() not in text
+
+
+@pytest.mark.usefixtures("unsent")
+def test_a_request_is_submitted_only_after_a_confirmation(told):
+    assert "add --yes" in told(*JOIN, "--wallet", wallet(STRANGER), code=2).err
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_a_request_survives_an_editor_on_windows(unsent, encoding):
+    before = request_file.Request.load(unsent)
+    unsent.write_text(unsent.read_text(), encoding=encoding, newline="\r\n")
+    assert request_file.Request.load(unsent) == before
+
+
+def test_an_altered_request_is_refused(told, unsent):
+    fields, other = json.loads(unsent.read_text()), "0x" + "12" * 20
+    for text, reason in [
+        (json.dumps(fields | {"operator": other}), "did not sign"),
+        (json.dumps(fields | {"keys": fields["keys"] | {"evm": other}}), "did not sign"),
+        (json.dumps(fields | {"time_ms": "soon"}), "time_ms"),
+        (json.dumps(fields | {"format": "outcry/validator-request/2"}), "newer Outcry"),
+        (json.dumps(fields)[:-20], "truncated"),
+        (Path("cora/keys.json").read_text(), "is not a validator's request"),
+    ]:
+        unsent.write_text(text)
+        refused = told(*JOIN, code=1).err
+        assert "error E722" in refused
+        assert reason in refused
+
+
+def test_a_request_is_for_one_operator_one_command_and_one_network(told, unsent):
+    mine, account = ("--wallet", wallet(STRANGER)), Trader(STRANGER).address
+    refused = told(*JOIN, "--wallet", wallet(OWNER), code=1).err
+    assert "E723: the request is for the operator" in refused
+    refused = told("validator", "rotate-keys", "--request", "join.json", *mine, code=1).err
+    assert "next: submit it with outcry validator join" in refused
+    keys = create_keys().prove(bytes(32), account, "cora", "")
+    request_file.Request(bytes(32), account, 0, None, keys).save(unsent)
+    assert "E723: the request is for the network" in told(*JOIN, *mine, code=1).err
+
+
+def test_a_request_expires(told, unsent):
+    fields = json.loads(unsent.read_text())
+    unsent.write_text(json.dumps(fields | {"time_ms": fields["time_ms"] - 25 * 3_600_000}))
+    assert "E724" in told(*JOIN, "--wallet", wallet(STRANGER), code=1).err
+
+
+@pytest.mark.usefixtures("unsent")
+def test_a_request_never_overwrites_another_kind_of_file(told):
+    assert "E467" in request(told, "join", "--elsewhere", "--out", "keys.json", code=1).err
+    assert load_keys(Path("cora/keys.json"), "secret")
+
+
+@pytest.mark.parametrize("words", [("--config", "node.toml"), ("--address", "x"), ("--elsewhere",)])
+def test_options_for_the_nodes_machine_do_not_go_with_a_request(told, words):
+    assert words[0] in told(*JOIN, *words, code=2).err
