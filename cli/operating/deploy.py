@@ -213,6 +213,7 @@ def _print_deployment(
 
     fields = {
         "network": genesis.network_id().hex(),
+        "protocol": genesis.version,
         "chain": genesis.exchange.chain_id,
         "vault": checksum_address(genesis.vault),
         "block": genesis.vault_block,

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from msgspec import structs
 
 from outcry.consensus.participation import genesis_powers, is_large_enough, median_stake
-from outcry.consensus.upgrades import FIRST_VERSION
+from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import ExchangeGenesis, OperatorGenesis
 from outcry.exchange.types.genesis import check_genesis as check_exchange
 from outcry.exchange.types.network import (
@@ -44,7 +44,7 @@ class GenesisDraft:
     exchange: ExchangeGenesis
     validators: Sequence[ValidatorGenesis]
     epoch_ms: int
-    version: int = FIRST_VERSION
+    version: int = NEWEST
 
     def signers(self) -> list[Signer]:
         """Who signs the first rollup block, as the vault is to know them."""
@@ -88,7 +88,7 @@ def draft_genesis(
     founders: Sequence[Founder],
     *,
     epoch_ms: int,
-    version: int = FIRST_VERSION,
+    version: int = NEWEST,
 ) -> GenesisDraft:
     """A network with stakes by `rules`, in which operators and powers are still to be filled in.
     It begins with that `version` of the protocol.

@@ -5,9 +5,13 @@ import re
 import msgspec
 import pytest
 
+from outcry.exchange import BlockInput
+from outcry.exchange.protocol import NEWEST
+from outcry.exchange.snapshots import sections_of
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.node.amounts import units
+from outcry.node.execution.state import State
 from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.network_file import FILE_BYTES_MAX, load_network_file
 from outcry.node.keys import create_keys
@@ -72,6 +76,25 @@ def test_the_page_s_file_becomes_a_genesis(load):
     assert genesis.exchange.powers == [250_000] * 4
     assert genesis.exchange.staking.operators[3].stake == 10_000 * 10**8
     assert plan.peers[0] == f"/ip4/203.0.113.7/tcp/4001/p2p/{genesis.validators[0].peer_id}"
+
+
+@pytest.mark.parametrize("chain_id", [1, 8_453, 31_337])
+def test_a_new_network_begins_with_the_newest_protocol_on_any_chain(load, chain_id):
+    genesis = load().draft.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=chain_id), 1)
+    assert State.first(genesis).upgrades.version_in(1) == NEWEST
+
+
+@pytest.mark.parametrize("has_first_vault", [False, True])
+def test_the_first_block_has_all_that_the_upgrades_would_have_brought(load, has_first_vault):
+    plan = load(('symbol = "ETH"', 'symbol = "USDC"'), ('quote = "ETH"', 'quote = "USDC"'))
+    genesis = (plan.with_first_vault() if has_first_vault else plan).draft.genesis(DEPLOYMENT, 1)
+    new, upgraded = State.first(genesis).exchange, State.first(genesis).exchange
+    for height in range(1, NEWEST + 1):
+        new.apply(BlockInput(height, 0, (), version=genesis.version))
+        upgraded.apply(BlockInput(height, 0, (), version=height))
+        assert new.perpetuals is not None
+    pairs = zip(sections_of(new), sections_of(upgraded), strict=True)
+    assert [one.name for one, other in pairs if one != other] == ["time"]  # it has the state root
 
 
 def with_pool(*lines):

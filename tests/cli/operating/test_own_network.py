@@ -18,6 +18,7 @@ import typer
 from msgspec import structs
 
 from outcry.client import Wallet
+from outcry.exchange.protocol import NEWEST
 from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.genesis.network_file import load_network_file
 from outcry.settlement import Deployer, dev_key
@@ -126,7 +127,7 @@ def test_what_the_first_release_has_begun_ends_with_its_vault(outcry, chain):
     Path("genesis.json.unfinished").write_bytes(msgspec.json.encode(begun))
     assert "allows no private payments" in " ".join(outcry(*DEPLOY).err.split())
     genesis = load_genesis(Path("genesis.json"))
-    assert genesis.exchange.vault_version == 1
+    assert (genesis.exchange.vault_version, genesis.version) == (1, NEWEST)
     assert outcry("settlement", "check", "genesis.json").code == 0
 
     promising = structs.replace(genesis.exchange, vault_version=2)
