@@ -1,10 +1,16 @@
-"""Making a new cluster: keys, contracts, genesis, one directory per node, funded traders."""
+"""Makes a new cluster: keys, contracts, genesis, one directory per node, and funded traders.
+
+It uses the functions of `outcry init` and `outcry settlement deploy`. docs/operations/devnet.md
+lists each difference from their defaults, with its reason.
+"""
 
 import secrets
 import time
+from dataclasses import replace
+from decimal import Decimal
 from itertools import count
 
-from msgspec.structs import replace
+from msgspec import structs
 
 from outcry.devnet.faults import UnknownNode
 from outcry.devnet.layout import SERVICES, ClusterState, Layout, NodeState, TraderState
@@ -13,35 +19,35 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
 from outcry.devnet.wiring import LOOPBACK, write_config, write_configs
 from outcry.exchange.money.system_accounts import insurance_address, reserve_address
-from outcry.exchange.types.genesis import (
-    FEE_SHARE_DEFAULT_PPM,
-    INFLATION_DEFAULT_PPM,
-    ExchangeGenesis,
-    PoolTerms,
-    StakingGenesis,
-    StorageRules,
-    Token,
-)
-from outcry.exchange.types.network import NetworkGenesis
+from outcry.exchange.types.genesis import Market, PoolTerms, StorageRules, Token
+from outcry.exchange.types.network import NetworkGenesis, ValidatorGenesis
+from outcry.node.creation import create_keystore
 from outcry.node.genesis.document import save_genesis
-from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
-from outcry.node.keys import create_keys, save_keys
+from outcry.node.genesis.network_file import (
+    TEST,
+    FounderSection,
+    MarketSection,
+    NetworkFile,
+    NetworkPlan,
+    StakingSection,
+    TokenSection,
+    plan_network,
+)
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
+from outcry.primitives.text import document
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 
 CHAIN_ID = 31_337
 VALIDATORS_MAX = 16  # more processes do not fit one machine: refused by the command line
 TRADERS_MAX = 1_024
 _GAS_WEI = 10**18
-SCRYPT_N = 1 << 12  # keystores of a development network hold nothing worth a second of waiting
 STAKE_TOKEN = 0
 STAKE_MIN_UNITS = 1_000 * 10**8  # units: a thousand XOM
 STAKE = 10_000 * 10**8  # what every validator of a new network has staked
 RESERVE = 1_000_000 * 10**8  # funds the emission: enough for centuries of a devnet
 BONDS = 5 * 10**8  # what every node has free, to carry private payments: 500 bonds
-_UNBONDING_EPOCHS = 2
 DOLLAR_TOKEN = 1
 _FUNDS_TOKENS = (1_000_000, 1_000_000, 1_000, 100)  # what a trader has of each on the chain
 
@@ -73,40 +79,19 @@ def create(layout: Layout, plan: Plan, evm: str, age_ms: int = 0) -> ClusterStat
     `age_ms` before now.
     """
     layout.root.mkdir(parents=True, exist_ok=True)
-    passphrase = secrets.token_urlsafe(16)
-    replace_file(layout.passphrase, passphrase.encode(), mode=0o600)
-    names = [f"v{i}" for i in range(plan.validators)] + [f"g{i}" for i in range(plan.gateways)]
-    keys = {name: create_keys() for name in names}
+    replace_file(layout.passphrase, secrets.token_urlsafe(16).encode(), mode=0o600)
+    founders = [_new_node(layout, f"v{n}", "validator", n) for n in range(plan.validators)]
+    gateways = [_new_node(layout, f"g{n}", "gateway") for n in range(plan.gateways)]
     traders = [_trader(number) for number in range(plan.traders)]
-    validators = [keys[name].public(name, 1) for name in names[: plan.validators]]
-    draft = draft_genesis(
-        "devnet",
-        _rules(plan),
-        [Founder(item, item.evm, STAKE) for item in validators],
-        epoch_ms=plan.epoch_ms,
-        version=plan.version,
+    spec = _network_file(plan, [node for node, _ in founders])
+    network = _for_development(
+        plan_network(spec, [keys for _, keys in founders], layout.root), plan
     )
-    deployment = _deploy(evm, draft, traders, plan) if evm else _undeployed()
-    genesis = draft.genesis(deployment, time.time_ns() // 1_000_000 - age_ms)
-    gateways = [keys[name].evm_address() for name in names[plan.validators :]]
+    deployment = _deploy(evm, network, traders) if evm else _undeployed()
+    genesis = network.draft.genesis(deployment, time.time_ns() // 1_000_000 - age_ms)
     if evm:
-        _fund(evm, deployment, genesis, plan, gateways)
+        _fund(evm, deployment, genesis, plan, [keys.evm for _, keys in gateways])
     save_genesis(layout.genesis, genesis)
-    nodes = [
-        NodeState(
-            name=name,
-            role="validator" if number < plan.validators else "gateway",
-            index=number if number < plan.validators else None,
-            api=f"http://127.0.0.1:{reserve_port()}",
-            p2p=f"/ip4/127.0.0.1/tcp/{reserve_port()}/p2p/{keys[name].peer_id()}",
-            peer_id=keys[name].peer_id(),
-            evm_address=checksum_address(keys[name].evm_key().address),
-        )
-        for number, name in enumerate(names)
-    ]
-    for name in names:
-        layout.node(name).mkdir(parents=True, exist_ok=True)
-        save_keys(layout.node(name) / "keys.json", keys[name], passphrase, scrypt_n=SCRYPT_N)
     state = ClusterState(
         network=genesis.network_id().hex(),
         chain_id=deployment.chain_id,
@@ -114,7 +99,7 @@ def create(layout: Layout, plan: Plan, evm: str, age_ms: int = 0) -> ClusterStat
         tokens={token.symbol: token.address for token in deployment.tokens},
         evm=evm,
         evm_kind=plan.evm_kind,
-        nodes=nodes,
+        nodes=[node for node, _ in founders + gateways],
         traders=traders,
     )
     write_configs(layout, state)
@@ -136,23 +121,27 @@ def make_node(layout: Layout, state: ClusterState, name: str = "") -> NodeState:
         raise UnknownNode(f"there is already a node {name}; choose another name")
     if name in SERVICES:
         raise UnknownNode(f"{name} is a process of outcry devnet up --chains; choose another name")
-    name = name or free_name(state)
-    keys = create_keys()
+    node, _ = _new_node(layout, name or free_name(state), "validator")
+    state.nodes.append(node)
+    write_config(layout, state, node)
+    return node
+
+
+def _new_node(
+    layout: Layout, name: str, role: str, index: int | None = None
+) -> tuple[NodeState, ValidatorGenesis]:
+    """Create a node's keystore and reserve its ports; return its entry and its public keys."""
+    keys = create_keystore(layout.node(name), layout.passphrase.read_text(), light=True)
     node = NodeState(
         name=name,
-        role="validator",
-        index=None,
+        role=role,
+        index=index,
         api=f"http://{LOOPBACK}:{reserve_port()}",
         p2p=f"/ip4/{LOOPBACK}/tcp/{reserve_port()}/p2p/{keys.peer_id()}",
         peer_id=keys.peer_id(),
         evm_address=checksum_address(keys.evm_key().address),
     )
-    layout.node(name).mkdir(parents=True, exist_ok=True)
-    passphrase = layout.passphrase.read_text()
-    save_keys(layout.node(name) / "keys.json", keys, passphrase, scrypt_n=SCRYPT_N)
-    state.nodes.append(node)
-    write_config(layout, state, node)
-    return node
+    return node, keys.public(name, 1)
 
 
 def _trader(number: int) -> TraderState:
@@ -164,18 +153,15 @@ def _trader(number: int) -> TraderState:
     )
 
 
-def _deploy(evm: str, draft: GenesisDraft, traders: list[TraderState], plan: Plan) -> Deployment:
+def _deploy(evm: str, network: NetworkPlan, traders: list[TraderState]) -> Deployment:
     """Put tokens and vault on the chain; give validators and traders what they need."""
     with Deployer(evm, dev_key(0)) as deployer:
-        deployment = deployer.deploy(
-            draft.signers(),
-            list(PLANS),
-            silence_s=plan.silence_s,
-            deadline_s=plan.deadline_s,
-        )
+        order = network.order(deployer, _GAS_WEI)
+        gifts = list(dict.fromkeys(order.gifts))  # each validator is its own operator
+        order = structs.replace(order, tokens=PLANS, gifts=gifts)
+        deployment = deployer.carry_out(deployer.prepare(order))
         accounts = [bytes.fromhex(trader.address[2:]) for trader in traders]
-        owners = [item.evm for item in draft.validators]
-        deployer.send_gas([*owners, *accounts], _GAS_WEI)
+        deployer.send_gas(accounts, _GAS_WEI)
         for account in accounts:
             for token, (kind, funds) in enumerate(zip(TOKENS, _FUNDS_TOKENS, strict=True)):
                 deployer.mint(deployment, token, account, funds * 10**kind.decimals)
@@ -218,31 +204,72 @@ def first_deposits(genesis: NetworkGenesis) -> list[tuple[bytes, int]]:
     return [*stakes, (reserve_address(genesis.network_id()), RESERVE)]
 
 
-def _rules(plan: Plan) -> ExchangeGenesis:
-    """The rules of a development network; operators and powers follow from its founders."""
-    return ExchangeGenesis(
-        chain_id=CHAIN_ID,
-        tokens=TOKENS
-        if plan.pays_out
-        else [replace(token, payout_fee_units=None) for token in TOKENS],
-        markets=list(plan.markets),
-        fee_account=EvmKey(FEE_SECRET).address,
-        powers=[],
+def _network_file(plan: Plan, founders: list[NodeState]) -> NetworkFile:
+    """The network file that the founders of a development network would write."""
+    staked = TOKENS[STAKE_TOKEN]
+    return NetworkFile(
+        name="devnet",
+        fee_account=checksum_address(EvmKey(FEE_SECRET).address),
+        tokens=[_token_section(token, plan) for token in TOKENS],
+        markets=[_market_section(market) for market in plan.markets],
+        staking=StakingSection(staked.symbol, _amount(STAKE_MIN_UNITS, staked)),
+        founders=[
+            FounderSection(
+                keys=node.name,
+                operator=node.evm_address,
+                stake=_amount(STAKE, staked),
+                address=node.p2p.partition("/p2p/")[0],
+            )
+            for node in founders
+        ],
+        silence_s=plan.silence_s,
+        deadline_s=plan.deadline_s,
+        fees=document.render(FEES),
+        storage=document.render(STORAGE),
+    )
+
+
+def _token_section(token: Token, plan: Plan) -> TokenSection:
+    fee = token.payout_fee_units if plan.pays_out else None
+    return TokenSection(
+        symbol=token.symbol,
+        contract=TEST,
+        decimals=token.decimals,
+        void_bond=_amount(token.void_bond_units, token),
+        payout_fee=None if fee is None else _amount(fee, token),
+    )
+
+
+def _market_section(market: Market) -> MarketSection:
+    base, quote = TOKENS[market.base], TOKENS[market.quote]
+    lot = _amount(market.lot_units, base)
+    return MarketSection(
+        symbol=market.symbol,
+        base=base.symbol,
+        quote=quote.symbol,
+        lot=lot,
+        tick=str(Decimal(_amount(market.tick_units, quote)) / Decimal(lot)),
+        maker_ppm=market.maker_ppm,
+        taker_ppm=market.taker_ppm,
+        rules=document.render(market.rules),
+    )
+
+
+def _amount(units: int, token: Token) -> str:
+    """An amount in whole tokens, as a network file has it."""
+    return str(Decimal(units).scaleb(-token.decimals))
+
+
+def _for_development(network: NetworkPlan, plan: Plan) -> NetworkPlan:
+    """Add what no network file can say: milliseconds, the version, and the development keys."""
+    exchange = structs.replace(
+        network.draft.exchange,
         rollup_interval_ms=plan.rollup_interval_ms,
-        staking=StakingGenesis(
-            token=STAKE_TOKEN,
-            stake_min=STAKE_MIN_UNITS,
-            operators=[],
-            inflation_ppm=INFLATION_DEFAULT_PPM,
-            fee_share_ppm=FEE_SHARE_DEFAULT_PPM,
-            unbonding_epochs=_UNBONDING_EPOCHS,
-        ),
-        fees=FEES,
-        storage=STORAGE,
         funding_ms=plan.funding_ms,
-        vault_version=2,
         pool=_pool(),
     )
+    draft = replace(network.draft, exchange=exchange, epoch_ms=plan.epoch_ms, version=plan.version)
+    return replace(network, draft=draft)
 
 
 def _pool() -> PoolTerms:

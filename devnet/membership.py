@@ -17,7 +17,7 @@ import trio
 
 from outcry.client import RefusedByNode, Trader, Viewer, Wallet
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.creation import SCRYPT_N, STAKE, STAKE_TOKEN, TOKENS, make_node
+from outcry.devnet.creation import STAKE, STAKE_TOKEN, TOKENS, make_node
 from outcry.devnet.faults import MembershipFailed, NotRunning
 from outcry.devnet.layout import NodeState
 from outcry.devnet.traders import CREDITED_S_MAX, fund, running_nodes
@@ -25,6 +25,7 @@ from outcry.exchange.envelope import Scope
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, Unjail
+from outcry.node.creation import KEYSTORE_NAME, LIGHT_SCRYPT_N
 from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys, following_keys, load_keys
 from outcry.primitives.secp256k1 import checksum_address
@@ -120,7 +121,7 @@ async def rotate_keys(cluster: Cluster, name: str) -> None:
     """
     keystore, passphrase = _keystore(cluster, name), cluster.layout.passphrase.read_text()
     present, node = _keys(cluster, name), cluster.node(name)
-    following = following_keys(keystore, present, passphrase, scrypt_n=SCRYPT_N)
+    following = following_keys(keystore, present, passphrase, scrypt_n=LIGHT_SCRYPT_N)
     address = node.p2p.replace(node.peer_id, following.peer_id())
     proven = following.prove(
         _genesis(cluster).network_id(), present.evm_key().address, name, address
@@ -211,7 +212,7 @@ def _keys(cluster: Cluster, name: str) -> NodeKeys:
 
 
 def _keystore(cluster: Cluster, name: str) -> Path:
-    return cluster.layout.node(name) / "keys.json"
+    return cluster.layout.node(name) / KEYSTORE_NAME
 
 
 def _other_api(cluster: Cluster, name: str) -> str:

@@ -4,15 +4,17 @@ import json
 import os
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 
 from outcry.devnet.faults import ProcessesInvalid
 from outcry.devnet.layout import ClusterState, Layout, NodeState
+from outcry.node import creation
 from outcry.node.directory import DIRECTORY_NAME
 from outcry.primitives.runtime.durable import replace_file
 
 LOOPBACK = "127.0.0.1"
 PROCESSES_VARIABLE = "OUTCRY_DEVNET_PROCESSES"
+# Each setting that differs from an operator's needs its reason in docs/operations/devnet.md.
+SETTINGS: creation.Settings = {"evm.confirmations": 0, "evm.turn_ms": 6_000}
 
 
 @dataclass(frozen=True)
@@ -50,24 +52,26 @@ def write_config(
     layout: Layout, state: ClusterState, node: NodeState, wiring: Wiring = DIRECT
 ) -> None:
     """The config.toml and the directory.toml of one node, from the endpoints in `state`."""
-    others = [
-        f'"{wiring.addresses.get((node.name, other.name), other.p2p)}"'
-        for other in state.nodes
-        if other.name != node.name
-    ]
-    text = _CONFIG.format(
-        name=node.name,
-        role=node.role,
-        genesis=_quoted(layout.genesis),
-        processes="processes = 1\n" if _is_one_process(state, node, wiring) else "",
-        workers="api_workers = 1\n" if node.name in wiring.with_worker else "",
-        p2p_port=node.p2p.split("/")[4],
-        bootstrap=", ".join(others),
-        api_port=node.api.rpartition(":")[2],
-        host=wiring.host(node.name),
-        evm=wiring.evm or state.evm,
-    )
-    replace_file(layout.node(node.name) / "config.toml", text.encode())
+    host = wiring.host(node.name)
+    settings: dict[str, creation.Setting] = {
+        "node.name": node.name,
+        "node.role": node.role,
+        "node.genesis": str(layout.genesis),
+        "p2p.listen": f"{host}:{node.p2p.split('/')[4]}",
+        "p2p.bootstrap": [
+            wiring.addresses.get((node.name, other.name), other.p2p)
+            for other in state.nodes
+            if other.name != node.name
+        ],
+        "api.listen": f"{host}:{node.api.rpartition(':')[2]}",
+        "evm.endpoints": [wiring.evm or state.evm],
+        **SETTINGS,
+    }
+    if _is_one_process(state, node, wiring):
+        settings["node.processes"] = 1
+    if node.name in wiring.with_worker:
+        settings["node.api_workers"] = 1
+    creation.write_config(layout.node(node.name) / "config.toml", settings)
     replace_file(layout.node(node.name) / DIRECTORY_NAME, _directory(state).encode())
 
 
@@ -134,29 +138,3 @@ address = "{0.address}"
 decimals = {0.decimals}
 token = "{0.token}"
 """
-
-_CONFIG = """\
-[node]
-name = "{name}"
-role = "{role}"
-genesis = {genesis}
-keystore = "keys.json"
-data = "data"
-{processes}{workers}
-[p2p]
-listen = "{host}:{p2p_port}"
-bootstrap = [{bootstrap}]
-
-[api]
-listen = "{host}:{api_port}"
-
-[evm]
-endpoints = ["{evm}"]
-confirmations = 0
-turn_ms = 6000
-"""
-
-
-def _quoted(path: Path) -> str:
-    """A path as a TOML basic string."""
-    return '"' + str(path).replace("\\", "\\\\").replace('"', '\\"') + '"'

@@ -1,7 +1,6 @@
 """`outcry init`: a node's keys and configuration."""
 
 import re
-from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from shlex import quote
@@ -14,6 +13,19 @@ from outcry.cli._option_groups import App
 from outcry.cli._options import endpoints, passphrase
 from outcry.cli._output import print_json, progress
 from outcry.cli.faults import NodeExists
+from outcry.node.creation import API_DEFAULT as API_DEFAULT
+from outcry.node.creation import (
+    CONFIG_NAME,
+    GENESIS_NAME,
+    IPFS_DEFAULT,
+    KEYSTORE_NAME,
+    Settings,
+    create_keystore,
+    write_config,
+)
+from outcry.node.creation import EVM_DEFAULT as EVM_DEFAULT
+from outcry.node.creation import LIGHT_SCRYPT_N as LIGHT_SCRYPT_N
+from outcry.node.creation import P2P_DEFAULT as P2P_DEFAULT
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
@@ -25,15 +37,6 @@ IPFS_PATTERN = re.compile(r"embedded|https?://[0-9A-Za-z.:\[\]-]+/?")
 ADDRESS_PATTERN = re.compile(r"/[0-9a-z]+/[0-9A-Za-z.:-]+/tcp/[0-9]{1,5}/p2p/[0-9A-Za-z]+")
 BOOTSTRAP_ITEMS_MAX = 16  # addresses of other nodes in a new configuration
 POWER_DEFAULT = 100
-CONFIG_NAME = "node.toml"
-CONFIG_MODE = 0o600  # URLs of endpoints often contain API keys
-KEYSTORE_NAME = "keys.json"
-GENESIS_NAME = "genesis.json"
-P2P_DEFAULT = "0.0.0.0:4001"
-API_DEFAULT = "127.0.0.1:8001"
-EVM_DEFAULT = "http://127.0.0.1:8545"
-IPFS_DEFAULT = "embedded"
-LIGHT_SCRYPT_N = 1 << 12
 
 # Shared with the other commands that make keys or a node's files.
 NameOption = Annotated[
@@ -58,34 +61,6 @@ LightOption = Annotated[
     bool,
     typer.Option("--light", help="Encrypt the keys faster, but less safely. For development only."),
 ]
-
-_TEMPLATE = """\
-# A node of an Outcry network. Paths are relative to this file.
-
-[node]
-name = "{name}"
-role = "{role}"
-genesis = "genesis.json"
-keystore = "keys.json"
-data = "data"
-
-[p2p]
-listen = "{p2p}"
-# Addresses of other nodes: "/ip4/203.0.113.7/tcp/4001/p2p/12D3KooW..."
-bootstrap = [{bootstrap}]
-
-[api]
-listen = "{api}"
-
-[evm]
-endpoints = [{evm}]
-confirmations = 12
-
-[storage]
-keep = "100 GB"  # of history; or "30 days", "500000 heights", "all"
-# "embedded": no IPFS daemon; or the RPC address of one that keeps a copy of all blocks.
-ipfs = "{ipfs}"
-"""
 
 app = App()
 
@@ -172,6 +147,18 @@ class Plan:
     bootstrap: tuple[str, ...] = ()
     ipfs: str = IPFS_DEFAULT
 
+    def settings(self) -> Settings:
+        """The settings that follow from the command's options."""
+        return {
+            "node.name": self.name,
+            "node.role": self.role,
+            "p2p.listen": self.p2p_listen,
+            "p2p.bootstrap": self.bootstrap[:BOOTSTRAP_ITEMS_MAX],
+            "api.listen": self.api_listen,
+            "evm.endpoints": endpoints(self.evm),
+            "storage.ipfs": self.ipfs,
+        }
+
 
 def make_node(
     plan: Plan, directory: Path, *, light: bool, genesis: "NetworkGenesis | None"
@@ -187,37 +174,16 @@ def make_node(
             raise NodeExists(path)
     given = passphrase(confirm=True)
 
-    # Half a second of libp2p, and only this command makes keys.
     from outcry.node.genesis.document import save_genesis
-    from outcry.node.keys import create_keys, save_keys
-    from outcry.primitives.runtime.durable import replace_file
     from outcry.primitives.text import document
 
-    directory.mkdir(parents=True, exist_ok=True)
-    keys = create_keys()
     with progress("encrypting the keys"):
-        if light:
-            save_keys(keystore, keys, given, scrypt_n=LIGHT_SCRYPT_N)
-        else:
-            save_keys(keystore, keys, given)
+        keys = create_keystore(directory, given, light=light)
     if genesis is not None:
         save_genesis(directory / GENESIS_NAME, genesis)
-    text = _TEMPLATE.format(
-        name=plan.name,
-        role=plan.role,
-        p2p=plan.p2p_listen,
-        api=plan.api_listen,
-        evm=_listed(endpoints(plan.evm)),
-        ipfs=plan.ipfs,
-        bootstrap=_listed(plan.bootstrap[:BOOTSTRAP_ITEMS_MAX]),
-    )
-    replace_file(config, text.encode(), mode=CONFIG_MODE)
+    write_config(config, plan.settings())
     print_json(document.render(keys.public(plan.name, plan.power)))
     typer.echo(f"wrote {config} and {keystore}", err=True)
-
-
-def _listed(addresses: Sequence[str]) -> str:
-    return ", ".join(f'"{address}"' for address in addresses)
 
 
 def _check_plan(plan: Plan) -> None:

@@ -83,15 +83,10 @@ class GenesisDraft:
 
 
 def draft_genesis(
-    name: str,
-    rules: ExchangeGenesis,
-    founders: Sequence[Founder],
-    *,
-    epoch_ms: int,
-    version: int = NEWEST,
+    name: str, rules: ExchangeGenesis, founders: Sequence[Founder], *, epoch_ms: int
 ) -> GenesisDraft:
     """A network with stakes by `rules`, in which operators and powers are still to be filled in.
-    It begins with that `version` of the protocol.
+    It begins with the newest version of the protocol.
 
     Errors: `GenesisInvalid` if a founder's stake is too small for a vote.
     """
@@ -117,4 +112,4 @@ def draft_genesis(
         staking=structs.replace(rules.staking, operators=operators),
     )
     validators = [structs.replace(item.keys, power=powers[item.operator]) for item in founders]
-    return GenesisDraft(name, exchange, validators, epoch_ms, version)
+    return GenesisDraft(name, exchange, validators, epoch_ms)

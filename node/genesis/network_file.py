@@ -8,7 +8,7 @@ docs/operations/own-network.md shows one. Amounts in it are whole tokens; the ta
 the genesis.
 """
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal, InvalidOperation
 from pathlib import Path
@@ -208,7 +208,9 @@ def load_network_file(path: Path) -> NetworkPlan:
     text = _read(path)
     try:
         spec = msgspec.convert(parse_toml(text), NetworkFile)
-        return _plan(spec, path.parent)
+        _check_times(spec)
+        keys = [_keys(path.parent / founder.keys) for founder in spec.founders]
+        return plan_network(spec, keys, path.parent)
     except msgspec.ValidationError as error:
         found = mismatch(error, NetworkFile)
         what = f"{found.at(text)}{found.sentence}"
@@ -227,8 +229,11 @@ def _read(path: Path) -> str:
         raise GenesisInvalid(f"{path}: {error}") from None
 
 
-def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
-    """Errors: `Malformed`, `GenesisInvalid`, `InvalidGenesis`."""
+def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Path) -> NetworkPlan:
+    """The plan for a network file's contents, and the public `keys` of its founders in their order.
+
+    Paths are relative to `folder`. Errors: `Malformed`, `GenesisInvalid`, `InvalidGenesis`.
+    """
     tokens = [
         genesis.Token(
             item.symbol,
@@ -243,7 +248,6 @@ def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
             "some tokens have a void_bond and others none, so accounts with only the others could "
             "send no sealed orders; give all tokens one, or none"
         )
-    _check_times(spec)
     ids = {token.symbol: number for number, token in enumerate(tokens)}
     stake_token = tokens[_id(ids, spec.staking.token)]
     prices = _changed(ServicePrices(), spec.service_prices)
@@ -271,12 +275,8 @@ def _plan(spec: NetworkFile, folder: Path) -> NetworkPlan:
         budgets=[document.parse(genesis.Budget, one) for one in spec.budgets] or None,
     )
     founders = [
-        Founder(
-            _keys(folder / item.keys),
-            _address(item.operator),
-            units(item.stake, stake_token.decimals),
-        )
-        for item in spec.founders
+        Founder(public, _address(item.operator), units(item.stake, stake_token.decimals))
+        for item, public in zip(spec.founders, keys, strict=True)
     ]
     draft = draft_genesis(spec.name, exchange, founders, epoch_ms=1_000 * spec.epoch_s)
     peers = [

@@ -20,7 +20,7 @@ from tests.page.wallets.test_accounts import expect_arrival, withdraw
 
 BUILT_IN = "Built-in wallet with play money"
 FIREFOX = os.environ.get("FIREFOX") or shutil.which("firefox-esr") or shutil.which("firefox")
-NO_PRICE_SOURCES = "[oracle]\nsource = []\n"  # on other chains a node would ask real exchanges
+NO_PRICE_SOURCES = {"oracle.source": []}  # on other chains a node would ask real exchanges
 NO_FIREFOX = "needs Firefox, on PATH or in FIREFOX: apt-get install firefox-esr"
 
 
@@ -81,7 +81,7 @@ def test_no_directory_brings_the_wallet_to_another_chain(cluster, visit, tmp_pat
 
     monkeypatch.setattr(creation, "CHAIN_ID", MAINNET)
     monkeypatch.setattr(creation, "_pool", lambda: None)  # its keys are for development chains
-    monkeypatch.setattr(wiring, "_CONFIG", wiring._CONFIG + NO_PRICE_SOURCES)
+    monkeypatch.setattr(wiring, "SETTINGS", wiring.SETTINGS | NO_PRICE_SOURCES)
     with local_node(tmp_path, realtime=True):
         page = visit(url=Cluster(tmp_path).state.nodes[0].api, before=claim)
         press(page, "Live")
