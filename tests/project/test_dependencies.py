@@ -69,7 +69,7 @@ def test_every_shipped_dependency_has_a_row() -> None:
 def test_every_development_dependency_has_a_row() -> None:
     wanted = names(PYPROJECT["dependency-groups"]["build"])
     for extra in PYPROJECT["project"]["optional-dependencies"].values():
-        wanted |= names(extra)
+        wanted |= names(extra) - rows("What ships")
     assert rows("What only tests, checks and benchmarks need") == wanted
 
 
