@@ -51,7 +51,7 @@ class Program(NamedTuple):
 
 
 class Start(NamedTuple):
-    """The arguments of `subprocess._fork_exec` in Python 3.11 and 3.12. A stream of -1 is ours."""
+    """The arguments of `subprocess._fork_exec` in Python 3.11 to 3.13. A stream of -1 is ours."""
 
     command: list
     executables: tuple

@@ -275,7 +275,7 @@ def test_without_a_python_it_says_what_to_do(checkout: Checkout, tmp_path: Path)
     path = commands(tmp_path / "bin", without=set())
     refused = checkout.setup(PATH=path, PYTHON=str(tmp_path / "python3.11"))
     assert refused.returncode == 2, refused.stdout + refused.stderr
-    assert "no Python 3.11 or 3.12" in refused.stderr
+    assert "no Python 3.11, 3.12 or 3.13" in refused.stderr
     assert "next: " in refused.stderr
 
 
