@@ -16,6 +16,7 @@ from outcry.cli._output import write_any_text
 from outcry.cli.registry import Commands, all_commands
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.collector import collect_rarely
+from outcry.primitives.runtime.installing import install_advice
 
 EXIT_REFUSED = 1
 EXIT_WRONG_USE = 2
@@ -129,7 +130,7 @@ def main() -> None:
             raise
         typer.echo(
             f"error: this needs the package {missing.name}, which is not installed\n"
-            "  next: run pip install . in a clone of Outcry, then repeat the command",
+            f"  next: {install_advice()}, then repeat the command",
             err=True,
         )
         raise SystemExit(EXIT_WRONG_USE) from None

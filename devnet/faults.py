@@ -48,6 +48,7 @@ RemoteFault
 from pathlib import Path
 
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.runtime.installing import install_advice
 
 
 class DevnetFault(RemoteFault, code="E900"):
@@ -131,9 +132,7 @@ class DaskMissing(DevnetFault, code="E912"):
     """Dask is not installed."""
 
     def __init__(self) -> None:
-        super().__init__(
-            "--dask needs the package Dask; install it with: pip install 'outcry[dask]'"
-        )
+        super().__init__(f"--dask needs the package Dask; {install_advice('dask')}")
 
 
 class DaskUnreachable(DevnetFault, code="E913"):
@@ -247,8 +246,7 @@ class PlotLibraryMissing(DevnetFault, code="E927"):
 
     def __init__(self) -> None:
         super().__init__(
-            "--plot needs the package matplotlib; install it with: pip install 'outcry[plot]', or "
-            "omit --plot"
+            f"--plot needs the package matplotlib; {install_advice('plot')}, or omit --plot"
         )
 
 

@@ -3,7 +3,7 @@
     python scripts/errors.py            # writes docs/errors.md, and prints the next free code
     python scripts/errors.py --table    # writes node/api/meanings.json, for `scripts/generate`
 
-It reads the sources and imports none, so a wheel can be built without the packages of a node.
+It reads these classes and imports none, so a wheel can be built without the packages of a node.
 
 The meaning is the first paragraph of a class' docstring: one sentence, mostly below 15 words, with
 the limit if there is one. Details follow in a second paragraph. The next step is the part of the
@@ -14,6 +14,7 @@ class' `advice`: one short instruction that is right for every cause.
 import ast
 import json
 import re
+import runpy
 import sys
 import tomllib
 from collections.abc import Iterator
@@ -25,6 +26,7 @@ from typing import NamedTuple
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs" / "errors.md"
 TABLE = ROOT / "node" / "api" / "meanings.json"
+INSTALLING = runpy.run_path(str(ROOT / "primitives" / "runtime" / "installing.py"))
 
 RESERVED = {"E229", "E232", "E499", "E721", "E810"}  # once in use, so never given out again
 LOADED_BY = {
@@ -120,9 +122,9 @@ def _constant(module: ast.Module, scope: ast.Module | ast.ClassDef, name: str) -
                     continue
                 if isinstance(value, ast.Name):
                     return _constant(module, module, value.id)
-                if not isinstance(value, ast.Constant):
+                if not isinstance(value, ast.Constant) and "…" in _text(value):
                     sys.exit(f"write a plain text, or a constant's name: {ast.unparse(line)}")
-                return str(value.value)
+                return _text(value)
     return ""
 
 
@@ -131,14 +133,23 @@ def _template(kind: ast.ClassDef) -> str:
     for node in ast.walk(kind):
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "super().__init__":
             message = node.args[0] if node.args else None
-            if isinstance(message, ast.Constant):
-                return str(message.value)
-            if isinstance(message, ast.JoinedStr):
-                return "".join(
-                    str(part.value) if isinstance(part, ast.Constant) else "…"
-                    for part in message.values
-                )
+            if isinstance(message, ast.Constant | ast.JoinedStr):
+                return _text(message)
     return ""
+
+
+def _text(expression: ast.expr | None) -> str:
+    """The text of an expression, with … for what is known only when the program runs."""
+    match expression:
+        case ast.Constant(value):
+            return str(value)
+        case ast.JoinedStr(parts):
+            return "".join(map(_text, parts))
+        case ast.FormattedValue(inner):
+            return _text(inner)
+        case ast.Call(ast.Name("install_advice"), [ast.Constant(extra)]):
+            return str(INSTALLING["install_advice"](extra, "pip install"))
+    return "…"
 
 
 def free_codes() -> list[str]:

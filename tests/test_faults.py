@@ -5,6 +5,8 @@ import importlib.util
 import inspect
 import pkgutil
 import re
+import shlex
+import sys
 from collections import Counter
 from pathlib import Path
 from types import ModuleType
@@ -53,6 +55,11 @@ def test_no_fault_has_a_free_code(faults: list[ERRORS.Declared]) -> None:
     assert {Fault.code, *(kind.code for kind in faults)}.isdisjoint(ERRORS.free_codes())
 
 
+def documented_advice(kind: type) -> str:
+    """The advice of a class, without the path of this machine's Python."""
+    return vars(kind).get("advice", "").replace(f"{shlex.quote(sys.executable)} -m pip", "pip")
+
+
 def test_the_list_has_every_class_that_is_raised(faults: list[ERRORS.Declared]) -> None:
     """The script reads sources; this imports them. A class without subclasses needs a code."""
     for package in ERRORS.packages():
@@ -63,7 +70,7 @@ def test_the_list_has_every_class_that_is_raised(faults: list[ERRORS.Declared]) 
     for kind in kinds:
         kinds += kind.__subclasses__()
     assert {
-        (kind.code, kind.__name__, issubclass(kind, LocalFault), vars(kind).get("advice", ""))
+        (kind.code, kind.__name__, issubclass(kind, LocalFault), documented_advice(kind))
         for kind in kinds
         if kind.__module__.startswith("outcry.")
         and ("code" in vars(kind) or not kind.__subclasses__())

@@ -17,6 +17,7 @@ from outcry.devnet.processes import wait_until
 from outcry.devnet.traders import FUNDS_TOKENS, fund, open_traders, running_nodes, wallet_of
 from outcry.features.crosschain.types.actions import SetSolverBond
 from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.installing import install_advice
 from outcry.settlement.faults import TransactionReverted
 
 _SOLVER = "cross-chain solver"
@@ -27,9 +28,7 @@ _GIFTS = FUNDS_TOKENS // faucet.DOLLARS  # so that its stock is even
 def check_installed() -> None:
     """Check that Solana's runtime is installed. Errors: `OtherChainsFailed`."""
     if not find_spec("solders"):
-        raise OtherChainsFailed(
-            "Solana's runtime is not installed; run make setup, or install outcry[solana]"
-        )
+        raise OtherChainsFailed(f"Solana's runtime is not installed; {install_advice('solana')}")
 
 
 def start_all(cluster: Cluster, progress: Progress) -> None:

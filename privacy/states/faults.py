@@ -9,6 +9,7 @@ LocalFault
 """
 
 from outcry.primitives.faults import LocalFault
+from outcry.primitives.runtime.installing import install_advice
 
 
 class StateKeyUnusable(LocalFault, code="E773"):
@@ -26,9 +27,7 @@ class StateKeyNotStored(LocalFault, code="E774"):
 class ProversUnreachable(LocalFault, code="E775"):
     """The Dask cluster for proofs cannot be used."""
 
-    advice = (
-        "run pip install 'outcry[dask]' and dask scheduler, and give the address that it prints"
-    )
+    advice = f"{install_advice('dask')} and dask scheduler, and give the address that it prints"
 
 
 class ProversStalled(LocalFault, code="E776"):

@@ -1,6 +1,7 @@
 """What traders install without the packages of a node is enough for the SDK and their commands."""
 
 import os
+import re
 import subprocess
 import sys
 import tomllib
@@ -107,5 +108,5 @@ def test_a_command_for_traders_does_without_them_too(tmp_path, words) -> None:
 def test_a_command_for_nodes_says_what_is_missing(words) -> None:
     done = run_alone(COMMAND, *words.split())
     assert done.stderr.startswith("error: this needs the package ")
-    assert "next: run pip install ." in done.stderr
+    assert re.search(r"next: run .*pip install.* \. in a clone", done.stderr)
     assert done.returncode == 2

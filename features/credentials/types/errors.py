@@ -2,6 +2,7 @@
 
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.primitives.faults import LocalFault
+from outcry.primitives.runtime.installing import install_advice
 
 
 class ClaimMissing(ActionFault, code="E323"):
@@ -43,7 +44,7 @@ class NoCredentials(ActionFault, code="E329"):
 class AnonCredsMissing(LocalFault, code="E330"):
     """The package anoncreds is not installed."""
 
-    advice = "install it with: pip install 'outcry[credentials]'"
+    advice = install_advice("credentials")
 
 
 class CredentialUnusable(LocalFault, code="E331"):

@@ -14,6 +14,7 @@ from outcry.features.proven.cli.operators.contracts import open_quorum
 from outcry.features.proven.service.settings import ProvenSection
 from outcry.features.proven.types.queries import STATUS
 from outcry.node.config import Config
+from outcry.primitives.runtime.installing import install_advice
 from outcry.primitives.states.keys import StateKeys, development_circuits
 from outcry.privacy.states.keys import has_key
 from outcry.settlement import ChainFault
@@ -24,7 +25,7 @@ def check_proven(config: Config, genesis: NetworkGenesis | None) -> Iterator[Fin
     """`[proven]`; and if the node runs and names a state, its contracts, keys and backlog."""
     settings = config.section(ProvenSection)
     if settings.dask and find_spec("distributed") is None:
-        yield fail("proven", "[proven] dask is set, but Dask is missing", "install outcry[dask]")
+        yield fail("proven", "[proven] dask is set, but Dask is missing", install_advice("dask"))
     if settings.keys and not (folder := config.path(settings.keys)).is_dir():
         yield fail("proven", f"there is no folder {folder}", "correct [proven] keys")
     url, status = own_url(config), genesis and ask_running(config)

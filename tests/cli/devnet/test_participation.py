@@ -52,7 +52,7 @@ def test_without_matplotlib_it_says_what_to_install_before_it_begins(outcry, mon
     done = outcry("devnet", "participation", "--plot", str(tmp_path / "plot.png"))
     assert done.code == 1
     assert "E927" in done.err
-    assert "outcry[plot]" in done.err
+    assert 'pip install "matplotlib' in done.err
 
 
 @pytest.mark.parametrize("words", ["--epochs 1", "--blocks 3", "--seed -1"])

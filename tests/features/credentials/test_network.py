@@ -142,9 +142,9 @@ def test_holder_and_operator_learn_why_a_showing_fails_or_waits(scene, monkeypat
     monkeypatch.setattr(scheme, "is_installed", lambda: False)
     alice.confirm(alice.credentials.show(held))
     wait_until(lambda: "anoncreds" in alice.credentials.wait_checked(0).showing.reason)
-    assert "outcry[credentials]" in scene.node.log.read_text()
+    assert "anoncreds>=" in scene.node.log.read_text()
     config = SimpleNamespace(node=SimpleNamespace(role="validator"))
-    assert "outcry[credentials]" in str(*check_credentials(config, scene.node.genesis))
+    assert "anoncreds>=" in str(*check_credentials(config, scene.node.genesis))
 
 
 @pytest.mark.long

@@ -134,7 +134,7 @@ def test_secrets_are_not_printed():
 
 def test_without_the_extra_the_error_names_it(monkeypatch):
     monkeypatch.setitem(sys.modules, "anoncreds", None)
-    with pytest.raises(AnonCredsMissing, match=r"outcry\[credentials\]"):
+    with pytest.raises(AnonCredsMissing, match='pip install "anoncreds'):
         HeldCredential.request(KEYS.public)
 
 

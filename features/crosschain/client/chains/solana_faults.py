@@ -3,12 +3,13 @@
 from importlib.util import find_spec
 
 from outcry.client.faults import ClientFault, InvalidKey
+from outcry.primitives.runtime.installing import install_advice
 
 
 class SolanaNotInstalled(ClientFault, code="E050"):
     """Solana needs the package solders."""
 
-    advice = "install it with: pip install 'outcry[solana]'"
+    advice = install_advice("solana")
 
 
 class InvalidSolanaAddress(InvalidKey, code="E051"):

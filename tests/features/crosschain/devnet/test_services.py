@@ -14,7 +14,7 @@ from tests.cli.conftest import outcry  # noqa: F401
 def test_without_solanas_runtime_nothing_starts(outcry, tmp_path, monkeypatch):  # noqa: F811
     monkeypatch.setattr(services, "find_spec", lambda _: None)
     done = outcry("devnet", "up", "--chains", "--detach", "--dir", str(tmp_path / "new"))
-    assert "outcry[solana]" in done.err
+    assert 'pip install "solders' in done.err
     assert not (tmp_path / "new" / "evm").exists()
 
 

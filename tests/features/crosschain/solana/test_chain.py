@@ -300,5 +300,5 @@ async def test_an_address_proof_holds_for_one_address_and_swap(chain):
 
 def test_without_solders_the_error_names_the_extra(served, monkeypatch):
     monkeypatch.setitem(sys.modules, "solders", None)
-    with pytest.raises(SolanaNotInstalled, match=r"outcry\[solana\]"):
+    with pytest.raises(SolanaNotInstalled, match='pip install "solders'):
         open_chain(served.settings, Wallet.create())
