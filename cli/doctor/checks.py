@@ -3,14 +3,11 @@
 A check raises nothing because of what it finds: the finding is its result.
 """
 
-import os
-import shutil
 import socket
 import time
 from collections.abc import Iterator
 from email.utils import parsedate_to_datetime
 from ipaddress import ip_address
-from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -51,9 +48,6 @@ from outcry.storage.ipfs.daemon import IpfsDaemon
 
 CLOCK_SKEW_S_WARN = 2.0  # HTTP dates have a resolution of one second
 CLOCK_SKEW_S_FAIL = 10.0  # other nodes reject messages and reports of such a node
-FSYNC_ROUNDS = 20
-FSYNC_BYTES = 4_096
-FSYNC_MS_WARN = 20.0  # one flush delays every vote
 CONNECT_TIMEOUT_S = 3.0
 RPC_TIMEOUT_S = 5.0
 PORT_MAX = 65_535
@@ -219,47 +213,6 @@ def check_protocol(config: Config, genesis: NetworkGenesis | None) -> Iterator[F
     version, epoch = unknown
     what = f"version {version} starts with epoch {epoch}, this release supports only {newest}"
     yield fail("protocol", what, "install a newer release, and start the node with it")
-
-
-def check_disk(config: Config) -> Finding:
-    """How long a durable write to the data directory takes, and whether there is room for files."""
-    folder = config.path(config.node.data)
-    try:
-        folder.mkdir(parents=True, exist_ok=True)
-        worst, mean = _flush_ms(folder)
-        index = config.index_path
-        room = shutil.disk_usage(folder).free + (index.stat().st_size if index.exists() else 0)
-    except OSError as error:
-        what = f"cannot write in {folder}: {error.strerror}"
-        return fail("disk", what, "make the user that runs the node the owner of this directory")
-    if room < config.storage.pinned_bytes:
-        others = config.storage.pinned_gb
-        what = f"there is room for {room // 10**9} GB, and stored files may take {others} GB"
-        advice = "lower [storage] pinned_gb, or free disk space: a validator must keep leased files"
-        return warn("disk", what, advice)
-    what = f"fsync takes {mean:.1f} ms on average, {worst:.1f} ms at worst"
-    if mean > FSYNC_MS_WARN:
-        return warn(
-            "disk", what, "move the data directory to a faster disk: every vote waits for it"
-        )
-    return ok("disk", what)
-
-
-def _flush_ms(folder: Path) -> tuple[float, float]:
-    """The slowest and the mean flush of a small file, in milliseconds."""
-    path = folder / f".doctor.{os.getpid()}"
-    taken = []
-    try:
-        with path.open("wb") as file:
-            for _ in range(FSYNC_ROUNDS):
-                begun = time.perf_counter()
-                file.write(bytes(FSYNC_BYTES))
-                file.flush()
-                os.fsync(file.fileno())
-                taken.append((time.perf_counter() - begun) * 1_000)
-    finally:
-        path.unlink(missing_ok=True)
-    return max(taken), sum(taken) / len(taken)
 
 
 def check_ports(config: Config, *, is_running: bool) -> Iterator[Finding]:

@@ -1,12 +1,13 @@
 """`outcry doctor`: what keeps a node from working, and what to do about it."""
 
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
 from outcry.cli._option_groups import App
-from outcry.cli._options import ConfigOption, JsonOption, endpoints, passphrase
+from outcry.cli._options import JsonOption, endpoints, passphrase
 from outcry.cli._output import print_json, progress
 from outcry.cli.doctor.findings import COLOURS
 from outcry.cli.extensions import doctor_checks
@@ -19,22 +20,43 @@ app = App()
 
 @app.command("doctor", epilog="Example: outcry doctor --config alice/node.toml")
 def doctor(
-    config: ConfigOption,
+    config: Annotated[
+        Path | None,
+        typer.Option("--config", metavar="FILE", help="The node's configuration, node.toml."),
+    ] = None,
     peer: Annotated[
         str,
         typer.Option("--peer", metavar="URL[,URL]", help="Other nodes, to compare the clock with."),
     ] = "",
     as_json: JsonOption = False,
+    installation: Annotated[
+        bool,
+        typer.Option(
+            "--installation",
+            help="Check only the installed packages, compiled code and page, and fail if any "
+            "is missing. This needs no node.",
+        ),
+    ] = False,
 ) -> None:
     """Check a node's keys, journal, disk, ports, peers, clock, release, oracle, pool, chain, IPFS.
 
     Each problem is shown with what to do about it. The node may be running. Exit code: 0 if no
     check failed, 1 otherwise.
     """
+    from outcry.cli.doctor.installation_checks import check_installation
+
+    if installation == (config is not None):
+        raise typer.BadParameter("give either --config FILE or --installation")
     nodes = endpoints(peer) if peer else []
-    given = passphrase()
-    with progress("checking"):
-        findings = _findings(config, given, nodes)
+    if config is None:
+        findings = [
+            replace(item, state="fail") if item.state == "warn" else item
+            for item in check_installation()
+        ]
+    else:
+        given = passphrase()
+        with progress("checking"):
+            findings = [*_findings(config, given, nodes), *check_installation()]
     report(findings, as_json=as_json)
 
 
@@ -59,7 +81,7 @@ def report(findings: "list[Finding]", *, as_json: bool) -> None:
 def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     # A second of imports: consensus, storage and the keys of libp2p.
     from outcry.cli._run import quiet_logs
-    from outcry.cli.doctor import checks, directory_checks, vault_checks
+    from outcry.cli.doctor import checks, directory_checks, disk_checks, vault_checks
     from outcry.cli.doctor.findings import ok
     from outcry.node.config import load_config
     from outcry.node.directory import DIRECTORY_NAME, load_directory
@@ -86,7 +108,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         *of_running,
         *checks.check_protocol(config, genesis),
         *(finding for check in doctor_checks for finding in check(config, genesis)),
-        checks.check_disk(config),
+        disk_checks.check_disk(config),
         *checks.check_ports(config, is_running=in_use or running is not None),
         *checks.check_peers(config, keys),
         *of_chain,

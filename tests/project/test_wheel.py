@@ -9,6 +9,7 @@ import zipfile
 from pathlib import Path
 
 import pytest
+from packaging.requirements import Requirement
 
 from outcry.node.api.page import installed_page
 
@@ -17,7 +18,7 @@ pytestmark = pytest.mark.process
 ROOT = Path(__file__).resolve().parents[2]
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 PACKAGES: dict[str, str] = PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"]
-STEP_TIMEOUT_S = 240
+STEP_TIMEOUT_S = 600
 SHIPPED = {".py", ".pyi", ".json", ".vy", ".typed", ".toml", ".sql", ".hex", ".c", ".h", ".inc"}
 OFFLINE = {"npm_config_offline": "true"}  # as on a machine that reaches no registry
 
@@ -76,7 +77,7 @@ def test_the_wheel_holds_the_packages_and_nothing_else(contents: set[str]) -> No
     top = {name.split("/")[0] for name in contents if ".dist-info/" not in name}
     assert top == {"outcry"}
     inside = {name.split("/")[1] for name in contents if name.startswith("outcry/")}
-    assert inside == {"__init__.py", "aliases.py", "talk.py", "py.typed", *PACKAGES}
+    assert inside == {"__init__.py", "__compiled__", "aliases.py", "talk.py", "py.typed", *PACKAGES}
 
 
 def test_the_wheel_holds_every_file_that_a_package_needs(contents: set[str]) -> None:
@@ -99,6 +100,32 @@ def test_the_wheel_carries_its_licence(contents: set[str]) -> None:
 
 def test_the_command_runs_from_anywhere(environment: Path) -> None:
     assert "Usage" in run(environment / "bin" / "outcry", "--help", cwd=Path("/"))
+
+
+def test_an_installation_from_the_source_package_is_complete(environment: Path) -> None:
+    doctor = environment / "bin" / "outcry", "doctor", "--installation"
+    assert run(*doctor, cwd=Path("/"), CC="false").startswith("ok ")
+    program = "from outcry.exchange.matching import engine; print(engine.__file__)"
+    engine = Path(run(environment / "bin" / "python", "-I", "-c", program, cwd=Path("/")).strip())
+    assert engine.is_relative_to(environment)
+    assert engine.suffix == ".so"
+
+
+@pytest.mark.parametrize(
+    ("system", "machine", "is_required"),
+    [
+        ("linux", "x86_64", True),
+        ("linux", "aarch64", True),
+        ("linux", "armv7l", False),
+        ("win32", "ARM64", False),
+    ],
+)
+def test_anoncreds_is_required_only_where_it_has_wheels(
+    system: str, machine: str, is_required: bool
+) -> None:
+    requirements = map(Requirement, PYPROJECT["project"]["dependencies"])
+    (marker,) = [one.marker for one in requirements if one.name == "anoncreds"]
+    assert marker.evaluate({"sys_platform": system, "platform_machine": machine}) is is_required
 
 
 def test_the_wheel_has_the_page_of_the_checkout(environment: Path) -> None:
@@ -153,8 +180,8 @@ def test_a_program_beside_files_with_the_names_of_packages_imports_outcry(
     assert run(environment / "bin" / "python", "bot.py", cwd=tmp_path) == "outcry.client.trader\n"
 
 
-def test_a_wheel_built_in_the_checkout_brings_the_compiled_modules(tmp_path: Path) -> None:
-    """Which Python uses, as `MODULES` are found in their folder."""
+def test_a_wheel_built_in_the_checkout_reuses_the_compiled_modules(tmp_path: Path) -> None:
+    """The build has no compiler, so it cannot have compiled them again."""
     run(sys.executable, ROOT / "scripts" / "compile", cwd=tmp_path)  # at once after make setup
     run(
         sys.executable,
@@ -166,6 +193,7 @@ def test_a_wheel_built_in_the_checkout_brings_the_compiled_modules(tmp_path: Pat
         tmp_path,
         ROOT,
         cwd=tmp_path,
+        CC="false",
     )
     (built,) = tmp_path.glob("*.whl")
     assert sysconfig.get_platform().replace("-", "_") in built.name
@@ -192,6 +220,11 @@ def test_a_clone_can_be_installed_by_its_address(tmp_path: Path) -> None:
     assert found <= {"outcry", "bin"}
     assert (tmp_path / "site" / "outcry" / "client" / "trader.py").is_file()
     assert not (tmp_path / "site" / "outcry" / "node" / "page").exists()  # it needs a registry
+    doctor = "sh", "-c", "! site/bin/outcry doctor --installation"
+    told = run(*doctor, cwd=tmp_path, CC="false", PYTHONPATH=str(tmp_path / "site"))
+    for part in ("kernel is", "compiled modules are", "batching library is", "trading page is"):
+        assert f"the {part} missing" in told
+    assert "-m pip install . in a clone" in told
     told = run("sh", "-c", '"$0" scripts/page 2>&1', sys.executable, cwd=tmp_path / "clone")
     assert "this goes on without the trading page" in told
     assert "next: repeat this where the npm registry can be reached" in told
