@@ -28,6 +28,9 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
+UNREACHABLE_S_MAX = 600  # a command that waits gives up if no node answers for so long
+RECONNECT_PAUSE_S = 1.0
+
 _UNCHECKED: "list[Wallet]" = []  # the opened wallet, until its warnings are printed
 
 
@@ -122,6 +125,28 @@ def as_viewer(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
             return await work(viewer)
 
     return run(connected)
+
+
+async def through_restarts(read: "Callable[[], Awaitable[T]]") -> T:
+    """Return what `read` gets from a node, and repeat it while none answers.
+
+    Errors: `NodeUnreachable` after `UNREACHABLE_S_MAX`, and the other errors of `read`.
+    """
+    import trio
+
+    from outcry.client import NodeUnreachable
+
+    deadline = None
+    while True:
+        try:
+            return await read()
+        except NodeUnreachable:
+            if deadline is None:
+                deadline = trio.current_time() + UNREACHABLE_S_MAX
+                say("no node answers, perhaps because it restarts; still waiting")
+            elif trio.current_time() >= deadline:
+                raise
+        await trio.sleep(RECONNECT_PAUSE_S)
 
 
 _VAULT_ENDPOINTS: list[str] = []  # where `outcry --through-vault` sends actions

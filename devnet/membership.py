@@ -9,13 +9,13 @@ what it stakes; on a network that is worth something both would come from a wall
 """
 
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from shlex import quote
 
 import trio
 
-from outcry.client import RefusedByNode, Trader, Viewer, Wallet
+from outcry.client import NodeUnreachable, RefusedByNode, Trader, Viewer, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.creation import STAKE, STAKE_TOKEN, TOKENS, make_node
 from outcry.devnet.faults import MembershipFailed, NotRunning
@@ -189,9 +189,11 @@ async def _has_free(trader: Trader, account: bytes, units: int) -> bool:
 
 async def _wait(condition: Callable[[], Awaitable[bool]], seconds: float, why: str) -> None:
     with trio.move_on_after(seconds):
-        while not await condition():
+        while True:
+            with suppress(NodeUnreachable):  # the node may be restarting
+                if await condition():
+                    return
             await trio.sleep(POLL_MS / 1_000)
-        return
     raise MembershipFailed(f"{why} after {seconds:g} s")
 
 

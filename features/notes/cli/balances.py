@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, open_wallet
+from outcry.cli._connect import ask, open_wallet, through_restarts
 from outcry.cli._option_groups import OwnerOptions, QueryOptions
 from outcry.cli._options import WALLET_DEFAULT, JsonOption, LimitOption, WalletOption, YesOption
 from outcry.cli._output import confirm, instant, print_json, print_rows, say
@@ -132,7 +132,7 @@ def receive(
         line.clear()
         typer.echo(address, err=options.as_json)
         say("waiting for a payment; Ctrl-C stops, and payments arrive all the same")
-        while not (found := await shielded.wait_received(after=last)):
+        while not (found := await through_restarts(lambda: shielded.wait_received(after=last))):
             pass
         return [row_of(viewer, moved) for moved in found]
 

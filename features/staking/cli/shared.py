@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import finish, open_trader
+from outcry.cli._connect import UNREACHABLE_S_MAX, finish, open_trader, through_restarts
 from outcry.cli._options import passphrase
 from outcry.cli._output import print_table, progress, waiting_may_end
 from outcry.cli._shares import percent
@@ -250,16 +250,27 @@ async def follow(
 ) -> dict[str, Any]:
     """Wait until a validator is in the wanted state, and print its state in each epoch.
 
-    Errors: `WaitedInVain` after `EPOCHS_WAITED_MAX` epochs, or if no new blocks come.
+    Errors: `WaitedInVain` after `EPOCHS_WAITED_MAX` epochs, if no new blocks come, or if no node
+    answers any more.
     """
     import trio
 
+    from outcry.client import NodeUnreachable
+
     first: int | None = None
-    reported, height, moved_at = "", -1, trio.current_time()
+    reported, height, highest, moved_at = "", -1, -1, trio.current_time()
     while True:
-        found = await viewer.validators()
-        one = found.find(who)
-        if is_there(one):
+        asked_at = trio.current_time()
+        try:
+            found = await through_restarts(viewer.validators)
+        except NodeUnreachable:
+            raise WaitedInVain(
+                f"no node has answered for {UNREACHABLE_S_MAX // 60} minutes, so it is unknown "
+                f"whether the validator is {wish}"
+            ) from None
+        moved_at += trio.current_time() - asked_at  # an outage is not a stall of the network
+        one, highest = found.find(who), max(highest, found.height)
+        if found.height == highest and is_there(one):  # a restarted node may show an old state
             return {"epoch": found.epoch, "status": "gone" if one is None else one.status}
         now = "not registered" if one is None else f"{state(one)} ({one.reason or 'no reason'})"
         if f"{found.epoch} {now}" != reported:

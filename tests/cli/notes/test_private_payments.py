@@ -12,11 +12,13 @@ import pytest
 import typer
 from msgspec.structs import replace
 
+from outcry.client import NodeUnreachable
 from outcry.client.synchronous import Viewer
 from outcry.features.notes.cli import balances
 from outcry.features.notes.cli.shielded_wallet import status_line
 from outcry.features.notes.client import cache, keys
 from outcry.features.notes.client.relayers import NodeRelayer
+from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.keys import ProvingKeys, kept_at
 from tests.client.notes.pool_network import USD
@@ -120,6 +122,21 @@ def test_a_payee_waits_for_the_next_payment(net, private, monkeypatch) -> None:
         address, got = private("receive --wait --wallet bob.json").out.splitlines()
     assert address == private.bob
     assert re.fullmatch(f'received 2 USD in entry {net.entries - 1} at .+, memo "the new one"', got)
+
+
+@pytest.mark.long
+def test_a_payee_goes_on_waiting_while_no_node_answers(private, monkeypatch) -> None:
+    async def fail_once(_wallet, **_since):
+        monkeypatch.setattr(ShieldedWallet, "wait_received", from_the_start)
+        raise NodeUnreachable("http://127.0.0.1:1", "refused")
+
+    async def from_the_start(wallet, **_since):
+        return await wait_received(wallet, after=-1)
+
+    private(f"pay USD 1 {private.bob}")
+    wait_received = ShieldedWallet.wait_received
+    monkeypatch.setattr(ShieldedWallet, "wait_received", fail_once)
+    assert "received 1 USD" in private("receive --wait --wallet bob.json").out
 
 
 def test_shielding_warns_without_the_proving_keys(net, private, monkeypatch, tmp_path) -> None:

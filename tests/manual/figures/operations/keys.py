@@ -1,5 +1,6 @@
 """Figures in docs/operations/keys.md."""
 
+from outcry.cli._connect import UNREACHABLE_S_MAX
 from outcry.features.staking.cli.request_file import AGE_HOURS_MAX
 from outcry.features.staking.rules.registry import KEYS_RESERVED_EPOCHS
 from outcry.node import keys
@@ -9,6 +10,7 @@ _NUMBERS = {5: "five", 8: "eight"}
 FIGURES = [
     f"creates {_NUMBERS[len(keys._NAMES)]} keys",
     f"expires after {AGE_HOURS_MAX} hours",
+    f"allows it {UNREACHABLE_S_MAX // 60} minutes",
     f"For {KEYS_RESERVED_EPOCHS} epochs a thief",
     f"the first {_NUMBERS[2 * keys._NAMED_BYTES]} hex digits of the old consensus key",
 ]
