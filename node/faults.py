@@ -27,6 +27,7 @@ LocalFault
   PortTaken           E422  the node cannot listen at the address of its API
   BlockFailed         E424  a block has failed; the node goes back to the state before it
   TrialLost           E425  a trial of a failed block has ended for a reason of this machine
+  ClockStepped        E725  the machine's clock was set; the node opens again with the new time
   ConfigInvalid       E430  the configuration file cannot be used
   DenyListInvalid     E842  the deny list cannot be read or written
   DirectoryInvalid    E439  the list of public addresses cannot be used (`node.directory`)
@@ -165,7 +166,8 @@ class HistoryPruned(RequestFault, code="E493"):
     """The peer has removed the blocks that a node asked for."""
 
     advice = (
-        'no action is needed. If no peer has them, add a node with keep = "all" to [p2p] bootstrap'
+        "no action is needed: if no peer has them, the node takes a snapshot. Only an archive "
+        "needs another archive in [p2p] bootstrap"
     )
 
     def __init__(self, oldest: int) -> None:
@@ -313,6 +315,16 @@ class BlockFailed(LocalFault, code="E424"):
     def __init__(self, height: int, cause: Exception) -> None:
         super().__init__(f"block {height} has failed with {cause!r}")
         self.height = height
+
+
+class ClockStepped(LocalFault, code="E725"):
+    """The machine's clock was set, so the node opens again with the new time."""
+
+    advice = "no action is needed. If it happens often, check that only one service sets the clock"
+
+    def __init__(self, step_ms: int) -> None:
+        direction = "forward" if step_ms > 0 else "back"
+        super().__init__(f"the machine's clock was set {direction} by {abs(step_ms) / 1_000:.0f} s")
 
 
 class TrialLost(LocalFault, code="E425"):

@@ -25,7 +25,7 @@ from outcry.node.config import Config, load_config, split_listen
 from outcry.node.descriptors import raise_open_files
 from outcry.node.directory import DIRECTORY_NAME, Directory, load_directory
 from outcry.node.exits import Exit, faults_in
-from outcry.node.faults import BlockFailed
+from outcry.node.faults import BlockFailed, ClockStepped
 from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.node import Node
@@ -116,6 +116,9 @@ class _Process:
                     await self._serve(api)
                 except* BlockFailed as failures:
                     self._go_back(failures)
+                except* ClockStepped as steps:
+                    [step] = faults_in(steps)
+                    log.warning("clock_stepped", code=step.code, reason=step.sentence)
                 if self._last_resort is not None:
                     self._last_resort.cancel()
                 gc.unfreeze()

@@ -1,7 +1,10 @@
-"""The node's clock: wall-clock milliseconds that never step back while the process lives.
+"""The node's clock: the machine's wall clock, without its small steps back.
 
-When the machine's clock is set back, this one goes on, a tenth slower, until the other has caught
-up: timers keep running, and the time in reports comes back to the truth by itself.
+If the machine's clock is set back a little, this one goes on, a tenth slower, until the other has
+caught up, so timers keep running. A large step in either direction is followed at once. It spoils
+every instant that the replica remembers: its timers, and the start of its watch for a second
+process with the same key. So `Clock.wait` then ends the agreement, and `node.process` opens the
+node again, as after a restart.
 """
 
 import time
@@ -9,12 +12,15 @@ from collections.abc import Callable
 
 import trio
 
+from outcry.node.faults import ClockStepped
+
+SMALL_STEP_MS_MAX = 5_000  # after a larger step of the machine's clock the node is opened again
 _NS_PER_MS = 1_000_000
 _SLOWER = 10  # while ahead of the machine's clock, 1/N is left out
 
 
 class Clock:
-    """A wall clock that never steps back.
+    """A wall clock that steps back only if it is more than `small_step_ms_max` ahead.
 
     `wall_ns` reads the machine's clock, `steady_ns` a monotonic one.
     """
@@ -26,20 +32,35 @@ class Clock:
         self,
         wall_ns: Callable[[], int] = time.time_ns,
         steady_ns: Callable[[], int] = time.monotonic_ns,
+        small_step_ms_max: float = SMALL_STEP_MS_MAX,
     ) -> None:
         self._wall_ns = wall_ns
         self._steady_ns = steady_ns
+        self._small_step_ns_max = small_step_ms_max * _NS_PER_MS
         self._read_ns = steady_ns()
         self._now_ns = wall_ns()
+        self._large_step_ns = 0
 
     def now_ms(self) -> int:
         """Milliseconds since 1970, as far as this machine knows."""
-        steady, wall = self._steady_ns(), self._wall_ns()
-        elapsed, self._read_ns = steady - self._read_ns, steady
-        self._now_ns = max(wall, self._now_ns + elapsed - elapsed // _SLOWER)
+        for _ in range(2):  # a pause of the process between the two readings looks like a step
+            steady, wall = self._steady_ns(), self._wall_ns()
+            elapsed = steady - self._read_ns
+            step = wall - self._now_ns - elapsed
+            if abs(step) <= self._small_step_ns_max:
+                self._now_ns = max(wall, self._now_ns + elapsed - elapsed // _SLOWER)
+                break
+        else:
+            self._now_ns, self._large_step_ns = wall, step
+        self._read_ns = steady
         return self._now_ns // _NS_PER_MS
 
     async def wait(self, woken: trio.Event, pause_ms: int) -> None:
-        """Until `woken` is set, or this clock is so much later."""
+        """Wait until `woken` is set, or this clock is so much later.
+
+        Errors: `ClockStepped` once this clock has followed a large step.
+        """
+        if self._large_step_ns:
+            raise ClockStepped(self._large_step_ns // _NS_PER_MS)
         with trio.move_on_after(max(0, pause_ms) / 1_000):
             await woken.wait()

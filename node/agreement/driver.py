@@ -112,7 +112,7 @@ class Driver:
         self.commits: trio.MemoryReceiveChannel[consensus.Finalized] = receive
 
     def now_ms(self) -> int:
-        """Wall-clock milliseconds that never step back while this process lives."""
+        """Wall-clock milliseconds; see `node.agreement.clock`."""
         return self._clock.now_ms()
 
     def post(self, event: consensus.Event) -> None:

@@ -1,10 +1,11 @@
 """A node's clock as a function of the world's time: set wrong, running fast or slow, jumping.
 
-A process never sees its clock step back (`node.agreement.driver` sees to that), but a restarted one
-may.
+A simulated process never sees its clock step back, but a restarted one may. A real node opens again
+after a large step (`node.agreement.clock`); here the replica has to cope with steps of any size.
 """
 
 from dataclasses import dataclass
+from math import inf
 
 from outcry.node.agreement.clock import Clock
 
@@ -32,7 +33,9 @@ class LocalClock:
 
     def _new_clock(self) -> Clock:
         return Clock(
-            lambda: self._machine(self._world_ms) * _NS_PER_MS, lambda: self._world_ms * _NS_PER_MS
+            lambda: self._machine(self._world_ms) * _NS_PER_MS,
+            lambda: self._world_ms * _NS_PER_MS,
+            small_step_ms_max=inf,
         )
 
     def read(self, world_ms: int) -> int:

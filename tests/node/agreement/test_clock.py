@@ -1,9 +1,12 @@
-"""The node's clock follows the machine's, and never stands still or steps back."""
+"""The node's clock follows the machine's, and smooths its small steps back."""
 
+import pytest
+import trio
 from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.node.agreement.clock import Clock
+from outcry.node.faults import ClockStepped
 
 MS = 1_000_000
 
@@ -28,13 +31,13 @@ def test_it_shows_the_machines_time():
     assert clock.now_ms() == 1_000_070
 
 
-def test_set_back_it_goes_on_and_comes_back_to_the_truth():
+def test_set_back_a_little_it_goes_on_and_comes_back_to_the_truth():
     machine = Machine()
     clock = machine.clock()
-    machine.wall -= 3_600_000 * MS
+    machine.wall -= 5_000 * MS
     machine.passes(1_000)
     assert clock.now_ms() == 1_000_900
-    for _ in range(10 * 3_600):
+    for _ in range(50):
         machine.passes(1_000)
         clock.now_ms()
     machine.passes(1)
@@ -49,7 +52,7 @@ def test_set_forward_it_follows_at_once():
 
 
 @given(st.lists(st.tuples(st.integers(0, 5_000), st.integers(-10_000, 10_000)), max_size=30))
-def test_it_never_steps_back_and_timers_never_stop(steps):
+def test_it_never_steps_back_and_timers_never_stop_unless_it_reports_a_step(steps):
     machine = Machine()
     clock = machine.clock()
     last = clock.now_ms()
@@ -57,5 +60,40 @@ def test_it_never_steps_back_and_timers_never_stop(steps):
         machine.passes(elapsed)
         machine.wall += jump * MS
         now = clock.now_ms()
-        assert now >= last + elapsed * 9 // 10 - 1
+        assert 0 <= now - machine.wall // MS <= 5_000
+        if has_stepped(clock):
+            clock = machine.clock()
+        else:
+            assert now >= last + elapsed * 9 // 10 - 1
         last = now
+
+
+def has_stepped(clock):
+    try:
+        trio.run(clock.wait, trio.Event(), 0)
+    except ClockStepped:
+        return True
+    return False
+
+
+@pytest.mark.parametrize("steps_s", [[-7_200], [7_200], [7_200, -7_200], [-6], [-3, -3]], ids=str)
+def test_a_large_step_is_followed_at_once_and_reported(steps_s):
+    machine = Machine()
+    clock = machine.clock()
+    for step_s in steps_s:
+        machine.wall += step_s * 1_000 * MS
+        now = clock.now_ms()
+    assert now == machine.wall // MS
+    assert has_stepped(clock)
+
+
+def test_a_pause_of_the_process_between_two_readings_is_no_step():
+    machine, pauses_ms = Machine(), [0, 60_000, 0]
+
+    def wall_ns():
+        machine.passes(pauses_ms.pop())
+        return machine.wall
+
+    clock = Clock(wall_ns, lambda: machine.steady)
+    assert clock.now_ms() == 1_060_000
+    assert not has_stepped(clock)
