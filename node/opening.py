@@ -31,6 +31,7 @@ from outcry.node.service import service_types
 from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
+from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME, finish_resync
 from outcry.node.telemetry import migrations
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Index, SnapshotFolder
@@ -68,6 +69,7 @@ async def open_node(
         await trio.to_thread.run_sync(kind.check_machine, genesis.exchange)
     data = config.path(config.node.data)
     data.mkdir(parents=True, exist_ok=True)
+    await trio.to_thread.run_sync(finish_resync, config, genesis.network_id())
     clock = clock or Clock()
     deny_list = await trio.to_thread.run_sync(DenyList, config.path(config.storage.deny_list))
     with migrations.shown() as progress:
@@ -86,7 +88,7 @@ async def open_node(
             else process.open(genesis, keys)
         ) as transport:
             keep_genesis(index, agreement(genesis).cid, genesis.block())
-            folder = SnapshotFolder(data / "snapshots")
+            folder = SnapshotFolder(data / SNAPSHOTS_NAME)
             transport.network.serve_blocks(reader_of(index.blocks, folder, deny_list))
             state = await _first_state(transport, genesis, folder, index)
             node = Node(config, genesis, keys, index, transport, state, folder, deny_list, clock)

@@ -7,6 +7,8 @@ has registered, it closes the node, puts them in place, and opens it again
 
 It does the same if a block fails to execute. Opening a node gives the state before that block, from
 the newest snapshot and the stored blocks; nobody sees the state that the block has half changed.
+It also opens the node again after a large step of the machine's clock (`node.agreement.clock`), and
+to go on from a snapshot if peers have pruned what it lacks (`node.sync.snapshots.resync`).
 """
 
 import gc
@@ -32,6 +34,7 @@ from outcry.node.node import Node
 from outcry.node.opening import open_node, rotation_files
 from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
 from outcry.node.signing.opening import paid_by, signed_by
+from outcry.node.sync.snapshots.resync import Resync
 from outcry.node.telemetry.logs import configure_logs
 from outcry.node.telemetry.memory import give_memory_back
 from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
@@ -41,7 +44,7 @@ from outcry.primitives.runtime.collector import collect_rarely
 log = structlog.get_logger(__name__)
 
 STOP_MS_MAX = 10_000  # after this the process ends even if something does not stop
-CHANGE_OVER_MS_MAX = 60_000  # the deadline when it is to go on with other keys
+CHANGE_OVER_MS_MAX = 60_000  # the deadline when it is to go on with other keys or a snapshot
 SETTLE_MS_MAX = 2_000  # before a change of keys the epoch that is over is executed, if that lasts
 SETTLE_POLL_MS = 50  # no longer; then the old key's last checkpoints are left to the others
 RECURSION_FRAMES_MAX = 1_000  # libraries raise it at import beyond what a stack holds
@@ -85,7 +88,7 @@ def _warn_exposed(what: str) -> None:
 
 
 class _Process:
-    """One node after the other under one configuration, with new keys or after a failed block."""
+    """Runs one node after the other under one configuration."""
 
     def __init__(
         self,
@@ -137,9 +140,9 @@ class _Process:
         self._failed_height = fault.height
 
     async def _serve(self, api: Port) -> None:
-        """Run the node with the present keys; ends when the next ones are in force.
+        """Run the node with the present keys; ends when the next ones or a snapshot are due.
 
-        Errors: `BlockFailed`, and all else that ends a node, in groups.
+        Errors: `BlockFailed`, `ClockStepped`, and all else that ends a node, in groups.
         """
         config, rotation = self._config, None
         if config.node.role == "validator":
@@ -157,6 +160,7 @@ class _Process:
                 inner.start_soon(self._wait_for_keys, node, rotation, recovered, inner.cancel_scope)
             await inner.start(node.run)
             recovered.set()
+            inner.start_soon(self._wait_for_snapshot, node, inner.cancel_scope)
             starting.cancel()
             url = await inner.start(api.serve, node)
             gc.collect()
@@ -174,8 +178,17 @@ class _Process:
             while node.ledger.height < rotation.height:
                 await trio.sleep(SETTLE_POLL_MS / 1_000)
             await trio.sleep(SETTLE_POLL_MS / 1_000)
-        self._last_resort = _stop_by_force(CHANGE_OVER_MS_MAX)
-        scope.cancel()
+        self._close_node(scope)
+
+    async def _wait_for_snapshot(self, node: Node, scope: trio.CancelScope) -> None:
+        """Stop the node when it has fetched a snapshot because its next blocks are pruned."""
+        await Resync(self._config, node.genesis, node.p2p, lambda: node.ledger.height).prepare()
+        self._close_node(scope)
+
+    def _close_node(self, scope: trio.CancelScope) -> None:
+        if not scope.cancel_called:
+            self._last_resort = _stop_by_force(CHANGE_OVER_MS_MAX)
+            scope.cancel()
 
     async def _change_over(self, keys: NodeKeys) -> None:
         """Put the next keys in the place of those of a node that is closed."""

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Final, Self
 
 from outcry.primitives.runtime.locking import Lock
+from outcry.storage._carrying import carry_over
 from outcry.storage._database import CommitTimes, Readers, Writer, WriterReads
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT
@@ -198,6 +199,16 @@ class Index(IndexView):
         return in_steps(
             self._writer, lambda connection: prune(connection, min(below, restartable_at))
         )
+
+    def carry_over(self, old: "Index") -> None:
+        """Copy the pins, chat messages and candles of `old` into this new index.
+
+        If this is interrupted, repeat it before the index is used.
+        Errors: `DiskFull`, `StorageUnusable`, `IndexDamaged`.
+        """
+        with old._writer.reading() as source:
+            for _ in in_steps(self._writer, lambda target: carry_over(source, target)):
+                pass
 
     def shrink(self) -> None:
         """Give the file's free space back to the disk; takes a while, and writers wait.

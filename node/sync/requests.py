@@ -68,10 +68,7 @@ PROOFS_PEERS_MAX = 2  # asked one after the other how sealed envelopes were open
 SHARES_PEERS_MAX = 8  # asked at once for shares; each also knows what others have sent it
 FETCHES_MAX = 16  # fetches of envelopes under way; further ones are asked for by the next block
 
-AWAY_TOO_LONG = (
-    "if no peer has them, stop this node, remove index.db, but never journal.db or the keystore, "
-    "and start it again: it begins with a snapshot"
-)
+AWAY_TOO_LONG = "leave it running: if no peer has them, it takes a snapshot unless it is an archive"
 
 Arrived = Callable[[list[bytes]], Awaitable[None]]
 

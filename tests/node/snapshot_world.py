@@ -135,7 +135,7 @@ class Wires:
 def serve(world: World, wires: Wires, name: str, directory: Path, signers) -> Snapshots:
     """A node that has the snapshot in `directory`, signed by `signers` as far as it knows."""
     present, index, network = committee(world), world.node.index, wires.peer(name)
-    certificate = genesis_certificate(1, present.network)
+    certificate = genesis_certificate(1, index.newest().block)
     replica = SimpleNamespace(
         committee=present,
         sets=[],

@@ -80,12 +80,41 @@ async def _each(items: Iterable[Item], work: Callable[[Item], Awaitable[None]]) 
             nursery.start_soon(work, item)
 
 
+async def ask_for_blocks(network: PeerNetwork, above: int) -> tuple[int, int]:
+    """Count the peers that answer with blocks above a height, and those that have pruned them."""
+    question = codec.encode(ChainWanted(above))
+    having = pruned = 0
+
+    async def ask(peer: str) -> None:
+        nonlocal having, pruned
+        try:
+            answer = await network.request(
+                peer,
+                PROTOCOL_CHAIN,
+                question,
+                deadline_ms=ANSWER_MS_MAX,
+                response_bytes_max=RESPONSE_BYTES_MAX,
+            )
+            having += bool(codec.decode(ChainAnswer, answer, bytes_max=RESPONSE_BYTES_MAX).blocks)
+        except RemoteFault as fault:
+            pruned += fault.code == HistoryPruned.code
+
+    await _each([peer.peer_id for peer in network.peers() if peer.connected], ask)
+    return having, pruned
+
+
 class Joining:
-    """One state sync attempt of a node whose index is empty."""
+    """A state sync into an empty index, from a snapshot `above` a height."""
 
     def __init__(
-        self, network: PeerNetwork, genesis: NetworkGenesis, folder: SnapshotFolder, index: Index
+        self,
+        network: PeerNetwork,
+        genesis: NetworkGenesis,
+        folder: SnapshotFolder,
+        index: Index,
+        above: int = 0,
     ) -> None:
+        self._above = above
         self._network = network
         self._genesis = genesis
         self._network_id = genesis.network_id()
@@ -103,10 +132,11 @@ class Joining:
         Errors: the local faults of storage.
         """
         while True:
-            state = await self._try(progress)
+            state = await self.attempt(progress)
             if state is not None:
                 return state
-            if not await self._is_beginning_gone():
+            having, pruned = await ask_for_blocks(self._network, 0)
+            if having or not pruned:
                 if not self._peers():
                     log.warning(
                         "no_peers",
@@ -121,7 +151,7 @@ class Joining:
                 next="add the address of a node with all blocks to [p2p] bootstrap in node.toml",
             )
 
-    async def _try(self, progress: Progress) -> State | None:
+    async def attempt(self, progress: Progress) -> State | None:
         """Look for snapshots until none has come for a while."""
         tried: set[tuple[bytes, str]] = set()  # snapshots, and who has not given them
         until_s = trio.current_time() + OFFER_MS_MAX / 1_000
@@ -144,23 +174,6 @@ class Joining:
                 tried.update((offer.root, peer) for peer in offer.by)
                 until_s = trio.current_time() + OFFER_MS_MAX / 1_000
         return None
-
-    async def _is_beginning_gone(self) -> bool:
-        """Whether peers have removed the first blocks, and nobody who answers still has them."""
-        question = codec.encode(ChainWanted(0))
-        found: list[bool] = []
-
-        async def ask(peer: str) -> None:
-            try:
-                answer = await self._request(peer, PROTOCOL_CHAIN, question, RESPONSE_BYTES_MAX)
-                if codec.decode(ChainAnswer, answer, bytes_max=RESPONSE_BYTES_MAX).blocks:
-                    found.append(False)
-            except RemoteFault as fault:
-                if fault.code == HistoryPruned.code:
-                    found.append(True)
-
-        await _each(self._peers(), ask)
-        return bool(found) and all(found)
 
     # Which one
 
@@ -249,16 +262,13 @@ class Joining:
     ) -> Any:
         """One answer, or None when the peer is away, refuses, or answers nonsense."""
         try:
-            answer = await self._request(peer, protocol, question, bytes_max)
+            answer = await self._network.request(
+                peer, protocol, question, deadline_ms=ANSWER_MS_MAX, response_bytes_max=bytes_max
+            )
             return codec.decode(shape, answer, bytes_max=bytes_max)
         except RemoteFault as fault:
             log.debug("question_refused", peer=peer, protocol=protocol, code=fault.code)
             return None
-
-    async def _request(self, peer: str, protocol: str, question: bytes, bytes_max: int) -> bytes:
-        return await self._network.request(
-            peer, protocol, question, deadline_ms=ANSWER_MS_MAX, response_bytes_max=bytes_max
-        )
 
     # Getting it
 
@@ -270,6 +280,8 @@ class Joining:
         start = read_head(snapshot, self._network_id)
         if start.epoch != offer.epoch:
             raise SnapshotInvalid("it belongs to another epoch")
+        if start.height <= self._above:
+            raise SnapshotInvalid("it is not newer than this node's state")
         block = (await self._fetch([start.block], holders))[start.block]
         await self._fill(snapshot, holders, progress)
         await trio.to_thread.run_sync(self._folder.finish, snapshot)

@@ -129,7 +129,7 @@ async def test_who_was_away_for_too_long_is_told_what_to_do(index, nursery):
         nursery.start_soon(sync.run)
         while not sync.statistics().failures:
             await pruning.trio.sleep(0.01)
-    assert [(item["event"], "remove index.db" in item["next"]) for item in logs] == [
+    assert [(item["event"], "takes a snapshot" in item["next"]) for item in logs] == [
         ("blocks_removed", True)
     ]
 

@@ -8,6 +8,8 @@ from outcry.features.marketplace.service.fetching import RETRY_S, RETRY_S_MAX
 from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
 from outcry.node.files.pruning import LOOSE_SHARE, PAUSE_S
 from outcry.node.files.uploads import DISK_SPARE_BYTES
+from outcry.node.sync.snapshots.history import ROLLUPS_ITEMS_MAX
+from outcry.node.sync.snapshots.resync import STALLED_S
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX
 from outcry.storage._pruning import ACCOUNT_DAYS_KEPT
@@ -21,6 +23,8 @@ _LEASES = StorageRules()
 _KUBO = (ROOT / "scripts/setup-extras").read_text().partition("KUBO_VERSION=")[2].split()[0]
 
 FIGURES = [
+    f"executed no block for {STALLED_S} seconds",
+    f"all but the last {ROLLUPS_ITEMS_MAX:,} rollup blocks",
     f"{UNNAMED_MS_MAX // 60_000} minutes if no action",
     f"after {RETRY_S} second, and doubles that pause up to {RETRY_S_MAX // 60} minutes",
     f"{ACCOUNT_DAYS_KEPT} days longer than blocks",

@@ -1,0 +1,188 @@
+"""Resynchronises a node from a snapshot if its peers have pruned the blocks that it lacks.
+
+    await Resync(config, genesis, network, height).prepare()   # while the node runs; then close it
+    finish_resync(config, network_id)                          # whenever a node is opened
+
+The node joins the network again in a folder of its own, with all the checks of `Joining`. Nothing
+of its data is deleted, and the vote journal is not touched, so a validator still knows what it has
+signed. In the data directory:
+
+    resync/                the new index and snapshot, while they are fetched
+    resync.HEIGHT/         the same when they are complete; from here on the node changes over
+    resync.HEIGHT/old/     exists once pins and chat are copied; takes the old index and snapshots
+    history-before-HEIGHT/ that folder in the end; the operator may delete it
+
+Each step is durable before the next. A process that ends between two finishes at its next start.
+"""
+
+import os
+import shutil
+from collections.abc import Callable
+from contextlib import closing
+from pathlib import Path
+from typing import Final
+
+import structlog
+import trio
+
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.agreement.interface import PeerNetwork
+from outcry.node.config import Config
+from outcry.node.sync.snapshots.joining import Joining, ask_for_blocks
+from outcry.node.sync.snapshots.progress import shown
+from outcry.primitives.runtime.durable import sync_directory
+from outcry.primitives.runtime.locking import FileLock
+from outcry.storage import Index, SnapshotFolder
+from outcry.storage.faults import IndexInUse, StorageUnusable, disk_fault
+
+STALLED_S: Final = 30  # a node that executes no block for so long asks whether peers have the next
+SNAPSHOTS_NAME: Final = "snapshots"  # in the data directory
+HISTORY_PREFIX: Final = "history-before-"
+_STAGING_NAME: Final = "resync"
+_SQLITE_SUFFIXES: Final = ("-wal", "-shm", "")
+
+log = structlog.get_logger(__name__)
+
+
+class Resync:
+    """Watches a running node, and fetches a snapshot when it cannot get its next block.
+
+    `height` gives the height of the newest block that the node has executed.
+    """
+
+    def __init__(
+        self,
+        config: Config,
+        genesis: NetworkGenesis,
+        network: PeerNetwork,
+        height: Callable[[], int],
+    ) -> None:
+        self._config = config
+        self._genesis = genesis
+        self._network = network
+        self._height = height
+        self._staging = config.path(config.node.data) / _STAGING_NAME
+
+    async def prepare(self) -> None:
+        """Return when a new index is ready for `finish_resync`; on a healthy node, never.
+
+        Errors: the local faults of storage.
+        """
+        while True:
+            height = self._height()
+            await trio.sleep(STALLED_S)
+            if await self.attempt(height):
+                return
+
+    async def attempt(self, height: int) -> bool:
+        """Prepare a new index if the node is stuck at `height`; return whether one is ready."""
+        try:
+            if self._height() != height:
+                if self._staging.exists():
+                    await trio.to_thread.run_sync(shutil.rmtree, self._staging)
+                return False
+            return await self._is_needed(height) and await self._fetch(height)
+        except OSError as error:
+            raise disk_fault(self._staging, error) from error
+
+    async def _is_needed(self, height: int) -> bool:
+        """Whether the blocks above `height` are pruned, and this node may go on without them.
+
+        A peer that claims to have them has no veto: the node would not be stuck if it sent them.
+        """
+        having, pruned = await ask_for_blocks(self._network, height)
+        if pruned < max(having, 1):
+            return False
+        if self._config.storage.keep == "all" and height:
+            log.error(
+                "archive_cannot_catch_up",
+                height=height,
+                meaning="peers have pruned the next blocks, and an archive skips none",
+                next='add a node with keep = "all" to [p2p] bootstrap, or limit [storage] keep so '
+                "that this node takes a snapshot",
+            )
+            return False
+        return True
+
+    async def _fetch(self, height: int) -> bool:
+        """Join the network in the staging folder; return whether that is complete and needed."""
+        log.warning("resyncing", height=height, why="peers have pruned the next blocks")
+        folder = SnapshotFolder(self._staging / SNAPSHOTS_NAME)  # continues an earlier download
+        index = await trio.to_thread.run_sync(self._empty_index)
+        with closing(index), shown() as progress:
+            joining = Joining(self._network, self._genesis, folder, index, above=height)
+            state = await joining.attempt(progress)
+        if state is None:
+            log.warning("no_snapshot", meaning="no peer gave a signed one; this node asks again")
+            return False
+        if self._height() != height:
+            log.info("resync_abandoned", why="the missing blocks have arrived")
+            return False
+        sync_directory(self._staging)
+        _move(self._staging, self._staging.with_suffix(f".{state.exchange.height}"))
+        return True
+
+    def _empty_index(self) -> Index:
+        path = self._staging / self._config.index_path.name
+        for suffix in _SQLITE_SUFFIXES:
+            Path(f"{path}{suffix}").unlink(missing_ok=True)
+        return Index.open(path, self._genesis.network_id())
+
+
+def finish_resync(config: Config, network: bytes) -> None:
+    """Put a prepared index in the place of the old one, if there is any. The node must be closed.
+
+    Errors: `IndexInUse`, `DiskFull`, `StorageUnusable`, and others of opening an index.
+    """
+    for ready in config.path(config.node.data).glob(f"{_STAGING_NAME}.[0-9]*"):
+        try:
+            _copy_local_data(ready, config.index_path, network)
+            lock = FileLock(config.index_path, IndexInUse)
+            try:
+                _swap(ready, config.index_path)
+            finally:
+                lock.release()
+        except OSError as error:
+            raise disk_fault(ready, error) from error
+
+
+def _copy_local_data(ready: Path, index: Path, network: bytes) -> None:
+    """Copy what only this node has from its `index` into the new one, unless that was done."""
+    if (ready / "old").exists() or not (ready / index.name).exists():
+        return
+    log.info("resync_copying", what="pins, files, chat and candles")
+    with Index.open(index, network) as old, Index.open(ready / index.name, network) as new:
+        new.carry_over(old)
+    (ready / "old").mkdir()
+    sync_directory(ready)
+
+
+def _swap(ready: Path, index: Path) -> None:
+    """Set the old index and snapshots aside, and move the new ones in, as far as that is left."""
+    data, old = index.parent, ready / "old"
+    for name in (SNAPSHOTS_NAME, index.name):
+        if (ready / name).exists():
+            for path in (data / f"{name}{suffix}" for suffix in _SQLITE_SUFFIXES):
+                if path.exists():
+                    _move(path, old / path.name)
+            _move(ready / name, data / name)
+    height = ready.suffix.removeprefix(".")
+    history = data / f"{HISTORY_PREFIX}{height}"
+    if old.exists():
+        _move(old, history)
+    log.warning(
+        "resynced",
+        height=int(height),
+        meaning=f"this node no longer serves older blocks and trades; they are in {history}",
+        next="move that folder away or delete it: it does not count towards [storage] keep",
+    )
+    shutil.rmtree(ready)
+
+
+def _move(source: Path, target: Path) -> None:
+    """Rename durably, and never over something else. Errors: `StorageUnusable`, OSError."""
+    if target.exists():
+        raise StorageUnusable(source, f"it cannot be moved, because {target} exists")
+    os.rename(source, target)
+    sync_directory(target.parent)
+    sync_directory(source.parent)
