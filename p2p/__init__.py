@@ -8,6 +8,7 @@
                 handle(frame.validator, kind, payload)
         network.set_validators({peer_id: 0, newcomer: 1})
 
+Nodes find each other by `p2p.discovery`, and validators without an open port by `p2p.relay`.
 Validators hold one stream of frames to each other, and the set of them may change at any time;
 anybody may ask (`request`, `serve`) and gossip (`publish`, `subscribe`). Whatever peers send, no
 exception of it reaches the host: faults are counted per peer and by code, see `p2p.faults`.

@@ -1,6 +1,8 @@
 """Peer ids and the addresses that lead to them."""
 
+import re
 from dataclasses import dataclass
+from functools import lru_cache
 from ipaddress import IPv6Address, ip_address
 from typing import Any, Final
 
@@ -11,15 +13,21 @@ from multiaddr.multiaddr import Multiaddr
 from outcry.p2p.faults import AddressMalformed
 
 ADDRESS_CHARACTERS_MAX: Final = 256  # longer: refused with E541
+_PARSED_ITEMS_MAX: Final = 1_024
+_TRANSPORT: Final = re.compile(r"/(ip[46]|dns[46]?)/[^/\s]+/tcp/[0-9]+")
 _IPV6_PREFIX_BITS: Final = 64  # a subscriber has all addresses behind it
 
 
 @dataclass(frozen=True)
 class PeerAddress:
-    """A peer's address: where to dial (without the peer id), and who must answer there."""
+    """A peer's address: where to dial (without the peer id), and who must answer there.
+
+    An address `is_learned` if it comes from another node, and not from this node's operator.
+    """
 
     peer: ID
     transport: Multiaddr
+    is_learned: bool = False
 
     def __str__(self) -> str:
         return f"{self.transport}/p2p/{self.peer}"
@@ -41,16 +49,23 @@ def parse_address(text: str) -> PeerAddress:
     if not separator:
         raise AddressMalformed(text)
     try:
-        address = Multiaddr(transport)
-        names = [protocol.name for protocol in address.protocols()]
-        peer = parse_peer_id(peer_text)
-    except ValueError as error:  # multiaddr's own errors are ValueErrors too
+        return PeerAddress(parse_peer_id(peer_text), parse_transport(transport))
+    except (ValueError, AddressMalformed) as error:
         raise AddressMalformed(text) from error
-    if len(names) != 2 or names[0] not in ("ip4", "ip6", "dns", "dns4", "dns6"):
+
+
+@lru_cache(maxsize=_PARSED_ITEMS_MAX)
+def parse_transport(text: str) -> Multiaddr:
+    """Parse /ip4|ip6|dns4/HOST/tcp/PORT, an address without a peer id.
+
+    Errors: `AddressMalformed`.
+    """
+    if len(text) > ADDRESS_CHARACTERS_MAX or not _TRANSPORT.fullmatch(text):
         raise AddressMalformed(text)
-    if names[1] != "tcp":
-        raise AddressMalformed(text)
-    return PeerAddress(peer, address)
+    try:
+        return Multiaddr(str(Multiaddr(text)))  # some names can be parsed, but not written
+    except Exception as error:  # guard: multiaddr's codecs raise any type
+        raise AddressMalformed(text) from error
 
 
 def parse_peer_id(text: str) -> ID:
@@ -59,6 +74,11 @@ def parse_peer_id(text: str) -> ID:
     if str(peer) != text or not isinstance(_public_key_in(peer), Ed25519PublicKey):
         raise ValueError(f"{text!r} is not the peer id of an Ed25519 key")
     return peer
+
+
+def public_key_of(text: str) -> bytes:
+    """The Ed25519 key in the peer id written as `text`; ValueError when it holds none."""
+    return bytes(_public_key_in(parse_peer_id(text)).to_bytes())
 
 
 def _public_key_in(peer: ID) -> Any:

@@ -2,10 +2,13 @@
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Final
 
+from outcry.p2p.addresses import parse_transport
 from outcry.p2p.limits import Limits
 from outcry.p2p.validators import checked_validators
+from outcry.primitives.runtime.hosts import IpNetwork
 
 NETWORK_ID_BYTES: Final = 32
 SEED_BYTES: Final = 32
@@ -34,7 +37,12 @@ class NetworkConfig:
     validators: peer id (text) to the place of a validator, at the start; at most
         VALIDATORS_MAX, see `Network.set_validators`
     kinds: what is known of messages by their kind; others have no name, and do not wait
-    bootstrap: multiaddrs that end in /p2p/<peer id>, known addresses of validators included
+    bootstrap: multiaddrs of nodes to stay connected to; those with /p2p/<peer id> are trusted
+    sentries: if there are any, the node dials only these, and reaches validators through them
+    announce: the multiaddrs to publish, without a peer id; None to learn them from peers
+    private_networks: where learned addresses are dialled although they are not public
+    relay: whether this node forwards circuits between validators
+    address_book: the file that keeps address records across restarts, if any
     """
 
     network: bytes
@@ -45,6 +53,11 @@ class NetworkConfig:
     bootstrap: Sequence[str] = ()
     kinds: Mapping[int, MessageKind] = field(default_factory=dict)
     limits: Limits = field(default_factory=Limits)
+    sentries: Sequence[str] = ()
+    announce: Sequence[str] | None = None
+    private_networks: Sequence[IpNetwork] = ()
+    relay: bool = True
+    address_book: Path | None = None
 
     def __post_init__(self) -> None:
         if len(self.network) != NETWORK_ID_BYTES:
@@ -52,6 +65,8 @@ class NetworkConfig:
         if len(self.seed) != SEED_BYTES:
             raise ValueError(f"a seed has {SEED_BYTES} bytes, not {len(self.seed)}")
         checked_validators(self.validators)
+        for transport in self.announce or ():
+            parse_transport(transport)
 
     def protocol(self, name: str) -> str:
         """`name` as this network's peers call it: /outcry/<first 8 hex digits>/<name>."""

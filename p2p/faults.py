@@ -39,6 +39,9 @@ RemoteFault
     AddressMalformed       E541
     PeerUnreachable        E542
     AddressesExceeded      E543
+    AddressRecordInvalid   E544
+    CircuitRefused         E545
+    AddressNotAllowed      E546
 LocalFault
   HostFailed               E551
   ListenFailed             E552
@@ -368,19 +371,47 @@ class AddressMalformed(AddressFault, code="E541"):
 class PeerUnreachable(AddressFault, code="E542"):
     """A peer does not answer at any known address."""
 
-    advice = "no action is needed. If it stays away, check its address in [p2p] bootstrap"
+    advice = "no action is needed. If it is a validator and stays away, run outcry doctor"
 
     def __init__(self, peer: str, detail: str) -> None:
         super().__init__(f"peer {peer} does not answer ({detail})")
 
 
 class AddressesExceeded(AddressFault, code="E543"):
-    """A node keeps the addresses of at most 256 peers, and 8 for each."""
+    """A configuration names at most 256 peers, with 8 addresses for each."""
 
     def __init__(self, limit: int, unit: str) -> None:
         super().__init__(
             f"this node has {limit} addresses {unit} already; remove some from [p2p] bootstrap in "
             "node.toml, then restart the node"
+        )
+
+
+class AddressRecordInvalid(AddressFault, code="E544"):
+    """A peer passed on an address record that is forged or malformed."""
+
+    advice = "no action is needed"
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(f"an address record is refused, because {reason}")
+
+
+class CircuitRefused(AddressFault, code="E545"):
+    """Nodes relay only between validators, and take 16 requests a second from a peer."""
+
+    advice = "no action is needed. It can happen for a moment when the validators change"
+
+    def __init__(self, reason: str) -> None:
+        super().__init__(f"a relayed connection is refused, because {reason}")
+
+
+class AddressNotAllowed(AddressFault, code="E546"):
+    """An address that the node has learned from others is not public."""
+
+    def __init__(self, address: str) -> None:
+        super().__init__(
+            f"{address} is not a public address; if it is in a network of yours, add that to "
+            "private_networks under [p2p] in node.toml"
         )
 
 
@@ -436,5 +467,6 @@ BLAMED: Final = (
     RequestTooLarge,
     BitswapMalformed,
     BlocksUnwanted,
+    AddressRecordInvalid,
 )
 """Faults that no honest peer repeats, however slow its machine and its network are."""

@@ -18,12 +18,18 @@ from outcry.p2p._guard import Guard
 from outcry.p2p._links import PROTOCOL, Links, LinkUp, PeerFrame
 from outcry.p2p._post import Post
 from outcry.p2p._requests import Requests
-from outcry.p2p.addresses import parse_address
+from outcry.p2p.addresses import host_of, parse_transport
 from outcry.p2p.configuration import NetworkConfig
+from outcry.p2p.discovery.book import AddressBook
+from outcry.p2p.discovery.gossip import AddressGossip
+from outcry.p2p.discovery.targets import DialTargets
 from outcry.p2p.faults import AddressFault, HostFailed, StrangersExceeded
 from outcry.p2p.peers import Peer, PeerTable
+from outcry.p2p.relay.routes import Routes
+from outcry.p2p.relay.service import RelayService
 from outcry.p2p.statistics import NetworkStatistics, PeerStatus
 from outcry.p2p.transport import host
+from outcry.p2p.transport.circuit import circuit_of
 from outcry.p2p.transport.dialler import Dialler
 from outcry.p2p.transport.handshakes import HandshakeLimiter
 from outcry.p2p.transport.ping import Pings
@@ -64,7 +70,7 @@ class Network:
         self.peer_id = str(self._host.get_id())
         self.address = ""
         self.validator = self._validators.get(self.peer_id)
-        self._dialler = Dialler(self._host, self.peer_id)
+        self._dialler = Dialler(self._host, config.private_networks)
         budget = Budget()
         self._post = Post(config.kinds)
         self._guard = Guard(
@@ -90,6 +96,13 @@ class Network:
             config.limits,
             config.protocol("bitswap/1.2.0"),
         )
+        self._book = AddressBook(config)
+        self._targets = DialTargets(config, self._peers, self._book, self._dialler)
+        self._discovery = AddressGossip(
+            config, self._peers, self._book, self._targets, self._requests
+        )
+        self._relay = RelayService(self._host, config, self._peers)
+        self._routes = Routes(self._peers, self._relay, self.peer_id)
         Pings(self._host, self._peers)
         self._swarm.register_notifee(host.ConnectionNotice(self._connections_changed))
         self._nursery: trio.Nursery | None = None
@@ -118,12 +131,16 @@ class Network:
         Raises ValueError, and changes nothing, when a key is no peer id, a place is negative
         or used twice, or there are too many.
         """
-        if validators == self._validators:
-            return
-        self._validators = checked_validators(validators)
+        before, self._validators = self._validators, checked_validators(validators)
         self.validator = self._validators.get(self.peer_id)
         left = self._peers.set_validators(self._validators)
+        self._book.set_validators(self._validators)
+        self._targets.unregister(left)
+        if validators == before:
+            return
         self._links.follow()
+        self._discovery.on_validators()
+        self._routes.on_validators()
         for peer in left:
             self._peers.forget_unused(peer)
         for peer in self._peers:
@@ -257,11 +274,22 @@ class Network:
     # Peers
 
     def learn(self, address: str) -> None:
-        """Remember where a validator is and keep connected to it while it is one, without waiting.
+        """Dial a validator at the address in its registration while it is one, without waiting.
 
-        Errors: `AddressMalformed`, `AddressesExceeded`.
+        Like all addresses that others state, it is dialled only if it is public or allowed.
+        Errors: `AddressMalformed`.
         """
-        self._learn(address, named=False)
+        self._targets.register(address)
+
+    @property
+    def port(self) -> int:
+        """The TCP port on which this node listens."""
+        return int(self.address.split("/")[4])
+
+    @property
+    def announced(self) -> list[str]:
+        """The addresses in this node's own record, with its peer id."""
+        return [f"{transport}/p2p/{self.peer_id}" for transport in self._book.own.transports]
 
     async def connect(self, address: str) -> None:
         """Learn a peer's address, keep connected to it from now on, and wait for the first time.
@@ -269,20 +297,9 @@ class Network:
         Errors: `AddressMalformed`, `AddressesExceeded`; `PeerUnreachable` when it does not
             answer now (it is tried again all the same).
         """
-        peer = self._learn(address, named=True)
-        if peer is not None:
+        peer = self._targets.configure(address)
+        if peer.text != self.peer_id:
             await self._dialler.connect(peer)
-
-    def _learn(self, text: str, *, named: bool) -> Peer | None:
-        address = parse_address(text)
-        if address.peer == self._host.get_id():
-            return None
-        peer = self._peers.add_address(address)
-        peer.named |= named
-        if not peer.sought and self._nursery is not None:
-            peer.sought = True
-            self._nursery.start_soon(self._dialler.keep_connected, peer)
-        return peer
 
     async def disconnect(self, peer: str) -> None:
         """Close all connections to `peer`; one whose address is known is dialled again."""
@@ -328,18 +345,28 @@ class Network:
             gossip=self._gossip.statistics(),
             requests=self._requests.statistics(),
             blocks=self._blocks.statistics(),
+            relay=self._relay.statistics(),
         )
 
     # Life
 
     async def _connections_changed(self, connection: INetConn) -> None:
         peer = self._peers.of(connection.muxed_conn.peer_id)
-        standing = self._swarm.get_connections(peer.id)
-        peer.set_connections(sum(not each.is_closed for each in standing))
+        standing = [each for each in self._swarm.get_connections(peer.id) if not each.is_closed]
+        circuits = list(filter(None, map(circuit_of, standing)))
+        is_relayed = 0 < len(circuits) == len(standing)
+        peer.set_connections(len(standing), circuits[0].relay if is_relayed else "")
+        for circuit in circuits:
+            if peer.is_direct or circuit.peer != peer.text:  # the relay named another source
+                circuit.cut()
+        if connection.is_closed and standing:
+            self._gossip.reopen(peer.id)
+        elif not circuit_of(connection) and (ip := host.remote_ip(connection.muxed_conn)):
+            peer.ip, peer.host = ip, host_of(ip)
+        self._discovery.on_connection(peer)
         self.on_connection()
         if not peer.connected:
             return
-        peer.host = host.remote_host(connection.muxed_conn) or peer.host
         if self._bans.is_refused(peer):
             await self._guard.disconnect(peer)
         surplus = self._peers.surplus(self._config.limits.strangers_max)
@@ -391,17 +418,23 @@ class Network:
         self._links.start(nursery)
         self._blocks.start(nursery)
         nursery.start_soon(self._guard.watch_connections)
-        self._nursery = nursery
-        for text in self._config.bootstrap:
-            try:
-                self._learn(text, named=True)
-            except AddressFault as fault:
-                log.error("bootstrap_refused", code=fault.code, reason=fault.sentence)
-                raise
+        self._nursery = self._dialler.nursery = nursery
+        try:
+            for text in self._config.sentries or self._config.bootstrap:
+                if "/p2p/" in text:
+                    self._targets.configure(text)
+                else:
+                    nursery.start_soon(self._targets.configure_anonymous, parse_transport(text))
+        except AddressFault as fault:
+            log.error("bootstrap_refused", code=fault.code, reason=fault.sentence)
+            raise
+        self._targets.update()
+        nursery.start_soon(self._discovery.run, self.port)
+        nursery.start_soon(self._routes.run)
 
     def _end(self) -> None:
         """Start no more tasks."""
-        self._nursery = None
+        self._nursery = self._dialler.nursery = None
         self._links.end()
         self._blocks.end()
 

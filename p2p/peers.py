@@ -12,15 +12,13 @@ import trio
 from libp2p.peer.id import ID
 
 from outcry.p2p.addresses import PeerAddress
-from outcry.p2p.faults import BLAMED, AddressesExceeded
+from outcry.p2p.faults import BLAMED
 from outcry.p2p.logs import warn
 from outcry.p2p.outbox import OutboxStatistics
 from outcry.p2p.statistics import PeerStatus
 from outcry.primitives.faults import RemoteFault
 
 PEERS_MAX: Final = 1_024  # more: the disconnected peer unused for longest is forgotten
-ADDRESSES_PER_PEER_MAX: Final = 8  # more: refused with E543
-DIALLED_PEERS_MAX: Final = 256  # more: refused with E543
 ERROR_CHARACTERS_MAX: Final = 256  # longer error texts are cut
 FAULTS_MAX: Final = 8  # faults of a peer that are not forgiven yet; more: disconnected with E512
 
@@ -32,11 +30,13 @@ log = structlog.get_logger(__name__)
 class Peer:
     """One peer: its addresses, its connections as notified, its counters.
 
-    `joined` is set while a connection stands, `lost` while none does. `named` says that it was
-    named for good, by configuration or by hand; of others the addresses are forgotten with their
-    place in the set. `sought` is true while a task keeps the peer connected. `streams_due` counts
+    `joined` is set while a connection stands, `lost` while none does. `direct_joined` and
+    `direct_lost` say the same of connections that pass no relay. `named` says that the operator
+    has named it. `sought` is true while a task keeps the peer connected. `streams_due` counts
     the streams that it may open whatever the rate, to bring what it was asked for. `blame` counts
-    what no honest peer does, and falls with time; `host` is the address that it came from.
+    what no honest peer does, and falls with time. `ip` is the address that it came from, and `host`
+    the part of that by which limits count. `relays_for` has the validators whose records name it
+    as their relay; for `relay` see `PeerStatus`.
     """
 
     def __init__(self, peer: ID, validator: int | None) -> None:
@@ -44,7 +44,10 @@ class Peer:
         self.text = str(peer)
         self.validator = validator
         self.addresses: list[PeerAddress] = []
-        self.host = ""
+        self.ip = self.host = ""
+        self.relay = ""
+        self.knows_circuits = False  # nodes of releases up to 0.3.0 do not
+        self.relays_for: set[str] = set()
         self.blame = 0.0
         self.connections = 0
         self.linked = False
@@ -54,6 +57,9 @@ class Peer:
         self.joined = trio.Event()
         self.lost = trio.Event()
         self.lost.set()
+        self.direct_joined = trio.Event()
+        self.direct_lost = trio.Event()
+        self.direct_lost.set()
         self.bytes_in = self.bytes_out = 0
         self.messages_in = self.messages_out = 0
         self.frames_in = self.frames_out = 0
@@ -63,7 +69,7 @@ class Peer:
         self.pings = 0
         self.dropped: Counter[str] = Counter()
         self.refused: Counter[str] = Counter()
-        self.last_error = ""
+        self.last_error = self.dial_error = ""
 
     @property
     def connected(self) -> bool:
@@ -71,10 +77,29 @@ class Peer:
         return self.connections > 0
 
     @property
+    def is_direct(self) -> bool:
+        """Whether a connection stands that passes no relay."""
+        return self.direct_joined.is_set()
+
+    @property
+    def is_configured(self) -> bool:
+        """Whether it has an address that the operator has configured."""
+        return any(not address.is_learned for address in self.addresses)
+
+    @property
+    def is_wanted(self) -> bool:
+        """Whether this node dials it, or needs it as a validator's relay."""
+        return bool(self.addresses or self.relays_for)
+
+    @property
+    def is_known(self) -> bool:
+        """Whether the operator, the set of validators or an address record leads to it."""
+        return self.is_trusted or self.is_wanted
+
+    @property
     def unused(self) -> bool:
         """Whether nothing needs this record: its peer is not at hand, nor to be sought."""
-        needed = self.connected or self.sought or bool(self.addresses)
-        return self.validator is None and not needed
+        return not (self.connected or self.sought or self.is_known)
 
     @property
     def is_trusted(self) -> bool:
@@ -84,10 +109,19 @@ class Peer:
     @property
     def hosts(self) -> set[str]:
         """The addresses at which it is or was."""
-        return {self.host, *(address.host for address in self.addresses)}
+        return {self.host, *(address.host for address in self.addresses if not address.is_learned)}
 
-    def set_connections(self, count: int) -> None:
-        """Take note that `count` connections stand now."""
+    def set_connections(self, count: int, relay: str = "") -> None:
+        """Take note that `count` connections stand now. With a `relay`, none of them is direct."""
+        self.relay = relay
+        if count and not relay:
+            if not self.is_direct:
+                self.dial_error = ""
+                self.direct_lost = trio.Event()
+                self.direct_joined.set()
+        elif self.is_direct:
+            self.direct_joined = trio.Event()
+            self.direct_lost.set()
         before, self.connections = self.connections, count
         if (before > 0) == (count > 0):
             return
@@ -150,6 +184,8 @@ class Peer:
             dropped=dict(self.dropped),
             refused=dict(self.refused),
             last_error=self.last_error,
+            relay=self.relay,
+            dial_error=self.dial_error,
         )
 
 
@@ -203,8 +239,8 @@ class PeerTable:
         ]
         for peer in left:
             peer.validator = None
-            if not peer.named:
-                peer.addresses.clear()
+            if not peer.connected:
+                peer.relay = ""
         for text, place in validators.items():
             self.of(ID.from_string(text)).validator = place
         return left
@@ -224,28 +260,22 @@ class PeerTable:
         """The record of the peer written as `text`, if there is one."""
         return self._peers.get(text)
 
-    def add_address(self, address: PeerAddress) -> Peer:
-        """Remember where a peer can be dialled. Errors: `AddressesExceeded`."""
-        peer = self.of(address.peer)
-        if address in peer.addresses:
-            return peer
-        if not peer.addresses and sum(bool(other.addresses) for other in self) >= DIALLED_PEERS_MAX:
-            raise AddressesExceeded(DIALLED_PEERS_MAX, "of different peers")
-        if len(peer.addresses) >= ADDRESSES_PER_PEER_MAX:
-            raise AddressesExceeded(ADDRESSES_PER_PEER_MAX, "of this peer")
-        peer.addresses.append(address)
-        return peer
+    def validator(self, text: str) -> Peer | None:
+        """The record of the peer written as `text`, if it is a validator."""
+        return self._peers[text] if text in self._validators else None
 
     def surplus(self, connections_max: int) -> Peer | None:
         """The stranger that has to go if strangers hold more connections than that.
 
         It is the newest of the address that holds most: so others find room, whatever one does.
+        Strangers that this node wants count towards the limit, but never have to go.
         """
         held: Counter[str] = Counter()
         guests = [peer for peer in self._peers.values() if peer.connected and not peer.is_trusted]
         for peer in guests:
             held[peer.host] += peer.connections
-        if held.total() <= connections_max:
+        guests = [peer for peer in guests if not peer.is_wanted]
+        if held.total() <= connections_max or not guests:
             return None
         return max(guests, key=lambda peer: (held[peer.host], peer.since_ms, peer.connections))
 

@@ -18,6 +18,9 @@ class PeerStatus:
     dropped: messages not delivered to it, by reason: not_linked, link_lost, outbox_full,
         not_validator (waited when it left the set, or this node did)
     refused: what it did against the rules, by fault code
+    relay: the peer id of the node through which it is connected or, if this node is no validator,
+        could be connected; empty if it is connected directly, or cannot be reached
+    dial_error: why the last attempt to dial it failed; empty once it is connected directly
     """
 
     peer_id: str
@@ -38,6 +41,27 @@ class PeerStatus:
     dropped: Mapping[str, int]
     refused: Mapping[str, int]
     last_error: str
+    relay: str = ""
+    dial_error: str = ""
+
+    @property
+    def is_reachable(self) -> bool:
+        """Whether it is connected, or a relay has a route to it."""
+        return self.connected or bool(self.relay)
+
+
+@dataclass(frozen=True)
+class RelayStatistics:
+    """Connections between validators through other nodes.
+
+    circuits           connections that this node relays for others
+    forwarded_bytes    bytes that this node has relayed for others, since start
+    peers              peers that are connected to this node through a relay
+    """
+
+    circuits: int
+    forwarded_bytes: int
+    peers: int
 
 
 @dataclass(frozen=True)
@@ -124,6 +148,7 @@ class NetworkStatistics:
     gossip               gossip messages
     requests             requests between nodes
     blocks               blocks that are exchanged over Bitswap
+    relay                connections through other nodes
     """
 
     peers_known: int
@@ -148,3 +173,4 @@ class NetworkStatistics:
     gossip: GossipStatistics
     requests: RequestStatistics
     blocks: BlockStatistics
+    relay: RelayStatistics

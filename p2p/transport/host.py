@@ -33,6 +33,7 @@ from libp2p.crypto.keys import KeyPair
 from libp2p.crypto.x25519 import create_new_key_pair as create_new_noise_key_pair
 from libp2p.custom_types import TProtocol
 from libp2p.host.basic_host import BasicHost
+from libp2p.identity.identify.identify import ID as IDENTIFY
 from libp2p.identity.identify_push.identify_push import ID_PUSH
 from libp2p.network.auto_connector import AutoConnector
 from libp2p.network.config import ConnectionConfig, RetryConfig
@@ -66,6 +67,14 @@ ConnectionChanged = Callable[[INetConn], Awaitable[None]]
 log = structlog.get_logger(__name__)
 
 
+class OtherPeerAnswered(SwarmException):
+    """A dialled address is answered by another peer than the expected one, or by this node."""
+
+    def __init__(self, peer: ID) -> None:
+        super().__init__(f"the peer at this address is {peer}")
+        self.peer = peer
+
+
 class _GuardedNoise(NoiseTransport):
     """Noise that exchanges keys only if the limiter admits the peer."""
 
@@ -77,6 +86,14 @@ class _GuardedNoise(NoiseTransport):
         """Errors: `HandshakesExceeded`, those of libp2p."""
         self._limiter.check_keys(remote_host(conn))
         return await super().secure_inbound(conn)
+
+    async def secure_outbound(self, conn: IRawConnection, peer_id: ID) -> ISecureConn:
+        """Authenticate the dialled peer. Errors: `OtherPeerAnswered`, those of libp2p."""
+        secured = await self.get_pattern().handshake_outbound(conn, None)
+        found = secured.get_remote_peer()
+        if found != peer_id or found == self.local_peer:
+            raise OtherPeerAnswered(found)
+        return secured
 
 
 def make_host(
@@ -100,6 +117,8 @@ def make_host(
     if not isinstance(host, BasicHost):
         raise TypeError(f"libp2p made a {type(host).__name__}")
     host.remove_stream_handler(ID_PUSH)
+    if config.sentries:  # the answer would tell other validators where this one listens
+        host.remove_stream_handler(IDENTIFY)
     _never_identify(host)
     swarm = swarm_of(host)
     swarm.auto_connector = _NoAutoConnector(swarm)
@@ -220,10 +239,15 @@ def _shield_new_streams(swarm: Swarm) -> None:
     swarm._open_stream_on_connection = open_shielded  # type: ignore[method-assign]
 
 
-def remote_host(connection: Any) -> str:
-    """The address at the other end of a connection, see `host_of`; empty if it is gone."""
+def remote_ip(connection: Any) -> str:
+    """The IP address at the other end of a connection; empty if it is gone."""
     found = connection.get_remote_address()
-    return "" if found is None else host_of(found[0])
+    return "" if found is None else str(found[0])
+
+
+def remote_host(connection: Any) -> str:
+    """The part of `remote_ip` by which limits count, see `host_of`."""
+    return host_of(remote_ip(connection))
 
 
 def check_port_is_free(host: str, port: int) -> None:

@@ -168,22 +168,28 @@ async def send_all(stream: INetStream, data: bytes) -> None:
         part = data[start : start + PACKET_BYTES_MAX]
         if can_write(stream, len(part)):
             write_now(stream, part)
-        else:
-            await _wait_and_write(stream, part)
-
-
-async def _wait_and_write(stream: INetStream, data: bytes) -> None:
-    """Write through libp2p, which waits for credit and takes four locks."""
-    try:
+            continue
         with trio.move_on_after(WRITE_MS_MAX / 1_000):
-            await stream.write(data)
-            return
+            await write(stream, part)
+            continue
+        await close_connection(stream)
+        raise WriteStalled(WRITE_MS_MAX)
+
+
+async def write(stream: INetStream, data: bytes) -> None:
+    """Write one packet at once, or else through libp2p, which waits for credit without a deadline.
+
+    Errors: `StreamBroken`, any of STREAM_ERRORS.
+    """
+    if can_write(stream, len(data)):
+        write_now(stream, data)
+        return
+    try:
+        await stream.write(data)
     except STREAM_ERRORS:
         raise
     except Exception as error:  # guard: libp2p raises any type
         raise _broken("writing", error) from error
-    await close_connection(stream)
-    raise WriteStalled(WRITE_MS_MAX)
 
 
 def can_write(stream: INetStream, size: int) -> bool:

@@ -5,6 +5,7 @@ calls, and trio's bookkeeping for each, where one brings many packets.
 """
 
 import os
+from contextlib import suppress
 from typing import Final
 
 import trio
@@ -30,6 +31,13 @@ class ReadAheadStream(TrioTCPStream):
         super().__init__(stream)
         self._ahead = memoryview(b"")
         self._is_over = False
+
+    def get_remote_address(self) -> tuple[str, int] | None:
+        """The peer's IP address and port, also over IPv6, for which libp2p's method has none."""
+        if self._cached_remote_address is None:
+            with suppress(OSError):
+                self._cached_remote_address = self.stream.socket.getpeername()[:2] or None
+        return self._cached_remote_address
 
     def cut(self) -> None:
         """Close the connection at once; a reader finds it at its end."""

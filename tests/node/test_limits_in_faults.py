@@ -26,9 +26,9 @@ from outcry.node.passphrase import PASSPHRASE_BYTES_MAX, SecretUnreadable
 from outcry.p2p import _blocks, _budget, _conduct, _frame_reader, _gossip, _guard
 from outcry.p2p import faults as p2p
 from outcry.p2p.addresses import ADDRESS_CHARACTERS_MAX
+from outcry.p2p.discovery.targets import ADDRESSES_PER_PEER_MAX, DIALLED_PEERS_MAX
 from outcry.p2p.frames import FRAME_BYTES_MAX, FRAME_MESSAGES_MAX
 from outcry.p2p.limits import Limits
-from outcry.p2p.peers import ADDRESSES_PER_PEER_MAX, DIALLED_PEERS_MAX
 from outcry.p2p.transport import handshakes, ping, streams
 from outcry.primitives.faults import Fault
 from outcry.storage import faults as storage

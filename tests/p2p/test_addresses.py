@@ -2,16 +2,18 @@
 
 import pytest
 
-from outcry.p2p import open_network, parse_address, peer_id_of_seed, peers
+from outcry.p2p import Network, open_network, peer_id_of_seed
+from outcry.p2p.discovery import targets
 from outcry.p2p.faults import AddressesExceeded, AddressMalformed
 from tests.p2p.test_changing_sets import enforce, links_are_those_of
+from tests.p2p.topology import LOOPBACK, peer_id
 from tests.waiting import until
 
 
 async def test_a_learned_address_is_dialled_without_waiting_and_forgotten_with_the_set(make_config):
     """Each pair of keys that a validator replaced used to be dialled for ever."""
     async with (
-        open_network(make_config(0, validators=1)) as first,
+        open_network(make_config(0, validators=1, private_networks=LOOPBACK)) as first,
         open_network(make_config(1, validators=1)) as second,
     ):
         networks = [first, second]
@@ -43,19 +45,27 @@ async def test_who_was_named_for_good_is_dialled_whatever_the_set_says(make_conf
         await until(lambda: second.statistics().peers_connected == 1)
 
 
-def test_validators_that_rotate_their_keys_do_not_fill_the_table():
-    table = peers.PeerTable({})
-    for number in range(2 * peers.DIALLED_PEERS_MAX):
+async def test_validators_that_rotate_their_keys_do_not_fill_the_table(make_config):
+    network = Network(make_config(0, validators=1))  # it does not run, so it dials nothing
+    for number in range(2 * targets.DIALLED_PEERS_MAX):
         name = peer_id_of_seed(number.to_bytes(32, "big"))
-        table.set_validators({name: 0})
-        table.add_address(parse_address(f"/ip4/127.0.0.1/tcp/4001/p2p/{name}"))
-    assert sum(bool(peer.addresses) for peer in table) == 1
+        network.set_validators({name: 0})
+        network.learn(f"/ip4/127.0.0.1/tcp/4001/p2p/{name}")
+    assert [peer.peer_id for peer in network.peers()] == [name]
 
 
-async def test_addresses_that_cannot_be_learned_are_refused(make_config, monkeypatch):
-    monkeypatch.setattr(peers, "DIALLED_PEERS_MAX", 0)
-    async with open_network(make_config(0, validators=1)) as network:
-        with pytest.raises(AddressMalformed):
-            network.learn("elsewhere")
-        with pytest.raises(AddressesExceeded):
-            network.learn(f"/ip4/127.0.0.1/tcp/1/p2p/{peer_id_of_seed(bytes(32))}")
+async def test_a_malformed_address_is_refused(make_config):
+    with pytest.raises(AddressMalformed):
+        Network(make_config(0, validators=1)).learn("elsewhere")
+
+
+async def test_configured_addresses_are_bounded_per_peer_and_over_all(make_config, monkeypatch):
+    monkeypatch.setattr(targets, "DIALLED_PEERS_MAX", 2)
+    configure = Network(make_config(0, validators=1))._targets.configure
+    for port in range(targets.ADDRESSES_PER_PEER_MAX):
+        configure(f"/ip4/127.0.0.1/tcp/{port}/p2p/{peer_id(1)}")
+    with pytest.raises(AddressesExceeded):
+        configure(f"/ip4/127.0.0.1/tcp/9/p2p/{peer_id(1)}")
+    configure(f"/ip4/127.0.0.1/tcp/1/p2p/{peer_id(2)}")
+    with pytest.raises(AddressesExceeded):
+        configure(f"/ip4/127.0.0.1/tcp/1/p2p/{peer_id(3)}")

@@ -6,7 +6,7 @@ from libp2p.peer.id import ID
 
 from outcry.p2p import peers
 from outcry.p2p.addresses import parse_address, peer_id_of_public_key, peer_id_of_seed
-from outcry.p2p.faults import AddressesExceeded, AddressMalformed, StreamBroken
+from outcry.p2p.faults import AddressMalformed, StreamBroken
 from outcry.p2p.frames import FRAME_BYTES_MAX, FRAME_MESSAGES_MAX, FrameDecoder, encode_frame
 from outcry.p2p.outbox import Outbox
 from outcry.p2p.peers import PeerTable
@@ -137,15 +137,3 @@ def test_a_full_peer_table_forgets_strangers_but_keeps_their_count(monkeypatch):
     assert table.get(PEER) is not None
     assert table.get(first.text) is None
     assert table.totals().refused == {"E509": 1}
-
-
-def test_addresses_are_bounded_per_peer_and_over_all(monkeypatch):
-    monkeypatch.setattr(peers, "DIALLED_PEERS_MAX", 2)
-    table = PeerTable({})
-    for port in range(peers.ADDRESSES_PER_PEER_MAX):
-        table.add_address(parse_address(f"/ip4/127.0.0.1/tcp/{port}/p2p/{PEER}"))
-    with pytest.raises(AddressesExceeded):
-        table.add_address(parse_address(f"/ip4/127.0.0.1/tcp/9/p2p/{PEER}"))
-    table.add_address(parse_address(f"/ip4/127.0.0.1/tcp/1/p2p/{fresh_peer()}"))
-    with pytest.raises(AddressesExceeded):
-        table.add_address(parse_address(f"/ip4/127.0.0.1/tcp/1/p2p/{fresh_peer()}"))

@@ -8,6 +8,7 @@ import trio.testing
 from outcry.p2p import Limits, _links, open_network, peer_id_of_seed
 from outcry.p2p.transport.dialler import BackOff
 from outcry.p2p.validators import VALIDATORS_MAX
+from tests.p2p.topology import LOOPBACK
 from tests.waiting import until
 
 NEVER_S = 600.0
@@ -419,7 +420,7 @@ async def test_a_newcomer_for_whom_there_was_no_room_is_let_in_by_the_set(open_m
 
 
 async def test_a_new_member_is_dialled_soon_however_long_it_was_away(make_config, no_second_try):
-    async with open_network(make_config(0, validators=1)) as first:
+    async with open_network(make_config(0, validators=1, private_networks=LOOPBACK)) as first:
         async with open_network(make_config(1, validators=1)) as second:
             address = second.address
         no_second_try()

@@ -99,7 +99,9 @@ async def test_an_address_with_one_wrongdoer_after_the_other_is_refused_itself(t
 
 async def test_an_address_that_a_validator_has_too_stays_open_and_less_is_forgiven_there(table):
     conduct = BanPolicy(table)
-    table.add_address(parse_address(f"/ip4/203.0.113.1/tcp/4001/p2p/{VALIDATOR}"))
+    table.get(VALIDATOR).addresses.append(
+        parse_address(f"/ip4/203.0.113.1/tcp/4001/p2p/{VALIDATOR}")
+    )
     for number in range(1, 20):
         peer = stranger(table, number)
         blame(peer)

@@ -20,7 +20,7 @@ def every_fault() -> list[type[Fault]]:
 
 def test_every_fault_has_a_code_of_its_own_and_a_line_in_the_tree():
     codes = {each.code: each.__name__ for each in every_fault() if each.code != Fault.code}
-    assert len(codes) == 34
+    assert len(codes) == 37
     for code, name in codes.items():
         assert any(
             line.split()[:2] == [name, code] for line in (faults.__doc__ or "").splitlines()

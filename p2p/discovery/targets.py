@@ -1,0 +1,119 @@
+"""Decides which peers a node keeps connected, and at which addresses it dials them.
+
+Addresses come from the operator, from address records, and from the validators' registrations.
+If another peer than the expected one answers at an address, as it does after a key rotation, the
+address passes to that peer. The operator's trust does not pass with it.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import Final
+
+from libp2p.peer.id import ID
+from multiaddr.multiaddr import Multiaddr
+
+from outcry.p2p.addresses import PeerAddress, parse_address, parse_transport
+from outcry.p2p.configuration import NetworkConfig
+from outcry.p2p.discovery.book import AddressBook
+from outcry.p2p.faults import AddressesExceeded
+from outcry.p2p.peers import Peer, PeerTable
+from outcry.p2p.transport.dialler import Dialler
+
+ADDRESSES_PER_PEER_MAX: Final = 8  # that the operator configures; more are refused with E543
+DIALLED_PEERS_MAX: Final = 256  # that the operator configures; more are refused with E543
+
+
+class DialTargets:
+    """Derives the addresses of all peers from their sources, whenever one of these changes."""
+
+    def __init__(
+        self, config: NetworkConfig, peers: PeerTable, book: AddressBook, dialler: Dialler
+    ) -> None:
+        self._has_sentries = bool(config.sentries)
+        self._peers = peers
+        self._book = book
+        self._dialler = dialler
+        self._configured: list[PeerAddress] = []
+        self._registered: dict[ID, PeerAddress] = {}
+        self._answered_by: dict[Multiaddr, ID] = {}
+        dialler.on_other_peer = self._pass_address
+
+    def configure(self, text: str) -> Peer:
+        """Trust a peer that the operator has named, and keep it connected.
+
+        Errors: `AddressMalformed`, `AddressesExceeded`.
+        """
+        address = parse_address(text)
+        if address not in self._configured:
+            named = [each.peer for each in (*self._configured, address)]
+            if len(set(named)) > DIALLED_PEERS_MAX:
+                raise AddressesExceeded(DIALLED_PEERS_MAX, "of different peers")
+            if named.count(address.peer) > ADDRESSES_PER_PEER_MAX:
+                raise AddressesExceeded(ADDRESSES_PER_PEER_MAX, "of this peer")
+            self._configured.append(address)
+        peer = self._peers.of(address.peer)
+        peer.named = True
+        self.update(renewed=[str(address.transport)])
+        return peer
+
+    async def configure_anonymous(self, transport: Multiaddr) -> None:
+        """Keep whichever peer answers at an address connected, without trusting it."""
+        peer = await self._dialler.identify(transport)
+        self._configured.append(PeerAddress(peer, transport))
+        self.update()
+
+    def register(self, text: str) -> None:
+        """Use the address in a validator's registration. Errors: `AddressMalformed`."""
+        address = replace(parse_address(text), is_learned=True)
+        if self._registered.get(address.peer) != address:
+            self._registered[address.peer] = address
+            self.update()
+
+    def unregister(self, peers: Iterable[Peer]) -> None:
+        """Forget the registrations of validators that have left the set."""
+        for peer in peers:
+            self._registered.pop(peer.id, None)
+        self.update()
+
+    def update(self, renewed: Iterable[str] = ()) -> None:
+        """Give each peer its addresses. The `renewed` ones return to the peers that claim them."""
+        claimed = [*self._configured, *self._learned()]
+        kept = {address.transport for address in claimed} - set(map(parse_transport, renewed))
+        self._answered_by = {at: peer for at, peer in self._answered_by.items() if at in kept}
+        found: dict[ID, dict[Multiaddr, PeerAddress]] = {}
+        for address in claimed:
+            owner = self._answered_by.get(address.transport, address.peer)
+            found.setdefault(owner, {}).setdefault(address.transport, replace(address, peer=owner))
+        clients: dict[ID, set[str]] = {}
+        for record in self._book.others():
+            for relay in record.relays:
+                clients.setdefault(ID.from_string(relay.peer), set()).add(record.peer)
+        wanted_before = {peer.id for peer in self._peers if peer.is_wanted}
+        for name in wanted_before | found.keys() | clients.keys():
+            if str(name) != self._book.own.peer:
+                peer = self._peers.of(name)
+                peer.relays_for = clients.get(name, set())
+                self._dialler.set_addresses(peer, list(found.get(name, {}).values()))
+
+    def _learned(self) -> Iterator[PeerAddress]:
+        """The addresses that others have stated. A node behind sentries dials none of them."""
+        if self._has_sentries:
+            return
+        records = self._book.others()
+        for record in records:
+            for transport in record.transports:
+                yield _learned_address(record.peer, transport)
+        yield from self._registered.values()
+        for record in records:
+            for relay in record.relays:
+                # A validator's addresses are only its own to state.
+                if relay.transport and self._peers.validator(relay.peer) is None:
+                    yield _learned_address(relay.peer, relay.transport)
+
+    def _pass_address(self, transport: Multiaddr, peer: ID) -> None:
+        self._answered_by[transport] = peer
+        self.update()
+
+
+def _learned_address(peer: str, transport: str) -> PeerAddress:
+    return PeerAddress(ID.from_string(peer), parse_transport(transport), is_learned=True)

@@ -1,0 +1,98 @@
+"""Nodes find each other from one address, and again after addresses and keys have changed."""
+
+import socket
+
+import pytest
+import trio
+
+from outcry.p2p import PeerUnreachable, RequestRefused
+from outcry.p2p.discovery import gossip
+from outcry.p2p.discovery.records import RelayAddress
+from outcry.primitives import codec
+from tests.p2p.discovery.test_book import HERE, record
+from tests.p2p.topology import open_topology, peer_id, until_linked, view
+from tests.waiting import WAIT_S, until
+
+
+async def push(sender, receiver, *records):
+    await sender.connect(receiver.address)
+    data = codec.encode(gossip.BookMessage("", list(records)))
+    limits = {"deadline_ms": 1_000 * WAIT_S, "response_bytes_max": gossip.BOOK_BYTES_MAX}
+    await sender.request(receiver.peer_id, gossip.PROTOCOL, data, **limits)
+
+
+async def test_one_gateway_is_enough_to_find_all_validators():
+    async with open_topology(validators=3) as nodes:
+        gateway = await nodes.start(9, relay=False)
+        found = [await nodes.start(n, gateway, reachable=True, relay=False) for n in range(3)]
+        await until_linked(*found)
+        assert [each.announced for each in found] == [[each.address] for each in found]
+
+
+@pytest.mark.long
+async def test_a_validator_is_found_at_its_new_address():
+    async with open_topology(validators=2) as nodes:
+        gateway = await nodes.start(9, relay=False)
+        home, server = await nodes.start(0, gateway), await nodes.start(1, gateway, reachable=True)
+        await until_linked(home, server)
+        await nodes.stop(server)
+        moved = await nodes.start(1, gateway, reachable=True, listen_host="127.0.0.2")
+        await until_linked(home, moved)
+        assert [str(each) for each in view(home, moved).addresses] == [moved.address]
+
+
+@pytest.mark.parametrize("suffix", ["", f"/p2p/{peer_id(1)}"])
+async def test_a_bootstrap_address_leads_to_the_peer_that_is_there_now_without_trust(suffix):
+    async with open_topology(validators=2) as nodes:
+        rotated = await nodes.start(7)
+        newcomer = await nodes.start(0, bootstrap=[f"/ip4/127.0.0.1/tcp/{rotated.port}{suffix}"])
+        await until(lambda: view(newcomer, rotated).connected)
+        assert not view(newcomer, rotated).is_trusted
+        assert [each.peer_id for each in newcomer.peers() if each.address] == [rotated.peer_id]
+
+
+async def test_a_node_stops_dialling_its_own_address_under_its_former_key():
+    async with open_topology(validators=1) as nodes:
+        node = await nodes.start(0)
+        with pytest.raises(PeerUnreachable):
+            await node.connect(f"/ip4/127.0.0.1/tcp/{node.port}/p2p/{peer_id(5)}")
+        assert not any(each.address or each.connected for each in node.peers())
+
+
+@pytest.mark.long
+async def test_a_restarted_node_needs_no_bootstrap_address(tmp_path):
+    async with open_topology(validators=2) as nodes:
+        server, path = await nodes.start(1, reachable=True), tmp_path / "book"
+        home = await nodes.start(0, server, address_book=path)
+        await until(path.exists)
+        await nodes.stop(home)
+        home = await nodes.start(0, address_book=path)
+        await until(lambda: view(home, server).linked)
+
+
+@pytest.mark.parametrize("host", ["ip4/127.0.0.1", "dns4/localhost", "dns/2130706433"])
+async def test_no_record_or_registration_makes_a_node_dial_loopback(host):
+    with socket.create_server(("127.0.0.1", 0)) as service:
+        service.setblocking(False)
+        transport = f"/{host}/tcp/{service.getsockname()[1]}"
+        async with open_topology(validators=3) as nodes:
+            node, sender = [await nodes.start(n, private_networks=[]) for n in (0, 9)]
+            relays = (RelayAddress(peer_id(8), transport),)
+            await push(sender, node, record(1, 1, transport, relays=relays))
+            node.learn(f"{transport}/p2p/{peer_id(2)}")
+            await until(lambda: sum("E546" in each.dial_error for each in node.peers()) == 3)
+            assert node.statistics().dials == 0
+        with pytest.raises(BlockingIOError):
+            service.accept()
+
+
+async def test_a_peer_that_keeps_sending_forged_records_is_shut_out():
+    async with open_topology(validators=2) as nodes:
+        node, forger = await nodes.start(0), await nodes.start(9)
+        with trio.fail_after(WAIT_S):
+            while "E512" not in node.statistics().refused:
+                with pytest.raises((RequestRefused, PeerUnreachable)):
+                    await push(forger, node, record(1, 1, HERE, signer=9))
+                await trio.sleep(0.05)
+        assert node.statistics().refused["E544"]
+        assert not any(each.address for each in node.peers())
