@@ -82,8 +82,8 @@ class Waker:
             await self._wanted.wait()
             self._wanted = trio.Event()
             self._post(BlocksWanted())
-            own = self._members.place
-            if others := [peer for peer, place in self._members.peers().items() if place != own]:
+            connected = {peer.peer_id for peer in self._network.peers() if peer.connected}
+            if others := [peer for peer in self._members.peers() if peer in connected]:
                 await self._ask(random.choice(others))
             await trio.sleep(WAKE_PAUSE_MS / 1_000)
             now_s, missing = trio.current_time(), self._missing_until_s.items()

@@ -41,6 +41,9 @@ def test_an_old_block_means_a_rest_only_while_no_other_is_due(due_ms, now_ms, ex
     assert is_rest(1_000, due_ms, now_ms) is expected
 
 
+VALIDATORS = {f"v{place}": place for place in range(9)}
+
+
 class Peer:
     """A network whose requests all reach the handler of `other`."""
 
@@ -50,12 +53,16 @@ class Peer:
     def serve(self, _protocol, handler, **_limits):
         self.handler = handler
 
+    def peers(self):
+        return [SimpleNamespace(peer_id=name, connected=name == "v0") for name in VALIDATORS]
+
     async def request(self, peer, _protocol, payload, **_limits):
+        assert peer == "v0", "the others have no open port"
         return await self.other.handler(peer, payload)
 
 
 async def test_the_wishes_of_a_gateway_reach_a_validator_once_a_second(autojump_clock):  # noqa: ARG001
-    members, far, posted = SimpleNamespace(place=None, peers=lambda: {"v0": 0}), Peer(), []
+    members, far, posted = SimpleNamespace(place=None, peers=lambda: VALIDATORS), Peer(), []
     gateway = Waker(Peer(far), members, lambda _: None)
     async with trio.open_nursery() as nursery:
         nursery.start_soon(Waker(far, members, posted.append).run)
