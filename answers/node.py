@@ -10,12 +10,28 @@ PauseKind = Literal["action", "market", "feature"]
 
 
 class PeerView(msgspec.Struct, frozen=True):
-    """A peer of this node. `validator` is its place in the present set, or null."""
+    """A peer of this node. `validator` is its place in the present set, or null.
+
+    name        the validator's name; empty for other peers
+    relay       the peer id of the node through which it is reached; empty if there is none
+    dial_error  why this node could not dial it; empty if it is connected directly
+    """
 
     peer_id: str
     validator: int | None
     connected: bool
     address: str
+    name: str = ""
+    relay: str = ""
+    dial_error: str = ""
+
+
+class P2pView(msgspec.Struct, frozen=True):
+    """This node as a peer: its id, the TCP port it listens on, and the addresses it announces."""
+
+    peer_id: str
+    port: int
+    addresses: list[str]
 
 
 class CheckpointView(msgspec.Struct, frozen=True):
@@ -148,6 +164,8 @@ class Status(msgspec.Struct, frozen=True):
     paused                 the parts of the exchange that are paused after a block has failed
     resting                whether the network makes no blocks because nothing is due
     proven_trouble         what holds up its duties in proven markets; empty if nothing does
+    unreachable            names of validators that it reaches neither directly nor through a relay
+    p2p                    its own addresses; null if a node of release 0.3.0 or earlier answers
     """
 
     name: str
@@ -187,6 +205,8 @@ class Status(msgspec.Struct, frozen=True):
     paused: Annotated[list[PauseView], ALWAYS] = []
     resting: Annotated[bool, ALWAYS] = False
     proven_trouble: str = ""
+    unreachable: list[str] = []
+    p2p: P2pView | None = None
 
 
 class Health(msgspec.Struct, frozen=True):

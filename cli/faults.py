@@ -104,6 +104,16 @@ class NodeBehind(LocalFault, code="E489"):
         )
 
 
+class ValidatorsUnreachable(LocalFault, code="E547"):
+    """The node cannot reach validators that it would have to vote with."""
+
+    def __init__(self, names: list[str]) -> None:
+        super().__init__(
+            f"the validator's node cannot reach {', '.join(names)}, and could be jailed for missed "
+            "votes. Nothing was staked; find the cause with outcry doctor, then repeat the command"
+        )
+
+
 class RequestInvalid(LocalFault, code="E722"):
     """A validator's request file is damaged, or was altered."""
 

@@ -65,6 +65,7 @@ def status(
             "accused": ", ".join(found.accused) or "none",
             "checkpoint": signed,
             "peers": f"{found.peers_connected} connected, {found.validators} validators",
+            **_link_lines(found),
             "faults": f"agreement tolerates {found.agreement_faults_max}, "
             f"fair order tolerates {found.fairness_faults_max}",
             "evm": f"block {found.evm.number}, {found.evm.entries_consumed} of "
@@ -88,6 +89,23 @@ def status(
             typer.echo(f"{name} {finding.advice} ({finding.what})")
     if ready and not found.ready:
         raise typer.Exit(1)
+
+
+def _link_lines(found: "Status") -> dict[str, str]:
+    """The node's own addresses, and the validators that it does not reach directly."""
+    if found.p2p is None:
+        return {}
+    names = {peer.peer_id: peer.name for peer in found.peers}
+    lines = {
+        "address": found.p2p.addresses or [f"none announced; peer id {found.p2p.peer_id}"],
+        "relayed": [
+            f"{peer.name} through {names.get(peer.relay) or peer.relay}"
+            for peer in found.peers
+            if peer.name and peer.relay
+        ],
+        "unreachable": found.unreachable or ["none"],
+    }
+    return {name: harmless(", ".join(items)) for name, items in lines.items() if items}
 
 
 def _signing(found: "Status") -> str:

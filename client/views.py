@@ -19,6 +19,7 @@ from outcry.answers.node import (
     EvmView,
     GasView,
     OwnView,
+    P2pView,
     PauseView,
     PeerView,
     PoolStatus,
@@ -65,7 +66,9 @@ class Status(msgspec.Struct, frozen=True):
     `pool` is None while the network has no private payments. If it has a successor, it runs until
     `ends_ms` at least. `paused` are the parts of the exchange that have made a block fail.
     `proven_trouble` says what holds up its duties in proven markets.
-    A network that is `resting` makes no blocks because nothing is due.
+    A network that is `resting` makes no blocks because nothing is due. `unreachable` names the
+    validators that the node reaches neither directly nor through a relay, and `p2p` has the node's
+    own addresses.
     """
 
     name: str
@@ -105,6 +108,8 @@ class Status(msgspec.Struct, frozen=True):
     paused: list[PauseView] = []
     resting: bool = False
     proven_trouble: str = ""
+    unreachable: list[str] = []
+    p2p: P2pView | None = None
 
 
 class AccountView(msgspec.Struct, frozen=True):

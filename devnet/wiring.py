@@ -67,6 +67,9 @@ def write_config(
         "evm.endpoints": [wiring.evm or state.evm],
         **SETTINGS,
     }
+    # Learned addresses would bypass rewired links, and earlier releases lack the setting.
+    if not wiring.addresses and node.name not in wiring.commands:
+        settings["p2p.private_networks"] = [host]
     if _is_one_process(state, node, wiring):
         settings["node.processes"] = 1
     if node.name in wiring.with_worker:

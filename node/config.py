@@ -13,6 +13,10 @@ api_workers = 2             # processes that check signatures on other cores; us
 listen = "127.0.0.1:4001"
 bootstrap = ["/ip4/127.0.0.1/tcp/4002/p2p/12D3KooW..."]
 strangers = 160             # connections of others than validators and those; 0: only these get in
+announce = ["/dns4/node.example.org/tcp/4001"]    # usually "auto": where peers see the node
+private_networks = ["10.0.0.0/8"]       # learned addresses in these are dialled, too; usually []
+sentries = []               # gateways; if there are any, the node dials no other node
+relay = true                # whether it connects validators that cannot dial each other
 
 [api]
 listen = "127.0.0.1:8001"
@@ -48,12 +52,14 @@ import msgspec
 from outcry import features
 from outcry.consensus import Timing
 from outcry.node.faults import ConfigInvalid
+from outcry.primitives.runtime.hosts import IpNetwork
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
 
 CONFIG_BYTES_MAX = 65_536  # larger files are refused with E430
 _PORT_MAX = 65_535
 STRANGERS_MAX = 200  # connections, of all that a node may have; the rest is for validators
+ANNOUNCED_MAX = 3  # addresses, and sentries, that fit an address record; more: refused with E430
 API_WORKERS_MAX = 16  # a file with more is refused with E430
 EVM_ENDPOINTS_MAX = 8  # a file with more is refused with E430
 OWN_CHAIN_POLL_MS = 500
@@ -73,12 +79,33 @@ Listen = Annotated[
 NodeAddress = Annotated[
     str,
     msgspec.Meta(
-        pattern=r"^/(ip4|ip6|dns|dns4|dns6)/[^/]+/tcp/[0-9]{1,5}/p2p/[0-9A-Za-z]+$",
+        pattern=r"^/(ip4|ip6|dns|dns4|dns6)/[^/]+/tcp/[0-9]{1,5}(/p2p/[0-9A-Za-z]+)?$",
         description='the address of a node, "/ip4/HOST/tcp/PORT/p2p/PEER-ID"',
+    ),
+]
+OwnAddress = Annotated[
+    str,
+    msgspec.Meta(
+        pattern=r"^/(ip4|ip6|dns|dns4|dns6)/[0-9A-Za-z.:_-]{1,200}/tcp/[0-9]{1,5}$",
+        description='an address without a peer id, such as "/ip4/203.0.113.7/tcp/4001"',
     ),
 ]
 Milliseconds = Annotated[int, msgspec.Meta(ge=1, le=600_000)]
 Section = TypeVar("Section", bound=msgspec.Struct)
+
+
+def parse_networks(setting: str, texts: list[str]) -> list[IpNetwork]:
+    """The IP networks that a setting lists. Raises ValueError for any other text."""
+    networks = []
+    for text in texts:
+        try:
+            networks.append(ipaddress.ip_network(text, strict=False))
+        except ValueError:
+            raise ValueError(
+                f'{setting}: {text!r} is no address; write "127.0.0.1", or "10.0.0.0/8" for all '
+                "in a network"
+            ) from None
+    return networks
 
 
 class NodeSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -95,6 +122,15 @@ class P2pSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     listen: Listen = "127.0.0.1:0"
     bootstrap: list[NodeAddress] = []
     strangers: Annotated[int, msgspec.Meta(ge=0, le=STRANGERS_MAX)] = 160
+    announce: (
+        Annotated[list[OwnAddress], msgspec.Meta(max_length=ANNOUNCED_MAX)] | Literal["auto"]
+    ) = "auto"
+    private_networks: list[str] = []
+    sentries: Annotated[list[NodeAddress], msgspec.Meta(max_length=ANNOUNCED_MAX)] = []
+    relay: bool = True
+
+    def __post_init__(self) -> None:
+        parse_networks("private_networks", self.private_networks)
 
 
 class ApiSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -105,14 +141,7 @@ class ApiSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     proxies: list[str] = []
 
     def __post_init__(self) -> None:
-        for proxy in self.proxies:
-            try:
-                ipaddress.ip_network(proxy, strict=False)
-            except ValueError:
-                raise ValueError(
-                    f'proxies: {proxy!r} is no address; write "127.0.0.1", or "10.0.0.0/8" for all '
-                    "in a network"
-                ) from None
+        parse_networks("proxies", self.proxies)
 
 
 class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

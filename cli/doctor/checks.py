@@ -48,10 +48,7 @@ from outcry.storage.ipfs.daemon import IpfsDaemon
 
 CLOCK_SKEW_S_WARN = 2.0  # HTTP dates have a resolution of one second
 CLOCK_SKEW_S_FAIL = 10.0  # other nodes reject messages and reports of such a node
-CONNECT_TIMEOUT_S = 3.0
 RPC_TIMEOUT_S = 5.0
-PORT_MAX = 65_535
-PEERS_TRIED_MAX = 64  # of the bootstrap list
 
 _LOOPBACK = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # where a node that listens everywhere answers
 
@@ -245,32 +242,6 @@ def _is_free(host: str, port: int) -> bool:
     except OSError:
         return False
     return True
-
-
-def check_peers(config: Config, keys: NodeKeys | None = None) -> Iterator[Finding]:
-    """Whether the bootstrap addresses accept connections; a founder's own is left out."""
-    own = "" if keys is None else keys.peer_id()
-    others = [item for item in config.p2p.bootstrap if not own or not item.endswith(own)]
-    wanted = others[:PEERS_TRIED_MAX]
-    if not wanted:
-        yield warn("peers", "no bootstrap address", "add other nodes to [p2p] bootstrap")
-        return
-    reached = 0
-    for address in wanted:
-        _, _, host, _, port, *_ = address.split("/")
-        if int(port) > PORT_MAX:  # the resolver would take it modulo 65536
-            yield warn("peers", f"{address} has a port above {PORT_MAX}", "correct [p2p] bootstrap")
-            continue
-        try:
-            socket.create_connection((host, int(port)), CONNECT_TIMEOUT_S).close()
-            reached += 1
-        except OSError as error:
-            advice = "ask the node's operator, or check the firewall"
-            yield warn("peers", f"{address} does not answer ({error})", advice)
-    if reached:
-        yield ok("peers", f"{reached} of {len(wanted)} bootstrap addresses answer")
-    else:
-        yield fail("peers", "no bootstrap address answers", "check the network and the addresses")
 
 
 def check_chain(

@@ -83,6 +83,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     from outcry.cli._run import quiet_logs
     from outcry.cli.doctor import checks, directory_checks, disk_checks, vault_checks
     from outcry.cli.doctor.findings import ok
+    from outcry.cli.doctor.peer_checks import check_peers
     from outcry.node.config import load_config
     from outcry.node.directory import DIRECTORY_NAME, load_directory
 
@@ -110,7 +111,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         *(finding for check in doctor_checks for finding in check(config, genesis)),
         disk_checks.check_disk(config),
         *checks.check_ports(config, is_running=in_use or running is not None),
-        *checks.check_peers(config, keys),
+        *check_peers(config, keys, running),
         *of_chain,
         *checks.check_ipfs(config),
         *checks.check_clock(config, nodes, running),

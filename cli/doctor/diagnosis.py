@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from outcry.cli._output import instant
 from outcry.cli.doctor.findings import Finding, fail, warn
+from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry import answers, client
@@ -64,6 +65,18 @@ def diagnose(status: "Status") -> Iterator[Finding]:
             yield from check_gas(status)
     if status.signing or not status.stalled_s:  # else it has heard only old messages
         yield from check_clock(status.clock_ahead_ms)
+    yield from check_links(status)
+
+
+def check_links(status: "Status") -> Iterator[Finding]:
+    """A finding for each validator that the node reaches neither directly nor through a relay."""
+    for peer in status.peers:
+        if peer.name in status.unreachable:
+            name = harmless(peer.name)
+            reason, _, advice = harmless(peer.dial_error).partition("; ")
+            what = f"cannot reach {name}: {reason or 'no address to dial'}, and no relay reaches it"
+            usual = f"ask whether {name} runs; if it does, see docs/operations/networking.md"
+            yield warn("peers", what, advice or usual)
 
 
 def _stalled(status: "Status") -> Iterator[Finding]:

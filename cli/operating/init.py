@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from shlex import quote
 from typing import TYPE_CHECKING, Annotated, Literal
+from urllib.parse import urlsplit
 
 import typer
 
@@ -26,6 +27,7 @@ from outcry.node.creation import (
 from outcry.node.creation import EVM_DEFAULT as EVM_DEFAULT
 from outcry.node.creation import LIGHT_SCRYPT_N as LIGHT_SCRYPT_N
 from outcry.node.creation import P2P_DEFAULT as P2P_DEFAULT
+from outcry.primitives.runtime.hosts import ip_of, is_public, transport_of
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
@@ -34,7 +36,7 @@ if TYPE_CHECKING:
 NAME_PATTERN = re.compile(r"[a-z0-9][a-z0-9-]{0,31}")
 LISTEN_PATTERN = re.compile(r"[0-9A-Za-z.:\[\]-]+:[0-9]{1,5}")
 IPFS_PATTERN = re.compile(r"embedded|https?://[0-9A-Za-z.:\[\]-]+/?")
-ADDRESS_PATTERN = re.compile(r"/[0-9a-z]+/[0-9A-Za-z.:-]+/tcp/[0-9]{1,5}/p2p/[0-9A-Za-z]+")
+ADDRESS_PATTERN = re.compile(r"/[0-9a-z]+/[0-9A-Za-z.:-]+/tcp/[0-9]{1,5}(/p2p/[0-9A-Za-z]+)?")
 BOOTSTRAP_ITEMS_MAX = 16  # addresses of other nodes in a new configuration
 POWER_DEFAULT = 100
 
@@ -117,21 +119,38 @@ def init(
 
 
 def fetch_network(url: str) -> "tuple[NetworkGenesis, list[str]]":
-    """The genesis of a network, and the known addresses of its nodes."""
+    """The genesis of a network, and the addresses of the asked nodes and of validators.
+
+    The node dials `bootstrap` without further checks. So of the addresses that others state, only
+    public ones are taken, and those on a host that the operator has named in `url`.
+    """
 
     async def work(viewer: "Viewer") -> "tuple[NetworkGenesis, list[str]]":
-        peers = [
-            peer.address if "/p2p/" in peer.address else f"{peer.address}/p2p/{peer.peer_id}"
-            for peer in (await viewer.status()).peers
-            if peer.connected and peer.validator is not None
-        ]
+        from outcry.client import Status
+
+        found, hosts = [], set()
+        answers = await viewer._nodes.get_each("/v1/status", Status)
+        if not answers:  # that waits only briefly
+            answers[viewer._nodes.endpoints[0]] = await viewer.status()
+        for endpoint, status in answers.items():
+            hosts.add(host := urlsplit(endpoint).hostname or "")
+            if (own := status.p2p) is not None:
+                found += [*own.addresses, f"{transport_of(host, own.port)}/p2p/{own.peer_id}"]
+            validators = (peer for peer in status.peers if peer.validator is not None)
+            found += [peer.address for peer in validators if peer.connected and not peer.relay]
         if viewer.genesis.exchange.staking is not None:
-            members = (await viewer.validators()).in_force
-            peers = [item.keys.address for item in members] + peers
-        return viewer.genesis, [item for item in peers if ADDRESS_PATTERN.fullmatch(item)]
+            found += [item.keys.address for item in (await viewer.validators()).in_force]
+        return viewer.genesis, [item for item in dict.fromkeys(found) if _is_safe(item, hosts)]
 
     with progress("fetching the genesis"):
         return as_viewer(",".join(endpoints(url)), work)
+
+
+def _is_safe(address: str, named_hosts: set[str]) -> bool:
+    if not ADDRESS_PATTERN.fullmatch(address):
+        return False
+    host = ip_of(address)
+    return address.split("/")[2] in named_hosts or (host is not None and is_public(host))
 
 
 @dataclass(frozen=True)

@@ -254,7 +254,7 @@ groups:
             runs and signs, whether the others are linked to it, and whether their queues to it get
             shorter.
       - alert: OutcryPeerNotLinked
-        expr: outcry_peer_linked == 0
+        expr: outcry_peer_linked == 0 or outcry_peer_reachable == 0
         for: 2m
         labels:
           severity: warning
@@ -263,7 +263,7 @@ groups:
           description: >-
             If many instances have none to {{ $labels.validator }}, it is down or cannot be reached:
             tell its operator. If {{ $labels.instance }} has none to many validators, check its
-            firewall, and bootstrap in its node.toml.
+            firewall. outcry status says why each one cannot be reached.
       - alert: OutcryPeerQueueGrows
         expr: outcry_peer_queue_messages > 4096 or outcry_peer_queue_bytes > 8388608
         for: 30s

@@ -279,6 +279,8 @@ class Agreement:
         return AgreementStatus(
             replica=replica.statistics(),
             peers=self._p2p.peers(),
+            port=self._p2p.port,
+            announced=self._p2p.announced,
             accused=replica.accused,
             checkpoint=replica.newest_checkpoint,
             epoch_ends_ms=replica.epoch_ends_ms,

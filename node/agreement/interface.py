@@ -46,6 +46,8 @@ class AgreementStatus(NamedTuple):
 
     replica: consensus.ReplicaStatistics
     peers: list[PeerStatus]
+    port: int
+    announced: list[str]
     accused: tuple[int, ...]
     checkpoint: consensus.CheckpointCertificate | None
     epoch_ends_ms: int

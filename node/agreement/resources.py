@@ -10,7 +10,7 @@ import structlog
 from outcry.consensus import ONCE_KINDS
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.flush import ROLLUP_KIND
-from outcry.node.config import Config, split_listen
+from outcry.node.config import Config, parse_networks, split_listen
 from outcry.node.keys import NodeKeys, take_unused_note
 from outcry.node.orders.workers import Workers, open_workers
 from outcry.node.sync.wire import KINDS
@@ -21,6 +21,7 @@ from outcry.storage import IndexView, Journal
 log = structlog.get_logger(__name__)
 
 JOURNAL_NAME = "journal.db"  # in the data directory
+ADDRESS_BOOK_NAME = "addresses.bin"  # in the data directory
 JOURNAL_BYTES_MAX = 2 << 30  # envelopes, links and blocks that wait to be executed, at the worst
 
 
@@ -69,6 +70,11 @@ async def open_resources(
             bootstrap=config.p2p.bootstrap,
             limits=Limits(strangers_max=config.p2p.strangers),
             kinds=KINDS,
+            sentries=config.p2p.sentries,
+            announce=None if config.p2p.announce == "auto" else config.p2p.announce,
+            private_networks=parse_networks("private_networks", config.p2p.private_networks),
+            relay=config.p2p.relay,
+            address_book=data / ADDRESS_BOOK_NAME,
         )
         sealing = keys.sealing if config.node.role == "validator" else b""
         async with (

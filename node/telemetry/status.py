@@ -4,7 +4,15 @@ import os
 from importlib.metadata import PackageNotFoundError, version
 from typing import TYPE_CHECKING, NamedTuple
 
-from outcry.answers.node import CheckpointView, EvmView, PauseView, PeerView, ProtocolView, Status
+from outcry.answers.node import (
+    CheckpointView,
+    EvmView,
+    P2pView,
+    PauseView,
+    PeerView,
+    ProtocolView,
+    Status,
+)
 from outcry.exchange.pauses import PauseRecord
 from outcry.node.rest import is_rest
 from outcry.node.telemetry.memory import resident_bytes
@@ -12,6 +20,7 @@ from outcry.node.telemetry.memory import resident_bytes
 if TYPE_CHECKING:
     from outcry.node.agreement.interface import AgreementStatus
     from outcry.node.node import Node
+    from outcry.p2p import PeerStatus
 
 
 class Settled(NamedTuple):
@@ -62,10 +71,13 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
         passed_over=[node.members.name(item) for item in replica.passed_over],
         accused=[node.members.name(item) for item in agreed.accused],
         peers_connected=sum(peer.connected for peer in peers),
-        peers=[
-            PeerView(peer.peer_id, peer.validator, peer.connected, peer.address or "")
+        peers=[_peer_view(node, peer) for peer in peers],
+        unreachable=[
+            node.members.name(peer.validator)
             for peer in peers
+            if peer.validator is not None and not peer.is_reachable
         ],
+        p2p=P2pView(node.keys.peer_id(), agreed.port, agreed.announced),
         evm=EvmView(
             reachable=observed is not None and observed.reachable,
             number=0 if observed is None else observed.number,
@@ -83,6 +95,18 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
         wait_ms=agreed.wait_ms,
         paused=[_pause_view(item) for item in node.exchange.pauses.in_force],
         resting=_is_resting(node, agreed),
+    )
+
+
+def _peer_view(node: "Node", peer: "PeerStatus") -> PeerView:
+    return PeerView(
+        peer_id=peer.peer_id,
+        validator=peer.validator,
+        connected=peer.connected,
+        address=peer.address,
+        name="" if peer.validator is None else node.members.name(peer.validator),
+        relay=peer.relay,
+        dial_error=peer.dial_error,
     )
 
 

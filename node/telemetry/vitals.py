@@ -63,7 +63,7 @@ SHOWN: Final[Mapping[str, Shown]] = {
             "sent_bytes",
         }
         | {"refused", "contained", "published", "delivered", "forwarded", "duplicates"}
-        | {"useless", "asked", "answered", "failed", "served"},
+        | {"useless", "asked", "answered", "failed", "served", "forwarded_bytes"},
         {**_CODE, "dropped": "reason", "mesh": "topic", "sent": "kind", "sent_bytes": "kind"},
     ),
     "exchange": Shown(),
@@ -88,6 +88,8 @@ class PeerTraffic:
     """The link to one validator.
 
     connected         1 while a connection to this validator is open
+    reachable         1 while this validator is connected, or a relay has a route to it
+    relayed           1 while this validator is reached only through a relay
     linked            1 while messages can be sent to this validator
     queue_messages    messages that wait to be sent to this validator
     queue_bytes       bytes that wait to be sent to this validator
@@ -98,6 +100,8 @@ class PeerTraffic:
     """
 
     connected: bool
+    reachable: bool
+    relayed: bool
     linked: bool
     queue_messages: int
     queue_bytes: int
@@ -195,6 +199,8 @@ def of_peers(
             continue
         traffic = PeerTraffic(
             peer.connected,
+            peer.is_reachable,
+            bool(peer.relay),
             peer.linked,
             peer.queue_messages,
             peer.queue_bytes,

@@ -31,11 +31,12 @@ def registration(
 def dialled(p2p: P2pSection, peer_id: str, given: str) -> str:
     """The multiaddr at which others dial the node: the `given` one, or where it listens.
 
-    Empty if it listens on all addresses, or accepts only known peers. Errors: `AddressMalformed`.
+    Empty if it listens on all addresses, or keeps that one to itself. Errors: `AddressMalformed`.
     """
     if not given:
         host, port = split_listen(p2p.listen)
-        if host in _ALL_INTERFACES or port == 0 or not p2p.strangers:
+        is_hidden = not p2p.strangers or p2p.sentries or p2p.announce != "auto"
+        if host in _ALL_INTERFACES or port == 0 or is_hidden:
             return ""
         kind = "ip6" if ":" in host else "ip4" if host.replace(".", "").isdigit() else "dns4"
         given = f"/{kind}/{host}/tcp/{port}"

@@ -42,8 +42,8 @@ AddressOption = Annotated[
     typer.Option(
         "--address",
         metavar="MULTIADDR",
-        help="Address at which others dial the node, such as /ip4/203.0.113.7/tcp/4001. "
-        "Without it: the registered address, or the one where the node listens.",
+        help="An address to register, such as /ip4/203.0.113.7/tcp/4001. Rarely needed, because "
+        "the node announces its address itself.",
     ),
 ]
 LocalConfigOption = Annotated[
@@ -150,7 +150,6 @@ def join(
         print_json(result | {"name": keys.name, "address": keys.address})
         return
     typer.echo(f"{keys.name} is registered with {stake}; {effect_text(result)}")
-    _warn_undialled(keys.address)
 
 
 @app.command(
@@ -227,7 +226,6 @@ def rotate_keys(
         print_json(result | local | {"consensus": consensus, "address": keys.address})
         return
     typer.echo(f"registered the keys in {source}; {effect_text(result)}")
-    _warn_undialled(keys.address)
     if not wait:
         typer.echo(
             "leave the new keys in their place and the node running: it switches to them by "
@@ -278,8 +276,3 @@ def _review(
 def _summary_text(request: "Request") -> str:
     facts = request.summary().items()
     return "\n".join(f"{name:<12} {value or 'not given'}" for name, value in facts)
-
-
-def _warn_undialled(where: str) -> None:
-    if not where:
-        typer.echo("other nodes cannot dial this one, so it dials them; --address changes that")

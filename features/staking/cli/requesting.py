@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING
 import trio
 
 from outcry.cli._connect import open_viewer
-from outcry.cli._output import progress
+from outcry.cli._output import progress, say
 from outcry.cli._run import run
 from outcry.cli.doctor.checks import ask_running, is_of
-from outcry.cli.faults import NextKeysInUse, NodeBehind, NodeDown
+from outcry.cli.faults import NextKeysInUse, NodeBehind, NodeDown, ValidatorsUnreachable
 from outcry.cli.operating.init import LIGHT_SCRYPT_N
 from outcry.features.staking.cli.request_file import Request
 from outcry.features.staking.cli.shared import NodeFiles
@@ -17,9 +17,11 @@ from outcry.node.keys import SCRYPT_N, NodeKeys, following_keys, next_keystore
 from outcry.node.validators.registration import registration
 
 if TYPE_CHECKING:
+    from outcry.answers.node import Status
     from outcry.client import ValidatorView, Viewer
 
 BEHIND_BLOCKS_MAX = 50  # a validator whose node lacks more blocks is not registered
+LINKS_WAIT_S = 15  # a node that has just started gets so long to find the validators
 
 
 async def join_request(
@@ -27,18 +29,41 @@ async def join_request(
 ) -> Request:
     """Make the request to join, after checking the node unless it runs `elsewhere`.
 
-    Errors: `NoStaking`; those of `check_node_runs` and `registration`.
+    Errors: `NoStaking`; those of `check_links` and `registration`.
     """
     _ = viewer.staking
     keys = registration(files.config, files.genesis, files.keys, operator, address)
     status = await viewer.status()
     if not elsewhere:
-        await trio.to_thread.run_sync(check_node_runs, files, status.height)
+        await check_links(viewer, files)
     return Request(files.genesis.network_id(), operator, status.time_ms, None, keys)
 
 
-def check_node_runs(files: NodeFiles, height: int) -> None:
-    """Check that the validator's node runs on this machine, and could vote at `height`.
+async def check_links(viewer: "Viewer", files: NodeFiles) -> None:
+    """Check that the node runs, and reaches the validators that it would vote with.
+
+    A validator that the viewer's node is not connected to either is probably down. It only causes
+    a warning, as long as those that are reached have more than two thirds of the power.
+    Errors: `ValidatorsUnreachable`; those of `check_node_runs`.
+    """
+    deadline_s = trio.current_time() + LINKS_WAIT_S
+    with progress("checking that the node reaches the validators"):
+        while True:
+            other, listing = await viewer.status(), await viewer.validators()
+            own = await trio.to_thread.run_sync(check_node_runs, files, other.height)
+            running = {other.name, *(peer.name for peer in other.peers if peer.connected)}
+            missing = sum(each.power for each in listing.in_force if each.name in own.unreachable)
+            if running.isdisjoint(own.unreachable) and 3 * missing < listing.power_total:
+                break
+            if trio.current_time() >= deadline_s:
+                raise ValidatorsUnreachable(own.unreachable)
+            await trio.sleep(1)
+    for name in own.unreachable:
+        say(f"warning: the node cannot reach the validator {name}, which seems to be down")
+
+
+def check_node_runs(files: NodeFiles, height: int) -> "Status":
+    """The status of the validator's node, if it runs on this machine and could vote at `height`.
 
     Errors: `NodeDown`, `NodeBehind`.
     """
@@ -47,6 +72,7 @@ def check_node_runs(files: NodeFiles, height: int) -> None:
         raise NodeDown(files.config.api.listen, files.path)
     if not status.ready or status.height < height - BEHIND_BLOCKS_MAX:
         raise NodeBehind(status.height, height)
+    return status
 
 
 def rotation_request(
