@@ -68,8 +68,11 @@ async def test_a_report_is_made_twice_a_second(tmp_path, autojump_clock):
 
 @pytest.mark.parametrize(("later_ms", "wishes"), [(1_000, 0), (4_096_000, 1)])
 async def test_a_price_that_has_moved_far_ends_a_rest(tmp_path, later_ms, wishes, autojump_clock):  # noqa: ARG001
-    posted = []
-    reporter, exchange = reporter_of(tmp_path, now_ms=lambda: GENESIS_MS + later_ms * bool(posted))
+    # The default walk follows from the network's id, and 3 in 100 end near their first prices.
+    posted, walk = [], 'source = ["walk:7"]'
+    reporter, exchange = reporter_of(
+        tmp_path, walk, now_ms=lambda: GENESIS_MS + later_ms * bool(posted)
+    )
     exchange.apply(BlockInput(1, GENESIS_MS, (), version=ADAPTIVE_VERSION))
     with trio.move_on_after(0.9):
         await reporter.run(posted.append)
