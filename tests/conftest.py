@@ -25,6 +25,9 @@ import structlog
 from httpx._transports import default as _default
 from hypothesis import settings
 
+from tests.seeding.entropy import DEFAULT_SEED, SEED
+
+# isort: split
 import tests.pure  # noqa: F401
 
 # isort: split
@@ -33,7 +36,12 @@ from outcry.primitives import keystore
 from outcry.primitives.runtime.collector import collect_rarely
 from tests.sizes import sized
 
-pytest_plugins = ["outcry.testing", "tests.forking.plugin", "tests.node_logs"]
+pytest_plugins = [
+    "outcry.testing",
+    "tests.forking.plugin",
+    "tests.node_logs",
+    "tests.seeding.plugin",
+]
 
 ROOT = Path(__file__).resolve().parent.parent
 ALLOWED_SKIPS = Path(__file__).with_name("allowed_skips.txt")
@@ -54,10 +62,11 @@ CLUSTERS = ("clusters 1", "clusters 2")
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 MEMORY_BYTES_MIN = 4 << 30  # with less, the tests' files go where they usually go
 
-# A property is tried on as many examples as the profile says, unless each takes long. Only the long
-# run outside CI draws new ones.
-settings.register_profile("quick", deadline=None, derandomize=True, max_examples=12)
-settings.register_profile("long", deadline=None, print_blob=True, max_examples=sized(30, 500))
+# A property is tried on as many examples as the profile says, unless each takes long. Only another
+# seed draws new ones.
+SEEDED = settings(deadline=None, database=None, derandomize=SEED == DEFAULT_SEED)
+settings.register_profile("quick", SEEDED, max_examples=12)
+settings.register_profile("long", SEEDED, print_blob=True, max_examples=sized(30, 500))
 settings.load_profile("quick")
 
 

@@ -18,7 +18,14 @@ VARIABLES = {
     name
     for path in (*PRODUCT, "scripts/page")
     for name in re.findall(r"OUTCRY_[A-Z_]+", (ROOT / path).read_text())
-} | {"OUTCRY_LONG_MINUTES", "OUTCRY_LONG_FIRST_SEED", "OUTCRY_TEST_COMPILED", "OUTCRY_TEST_FULL"}
+} | {
+    "OUTCRY_CI_MINUTES",
+    "OUTCRY_LONG_MINUTES",
+    "OUTCRY_LONG_FIRST_SEED",
+    "OUTCRY_TEST_COMPILED",
+    "OUTCRY_TEST_FULL",
+    "OUTCRY_TEST_SEED",
+}
 PATHS = {(route.method, re.sub(r"{\w+}", "{}", route.path)) for route in ROUTES}
 SECTIONS = {
     section.name: {field.name for field in msgspec.structs.fields(section.type)}

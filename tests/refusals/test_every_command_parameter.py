@@ -25,6 +25,7 @@ from outcry.exchange.types.scopes import Scope
 from outcry.testing import local_node
 from tests.cli.test_commands import ALL
 from tests.refusals.wrong import TEXTS, flaw
+from tests.seeding.entropy import seeded
 from tests.sizes import sized
 
 # These serve, start programs, ask price sources or compute for minutes: their values are only read.
@@ -83,6 +84,7 @@ def confined(own_node, outcry, tmp_path, monkeypatch):
 
 
 @cache
+@seeded("funded_wallet")
 def funded_wallet(node, _words):
     """The file of a wallet with money and an authorized key; another one for other words."""
     path = node.log.with_name("trader.json")

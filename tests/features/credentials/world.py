@@ -17,6 +17,7 @@ from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.primitives.ipfs.cid import CID_BYTES
 from tests.exchange.world import codes
 from tests.features.tokens.test_rules import Network
+from tests.seeding.entropy import seeded
 
 KEYS = msgspec.json.decode(Path(__file__).with_name("issuer.json").read_bytes(), type=IssuerKeys)
 ISSUER = KEYS.public.issuer
@@ -26,6 +27,7 @@ ADULT = ClaimRequirement(18, [], [])
 
 
 @cache
+@seeded("credential")
 def credential():
     held, request = HeldCredential.request(KEYS.public)
     return held.accept(KEYS.issue(request, **PERSON))

@@ -7,12 +7,14 @@ from msgspec.structs import replace
 from outcry.features.perpetuals.service.oracle.choice import choose
 from outcry.node.config import load_config
 from tests.genesis import make_genesis
+from tests.seeding.entropy import seeded
 
 GENESIS_MS = 1_000
 DEVELOPMENT, REAL = 31_337, 1
 
 
 @cache
+@seeded("genesis_on")
 def genesis_on(chain_id, dollar="USD"):
     """One validator; there are XOM and dollars."""
     genesis = make_genesis(1, time_ms=GENESIS_MS, version=3)

@@ -6,6 +6,7 @@ from outcry.primitives.secp256k1 import EvmKey
 from outcry.privacy.ceremony import Ceremony
 from outcry.privacy.circuit import Statement
 from outcry.privacy.statements import STATEMENTS
+from tests.seeding.entropy import seeded
 
 ALICE, BOB, EVE = (EvmKey(bytes([number]) * 32) for number in (1, 2, 3))
 SQUARINGS = (9, 3, 3, 1)  # so that two statements share a domain, and the others have their own
@@ -31,6 +32,7 @@ CIRCUITS = {statement.name: statement.compile() for statement in TINY}
 
 
 @cache
+@seeded("first_round")
 def first_round():
     """Alice and Bob have contributed."""
     return Ceremony.begin(CIRCUITS).joined(CIRCUITS, ALICE).joined(CIRCUITS, BOB)
@@ -42,6 +44,7 @@ def advanced():
 
 
 @cache
+@seeded("second_round")
 def second_round():
     """Bob and Alice have contributed again."""
     return advanced().joined(CIRCUITS, BOB).joined(CIRCUITS, ALICE)

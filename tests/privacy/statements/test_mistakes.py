@@ -14,11 +14,13 @@ from tests.privacy.circuit.reading import hold, loose_wires, rows_in, rows_of
 from tests.privacy.proving import prove
 from tests.privacy.statements import lies
 from tests.privacy.statements.scenes import MOST, TRUE, association, liquidation, loan, payment
+from tests.seeding.entropy import seeded
 
 LARGEST_PRICE = 2**64 - 1
 
 
 @cache
+@seeded("proved")
 def proved(name):
     """The verifying key, a real proof, and its claim."""
     scene = TRUE[name]()

@@ -14,6 +14,7 @@ from outcry.privacy.states.keys import load_key
 from outcry.privacy.states.provers import Provers, _pool, _worker, check_piece
 from outcry.privacy.states.provers._requests import DONE, LoadKey, ProvePiece
 from tests.privacy.states.pieces import fills
+from tests.seeding.entropy import seeded
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-statements")]
 
@@ -22,6 +23,7 @@ LOAD = msgspec.json.encode(LoadKey(KEYS.small))
 
 
 @cache
+@seeded("proofs")
 def proofs():
     """The proofs of two pieces, by their requests."""
     load_key(KEYS.small)

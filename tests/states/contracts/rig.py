@@ -33,6 +33,7 @@ from outcry.settlement.states.connection import COIN
 from outcry.settlement.states.deployment import CREATED, StatesDeployment, StatesPlan, words_of
 from outcry.settlement.states.history import StateEntry
 from outcry.settlement.states.messages import OPEN, PULL, RUN, running_hash
+from tests.seeding.entropy import seeded
 from tests.states.contracts.machines import (
     ALICE,
     BOB,
@@ -287,6 +288,7 @@ def full_sized_keys():
 
 
 @cache
+@seeded("funded_rig")
 def funded_rig(load=artifacts.load):
     """A rig to be copied. In its states `one` and `two`, Alice has USD, Bob XOM and Carol ETH."""
     rig = Rig(MemoryEvm(), development_state_keys(1, 2), load)
