@@ -12,13 +12,15 @@ TEST_WORKERS ?= 4
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
 CLUSTER_TESTS := (cluster or process) and not long
 LONG_TESTS := (long or hypothesis) $(if $(OUTCRY_TEST_FULL),,and not full)
+SLOW_TESTS := (cluster or process or long or hypothesis)
+COMMIT = $(shell git rev-parse HEAD 2>/dev/null || echo none)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow rehearsal page-testing mutants contract-mutants setup-extras model lint bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-others rehearsal page-testing mutants contract-mutants setup-extras model lint bench profile lock clean distclean
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile
 
 setup: tools ## make .venv from the lock, compile hot modules and the kernel, build the page; at once when nothing changed
 	@$(MAKE) -j $(BUILDS)
@@ -57,6 +59,12 @@ test-long: setup ## searches (OUTCRY_LONG_MINUTES), planted mistakes, slow tests
 
 test-slow: page-testing ## test-cluster and test-long in one run, which takes less time than two
 	@$(PYTEST) --hypothesis-profile=long -m "($(CLUSTER_TESTS)) or ($(LONG_TESTS))" $(ARGS)
+
+test-essential: page-testing ## the slow tests that CI always runs: upgrades, backups, joining, released networks
+	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and essential" $(ARGS)
+
+test-others: page-testing ## all other slow tests, also those marked full, shuffled by the commit (--until UNIX_TIME)
+	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and not essential" --shuffle=$(COMMIT) $(ARGS)
 
 rehearsal: setup ## found and run a network by the operators' manual, on hosts in network namespaces (--short)
 	@.venv/bin/python -m tests.rehearsal $(ARGS)

@@ -193,7 +193,8 @@ async def trade_perpetuals(cluster):
             await trader.confirm(await order("BTC-PERP", size="0.01", price="61000"))
 
 
-@pytest.mark.full
+@pytest.mark.long
+@pytest.mark.essential
 async def test_a_network_goes_over_to_a_newer_release_without_a_stop(cluster, newer, tmp_path):
     command, genesis = in_package(newer_release(tmp_path)), load_genesis(cluster.layout.genesis)
     assert genesis.version == 2

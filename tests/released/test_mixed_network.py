@@ -14,7 +14,7 @@ from outcry.node.genesis.document import load_genesis
 from tests.devnet.test_upgrading import assert_one_history, status
 from tests.sizes import sized
 
-pytestmark = [pytest.mark.cluster, pytest.mark.long]
+pytestmark = [pytest.mark.cluster, pytest.mark.long, pytest.mark.essential]
 
 VERSION = 5
 OLD = ("v1", "v3")  # two of four: no quorum and no opening without both releases

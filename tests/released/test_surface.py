@@ -20,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 
 @pytest.mark.parametrize("release", RELEASES)
 @pytest.mark.process
+@pytest.mark.essential
 def test_no_name_argument_command_or_option_is_gone(release: str) -> None:
     command = [sys.executable, HERE / "surface.py", HERE / release / "surface.json"]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)

@@ -21,7 +21,7 @@ EPOCH_MS = 15_000
 BYSTANDER = "v0"
 
 
-@pytest.mark.full
+@pytest.mark.essential
 async def test_backups_restored_at_random_moments_contradict_nothing(outcry_clusters):
     cluster = await trio.to_thread.run_sync(
         lambda: outcry_clusters(validators=5, epoch_ms=EPOCH_MS, traders=2)
