@@ -18,10 +18,11 @@ from tests.client.nobody import NOBODY
 from tests.client.test_stream import collect, frame
 
 
-def certify(name, key, issuer, issuer_key, extension):
-    """A certificate for a day."""
+def certify(name, key, issuer, issuer_key, *extensions):
+    """A certificate for a day, with the key identifiers that Python 3.13 requires."""
     now = datetime.now(UTC)
-    return (
+    signer = x509.AuthorityKeyIdentifier.from_issuer_public_key(issuer_key.public_key())
+    builder = (
         x509.CertificateBuilder()
         .subject_name(name)
         .issuer_name(issuer)
@@ -29,9 +30,12 @@ def certify(name, key, issuer, issuer_key, extension):
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - timedelta(hours=1))
         .not_valid_after(now + timedelta(days=1))
-        .add_extension(extension, critical=False)
-        .sign(issuer_key, hashes.SHA256())
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
+        .add_extension(signer, critical=False)
     )
+    for extension in extensions:
+        builder = builder.add_extension(extension, critical=True)
+    return builder.sign(issuer_key, hashes.SHA256())
 
 
 @pytest.fixture
@@ -41,7 +45,10 @@ def made(tmp_path):
     names = [
         x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, name)]) for name in ("ours", "node")
     ]
-    root = certify(names[0], keys[0], names[0], keys[0], x509.BasicConstraints(True, None))
+    usage = x509.KeyUsage(
+        *[False] * 5, key_cert_sign=True, crl_sign=True, encipher_only=False, decipher_only=False
+    )
+    root = certify(names[0], keys[0], names[0], keys[0], x509.BasicConstraints(True, None), usage)
     where = x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))])
     leaf = certify(names[1], keys[1], names[0], keys[0], where)
     secret = keys[1].private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
