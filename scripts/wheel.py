@@ -11,6 +11,7 @@ still install. `outcry doctor --installation` reports what is missing.
 import os
 import re
 import runpy
+from importlib import metadata
 from pathlib import Path
 from typing import Any
 
@@ -63,12 +64,17 @@ class MadeFiles(BuildHookInterface[Any]):
         return self.target_name == "wheel" and not os.environ.get(switch)
 
     def _pinned(self, lines: set[str]) -> list[str]:
-        """The requirements with their locked versions: pip's --constraint does not reach builds."""
+        """The requirements with their locked versions: pip's --constraint does not reach builds.
+
+        Packages that came with hatchling stay as they are, because pip refuses to replace them.
+        """
+        installed = {package.name for package in metadata.distributions()}
         lock = Path(self.root, "requirements.lock").read_text()
         versions = dict(re.findall(r"^([\w.-]+)(==\S+)", lock, re.MULTILINE))
         requirements = [Requirement(line) for line in sorted(lines)]
         for requirement in requirements:
-            requirement.specifier = SpecifierSet(versions[requirement.name])
+            if requirement.name not in installed:
+                requirement.specifier = SpecifierSet(versions[requirement.name])
         return [str(requirement) for requirement in requirements]
 
     def _add_page(self, build_data: dict[str, Any]) -> None:

@@ -1,17 +1,20 @@
 """What is installed is one package, `outcry`: its packages, its data, its command, nothing else."""
 
 import json
+import runpy
 import subprocess
 import sys
 import sysconfig
 import tomllib
 import zipfile
+from importlib import metadata
 from pathlib import Path
 
 import pytest
 from packaging.requirements import Requirement
 
 from outcry.node.api.page import installed_page
+from tests.project.test_lock import locked
 
 pytestmark = pytest.mark.process
 
@@ -126,6 +129,15 @@ def test_anoncreds_is_required_only_where_it_has_wheels(
     requirements = map(Requirement, PYPROJECT["project"]["dependencies"])
     (marker,) = [one.marker for one in requirements if one.name == "anoncreds"]
     assert marker.evaluate({"sys_platform": system, "platform_machine": machine}) is is_required
+
+
+def test_a_build_pins_its_tools_but_not_what_hatchling_has_brought(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    made_files = runpy.run_path(str(ROOT / "scripts" / "wheel.py"))["MadeFiles"]
+    hook = made_files(str(ROOT), {}, None, None, "", "wheel")
+    monkeypatch.setattr(metadata, "distributions", lambda: [metadata.distribution("packaging")])
+    assert hook._pinned({"mypy", "packaging>=24"}) == [f"mypy=={locked()['mypy']}", "packaging>=24"]
 
 
 def test_the_wheel_has_the_page_of_the_checkout(environment: Path) -> None:
