@@ -67,6 +67,8 @@ class ProtocolView(msgspec.Struct, frozen=True):
                         800,000 are enough
     stops_before_epoch  if not 0: the node stops before this epoch, because it does not know the
                         version that begins then; install a newer release
+    known_faults        the ways to take other people's money that this node knows of in the version
+                        in force; if there is one, do not deposit or trade
     """
 
     version: int
@@ -76,6 +78,7 @@ class ProtocolView(msgspec.Struct, frozen=True):
     following_ms: Annotated[int, ALWAYS] = 0
     announced_ppm: Annotated[int, ALWAYS] = 0
     stops_before_epoch: Annotated[int, ALWAYS] = 0
+    known_faults: Annotated[list[str], ALWAYS] = []
 
 
 class OwnView(msgspec.Struct, frozen=True):

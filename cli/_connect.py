@@ -187,7 +187,12 @@ async def open_trader(
     chain = chain_endpoints(evm) if evm else _VAULT_ENDPOINTS
     known = network or known_network()
     async with Trader.connect(
-        endpoints(node), wallet, evm=chain, network=known, on_busy=_print_busy
+        endpoints(node),
+        wallet,
+        evm=chain,
+        network=known,
+        on_busy=_print_busy,
+        on_unsafe=_print_unsafe,
     ) as trader:
         await warn_by_node(trader)
         if _VAULT_ENDPOINTS:
@@ -231,6 +236,11 @@ def as_trader(options: OwnerOptions, work: "Callable[[Trader], Awaitable[T]]", e
             return await work(trader)
 
     return run(connected)
+
+
+def _print_unsafe(warning: str) -> None:
+    if warning not in WARNINGS:  # some commands connect more than once
+        warn([warning])
 
 
 def _print_busy(refused: "RefusedByNode") -> None:

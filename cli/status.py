@@ -12,6 +12,7 @@ from outcry.cli._shares import ppm_percent
 from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose
 from outcry.cli.doctor.findings import COLOURS
 from outcry.cli.extensions import Remark, further_markets
+from outcry.primitives.protocol_versions import known_faults
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -154,7 +155,8 @@ def protocol_line(protocol: "ProtocolView | None") -> str:
     """The protocol version in force, and the next one."""
     if protocol is None:
         return "version 1"  # the first release supports no other
-    line = f"version {protocol.version}; this node supports up to {protocol.newest_known}"
+    unsafe = " (UNSAFE)" if known_faults(protocol.version) or protocol.known_faults else ""
+    line = f"version {protocol.version}{unsafe}; this node supports up to {protocol.newest_known}"
     if protocol.following_epoch:
         when = time.strftime("%Y-%m-%d %H:%M", time.localtime(protocol.following_ms / 1_000))
         line += (

@@ -32,6 +32,7 @@ from outcry.client.amounts import milliseconds
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
+from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
 from outcry.client.faults import AmountOffGrid, NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
@@ -119,6 +120,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         sealed: bool = True,
         busy_s: float = BUSY_S,
         on_busy: Callable[[RefusedByNode], None] = lambda _: None,
+        on_unsafe: Callable[[str], None] | None = None,
         join: bool = False,
         join_s: float = JOIN_S,
     ) -> AsyncIterator[Self]:
@@ -128,6 +130,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
 
         If the network is busy, an order is sent again for `busy_s` seconds, and `on_busy` is called
         each time. Then `RefusedByNode` is raised, and the order will not be executed.
+
+        If the network runs a protocol version with a known theft, a warning is logged, or passed to
+        `on_unsafe`: now, and before the first request that notices another such version.
 
         With `join`, orders and cancels that come while an envelope is under way share the next one,
         which follows it after `join_s` seconds unless it is full. Each call keeps its own result.
@@ -140,6 +145,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         async with open_nodes(url) as nodes:
             nodes.busy_s, nodes.on_busy = busy_s, on_busy
             genesis, status = await verified_genesis(nodes, network)
+            nodes.on_status = VersionWatch(genesis.version, on_unsafe).check
+            nodes.on_status(status)
             async with AsyncExitStack() as stack:
                 chain = None
                 if endpoints:

@@ -10,6 +10,7 @@ from outcry.cli._option_groups import App
 from outcry.cli._options import JsonOption, endpoints, passphrase
 from outcry.cli._output import print_json, progress
 from outcry.cli.doctor.findings import COLOURS
+from outcry.cli.doctor.known_faults import check_stored_version
 from outcry.cli.extensions import doctor_checks
 
 if TYPE_CHECKING:
@@ -94,6 +95,8 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     keys, of_keystore = checks.check_keystore(config, genesis, given)
     in_use, of_journal = checks.check_journal(config, genesis, keys)
     running, of_running = checks.check_running(config, genesis)
+    if genesis is not None and running is None:
+        of_running += check_stored_version(config, genesis)
     of_chain = [*checks.check_chain(config, genesis, keys)]
     if genesis is not None and all(item.state != "fail" for item in of_chain):
         of_chain += vault_checks.check_vault(genesis, config.evm.endpoints)

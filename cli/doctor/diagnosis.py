@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from outcry.cli._output import instant
 from outcry.cli.doctor.findings import Finding, fail, warn
+from outcry.cli.doctor.known_faults import check_version
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -41,6 +42,8 @@ def diagnose(status: "Status") -> Iterator[Finding]:
     if status.protocol is not None and (epoch := status.protocol.stops_before_epoch):
         what = f"stops before epoch {epoch}: it does not support the rules that start then"
         yield fail("release", what, "install a newer release, and start the node with it")
+    if (protocol := status.protocol) is not None:
+        yield from check_version(protocol.version, is_reported=bool(protocol.known_faults))
     if status.evm.stopped:
         what = "the vault has stopped for good: later trades do not count"
         yield fail("vault", what, "outcry exit")

@@ -374,6 +374,7 @@ class Submitter:
             async with self._learning:
                 if trio.current_time() - self._height_at > HEIGHT_AGE_S_MAX:
                     status = await self._nodes.get("/v1/status", Status)
+                    self._nodes.on_status(status)
                     self._height, self._height_at = status.height, trio.current_time()
                     self._version = 1 if status.protocol is None else status.protocol.version
                     self._version_at, self.time_ms = self._height_at, status.time_ms

@@ -22,6 +22,7 @@ import trio
 from outcry.client._logs import get_logger
 from outcry.client.faults import NodeMisbehaved, NodeUnreachable, RefusedByNode, Unanswered
 from outcry.client.transport.trust import authorities, reason_of
+from outcry.client.views import Status
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.endpoints import Discreet, shown
 from outcry.primitives.text.mismatch import complaint
@@ -124,6 +125,7 @@ class Nodes:
     """The HTTP client for the nodes of one network. The one that answered last is asked first.
 
     A busy network is sent the same again for `busy_s` seconds, and `on_busy` hears why each time.
+    `on_status` gets each status that a trader reads before it signs.
     """
 
     def __init__(self, endpoints: Sequence[str]) -> None:
@@ -144,6 +146,7 @@ class Nodes:
         self._attempts = self._failed = self._failovers = 0
         self.busy_s = BUSY_S
         self.on_busy: Callable[[RefusedByNode], None] = lambda _: None
+        self.on_status: Callable[[Status], None] = lambda _: None
 
     async def aclose(self) -> None:
         """Close the connections."""

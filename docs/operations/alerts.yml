@@ -168,6 +168,15 @@ groups:
           description: >-
             A version of the protocol that this program does not know will start then; that is
             certain. Install a release that knows it, and restart the node: see docs/operations/upgrading.md.
+      - alert: OutcryUnsafeProtocol
+        expr: outcry_ledger_protocol_known_faults > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} runs a version of the protocol with a known theft"
+          description: >-
+            One trader can take another's money. Have all validators install the newest release,
+            and warn the traders: see docs/operations/upgrading.md.
       - alert: OutcryPaused
         expr: outcry_exchange_pauses > 0
         labels:

@@ -27,6 +27,7 @@ from outcry.node.execution.write_queue import WriteQueue
 from outcry.node.orders.batches import BatchSource, ReadyBatch
 from outcry.node.orders.groups import Groups
 from outcry.primitives.evm.eip712 import Domain
+from outcry.primitives.protocol_versions import OPERATOR_ADVICE, describe_faults
 from outcry.storage import ChainRecord, Index, RollupRow
 
 log = structlog.get_logger(__name__)
@@ -245,11 +246,14 @@ class Ledger:
                 self._announce(self.driver, block.epoch)
 
     def _announce(self, driver: EventSink, epoch: int) -> None:
-        """Say once an epoch what this program knows; warn if that will not do."""
+        """Say once an epoch what this program knows; warn of unsafe and unknown versions."""
         driver.post(VersionInForce(self.upgrades.version))
         announcement = self.upgrades.announcement(self.known)
         if announcement:
             driver.post(Announced(epoch, announcement))
+        if faults := describe_faults(self.upgrades.version):
+            meaning = f"{faults}; {OPERATOR_ADVICE}"
+            log.warning("unsafe_protocol", version=self.upgrades.version, meaning=meaning)
         unknown = first_unknown(self.upgrades.starts, self.known)
         if unknown is not None:
             version, start = unknown

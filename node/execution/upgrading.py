@@ -14,10 +14,12 @@ from typing import Final
 import msgspec
 
 from outcry.consensus.announcement import Start
+from outcry.consensus.block import decode_block
 from outcry.consensus.upgrades import FIRST_VERSION, Upgrades, first_unknown
 from outcry.exchange.protocol import VERSIONS
 from outcry.node.faults import VersionUnknown
 from outcry.primitives import codec
+from outcry.primitives.protocol_versions import known_faults
 from outcry.storage import Index, IndexView
 
 KNOWN: Final = tuple(rules.digest for rules in VERSIONS[FIRST_VERSION:])
@@ -37,6 +39,7 @@ class ProtocolStatistics:
     following_epoch       epoch with which the next version begins; 0 if that is not certain yet
     announced_ppm         part of the power that has announced the next version, in millionths
     stops_before_epoch    epoch before which the node stops, as it does not know its version; or 0
+    known_faults          known ways to take money from others in the version in force
     """
 
     version: int
@@ -45,6 +48,7 @@ class ProtocolStatistics:
     following_epoch: int
     announced_ppm: int
     stops_before_epoch: int
+    known_faults: int
 
 
 def statistics_of(upgrades: Upgrades, known: Sequence[bytes]) -> ProtocolStatistics:
@@ -57,6 +61,7 @@ def statistics_of(upgrades: Upgrades, known: Sequence[bytes]) -> ProtocolStatist
         0 if following is None else following.epoch,
         0 if following is None else PPM * following.power // following.total,
         0 if unknown is None else unknown[1],
+        len(known_faults(upgrades.version)),
     )
 
 
@@ -81,6 +86,14 @@ def stored_starts(index: Index | IndexView) -> list[Start]:
     """Of versions 2, 3 and so on, as far as they were certain with the newest stored block."""
     found = index.mark(STARTS_MARK)
     return [] if found is None else msgspec.msgpack.decode(found, type=list[Start])
+
+
+def stored_version(index: IndexView, network: bytes) -> int:
+    """The version of the newest stored block; the first version if there is none."""
+    newest = index.newest()
+    wire = None if newest is None else index.blocks.get(newest.block)
+    epoch = 0 if wire is None else decode_block(wire, network).epoch
+    return FIRST_VERSION + sum(start.epoch <= epoch for start in stored_starts(index))
 
 
 def unknown_from(index: Index, upgrades: Upgrades, known: Sequence[bytes]) -> int | None:

@@ -144,9 +144,9 @@ def test_shielding_warns_without_the_proving_keys(net, private, monkeypatch, tmp
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setattr(keys, "development_keys", lambda: None)
     monkeypatch.setattr(keys, "kept_keys", lambda _: None)
-    assert "warning" in private("shield USD 1").err
+    assert "proving keys" in private("shield USD 1").err
     assert net.entries == entries + 1, "released scripts shield also if no node has them"
-    assert "warning" not in private("shield USD 1 --keys", str(file)).err
+    assert "proving keys" not in private("shield USD 1 --keys", str(file)).err
 
 
 def test_the_phrase_alone_finds_notes_and_history(private, outcry, monkeypatch, tmp_path) -> None:

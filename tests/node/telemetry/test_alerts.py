@@ -61,6 +61,10 @@ CASES: dict[str, tuple[Values, Values]] = {
         {"ledger_protocol_stops_before_epoch": "57+0"},
         {"ledger_protocol_stops_before_epoch": "0+0"},
     ),
+    "OutcryUnsafeProtocol": (
+        {"ledger_protocol_known_faults": "2+0"},
+        {"ledger_protocol_known_faults": "0+0"},
+    ),
     "OutcryPaused": ({"exchange_pauses": "1+0"}, {"exchange_pauses": "0+0"}),
     "OutcryMissesVotes": (
         {"validator_missed_votes_total": "0+5", "consensus_rounds_certified_total": "0+20"},

@@ -1,5 +1,6 @@
 // What a network can do, by its version of the protocol.
 
+import { KNOWN_FAULTS } from "./views/faults.ts";
 import type { Status } from "./views.ts";
 
 const ATOMIC_ORDERS_VERSION = 6;
@@ -13,4 +14,15 @@ export function hasAtomicOrders({ protocol }: Status): boolean {
 /** Whether the network has liquidity pools, conversions and flash loans. */
 export function hasLiquidityPools({ protocol }: Status): boolean {
   return (protocol?.version ?? 1) >= POOLS_VERSION;
+}
+
+/** The known ways to take other people's money in a version of the protocol. */
+export function knownFaults(version: number): string[] {
+  const open = KNOWN_FAULTS.filter(({ since, fixed_in }) => since <= version && version < fixed_in);
+  return open.map(({ effect }) => effect);
+}
+
+/** Whether neither this version nor a later one has a known fault. */
+export function isPastKnownFaults(version: number): boolean {
+  return KNOWN_FAULTS.every(({ fixed_in }) => fixed_in <= version);
 }

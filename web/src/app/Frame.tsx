@@ -10,6 +10,7 @@ import { useLoaded } from "../ui/loading.tsx";
 import { Written } from "../ui/Written.tsx";
 import { ShopCount } from "./Counts.tsx";
 import { chosenTheme, theme } from "./display.ts";
+import { FaultWarning } from "./FaultWarning.tsx";
 import { Nodes } from "./Nodes.tsx";
 import { dismiss, notices, notifyError } from "./notices.ts";
 import { linkTo, PAGES, route } from "./route.ts";
@@ -36,8 +37,11 @@ export function Frame() {
   const View = VIEWS[route.value];
   return (
     <>
-      <TopBar />
-      {(wallet.value || swapper.value) && <SwapWarning />}
+      <div>
+        <TopBar />
+        <FaultWarning />
+        {(wallet.value || swapper.value) && <SwapWarning />}
+      </div>
       <ProofDialog />
       <main class={`page-${route.value}`}>
         <Guarded key={route.value}>
