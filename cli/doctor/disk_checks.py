@@ -8,6 +8,7 @@ from pathlib import Path
 
 from outcry.cli.doctor.findings import Finding, fail, ok, warn
 from outcry.node.config import Config
+from outcry.node.sync.snapshots.resync import HISTORY_PREFIX
 
 FSYNC_ROUNDS = 20
 FSYNC_BYTES = 4_096
@@ -25,6 +26,9 @@ def check_disk(config: Config) -> Finding:
     except OSError as error:
         what = f"cannot write in {folder}: {error.strerror}"
         return fail("disk", what, _advice(folder, error))
+    if history := min(folder.glob(f"{HISTORY_PREFIX}*"), default=None):
+        what = f"the node has taken a snapshot, and set its older history aside in {history}"
+        return warn("disk", what, "move that folder away, or delete it if you do not need it")
     if room < config.storage.pinned_bytes:
         others = config.storage.pinned_gb
         what = f"there is room for {room // 10**9} GB, and stored files may take {others} GB"

@@ -92,3 +92,11 @@ def test_doctor_checks_either_a_node_or_the_installation(outcry, words) -> None:
     done = outcry("doctor", *words)
     assert done.code == 2
     assert "either --config FILE or --installation" in done.err
+
+
+def test_history_that_was_set_aside_is_named(config) -> None:
+    history = config.index_path.with_name("history-before-27")
+    history.mkdir(parents=True)
+    found = check_disk(config)
+    assert found.state == "warn"
+    assert str(history) in str(found)
