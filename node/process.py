@@ -195,7 +195,7 @@ class _Process:
         old, new = self._keys.signing().public, keys.signing().public
         files = rotation_files(self._config)
         await trio.to_thread.run_sync(rotate, files, old, new, self._network)
-        self._keys, self._following = keys, None
+        self._keys, self._following = paid_by(self._config, keys), None
 
 
 async def _stop_on_signal(scope: trio.CancelScope) -> None:

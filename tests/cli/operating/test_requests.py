@@ -3,18 +3,19 @@
 import json
 import shutil
 from contextlib import chdir
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from outcry.features.staking.cli import request_file, shared
-from outcry.node.keys import create_keys, load_keys
+from outcry.node.keys import create_keys, load_keys, save_keys
 from tests.cli.operating import test_validating
 from tests.cli.operating.test_validating import make, sign_for, wallet
 from tests.node.api.api_world import STAKE_MIN, Trader
 
 network, told = test_validating.network, test_validating.told
-OWNER, STRANGER = 31, 32
+OWNER, STRANGER, FOUNDER = 31, 32, 50
 JOIN = ("validator", "join", "--request", "join.json", "--stake", "2000")
 
 
@@ -70,6 +71,14 @@ def test_a_validator_joins_rotates_and_leaves_with_a_cold_wallet(told, network, 
 
     assert "staked 1 more" in cold("validator", "top-up", "1").out
     assert "is leaving" in cold("validator", "leave").out
+
+
+def test_keys_can_be_rotated_if_a_remote_signer_has_the_evm_key(told, network):
+    config, account = Path(make(told, network, "cora")), "0x" + "12" * 20
+    save_keys(Path("cora/keys.json"), replace(create_keys(), evm=b""), "secret", scrypt_n=1 << 12)
+    signer = f'[evm]\nsigner = "http://127.0.0.1:1"\naddress = "{account}"'
+    config.write_text(config.read_text().replace("[evm]", signer))
+    assert request(told, "rotation", "--light", owner=FOUNDER)["evm"] == account
 
 
 def test_a_request_holds_no_secret(unsent):
