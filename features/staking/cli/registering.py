@@ -268,7 +268,7 @@ def _review(
     ask(node, request.check_current)
     typer.echo(_summary_text(request), err=True)
     if not yes:
-        say("Whoever holds these keys can cost you the whole stake.")
+        say("If these keys belong to somebody else, you can lose the whole stake.")
         confirm("Did your node's machine print the same fingerprint?")
     return request, owner
 
