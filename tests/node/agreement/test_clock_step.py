@@ -58,7 +58,7 @@ def test_a_validator_makes_blocks_after_steps_in_both_directions(tmp_path, proce
         try:
             assert goes_on(1)["time_ms"] < time.time() * 1_000 - HOUR_MS
             slow.unlink()
-            assert goes_on(2)["time_ms"] > (time.time() - WAIT_S) * 1_000
+            wait_until(lambda: goes_on(2)["time_ms"] > (time.time() - WAIT_S) * 1_000)
             slow.touch()
             assert goes_on(3)["signing"]
         finally:
