@@ -43,8 +43,9 @@ async def bring_in(trader):
 
 
 async def take_out(trader):
+    before = await trader.withdrawals()
     await trader.confirm(await trader.withdraw("USD", "10"), deadline_s=WAIT_S)
-    assert len(await trader.receive(deadline_s=WAIT_S)) == 1
+    assert len(await trader.receive(before=before, deadline_s=WAIT_S)) == 1
 
 
 async def test_blocks_go_on_after_a_defect_in_an_action_and_one_in_scheduled_work(cluster):
