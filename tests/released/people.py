@@ -9,6 +9,7 @@ What changes with time, such as funding and interest, is left out. `check.lost` 
 import json
 import shlex
 import sys
+from collections.abc import Container
 from pathlib import Path
 from typing import Any
 
@@ -27,6 +28,12 @@ COMMANDS = {  # and the fields that are compared, at any depth
     "loan list": "positions position pledges ETH liquidations is_exposed",
     "lend status": "token free claim",
     "loan bids": "bids token discount_percent amount account",
+    "liquidity list": "positions position market low high since",
+    "fund holdings": "holdings fund market shares",
+    "proven balance": "balances account token final",
+    "proven history": "history time fee state",
+    "shop purchases": "purchases number listing bundle title variant quantity total paid_ms",
+    "swap status": "swaps id state give get amount token fills reference",
 }
 PEOPLE = {"alice": COMMANDS | {"chat history @bob": "messages cid account text"}, "bob": COMMANDS}
 PATHS = (
@@ -42,16 +49,21 @@ PATHS = (
 )
 
 
-def belongings(network: Path) -> dict[str, Any]:
-    """What the commands say with each person's wallet, and what the first node answers."""
+def belongings(network: Path, stored: Container[str] | None = None) -> dict[str, Any]:
+    """What the commands say with each person's wallet, and what the first node answers.
+
+    If the `stored` answers of a release are given, only their commands are run.
+    """
     found = {}
     for person, commands in PEOPLE.items():
         words = shlex.split(_run("devnet", "env", person, "--dir", str(network)), comments=True)
         variables = dict(word.split("=", 1) for word in words if word != "export")
         _run("wallet", "authorize", **variables)  # a stored trading key expires after 30 days
         for command, fields in commands.items():
-            answer = json.loads(_run(*command.split(), "--json", **variables))
-            found[f"{person}: {command}"] = _only(answer, fields.split())
+            key = f"{person}: {command}"
+            if stored is None or key in stored:
+                answer = json.loads(_run(*command.split(), "--json", **variables))
+                found[key] = _only(answer, fields.split())
     node = variables["OUTCRY_NODE"].partition(",")[0]
     return found | {path: ask(node + path) for path in PATHS}
 

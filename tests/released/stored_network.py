@@ -11,7 +11,6 @@ from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import load_keys
 
 HERE = Path(__file__).parent
-RELEASES = sorted(path.parent.name for path in HERE.glob("*/network.tar.xz"))
 FIRST_RELEASE = "e021180"
 WALLET_PASSPHRASE = "stored"
 DEVNET_PASSPHRASE = "for-play-only"  # of the wallets that `outcry devnet env` writes
@@ -55,6 +54,12 @@ def newest_version(release: str) -> int:
     if release == FIRST_RELEASE:
         return 1
     return max(map(int, json.loads((HERE / release / "protocol.json").read_text())["versions"]))
+
+
+# The oldest release comes first.
+RELEASES = sorted(
+    (path.parent.name for path in sorted(HERE.glob("*/network.tar.xz"))), key=newest_version
+)
 
 
 def unpack(release: str, to: Path, name: str = "network") -> StoredNetwork:

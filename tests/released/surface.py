@@ -22,15 +22,30 @@ MODULES = (  # from which the manual and its examples import, beside `outcry`
     "outcry.client.synchronous",
     "outcry.devnet.layout",
     "outcry.devnet.steering",
+    "outcry.features.credentials.lib.holder",
+    "outcry.features.marketplace.client",
     "outcry.primitives.faults",
+    "outcry.routing",
+    "outcry.routing.chain",
+    "outcry.routing.contracts.deployment",
+    "outcry.routing.contracts.limit_orders",
+    "outcry.routing.execution.outbox",
+    "outcry.routing.locations",
+    "outcry.routing.session",
+    "outcry.routing.settings_file",
+    "outcry.settlement.states.chain",
+    "outcry.settlement.states.state",
+    "outcry.states.holder.folder",
+    "outcry.states.holder.holder",
     "outcry.talk",
+    "outcry.testing",
 )
 
 
 def surface() -> Surface:
     """Everything that this version offers, by kind and name, with its parts."""
     modules = {name: _own_names(name) for name in MODULES}
-    return {"sdk": _sdk(), "modules": modules, "commands": _commands()}
+    return {"sdk": _sdk(), "namespaces": _namespaces(), "modules": modules, "commands": _commands()}
 
 
 def gone(then: Surface, now: Surface) -> list[str]:
@@ -57,6 +72,21 @@ def _sdk() -> dict[str, list[str]]:
         for member, value in inspect.getmembers(thing) if inspect.isclass(thing) else []:
             if not member.startswith("_") and (callable(value) or isinstance(value, property)):
                 found[f"{name}.{member}"] = _parameters(value) if callable(value) else []
+    return found
+
+
+def _namespaces() -> dict[str, list[str]]:
+    """The methods of each feature's part of the SDK, such as `trader.loans`."""
+    from outcry import features
+
+    found = {}
+    for feature in features.NAMES:
+        client = features.load(feature, "client")
+        for role in ("Viewer", "Trader"):
+            namespace = getattr(client, features.class_name(feature) + role, None)
+            for member, value in inspect.getmembers(namespace, callable):
+                if not member.startswith("_"):
+                    found[f"{role.lower()}.{feature}.{member}"] = _parameters(value)
     return found
 
 
@@ -104,8 +134,12 @@ def main() -> int:
     if options == ["--write"]:
         Path(file).write_text(json.dumps(surface(), indent=0, sort_keys=True) + "\n")
         return 0
-    importable = {name: dir(import_module(name)) for name in MODULES}  # a name may have moved
-    found = gone(json.loads(Path(file).read_text()), surface() | {"modules": importable})
+    then = json.loads(Path(file).read_text())
+    importable = {  # a name may have moved, or be loaded on demand
+        module: [name for name in names if hasattr(import_module(module), name)]
+        for module, names in then["modules"].items()
+    }
+    found = gone(then, surface() | {"modules": importable})
     print("\n".join(found) or "nothing is gone")
     return 1 if found else 0
 

@@ -144,9 +144,10 @@ def test_all_is_there_that_was(
     before = rows(old)
     opener(old)
     after = rows(old)
-    own = after.pop("own_withdrawals", [])
-    totals, pins = after.pop("pin_totals", []), before.get("pins", [])
-    assert after == before
+    own = after.get("own_withdrawals", [])
+    totals, pins = after.get("pin_totals", []), before.get("pins", [])
+    assert after.keys() - before.keys() <= {"own_withdrawals", "pin_totals"}
+    assert {table: after.get(table) for table in before} == before
     assert sum(row[1] for row in totals) == len(pins)
     assert sum(row[2] for row in totals) == sum(row[4] for row in pins)
     assert sum(map(len, before.values())) > 1_000

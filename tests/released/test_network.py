@@ -5,6 +5,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
@@ -36,6 +37,7 @@ from tests.sizes import sized
 ROOT = Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 180
 MARKET = "XOM-USD"
+PRICES = {"1b100bd": Decimal("1.047")}  # between the bid and the ask of a stored pool
 # These networks need several epochs to reach the newest version, one for each.
 OLDER = [release for release in RELEASES if newest_version(release) < NEWEST - 1]
 
@@ -64,7 +66,8 @@ def holdings(stored: StoredNetwork, up: dict[str, Any]) -> tuple[Any, Any]:
     """What a network's people had when it was stored, and what they have now."""
     file = HERE / stored.release / "people.json"
     if file.exists():
-        return json.loads(file.read_text()), belongings(stored.folder / "network")
+        then = json.loads(file.read_text())
+        return then, belongings(stored.folder / "network", then)
     return stored_facts(file.with_name("facts.json")), facts(up)
 
 
@@ -88,22 +91,29 @@ async def reach_the_newest_version(node: dict[str, Any]) -> None:
 async def repay_from_a_stored_note(alice: Trader) -> None:
     """One proof spends a note and changes a loan, both made by the release."""
     shielded = alice.notes.wallet(alice.wallet)
-    [loan], [dollars, _] = await shielded.positions(), await shielded.balances()
+
+    async def debt_and_dollars() -> tuple[int, int]:
+        [loan] = await shielded.positions()
+        [dollars] = [one for one in await shielded.balances() if one.symbol == "USD"]
+        return loan.debt, dollars.units
+
+    debt, dollars = await debt_and_dollars()
     [repaid] = (await shielded.repay("2")).movements  # one part, even after years of interest
-    [smaller], [left, _] = await shielded.positions(), await shielded.balances()
-    assert loan.debt - smaller.debt == pytest.approx(repaid.units, rel=0.01)
-    assert dollars.units - left.units == repaid.units + repaid.fee
+    debt_left, dollars_left = await debt_and_dollars()
+    assert debt - debt_left == pytest.approx(repaid.units, rel=0.01)
+    assert dollars - dollars_left == repaid.units + repaid.fee
 
 
 async def trade_and_withdraw(stored: StoredNetwork, node: dict[str, Any]) -> None:
     """Bob sells to Alice's order, which is better than all stored ones."""
+    price = PRICES.get(stored.release, Decimal("1.01"))
     async with connected(stored, "alice", node) as alice, connected(stored, "bob", node) as bob:
         for trader in (alice, bob):
             await trader.confirm(await trader.authorize())
-        await alice.confirm(await alice.buy(MARKET, "1", "1.01"))
-        await bob.confirm(await bob.sell(MARKET, "1", "1.01"))
+        await alice.confirm(await alice.buy(MARKET, "1", price))
+        await bob.confirm(await bob.sell(MARKET, "1", price))
         (fill,) = await bob.fills(MARKET, limit=1)
-        assert (fill.price, fill.size) == (10_100, 100)
+        assert (fill.price, fill.size) == (price * 10_000, 100)
         private = [] if stored.release == FIRST_RELEASE else [repay_from_a_stored_note(alice)]
         await together(take_out(alice), take_out(bob), *private)
 
@@ -117,6 +127,7 @@ async def trade_in_the_proven_market(stored: StoredNetwork, node: dict[str, Any]
 
 
 @pytest.mark.cluster
+@pytest.mark.essential
 @pytest.mark.parametrize(
     "release",
     [pytest.param(one, marks=[pytest.mark.long] if one in OLDER else []) for one in RELEASES],
@@ -135,7 +146,8 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
         trio.run(reach_the_newest_version, up["nodes"][0])
         assert lost(*holdings(stored, up)) == []
         trio.run(trade_and_withdraw, stored, up["nodes"][0])
-        if release in sized([FIRST_RELEASE], RELEASES):  # only its vault differs from a devnet's
+        # The first has another vault than a devnet, and the last has stored a proven market.
+        if release in sized([FIRST_RELEASE, RELEASES[-1]], RELEASES):
             trio.run(open_proven, cluster.layout, [up["nodes"][0]["api"]])
             trio.run(trade_in_the_proven_market, stored, up["nodes"][0])
 
@@ -143,12 +155,13 @@ def test_a_stored_network_reaches_the_newest_version_and_its_people_trade_and_wi
 @pytest.mark.cluster
 @pytest.mark.full
 def test_one_command_upgrades_a_stored_network_and_opens_a_proven_market(tmp_path: Path) -> None:
-    stored = unpack(RELEASES[-1], tmp_path)
+    stored = unpack("f3b2682", tmp_path)  # the last release without proven markets
     with running(tmp_path / "network", "--proven") as up:
         trio.run(trade_in_the_proven_market, stored, up["nodes"][0])
 
 
 @pytest.mark.cluster
+@pytest.mark.essential
 @pytest.mark.parametrize("release", sized([FIRST_RELEASE], OLDER))
 def test_an_older_network_goes_on_and_starts_again_with_its_converted_files(
     release: str, tmp_path: Path

@@ -1,9 +1,9 @@
 import pytest
 
 from tests.cli.conftest import outcry  # noqa: F401
-from tests.routing.bots.harness import Bots
+from tests.routing.bots.harness import EDITIONS, Bots
 
 
-@pytest.fixture
-def bots(outcry_node, tmp_path):
-    return Bots(outcry_node, tmp_path)
+@pytest.fixture(params=EDITIONS)
+def bots(request, outcry_node, tmp_path):
+    return Bots(outcry_node, tmp_path, request.param)

@@ -10,15 +10,17 @@ from outcry.routing.bots.arbitrage import ArbitrageStrategy
 from outcry.routing.bots.running import open_account
 from outcry.routing.bots.settings import load_bot
 from outcry.routing.bots.strategies import MakerStrategy, TrendStrategy
+from tests.released.examples import editions
 
 EXAMPLES = Path(__file__).parents[3] / "docs/examples"
 MARKET = "XOM-USD"
 STRATEGIES = {"maker": MakerStrategy, "trend": TrendStrategy, "arbitrage": ArbitrageStrategy}
+EDITIONS = editions(*(f"{name}.toml" for name in STRATEGIES))
 
 
 class Bots:
-    def __init__(self, node, folder):
-        self.node, self.folder, self.events = node, folder, []
+    def __init__(self, node, folder, examples):
+        self.node, self.folder, self.examples, self.events = node, folder, examples, []
 
     @asynccontextmanager
     async def trader(self):
@@ -30,7 +32,7 @@ class Bots:
     @asynccontextmanager
     async def open(self, name, trader, *routing, dry_run=False, reset=False, **changes):
         """A strategy. Leaving it without `run_bot` cleans up as little as a kill does."""
-        settings = replace(load_bot(EXAMPLES / f"{name}.toml"), **changes)
+        settings = replace(load_bot(self.examples / f"{name}.toml"), **changes)
         async with open_account(
             trader, settings, name, self.folder, self._report, dry_run=dry_run, reset=reset
         ) as account:

@@ -15,7 +15,7 @@ from outcry.routing.execution.on_chain import ChainExecutor
 from outcry.routing.faults import BalanceTooLow
 from outcry.routing.session import Routing
 from outcry.testing import local_node
-from tests.routing.bots.harness import EXAMPLES, MARKET, Bots, quote
+from tests.routing.bots.harness import EDITIONS, EXAMPLES, MARKET, Bots, quote
 from tests.routing.world import SwapWorld, build
 
 pytestmark = pytest.mark.long
@@ -30,9 +30,9 @@ def pools(tmp_path_factory):
             yield world
 
 
-@pytest.fixture
-def bots(pools, tmp_path):
-    return Bots(pools.node, tmp_path)
+@pytest.fixture(params=EDITIONS)
+def bots(request, pools, tmp_path):
+    return Bots(pools.node, tmp_path, request.param)
 
 
 @asynccontextmanager

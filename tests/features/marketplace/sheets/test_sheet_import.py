@@ -15,8 +15,9 @@ from outcry.features.marketplace.client.sheets import methods
 from outcry.features.marketplace.client.sheets.faults import RowsRefused, SheetUnreadable
 from outcry.testing import local_node
 from tests.cli.conftest import outcry  # noqa: F401
+from tests.released.examples import TODAY, each_edition
 
-SAMPLE = Path(__file__).parents[4] / "docs/examples/products.csv"
+SAMPLE = TODAY / "products.csv"
 
 
 @pytest.fixture(scope="module")
@@ -58,15 +59,18 @@ def buy(node, listing):
         buyer.marketplace.buy(buyer.marketplace.quote(listing), address="Here")
 
 
-def test_an_interrupted_import_continues_without_duplicates(seller):
+@each_edition(SAMPLE.name)
+def test_an_interrupted_import_continues_without_duplicates(seller, examples):
+    sheet = examples / SAMPLE.name
+
     def interrupt(_done, _total):
         raise InterruptedError
 
     with pytest.raises(InterruptedError):
         seller.marketplace.import_listings(
-            seller.marketplace.plan_import(SAMPLE), progress=interrupt
+            seller.marketplace.plan_import(sheet), progress=interrupt
         )
-    assert [item.step for item in imported(seller)] == ["keep", "new"]
+    assert [item.step for item in imported(seller, sheet)] == ["keep", "new"]
     assert stocks(seller) == [("Café table", 1), ("Linen shirt", 6)]
 
 
