@@ -105,9 +105,6 @@ class _Wire(Pubsub):
         if queue is not None and self.topic_ids:
             again = [rpc_pb2.RPC.SubOpts(subscribe=True, topicid=each) for each in self.topic_ids]
             queue.push(rpc_pb2.RPC(subscriptions=again))
-        # A peer whose subscriptions were kept would stay out of the mesh until the next heartbeat.
-        for topic in [each for each, peers in self.peer_topics.items() if peer_id in peers]:
-            await self.router.on_peer_subscribed(peer_id, topic)
 
     def _forget_all_subscriptions(self, peer_id: ID) -> None:
         """Keep a peer's subscriptions while the stream stands on which it said them.
@@ -189,10 +186,13 @@ class Gossip:
         await self.wire.subscribe(self._prefix + topic)
 
     def reopen(self, peer: ID) -> None:
-        """Open a new stream to a peer that has lost one of several connections, as when a direct
-        one replaces a circuit, and repeat the recent messages that may have been lost with it."""
-        self.wire._replayed_recent_topics.pop(peer, None)
-        self.wire._handle_dead_peer(peer)
+        """Move gossip to a peer's remaining connection, as when a direct one replaces a circuit.
+
+        libp2p would notice only by a write that fails, and never if the stream was being opened.
+        """
+        stream = self.wire.peers.get(peer)
+        if stream is None or stream.muxed_conn.is_closed:
+            self.wire._handle_dead_peer(peer)
 
     # What peers send
 

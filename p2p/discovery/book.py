@@ -15,7 +15,7 @@ from msgspec import Meta
 from outcry.p2p.addresses import peer_id_of_seed
 from outcry.p2p.configuration import NetworkConfig
 from outcry.p2p.discovery.records import (
-    NUMBER_MAX,
+    LAST_NUMBER,
     RECORD_BYTES_MAX,
     AddressRecord,
     RelayAddress,
@@ -120,7 +120,7 @@ class AddressBook:
     def _sign(
         self, transports: tuple[str, ...], relays: tuple[RelayAddress, ...], *, above: int
     ) -> None:
-        number = min(max(above + 1, time.time_ns() // 1_000_000), NUMBER_MAX)
+        number = min(max(above + 1, time.time_ns() // 1_000_000), LAST_NUMBER)
         record = AddressRecord(self.own.peer, number, transports, relays)
         self._own = sign_record(record, self._config.seed, self._config.network)
 

@@ -33,6 +33,7 @@ PUSH_PAUSE_MS: Final = 500  # changes within this time leave together
 PULL_INTERVAL_MS: Final = 10_000  # how often a node asks one peer although nothing has changed
 EXCHANGE_MS_MAX: Final = 5_000  # an exchange that takes longer is repeated with the next pull
 EXCHANGES_PER_SECOND: Final = 4.0  # of one peer; more are refused with E536
+IP_CHARACTERS_MAX: Final = 64  # an IPv6 address with its zone; more are refused with E544
 
 log = structlog.get_logger(__name__)
 
@@ -40,7 +41,7 @@ log = structlog.get_logger(__name__)
 class BookMessage(codec.Record, frozen=True):
     """Request and response: the sender's book, and the IP address at which it sees the receiver."""
 
-    observed: Annotated[str, Meta(max_length=64)]
+    observed: Annotated[str, Meta(max_length=IP_CHARACTERS_MAX)]
     records: Records
 
 
@@ -190,7 +191,7 @@ class AddressGossip:
     def _relay_address(self, gateway: Peer) -> RelayAddress:
         """Where others can dial a gateway, which this node may know only by a private address."""
         configured = (str(each.transport) for each in gateway.addresses if not each.is_learned)
-        ranked = []
+        ranked: list[tuple[bool, int, str]] = []
         for transport in (*configured, *self._partners[gateway].transports):
             host = ip_of(transport)
             if host is None or may_dial(host, self._config.private_networks):

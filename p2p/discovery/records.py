@@ -18,10 +18,11 @@ DOMAIN: Final = "outcry/addresses/1"
 ADDRESSES_MAX: Final = 3  # in one record; a record with more is refused with E544
 RELAYS_MAX: Final = 3  # in one record; a record with more is refused with E544
 RECORD_BYTES_MAX: Final = 2_048  # follows from the limits of the fields
-NUMBER_MAX: Final = 2**63 - 1
+PEER_ID_CHARACTERS_MAX: Final = 64  # that of an Ed25519 key has 52
+LAST_NUMBER: Final = 2**63 - 1
 
 Transport = Annotated[str, Meta(max_length=ADDRESS_CHARACTERS_MAX, pattern=r"\A[!-~]*\Z")]
-PeerId = Annotated[str, Meta(max_length=64, pattern=r"\A[0-9A-Za-z]+\Z")]
+PeerId = Annotated[str, Meta(max_length=PEER_ID_CHARACTERS_MAX, pattern=r"\A[0-9A-Za-z]+\Z")]
 
 
 class RelayAddress(codec.Record, frozen=True):
@@ -38,7 +39,7 @@ class AddressRecord(codec.Record, frozen=True):
     """
 
     peer: PeerId
-    number: Annotated[int, Meta(ge=0, le=NUMBER_MAX)]
+    number: Annotated[int, Meta(ge=0, le=LAST_NUMBER)]
     transports: Annotated[tuple[Transport, ...], Meta(max_length=ADDRESSES_MAX)]
     relays: Annotated[tuple[RelayAddress, ...], Meta(max_length=RELAYS_MAX)]
 

@@ -97,7 +97,7 @@ async def splice(
             while data := await source.receive_some(streams.PACKET_BYTES_MAX):
                 await sink.send_all(data)
                 await throttle(source, len(data))
-                idle.relative_deadline = IDLE_MS_MAX / 1_000
+                idle.deadline = trio.current_time() + IDLE_MS_MAX / 1_000
         nursery.cancel_scope.cancel()
 
     async with one, other, trio.open_nursery() as nursery:

@@ -185,7 +185,7 @@ class Dialler:
         if (literal := ip_of(text)) is not None:
             hosts = [literal]
         else:
-            found = await trio.to_thread.run_sync(
+            found = await trio.to_thread.run_sync(  # type: ignore[call-arg]  # outdated stubs
                 socket.getaddrinfo,
                 *(name, None, _FAMILIES.get(kind, socket.AF_UNSPEC), socket.SOCK_STREAM),
                 limiter=self._lookups if address.is_learned else None,

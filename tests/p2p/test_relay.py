@@ -63,7 +63,7 @@ async def test_a_validator_that_stops_ends_only_its_own_circuits():
 
 
 @pytest.mark.long
-async def test_a_direct_connection_replaces_the_circuit_for_votes_and_gossip(collect):
+async def test_a_direct_connection_replaces_the_circuit_for_votes_and_gossip(collect, drain):
     async with open_topology(validators=2) as nodes:
         gateway = await nodes.start(9)
         one, other = await nodes.start(0, gateway), await nodes.start(1, gateway)
@@ -74,11 +74,12 @@ async def test_a_direct_connection_replaces_the_circuit_for_votes_and_gossip(col
         await until(lambda: view(one, other).connections == view(other, one).connections == 1)
         await until_linked(one, other)
         for sender, receiver in itertools.permutations(heard):
-            await sender.publish("chat", sender.peer_id.encode())
             sender.broadcast(1, b"vote")
             assert await collect(receiver, 1) == [(1, b"vote")]
             with trio.fail_after(WAIT_S):
-                assert (await heard[receiver].receive()).payload == sender.peer_id.encode()
+                while not drain(heard[receiver]):  # the mesh forms again with its next heartbeat
+                    await sender.publish("chat", random.randbytes(16))
+                    await trio.sleep(0.1)
 
 
 @pytest.mark.long

@@ -74,7 +74,7 @@ def test_endless_records_of_a_validator_are_taken_at_a_bounded_rate(book):
 def test_the_largest_record_fits_its_share_of_a_message():
     longest = "a" * records.ADDRESS_CHARACTERS_MAX
     relays = (RelayAddress("a" * 64, longest),) * records.RELAYS_MAX
-    largest = record(1, records.NUMBER_MAX, *[longest] * records.ADDRESSES_MAX, relays=relays)
+    largest = record(1, records.LAST_NUMBER, *[longest] * records.ADDRESSES_MAX, relays=relays)
     assert len(codec.encode(largest)) <= records.RECORD_BYTES_MAX
 
 
