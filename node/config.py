@@ -59,7 +59,7 @@ from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_t
 CONFIG_BYTES_MAX = 65_536  # larger files are refused with E430
 _PORT_MAX = 65_535
 STRANGERS_MAX = 200  # connections, of all that a node may have; the rest is for validators
-ANNOUNCED_MAX = 3  # addresses, and sentries, that fit an address record; more: refused with E430
+ANNOUNCED_ITEMS_MAX = 3  # addresses or sentries; a file with more is refused with E430
 API_WORKERS_MAX = 16  # a file with more is refused with E430
 EVM_ENDPOINTS_MAX = 8  # a file with more is refused with E430
 OWN_CHAIN_POLL_MS = 500
@@ -123,10 +123,10 @@ class P2pSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     bootstrap: list[NodeAddress] = []
     strangers: Annotated[int, msgspec.Meta(ge=0, le=STRANGERS_MAX)] = 160
     announce: (
-        Annotated[list[OwnAddress], msgspec.Meta(max_length=ANNOUNCED_MAX)] | Literal["auto"]
+        Annotated[list[OwnAddress], msgspec.Meta(max_length=ANNOUNCED_ITEMS_MAX)] | Literal["auto"]
     ) = "auto"
     private_networks: list[str] = []
-    sentries: Annotated[list[NodeAddress], msgspec.Meta(max_length=ANNOUNCED_MAX)] = []
+    sentries: Annotated[list[NodeAddress], msgspec.Meta(max_length=ANNOUNCED_ITEMS_MAX)] = []
     relay: bool = True
 
     def __post_init__(self) -> None:

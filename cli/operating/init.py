@@ -136,8 +136,11 @@ def fetch_network(url: str) -> "tuple[NetworkGenesis, list[str]]":
             hosts.add(host := urlsplit(endpoint).hostname or "")
             if (own := status.p2p) is not None:
                 found += [*own.addresses, f"{transport_of(host, own.port)}/p2p/{own.peer_id}"]
-            validators = (peer for peer in status.peers if peer.validator is not None)
-            found += [peer.address for peer in validators if peer.connected and not peer.relay]
+            found += [
+                f"{peer.address.partition('/p2p/')[0]}/p2p/{peer.peer_id}"
+                for peer in status.peers
+                if peer.validator is not None and peer.connected and not peer.relay
+            ]
         if viewer.genesis.exchange.staking is not None:
             found += [item.keys.address for item in (await viewer.validators()).in_force]
         return viewer.genesis, [item for item in dict.fromkeys(found) if _is_safe(item, hosts)]

@@ -5,9 +5,19 @@ from typing import Any
 import pytest
 from msgspec import structs
 
-from outcry.answers.node import EvmView, GasView, OwnView, PauseView, PeerView, ProtocolView, Status
+from outcry.answers.node import (
+    EvmView,
+    GasView,
+    OwnView,
+    P2pView,
+    PauseView,
+    PeerView,
+    ProtocolView,
+    Status,
+)
 from outcry.cli.doctor.diagnosis import diagnose
-from outcry.cli.status import paused_line, protocol_line
+from outcry.cli.status import _link_lines, paused_line, protocol_line
+from outcry.p2p.faults import AddressNotAllowed
 
 WELL = Status(
     name="eve",
@@ -64,6 +74,22 @@ def test_a_pause_is_shown_with_the_vote_that_ends_it() -> None:
 def test_old_messages_in_a_standstill_say_nothing_about_the_clock() -> None:
     stalled = structs.replace(WELL, stalled_s=30, signing=False, clock_ahead_ms=11_000)
     assert "clock" not in [finding.check for finding in diagnose(stalled)]
+
+
+def test_each_missing_link_is_named_with_its_reason() -> None:
+    private = AddressNotAllowed("/ip4/10.0.0.1/tcp/1").sentence
+    peers = [
+        PeerView("a", 0, True, "", "ann"),
+        PeerView("b", 1, False, "", "bob", dial_error="no answer at HERE"),
+        PeerView("c", 2, False, "", "cat", dial_error=private),
+        PeerView("f", 3, True, "", "fay", relay="a", dial_error="no answer at THERE"),
+    ]
+    status = structs.replace(WELL, peers=peers, unreachable=["bob", "cat"], p2p=P2pView("e", 1, []))
+    bob, cat = diagnose(status)
+    assert bob.what.startswith("cannot reach bob: no answer at HERE")
+    assert "private_networks" in cat.advice
+    lines = _link_lines(status)
+    assert (lines["relayed"], lines["unreachable"]) == ("fay through ann", "bob, cat")
 
 
 def test_nothing_is_advised_to_a_node_that_is_well() -> None:
