@@ -1,0 +1,97 @@
+"""The services that a network depends on: an EVM chain, and exchanges under their real names."""
+
+import shlex
+from contextlib import suppress
+from typing import Any
+from urllib.parse import urlsplit
+
+import httpx
+
+from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
+from outcry.settlement.anvil import BLOCK_GAS_LIMIT, find_anvil
+from tests.node.oracle.ticker_server import TickerServer
+from tests.rehearsal.checks import WAIT_S_MAX, require, wait_for
+from tests.rehearsal.excerpts import ROOT
+from tests.rehearsal.internet import Internet, start_nginx
+
+CHAIN_ID = 1  # Ethereum's, so that nothing treats it as a development chain
+SLOTS_PER_EPOCH = 32  # a block is final after two epochs, as on Ethereum
+CHAIN_DOMAIN = "rpc.example.org"
+CHAIN_URL = f"https://{CHAIN_DOMAIN}"
+_ANVIL_URL = "http://127.0.0.1:8545"
+_MINT, _MINTER, _BALANCE_OF, _DECIMALS = "0x40c10f19", "0x07546172", "0x70a08231", "0x313ce567"
+
+
+class Chain:
+    """anvil with timed blocks and late finality, behind TLS like a provider's endpoint."""
+
+    def __init__(self, internet: Internet, block_s: float) -> None:
+        self._host = host = internet.public_host("chain")
+        self._http = httpx.Client(timeout=WAIT_S_MAX, trust_env=False)
+        host.start(
+            "anvil",
+            f"{shlex.quote(str(find_anvil(ROOT)))} --silent --hardfork=prague "
+            f"--chain-id={CHAIN_ID} --gas-limit={BLOCK_GAS_LIMIT} --block-time={block_s} "
+            f"--slots-in-an-epoch={SLOTS_PER_EPOCH}",
+        )
+        internet.register(host, CHAIN_DOMAIN)
+        start_nginx(host, _site(CHAIN_DOMAIN, _ANVIL_URL))
+        wait_for("anvil to answer", self._answers)
+
+    def give_coins(self, owner: str, coins: int) -> None:
+        self._ask("anvil_setBalance", owner, hex(coins * 10**18))
+
+    def give_tokens(self, token: str, owner: str, amount: int) -> None:
+        """Mint a test token as its deployer."""
+        minter = f"0x{self._read(token, _MINTER):040x}"
+        data = f"{_MINT}{int(owner, 16):064x}{amount * 10 ** self._read(token, _DECIMALS):064x}"
+        self._ask("anvil_impersonateAccount", minter)
+        self._ask("eth_sendTransaction", {"from": minter, "to": token, "data": data})
+        wait_for(f"the tokens of {owner}", lambda: self.balance(token, owner) >= amount)
+
+    def balance(self, token: str, owner: str) -> float:
+        units = self._read(token, f"{_BALANCE_OF}{int(owner, 16):064x}")
+        return units / 10 ** self._read(token, _DECIMALS)
+
+    def number(self, tag: str) -> int:
+        return int(self._ask("eth_getBlockByNumber", tag, False)["number"], 16)
+
+    def _answers(self) -> bool:
+        with suppress(httpx.ConnectError):
+            return self._ask("eth_chainId") == hex(CHAIN_ID)
+        return False
+
+    def _read(self, contract: str, data: str) -> int:
+        return int(self._ask("eth_call", {"to": contract, "data": data}, "latest"), 16)
+
+    def _ask(self, method: str, *parameters: object) -> Any:
+        request = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
+        with self._host.network():
+            answer = self._http.post(_ANVIL_URL, json=request).json()
+        require("error" not in answer, f"anvil refused {method}: {answer}")
+        return answer["result"]
+
+
+def start_exchanges(internet: Internet) -> TickerServer:
+    """Serve every default price source, with its rate limit for each client address."""
+    host, server, sites = internet.public_host("exchanges"), TickerServer(), ""
+    server.prices["USDC"] = "1"
+    with host.network():
+        server.__enter__()  # it serves until this process ends
+    for name, exchange in EXCHANGES.items():
+        domain = urlsplit(exchange.base_url).netloc
+        internet.register(host, domain)
+        sites += _site(domain, server.url(name, "$remote_addr") + "$request_uri")
+    start_nginx(host, sites)
+    return server
+
+
+def _site(domain: str, upstream: str) -> str:
+    return f"""server {{
+        listen 443 ssl;
+        server_name {domain};
+        ssl_certificate /etc/letsencrypt/live/{domain}/fullchain.pem;
+        ssl_certificate_key /etc/letsencrypt/live/{domain}/privkey.pem;
+        location / {{ proxy_pass {upstream}; }}
+    }}
+    """

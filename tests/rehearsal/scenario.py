@@ -1,0 +1,73 @@
+"""The steps of the rehearsal, in their order. `__main__` runs this module in its sandbox.
+
+A step is a function of the `World` that leaves all nodes running. The first line of its docstring
+is shown as progress.
+"""
+
+import os
+import sys
+import traceback
+from concurrent.futures import ThreadPoolExecutor, wait
+from pathlib import Path
+
+from tests.rehearsal import manual
+from tests.rehearsal.checks import POLL_S, Failure
+from tests.rehearsal.internet import require_isolation
+from tests.rehearsal.report import Report
+from tests.rehearsal.steps import disturbances, founding, joining, trading, verdict
+from tests.rehearsal.world import World
+
+STEPS = (
+    founding.deploy_vault,
+    founding.start_founders,
+    founding.deposit_stakes,
+    joining.start_gateway,
+    joining.start_newcomers,
+    joining.join,
+    trading.deposit,
+    trading.trade,
+    trading.chat,
+    trading.withdraw,
+    trading.start_bot,
+    verdict.check_prices,
+    disturbances.rotate_keys,
+    disturbances.change_address,
+    disturbances.stop_each_validator,
+    disturbances.kill_relay,
+    trading.stop_bot,
+    verdict.check_nodes,
+    verdict.check_votes,
+)
+
+
+def run(report: Report, folder: Path, installation: Path, machine_namespace: int) -> None:
+    """Run each step in a thread, while this one watches the network."""
+    with report.step("create hosts", "Create isolated hosts, the chain and the price sources."):
+        require_isolation(machine_namespace)
+        durations = manual.SHORT if report.size == "short" else manual.FULL
+        world = World(folder, installation, durations, report)
+    worker = ThreadPoolExecutor(1)
+    for number, step in enumerate(STEPS, 1):
+        description = f"[{number}/{len(STEPS)}] {step.__doc__.splitlines()[0]}"
+        with report.step(step.__name__.replace("_", " "), description):
+            running = worker.submit(step, world)
+            while wait([running], POLL_S).not_done:
+                world.monitor.look()
+            running.result()
+
+
+def main(folder: Path, installation: Path, machine_namespace: int) -> None:
+    report = Report.load(folder)
+    try:
+        run(report, folder, installation, machine_namespace)
+        report.passed = True
+    except Failure as failure:
+        report.failure = str(failure)
+    except Exception:  # noqa: BLE001  # guard: the report shows defects of the rehearsal, too
+        report.failure = traceback.format_exc()
+    report.save(folder)
+    os._exit(0)  # a step may still be waiting; the kernel ends all processes of the sandbox
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]), Path(sys.argv[2]), int(sys.argv[3]))

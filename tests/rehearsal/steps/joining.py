@@ -1,0 +1,66 @@
+"""A gateway follows docs/operations/node.md, and two newcomers follow validating.md."""
+
+import shlex
+
+from tests.rehearsal import manual
+from tests.rehearsal.checks import in_parallel, require, wait_for
+from tests.rehearsal.excerpts import ROOT
+from tests.rehearsal.internet import require_unreachable
+from tests.rehearsal.nodes import Validator, service_command
+from tests.rehearsal.world import World, read_off
+
+NEWCOMER_TOKENS = 20_000
+
+
+def start_gateway(world: World) -> None:
+    """A gateway starts as a service, behind nginx with TLS."""
+    gateway, host = world.gateway, world.gateway.host
+    host.values["node_url"] = world.founders[0].url
+    host.run(f"cd {shlex.quote(str(ROOT))}; {manual.INSTALL_UNIT.text()}")
+    host.run(manual.CREATE_SERVICE_USER)
+    host.remember(manual.ENTER_SERVICE_FOLDER, manual.DEFINE_SERVICE_COMMAND)
+    init = host.text(manual.INIT_SERVICE)
+    host.run(init.replace(manual.VALIDATOR_WORDS.text(), manual.GATEWAY_WORDS.text()))
+    world.publish_api(gateway, "node.example.org")
+    gateway.command = service_command(host)
+    gateway.start()
+    host.run(manual.STATUS)
+
+
+def start_newcomers(world: World) -> None:
+    """Two newcomers deposit their stakes, and start nodes behind separate NATs."""
+    # Each knows a single node: one a founder, the other the gateway.
+    for newcomer, known in zip(world.newcomers, (world.founders[0], world.gateway), strict=True):
+        for host in (newcomer.host, newcomer.wallet_host):
+            host.values["node_url"] = known.url
+            host.remember(manual.NEWCOMER_VARIABLES)
+
+    def start(newcomer: Validator) -> None:
+        host, wallet_host = newcomer.host, newcomer.wallet_host
+        imported = wallet_host.run(manual.IMPORT_WALLET, typed=wallet_host.values["private_key"])
+        world.accounts[wallet_host] = host.values["operator"] = read_off(imported)
+        world.fund(wallet_host, "XOM", NEWCOMER_TOKENS)
+        wallet_host.run(manual.DEPOSIT_STAKE)
+        host.run(manual.INIT_NEWCOMER)
+        newcomer.start()
+        require_unreachable(host, world.gateway.host)
+        findings = newcomer.examine("validator", "gas")
+        world.chain.give_coins(read_off(findings, r"\bgas\b.*?(0x[0-9a-fA-F]{40})"), 1)
+
+    in_parallel(start, world.newcomers)
+
+
+def join(world: World) -> None:
+    """The newcomers join, with wallets on other hosts, and connect through a relay."""
+
+    def register(newcomer: Validator) -> None:
+        newcomer.host.run(manual.REQUEST_JOIN)
+        newcomer.host.send("join.json", newcomer.wallet_host)
+        newcomer.wallet_host.run(manual.JOIN, typed="y\n")
+
+    in_parallel(register, world.newcomers)
+    world.wait_until_linked()
+    one, other = world.newcomers
+    link = wait_for("the link between the newcomers", lambda: one.link_to(other))
+    require(link["relay"], f"{one.name} reaches {other.name} without a relay: {link}")
+    world.report.figure("validators", one.status()["validators"])
