@@ -4,38 +4,43 @@
     await become_validator(cluster, node, stake=STAKE)    # funds, registration
     await stop_validating(cluster, "v5")                  # its node goes on as an observer
 
-The operator's account is the node's own EVM address, and the development chain's faucet gives it
-what it stakes; on a network that is worth something both would come from a wallet.
+Joining and key rotation run the operators' own commands, with all their checks. The operator's
+account is the node's own EVM address, and the development chain gives it its stake.
 """
 
+import json
+import os
+import subprocess
+import sys
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from shlex import quote
+from typing import Any
 
 import trio
 
-from outcry.client import NodeUnreachable, RefusedByNode, Trader, Viewer, Wallet
+from outcry.client import NodeUnreachable, RefusedByNode, Submission, Trader, Viewer, Wallet, text
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.creation import STAKE, STAKE_TOKEN, TOKENS, make_node
+from outcry.devnet.environment import variables
 from outcry.devnet.faults import MembershipFailed, NotRunning
 from outcry.devnet.layout import NodeState
 from outcry.devnet.traders import CREDITED_S_MAX, fund, running_nodes
-from outcry.exchange.envelope import Scope
-from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.features.staking.types.actions import Join, Leave, RotateKeys, Unjail
-from outcry.node.creation import KEYSTORE_NAME, LIGHT_SCRYPT_N
+from outcry.node.creation import KEYSTORE_NAME
 from outcry.node.genesis.document import load_genesis
-from outcry.node.keys import NodeKeys, following_keys, load_keys
+from outcry.node.keys import NodeKeys, load_keys
+from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, dev_key
 
 POLL_MS = 250
 EPOCHS_WAITED_MAX = 8  # a change of the set that takes more epochs is given up
+COMMAND_S_MAX = 180  # an operator's command that takes longer is ended
+READY_S_MAX = 120  # a new node that does not catch up in this time is not registered
 COMING = {"candidate", "entering", "voting"}  # registered: only waiting is left
 _GAS_WEI = 10**18
-_KEY_VALID_S = 3_600.0
 
 Progress = Callable[[str], None]
 
@@ -91,15 +96,15 @@ async def become_validator(
             CREDITED_S_MAX,
             "the deposit is not credited",
         )
-        proven = keys.prove(genesis.network_id(), account, node.name, node.p2p)
-        progress(f"registering {node.name}")
-        await _act(trader, Join(proven, stake))
+        await _wait(lambda: _is_ready(trader), READY_S_MAX, f"{node.name} has not caught up")
+    progress(f"registering {node.name}")
+    await _run_command(cluster, node.name, "join", "--stake", text(stake, TOKENS[STAKE_TOKEN]))
 
 
 async def stop_validating(cluster: Cluster, name: str) -> None:
     """Announce that a validator leaves; it is out of the set of the epoch after the next one."""
     async with operator(cluster, name, _other_api(cluster, name)) as trader:
-        await _act(trader, Leave())
+        await _act(trader, trader.validators.leave)
 
 
 async def ask_release(cluster: Cluster, name: str) -> None:
@@ -110,7 +115,7 @@ async def ask_release(cluster: Cluster, name: str) -> None:
             f"{name} --dir {quote(str(cluster.layout.root))}"
         )
     async with operator(cluster, name, _other_api(cluster, name)) as trader:
-        await _act(trader, Unjail())
+        await _act(trader, trader.validators.unjail)
 
 
 async def rotate_keys(cluster: Cluster, name: str) -> None:
@@ -119,16 +124,10 @@ async def rotate_keys(cluster: Cluster, name: str) -> None:
 
     Its node changes over to them by itself, with the epoch in which they come in force.
     """
-    keystore, passphrase = _keystore(cluster, name), cluster.layout.passphrase.read_text()
-    present, node = _keys(cluster, name), cluster.node(name)
-    following = following_keys(keystore, present, passphrase, scrypt_n=LIGHT_SCRYPT_N)
-    address = node.p2p.replace(node.peer_id, following.peer_id())
-    proven = following.prove(
-        _genesis(cluster).network_id(), present.evm_key().address, name, address
-    )
-    async with operator(cluster, name, _other_api(cluster, name)) as trader:
-        await _act(trader, RotateKeys(proven))
-    node.p2p, node.peer_id = address, following.peer_id()
+    node = cluster.node(name)
+    registered = await _run_command(cluster, name, "rotate-keys", "--light")
+    peer_id = registered["address"].rpartition("/p2p/")[2]
+    node.p2p, node.peer_id = node.p2p.replace(node.peer_id, peer_id), peer_id
     cluster.layout.save(cluster.state)
 
 
@@ -167,12 +166,51 @@ async def wait_membership(cluster: Cluster, name: str, *, member: bool) -> int:
     return epoch
 
 
-async def _act(trader: Trader, action: Action) -> None:
-    """Authorise the wallet's key where needed, and have one action executed."""
-    allowed = await trader.authorize(Scope.STAKE, _KEY_VALID_S)
-    await trader.wait_executed(allowed.id)
-    sent = await trader.batch([action])
-    trader.check_actions(await trader.wait_executed(sent.id))
+async def _run_command(cluster: Cluster, name: str, command: str, *options: str) -> Any:
+    """Run `outcry validator COMMAND` as the operator of a node, and return its JSON result.
+
+    Errors: `MembershipFailed`.
+    """
+    config = cluster.layout.node(name) / "config.toml"
+    words = ["validator", command, "--config", str(config), "--json", *options]
+    environment = {
+        **os.environ,
+        **variables(cluster, name, operator_wallet(cluster, name)),
+        "OUTCRY_NODE": _other_api(cluster, name),
+        PASSPHRASE_VARIABLE: cluster.layout.passphrase.read_text(),
+    }
+    try:
+        done = await trio.to_thread.run_sync(
+            lambda: subprocess.run(
+                [sys.executable, "-m", "outcry.cli.main", *words],
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                encoding="utf-8",
+                timeout=COMMAND_S_MAX,
+                check=False,
+            )
+        )
+    except subprocess.TimeoutExpired:
+        raise MembershipFailed(
+            f"outcry validator {command} has not ended after {COMMAND_S_MAX} s"
+        ) from None
+    if done.returncode:
+        # The command's advice becomes this fault's, which stands after a semicolon.
+        reason = done.stderr.strip().replace("\n  next: ", "; ").rpartition("\n")[2]
+        raise MembershipFailed(f"outcry validator {command} ended with {reason or 'a signal'}")
+    return json.loads(done.stdout)
+
+
+async def _act(trader: Trader, send: Callable[[], Awaitable[Submission]]) -> None:
+    """Let the wallet's trading key stake, and wait until what `send` submits is executed."""
+    if allowed := await trader.validators.authorize_staking():
+        await trader.confirm(allowed)
+    await trader.confirm(await send())
+
+
+async def _is_ready(viewer: Viewer) -> bool:
+    return (await viewer.status()).ready
 
 
 async def _free(trader: Trader, account: bytes) -> int:

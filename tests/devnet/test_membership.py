@@ -45,6 +45,11 @@ def test_a_gateway_cannot_become_a_validator(outcry_cluster):
         add_node(outcry_cluster, "g0")
 
 
+async def test_a_refusal_of_the_operators_command_is_passed_on_with_its_advice(outcry_cluster):
+    with pytest.raises(MembershipFailed, match=r"rotate-keys .* E\d+: .* of a gateway; name that"):
+        await rotate_keys(outcry_cluster, "g0")
+
+
 @pytest.mark.long
 @pytest.mark.essential
 async def test_no_order_is_lost_and_money_comes_out_while_the_set_changes(outcry_clusters):
