@@ -14,6 +14,7 @@ anybody may ask (`request`, `serve`) and gossip (`publish`, `subscribe`). Whatev
 exception of it reaches the host: faults are counted per peer and by code, see `p2p.faults`.
 """
 
+from outcry.p2p import _dns  # noqa: F401  # before anything else imports libp2p
 from outcry.p2p._gossip import GOSSIP_BYTES_MAX as GOSSIP_BYTES_MAX
 from outcry.p2p._gossip import GossipMessage as GossipMessage
 from outcry.p2p._links import LinkUp as LinkUp

@@ -1,5 +1,7 @@
 import inspect
 import logging
+import subprocess
+import sys
 
 import pytest
 
@@ -46,3 +48,13 @@ def test_quiet_libp2p_leaves_errors_to_the_root_logger(caplog):
     logging.getLogger("libp2p.network.swarm").error("a peer's fault")
     logging.getLogger("libp2p.bitswap").error("a real one")
     assert [record.message for record in caplog.records] == ["a real one"]
+
+
+@pytest.mark.process
+def test_the_package_loads_on_a_machine_without_a_name_server():
+    program = (
+        "from dns.resolver import BaseResolver as Resolver; read = Resolver.read_resolv_conf\n"
+        "Resolver.read_resolv_conf = lambda self, _: read(self, '/dev/null')\n"
+        "import outcry.p2p"
+    )
+    subprocess.run([sys.executable, "-c", program], check=True)
