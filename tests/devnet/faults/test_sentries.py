@@ -28,7 +28,8 @@ def cluster(tmp_path):
         ):
             path = made.layout.node(name) / "config.toml"
             usual = f"bootstrap = {json.dumps(load_config(path).p2p.bootstrap)}"
-            path.write_text(
+            changed = f'{setting} = ["{made.node(peer).p2p}"]'
+            path.write_text(path.read_text().replace(usual, changed))
                 path.read_text().replace(usual, f'{setting} = ["{made.node(peer).p2p}"]')
             )
         made.start_nodes()
