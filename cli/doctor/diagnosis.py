@@ -125,7 +125,8 @@ def _standing(own: "OwnView", epoch: int) -> Finding | None:
     """Why a validator is not in the set, or will leave it; None if it is in and may stay."""
     if own.status == "unregistered":
         what = "signs nothing: this validator is not registered"
-        return fail("validator", what, "outcry validator join --config node.toml --stake AMOUNT")
+        advice = "outcry validator request-join --config node.toml --operator ADDRESS"
+        return fail("validator", what, advice)
     if own.status == "jailed" or own.jailed_until:
         is_served = own.jailed_until <= epoch
         until = "and can be released" if is_served else f"until epoch {own.jailed_until}"

@@ -103,7 +103,7 @@ def test_nothing_is_advised_to_a_node_that_is_well() -> None:
         (OwnView("jailed", jailed_until=9), "fail", "outcry validator unjail"),
         (OwnView("jailed", jailed_until=5), "fail", "outcry validator unjail"),
         (OwnView("jailed", jailed_until=9, asked=True), "warn", "leave it running"),
-        (OwnView("unregistered"), "fail", "outcry validator join"),
+        (OwnView("unregistered"), "fail", "outcry validator request-join"),
         (OwnView("candidate"), "warn", "outcry validator status"),
         (OwnView("leaving"), "warn", "leave it running until"),
         (OwnView("unbonding", needed=False), "warn", "stop it"),
