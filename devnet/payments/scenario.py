@@ -92,7 +92,8 @@ async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress)
     names = [f"private payer {number}" for number in range(size)]
     async with AsyncExitStack() as stack:
         viewer = await stack.enter_async_context(Viewer.connect(relayers))
-        if not (await viewer.notes.pool()).is_open:
+        has_begun = (await viewer.status()).height  # a new network opens its pool in block 1
+        if not (await viewer.notes.pool()).is_open and has_begun:
             raise NoPool
         funded = open_traders(cluster, dict.fromkeys(names, (DOLLAR_TOKEN,)), progress)
         traders = await stack.enter_async_context(funded)
