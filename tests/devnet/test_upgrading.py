@@ -22,7 +22,7 @@ from outcry.exchange import envelope_id
 from outcry.exchange.envelope import sign_envelope
 from outcry.exchange.protocol import NEWEST
 from outcry.node.exits import Exit
-from outcry.node.faults import NotReady
+from outcry.node.faults import NetworkBusy, NotReady
 from outcry.node.genesis.document import load_genesis
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from tests.devnet.newer_release import FOLLOWING, Greet, in_package, newer_release
@@ -135,7 +135,7 @@ def start_old_release(cluster, name):
 
 async def greet(cluster, name, greeter):
     """Ask a node for what only the newer release knows: the code of its refusal, or the envelope's
-    id. A restarted node is ready until it learns that it is behind, so this waits for it again."""
+    id. A restarted node may be behind or busy; then this asks again, as the node advises."""
     network = bytes.fromhex(cluster.state.network)
     signer = greeter.wallet.trading, network, greeter.wallet.account, greeter.nonce
     wire = sign_envelope(*signer, (await status(cluster, name))["height"] + 1_000, [Greet("hello")])
@@ -145,7 +145,7 @@ async def greet(cluster, name, greeter):
                 (answer,) = await post_pack(http, cluster.node(name).api, [wire])
                 if "error" not in answer:
                     return "0x" + envelope_id(wire, network).hex()
-                if answer["error"]["code"] != NotReady.code:
+                if answer["error"]["code"] not in (NotReady.code, NetworkBusy.code):
                     return answer["error"]["code"]
                 await trio.sleep(0.2)
 
