@@ -33,7 +33,9 @@ COMMANDS = {
     "deposit": "wallet deposit USDC 100 --from {} --yes",
     "withdrawal": "withdraw USD 90 --to-chain {} --yes",
 }
-SHORT_TURN_MS = 16_000
+# A side pays only in the first quarter of a turn, and takes only in the first three. These have to
+# include a block, and a network at rest makes one every 20 s.
+SHORT_TURN_MS = 40_000
 WITH_SHORT_TURNS = f"""
 import os, sys
 from outcry.client import Wallet
