@@ -70,6 +70,10 @@ FIGURES = [
     row("OutcryFilesRunOut", "more than {:.0%} of the file descriptors are in use"),
     row("OutcryNotSigning", "a validator signs nothing"),
     row("OutcryUpgradeNeeded", "the node does not know a version that will start"),
+    row(
+        "OutcryUnsafeProtocol",
+        "the version in force has a [known theft](upgrading.md#unsafe-versions)",
+    ),
     row("OutcryPaused", "a part of the exchange is paused after a block has failed"),
     row("OutcryMissesVotes", "a validator misses more than {:.0%} of the certified rounds"),
     row("OutcryPassedOver", "a leader is passed over"),
