@@ -182,7 +182,14 @@ class _Process:
 
     async def _wait_for_snapshot(self, node: Node, scope: trio.CancelScope) -> None:
         """Stop the node when it has fetched a snapshot because its next blocks are pruned."""
-        await Resync(self._config, node.genesis, node.p2p, lambda: node.ledger.height).prepare()
+        resync = Resync(
+            self._config,
+            node.genesis,
+            node.p2p,
+            height=lambda: node.ledger.height,
+            sets=lambda: node.replica.sets,
+        )
+        await resync.prepare()
         self._close_node(scope)
 
     def _close_node(self, scope: trio.CancelScope) -> None:

@@ -104,7 +104,11 @@ async def ask_for_blocks(network: PeerNetwork, above: int) -> tuple[int, int]:
 
 
 class Joining:
-    """A state sync into an empty index, from a snapshot `above` a height."""
+    """A state sync into an empty index, from a snapshot `above` a height.
+
+    A node that has followed the chain names a `trusted` set, from which the snapshot's signers have
+    to descend too. Keys that were retired before that set then prove nothing.
+    """
 
     def __init__(
         self,
@@ -113,7 +117,9 @@ class Joining:
         folder: SnapshotFolder,
         index: Index,
         above: int = 0,
+        trusted: ValidatorSet | None = None,
     ) -> None:
+        self._trusted = trusted
         self._above = above
         self._network = network
         self._genesis = genesis
@@ -230,7 +236,7 @@ class Joining:
     async def _committee(self, epoch: int, peer: str) -> Committee:
         """The validators of an epoch, as far as `peer` proves them from the genesis.
 
-        Errors: `BadValidatorSet`, those of a certificate.
+        Errors: `BadValidatorSet`, `SnapshotInvalid`, those of a certificate.
         """
         first = self._genesis.first_set()
         if first is None:
@@ -253,6 +259,13 @@ class Joining:
             async for found in skip_to(certificate, known, self._network_id, ask):
                 self._proven[set_mark(found.epoch)] = codec.encode(certificates[found.epoch])
                 self._sets.append(found)
+        if (trusted := self._trusted) is not None:
+            if epoch < trusted.epoch:
+                raise SnapshotInvalid("it is older than the validators that this node knows")
+            found = trusted
+            if certificate is not None and certificate.epoch >= trusted.epoch:
+                async for following in skip_to(certificate, trusted, self._network_id, ask):
+                    found = following
         if found.epoch < epoch:
             found = found.succeeded(epoch)
         return Committee.of(self._network_id, found)

@@ -1,7 +1,7 @@
 """Resynchronises a node from a snapshot if its peers have pruned the blocks that it lacks.
 
-    await Resync(config, genesis, network, height).prepare()   # while the node runs; then close it
-    finish_resync(config, network_id)                          # whenever a node is opened
+    await Resync(config, genesis, network, height, sets).prepare()  # while the node runs
+    finish_resync(config, network_id)                               # whenever a node is opened
 
 The node joins the network again in a folder of its own, with all the checks of `Joining`. Nothing
 of its data is deleted, and the vote journal is not touched, so a validator still knows what it has
@@ -25,6 +25,7 @@ from typing import Final
 import structlog
 import trio
 
+from outcry.consensus import ValidatorSet
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.config import Config
@@ -36,6 +37,7 @@ from outcry.storage import Index, SnapshotFolder
 from outcry.storage.faults import IndexInUse, StorageUnusable, disk_fault
 
 STALLED_S: Final = 30  # a node that executes no block for so long asks whether peers have the next
+STALLS_BELIEVED: Final = 10  # after so many in a row, claims to have the blocks no longer count
 SNAPSHOTS_NAME: Final = "snapshots"  # in the data directory
 HISTORY_PREFIX: Final = "history-before-"
 _STAGING_NAME: Final = "resync"
@@ -47,7 +49,8 @@ log = structlog.get_logger(__name__)
 class Resync:
     """Watches a running node, and fetches a snapshot when it cannot get its next block.
 
-    `height` gives the height of the newest block that the node has executed.
+    `height` gives the height of the newest block that the node has executed, and `sets` the
+    latest validator sets that it knows.
     """
 
     def __init__(
@@ -56,11 +59,14 @@ class Resync:
         genesis: NetworkGenesis,
         network: PeerNetwork,
         height: Callable[[], int],
+        sets: Callable[[], list[ValidatorSet]],
     ) -> None:
         self._config = config
         self._genesis = genesis
         self._network = network
         self._height = height
+        self._sets = sets
+        self._stalls = 0
         self._staging = config.path(config.node.data) / _STAGING_NAME
 
     async def prepare(self) -> None:
@@ -78,6 +84,7 @@ class Resync:
         """Prepare a new index if the node is stuck at `height`; return whether one is ready."""
         try:
             if self._height() != height:
+                self._stalls = 0
                 if self._staging.exists():
                     await trio.to_thread.run_sync(shutil.rmtree, self._staging)
                 return False
@@ -88,10 +95,11 @@ class Resync:
     async def _is_needed(self, height: int) -> bool:
         """Whether the blocks above `height` are pruned, and this node may go on without them.
 
-        A peer that claims to have them has no veto: the node would not be stuck if it sent them.
+        Peers that claim to have them only delay this: the node would not be stuck if they sent any.
         """
         having, pruned = await ask_for_blocks(self._network, height)
-        if pruned < max(having, 1):
+        self._stalls += 1
+        if not pruned or (pruned < having and self._stalls <= STALLS_BELIEVED):
             return False
         if self._config.storage.keep == "all" and height:
             log.error(
@@ -109,8 +117,9 @@ class Resync:
         log.warning("resyncing", height=height, why="peers have pruned the next blocks")
         folder = SnapshotFolder(self._staging / SNAPSHOTS_NAME)  # continues an earlier download
         index = await trio.to_thread.run_sync(self._empty_index)
+        trusted = min(self._sets(), key=lambda found: found.epoch, default=None)
         with closing(index), shown() as progress:
-            joining = Joining(self._network, self._genesis, folder, index, above=height)
+            joining = Joining(self._network, self._genesis, folder, index, height, trusted)
             state = await joining.attempt(progress)
         if state is None:
             log.warning("no_snapshot", meaning="no peer gave a signed one; this node asks again")

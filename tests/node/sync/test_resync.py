@@ -5,13 +5,15 @@ from itertools import count
 from types import SimpleNamespace
 
 import pytest
+from msgspec.structs import replace
 
 from outcry.node.config import Config, EvmSection, NodeSection, StorageSection
 from outcry.node.faults import HistoryPruned
 from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.history import history_up_to
-from outcry.node.sync.snapshots.resync import Resync, finish_resync
-from outcry.node.sync.wire import PROTOCOL_CHAIN
+from outcry.node.sync.snapshots.resync import STALLS_BELIEVED, Resync, finish_resync
+from outcry.node.sync.wire import PROTOCOL_CHAIN, PROTOCOL_SETS
+from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import ChainRecord, ChatRow, Index, SnapshotFolder, TradeRow
 from outcry.storage.faults import IndexInUse
@@ -70,8 +72,13 @@ def peers(world, pruned=1, having=0, signers=None):
     return wires
 
 
+def resync(world, node, wires, known=None):
+    sets = [known or world.node.genesis.first_set()]
+    return Resync(node.config, world.node.genesis, wires, lambda: node.height, lambda: sets)
+
+
 async def attempt(world, node, wires, height=STUCK_AT):
-    return await Resync(node.config, world.node.genesis, wires, lambda: node.height).attempt(height)
+    return await resync(world, node, wires).attempt(height)
 
 
 def assert_resynced(world, node):
@@ -184,3 +191,20 @@ async def test_a_node_that_is_killed_at_any_step_finishes_after_its_next_start(w
             finish_resync(node.config, world.network)
         assert_resynced(world, node)
     assert last >= 9
+
+
+async def test_keys_that_the_node_knows_to_be_retired_cannot_replace_its_state(world):
+    node, first = stuck_node(world), world.node.genesis.first_set()
+    members = [replace(one, consensus=SigningKey(os.urandom(32)).public) for one in first.members]
+    rotated = replace(first.succeeded(2), members=type(first.members)(members))
+    without_proof = peers(world)
+    del without_proof.handlers["0"][PROTOCOL_SETS]
+    for wires in (peers(world), without_proof):
+        assert not await resync(world, node, wires, rotated).attempt(STUCK_AT)
+    assert_unchanged(world, node)
+
+
+async def test_peers_that_claim_blocks_and_send_none_only_delay_the_snapshot(world):
+    stuck = resync(world, stuck_node(world), peers(world, having=2))
+    results = [await stuck.attempt(STUCK_AT) for _ in range(STALLS_BELIEVED + 1)]
+    assert results == [False] * STALLS_BELIEVED + [True]
