@@ -122,20 +122,21 @@ def fetch_network(url: str) -> "tuple[NetworkGenesis, list[str]]":
     """The genesis of a network, and the addresses of the asked nodes and of validators.
 
     The node dials `bootstrap` without further checks. So of the addresses that others state, only
-    public ones are taken, and those on a host that the operator has named in `url`.
+    public ones are taken beside those of the nodes that the operator has named in `url`.
     """
 
     async def work(viewer: "Viewer") -> "tuple[NetworkGenesis, list[str]]":
         from outcry.client import Status
 
-        found, hosts = [], set()
+        asked, found = [], []
         answers = await viewer._nodes.get_each("/v1/status", Status)
         if not answers:  # that waits only briefly
             answers[viewer._nodes.endpoints[0]] = await viewer.status()
         for endpoint, status in answers.items():
-            hosts.add(host := urlsplit(endpoint).hostname or "")
             if (own := status.p2p) is not None:
-                found += [*own.addresses, f"{transport_of(host, own.port)}/p2p/{own.peer_id}"]
+                host = urlsplit(endpoint).hostname or ""
+                asked.append(f"{transport_of(host, own.port)}/p2p/{own.peer_id}")
+                found += own.addresses
             found += [
                 f"{peer.address.partition('/p2p/')[0]}/p2p/{peer.peer_id}"
                 for peer in status.peers
@@ -143,17 +144,26 @@ def fetch_network(url: str) -> "tuple[NetworkGenesis, list[str]]":
             ]
         if viewer.genesis.exchange.staking is not None:
             found += [item.keys.address for item in (await viewer.validators()).in_force]
-        return viewer.genesis, [item for item in dict.fromkeys(found) if _is_safe(item, hosts)]
+        valid = filter(_is_valid, dict.fromkeys([*asked, *found]))
+        return viewer.genesis, [item for item in valid if item in asked or _is_public(item)]
 
     with progress("fetching the genesis"):
         return as_viewer(",".join(endpoints(url)), work)
 
 
-def _is_safe(address: str, named_hosts: set[str]) -> bool:
-    if not ADDRESS_PATTERN.fullmatch(address):
+def _is_valid(address: str) -> bool:
+    from outcry.p2p.addresses import parse_address
+    from outcry.p2p.faults import AddressMalformed
+
+    try:
+        parse_address(address)
+    except AddressMalformed:
         return False
-    host = ip_of(address)
-    return address.split("/")[2] in named_hosts or (host is not None and is_public(host))
+    return ADDRESS_PATTERN.fullmatch(address) is not None
+
+
+def _is_public(address: str) -> bool:
+    return (host := ip_of(address)) is not None and is_public(host)
 
 
 @dataclass(frozen=True)

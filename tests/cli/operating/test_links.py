@@ -11,6 +11,7 @@ from outcry.cli.operating.init import fetch_network
 from outcry.features.staking.cli import requesting
 from tests.cli.operating import test_validating
 from tests.cli.operating.test_validating import make, saying
+from tests.p2p.topology import peer_id
 
 network, told = test_validating.network, test_validating.told
 
@@ -27,11 +28,15 @@ def report(network, monkeypatch):
     return changes.update
 
 
-def test_a_new_node_gets_the_asked_node_and_no_private_address_of_others(network, report):
-    hosts = ["ip4/192.88.99.1", "ip4/10.0.0.1", "ip4/127.0.0.2", "dns/localhost", "ip6/::1"]
-    peers = [PeerView("B", 1, True, f"/{host}/tcp/1/p2p/B") for host in hosts]
-    report(p2p=P2pView("A", 4009, ["/ip4/10.0.0.2/tcp/1/p2p/A"]), peers=peers)
-    assert fetch_network(network.url)[1] == ["/ip4/127.0.0.1/tcp/4009/p2p/A", peers[0].address]
+def test_a_new_node_gets_the_asked_node_and_only_valid_public_addresses(network, report):
+    asked, other = peer_id(0), peer_id(1)
+    hosts = ["ip4/192.88.99.1", "ip4/10.0.0.1", "ip4/127.0.0.1", "dns/localhost", "ip6/::1"]
+    peers = [PeerView(other, 1, True, f"/{host}/tcp/1/p2p/{other}") for host in hosts]
+    peers.append(PeerView(other, 1, True, "/ip4/192.88.99.1/tcp/99999"))
+    peers.append(PeerView("x", 1, True, "/ip4/192.88.99.1/tcp/1"))
+    report(p2p=P2pView(asked, 4009, [f"/ip4/10.0.0.2/tcp/1/p2p/{asked}"]), peers=peers)
+    _, bootstrap = fetch_network(network.url)
+    assert bootstrap == [f"/ip4/127.0.0.1/tcp/4009/p2p/{asked}", peers[0].address]
 
 
 @pytest.mark.parametrize(
