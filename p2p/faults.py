@@ -397,7 +397,7 @@ class AddressRecordInvalid(AddressFault, code="E544"):
 
 
 class CircuitRefused(AddressFault, code="E545"):
-    """Nodes relay only between validators, and take 16 requests a second from a peer."""
+    """Nodes relay only between validators, and limit the rate of new circuits."""
 
     advice = "no action is needed. It can happen for a moment when the validators change"
 

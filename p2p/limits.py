@@ -21,5 +21,5 @@ class Limits:
     outbox_bytes_max: int = 33_554_432  # more waiting: the stream is dropped (E511)
     block_bytes_per_peer: float = 16_777_216.0  # of blocks served a second; more wait
     block_bytes: float = 33_554_432.0  # served a second to all peers together
-    circuits_max: int = 512  # relayed for others; more: the source with most loses its oldest
+    circuits_max: int = 1_024  # relayed for others; more: the source with most loses its oldest
     relay_bytes: float = 16_777_216.0  # relayed in a second; more: the busiest senders wait

@@ -16,6 +16,7 @@ _NOISY = (
     "libp2p.network",
     "libp2p.pubsub",
     "libp2p.stream_muxer",
+    "libp2p.protocol_muxer",
     "libp2p.transport",
 )
 

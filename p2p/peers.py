@@ -268,13 +268,13 @@ class PeerTable:
         """The stranger that has to go if strangers hold more connections than that.
 
         It is the newest of the address that holds most: so others find room, whatever one does.
-        Strangers that this node wants count towards the limit, but never have to go.
+        Strangers that this node wants count towards the limit, but may keep a connection each way.
         """
         held: Counter[str] = Counter()
         guests = [peer for peer in self._peers.values() if peer.connected and not peer.is_trusted]
         for peer in guests:
             held[peer.host] += peer.connections
-        guests = [peer for peer in guests if not peer.is_wanted]
+        guests = [peer for peer in guests if not peer.is_wanted or peer.connections > 2]
         if held.total() <= connections_max or not guests:
             return None
         return max(guests, key=lambda peer: (held[peer.host], peer.since_ms, peer.connections))

@@ -101,12 +101,11 @@ class AddressBook:
     def set_validators(self, validators: Collection[str]) -> None:
         """Accept the records of these peers from now on.
 
-        Former validators are forgotten only if most present ones have a record. Until then their
-        addresses may be the only way back into the network, as for a node that is catching up.
+        Former validators are forgotten only if all present ones have a record. Until then their
+        addresses may be the only way back into the network, as after a key rotation.
         """
         self._validators = validators
-        known = sum(signed.record.peer in validators for signed in self.signed())
-        if 2 * known > len(validators):
+        if all(peer in self._entries or peer == self.own.peer for peer in validators):
             for peer in self._former():
                 del self._entries[peer]
 

@@ -164,19 +164,23 @@ class AddressGossip:
         return codec.encode(BookMessage(peer.ip if peer.is_direct else "", records))
 
     def _receive(self, peer: Peer, partner: _Partner, data: bytes) -> None:
+        added: list[SignedRecord] = []
         try:
             message = _decode(data)
             for signed in message.records:
                 if self._book.add(signed, trio.current_time()):
-                    partner.seen.add(signed)
-                    self._targets.update(renewed=signed.record.transports)
-                    self._changed.set()
+                    added.append(signed)
             if message.records and _is_configured_gateway(peer):
                 verify_record(message.records[0], self._config.network)
                 partner.transports = message.records[0].record.transports
         except AddressRecordInvalid as fault:
             peer.refuse(fault)
             raise
+        finally:
+            if added:
+                partner.seen.update(added)
+                self._targets.update(renewed=[at for one in added for at in one.record.transports])
+                self._changed.set()
         peer.knows_circuits = True
         if peer.is_trusted or peer.is_configured:
             partner.observed = message.observed
@@ -211,9 +215,12 @@ class AddressGossip:
 
 def _decode(data: bytes) -> BookMessage:
     try:
-        return codec.decode(BookMessage, data, bytes_max=BOOK_BYTES_MAX)
+        message = codec.decode(BookMessage, data, bytes_max=BOOK_BYTES_MAX)
     except codec.Malformed as fault:
         raise AddressRecordInvalid("its encoding is wrong") from fault
+    if len({signed.record.peer for signed in message.records}) < len(message.records):
+        raise AddressRecordInvalid("its book has two records of one peer")
+    return message
 
 
 def _is_configured_gateway(peer: Peer) -> bool:

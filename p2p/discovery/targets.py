@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
+import trio
 from libp2p.peer.id import ID
 from multiaddr.multiaddr import Multiaddr
 
@@ -16,11 +17,13 @@ from outcry.p2p.addresses import PeerAddress, parse_address, parse_transport
 from outcry.p2p.configuration import NetworkConfig
 from outcry.p2p.discovery.book import AddressBook
 from outcry.p2p.faults import AddressesExceeded
-from outcry.p2p.peers import Peer, PeerTable
+from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.transport.dialler import Dialler
+from outcry.primitives.rates import RateTable
 
 ADDRESSES_PER_PEER_MAX: Final = 8  # that the operator configures; more are refused with E543
 DIALLED_PEERS_MAX: Final = 256  # that the operator configures; more are refused with E543
+PASS_INTERVAL_S: Final = 4  # an address passes to another peer at most this often
 
 
 class DialTargets:
@@ -36,6 +39,7 @@ class DialTargets:
         self._configured: list[PeerAddress] = []
         self._registered: dict[ID, PeerAddress] = {}
         self._answered_by: dict[Multiaddr, ID] = {}
+        self._passes = RateTable(1 / PASS_INTERVAL_S, PEERS_MAX)
         dialler.on_other_peer = self._pass_address
 
     def configure(self, text: str) -> Peer:
@@ -111,8 +115,9 @@ class DialTargets:
                     yield _learned_address(relay.peer, relay.transport)
 
     def _pass_address(self, transport: Multiaddr, peer: ID) -> None:
-        self._answered_by[transport] = peer
-        self.update()
+        if self._passes.take(transport, trio.current_time()):
+            self._answered_by[transport] = peer
+            self.update()
 
 
 def _learned_address(peer: str, transport: str) -> PeerAddress:

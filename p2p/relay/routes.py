@@ -1,7 +1,7 @@
 """Finds a relay for each validator to which this node has no direct connection.
 
 A validator connects through that relay. Any other node only probes it: so a candidate knows before
-it joins whom it will reach, and a sentry knows where to forward its validator's circuits.
+it joins whom it will reach, and a gateway can tell which validators are missing.
 """
 
 import random

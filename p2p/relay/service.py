@@ -4,8 +4,9 @@ A relay forwards only between validators, and only over connections that it has 
 never makes it dial. docs/dependencies.md says why this is not libp2p's circuit relay.
 """
 
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+import random
+from collections.abc import AsyncIterator, Iterator
+from contextlib import asynccontextmanager, contextmanager
 from typing import Final
 
 import trio
@@ -36,7 +37,9 @@ from outcry.p2p.transport.streams import open_stream
 from outcry.primitives.rates import RateTable
 
 OPEN_MS_MAX: Final = 3_000  # a request that takes longer is given up
-REQUESTS_PER_SECOND: Final = 16.0  # of one peer; more are refused with E545
+REQUESTS_PER_SECOND: Final = 16.0  # probes of a peer, and circuits that end here; more: E545
+CIRCUIT_INTERVAL_S: Final = 2  # between circuits of one source to one target; sooner: E545
+CIRCUITS_AT_ONCE: Final = 3  # so many are forwarded without that interval
 CHUNK_BYTES_MIN: Final = 1_024  # a smaller chunk counts as this many, because it costs as much time
 
 
@@ -52,6 +55,8 @@ class RelayService:
         self._protocol = TProtocol(config.protocol(PROTOCOL))
         self._hops = HOPS_MAX if config.sentries else 1
         self._rates = RateTable(REQUESTS_PER_SECOND, PEERS_MAX)
+        self._pair_rates = RateTable(1 / (CIRCUIT_INTERVAL_S * CIRCUITS_AT_ONCE), 2 * PEERS_MAX)
+        self._newest: dict[tuple[str, str, bool], trio.CancelScope] = {}
         self._circuits = Places(config.limits.circuits_max)
         self._pace = SharedPace(config.limits.relay_bytes)
         self._bytes = 0
@@ -98,13 +103,12 @@ class RelayService:
         peer = self._peers.of(opened.muxed_conn.peer_id)
         if circuit_of(opened) is not None:
             raise CircuitRefused("it was requested through another circuit")
-        if not self._rates.take(peer.text, trio.current_time()):
-            raise CircuitRefused(f"more than {REQUESTS_PER_SECOND:g} were requested in a second")
         async with RelayStream(opened) as stream:
             with trio.move_on_after(OPEN_MS_MAX / 1_000) as deadline:
                 request = await stream.receive_request()
-                following = self._next_hop(request)
-                if request.is_probe and following is not None and following.knows_circuits:
+                if request.is_probe or request.target == self._own:
+                    self._check_rate(peer)
+                if request.is_probe and self._has_route(request):
                     await stream.send_all(ACCEPTED)
                     await stream.receive_some()  # a reset now would discard the answer
             if deadline.cancelled_caught or request.is_probe:
@@ -113,26 +117,66 @@ class RelayService:
             try:
                 if request.target == self._own:
                     await self._accept(stream, peer, request.source)
-                elif following is not None:
-                    await self._forward(stream, following, request)
+                elif (following := self._next_hop(request)) is not None:
+                    with self._carrying(peer, request):
+                        await self._forward(stream, following, request)
             except (StreamBroken, trio.TooSlowError):
                 return  # the far end has failed, which is not the fault of this peer
+
+    def _check_rate(self, peer: Peer) -> None:
+        if not self._rates.take(peer.text, trio.current_time()):
+            raise CircuitRefused(f"more than {REQUESTS_PER_SECOND:g} were requested in a second")
 
     def _check_source(self, peer: Peer, request: CircuitRequest) -> None:
         if self._peers.validator(request.source) is None:
             raise CircuitRefused("its source is not a validator")
-        speaks_for_source = request.source == peer.text or request.source in peer.relays_for
+        is_its_gateway = request.source in peer.relays_for and request.hops < HOPS_MAX
+        speaks_for_source = request.source == peer.text or is_its_gateway
         if not (peer.is_known if request.target == self._own else speaks_for_source):
             raise CircuitRefused("it comes through an unknown relay")
 
+    def _has_route(self, request: CircuitRequest) -> bool:
+        """The answer to a probe. A sentry also counts validators that it reaches through a relay,
+        because they dial it as soon as a validator's record names it."""
+        target = self._peers.validator(request.target)
+        if target is None or not self._config.relay:
+            return False
+        if target.is_direct:
+            return target.knows_circuits
+        return request.hops == HOPS_MAX and bool(target.relay)
+
     def _next_hop(self, request: CircuitRequest) -> Peer | None:
-        """The peer to forward a request to: its target, or this node's own relay to the target."""
-        following = self._peers.validator(request.target)
-        if following is None or not self._config.relay or not request.hops:
+        """The peer to forward a request to: its target, or a gateway in the target's record."""
+        target = self._peers.validator(request.target)
+        if target is None or not self._config.relay or not request.hops:
             return None
-        if not following.is_direct and request.hops > 1:
-            following = self._peers.get(following.relay)
-        return following if following is not None and following.is_direct else None
+        if target.is_direct:
+            return target
+        gateways = [one for one in self._peers if one.is_direct and target.text in one.relays_for]
+        return random.choice(gateways) if gateways and request.hops == HOPS_MAX else None
+
+    @contextmanager
+    def _carrying(self, peer: Peer, request: CircuitRequest) -> Iterator[None]:
+        """Hold a place for a circuit, which ends the earlier one of its source to its target.
+
+        Limits count by these two, so that no validator can spend what the next node allows this
+        relay. A source's gateways count apart from it, and so cannot end its own circuits.
+        Errors: `CircuitRefused`.
+        """
+        pair = request.source, request.target, request.source == peer.text
+        if not self._pair_rates.take(pair, trio.current_time(), 1 / CIRCUITS_AT_ONCE):
+            raise CircuitRefused("its source has just opened others to this target")
+        if pair in self._newest:
+            self._newest[pair].cancel()
+        scope = self._newest[pair] = trio.CancelScope()
+        peer.streams -= 1  # an honest sentry may bring more circuits than a peer may have streams
+        try:
+            with scope, self._circuits.hold(request.source, scope.cancel):
+                yield
+        finally:
+            peer.streams += 1
+            if self._newest.get(pair) is scope:
+                del self._newest[pair]
 
     async def _forward(self, stream: RelayStream, following: Peer, request: CircuitRequest) -> None:
         async def throttle(source: trio.abc.Stream, size: int) -> None:
@@ -140,11 +184,9 @@ class RelayService:
             sender = request.source if source is stream else request.target
             await self._pace.spend(sender, max(size, CHUNK_BYTES_MIN))
 
-        with trio.CancelScope() as scope, self._circuits.hold(request.source, scope.cancel):
-            onward = await self._open(following, replace(request, hops=request.hops - 1))
-            async with onward:
-                await stream.send_all(ACCEPTED)
-                await splice(stream, onward, throttle)
+        async with await self._open(following, replace(request, hops=request.hops - 1)) as onward:
+            await stream.send_all(ACCEPTED)
+            await splice(stream, onward, throttle)
 
     async def _accept(self, stream: RelayStream, relay: Peer, source: str) -> None:
         await stream.send_all(ACCEPTED)

@@ -33,7 +33,6 @@ from libp2p.crypto.keys import KeyPair
 from libp2p.crypto.x25519 import create_new_key_pair as create_new_noise_key_pair
 from libp2p.custom_types import TProtocol
 from libp2p.host.basic_host import BasicHost
-from libp2p.identity.identify.identify import ID as IDENTIFY
 from libp2p.identity.identify_push.identify_push import ID_PUSH
 from libp2p.network.auto_connector import AutoConnector
 from libp2p.network.config import ConnectionConfig, RetryConfig
@@ -117,8 +116,8 @@ def make_host(
     if not isinstance(host, BasicHost):
         raise TypeError(f"libp2p made a {type(host).__name__}")
     host.remove_stream_handler(ID_PUSH)
-    if config.sentries:  # the answer would tell other validators where this one listens
-        host.remove_stream_handler(IDENTIFY)
+    if config.sentries:  # identify and gossip would tell other validators where this one listens
+        host.get_addrs = list  # type: ignore[method-assign]
     _never_identify(host)
     swarm = swarm_of(host)
     swarm.auto_connector = _NoAutoConnector(swarm)

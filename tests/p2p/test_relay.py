@@ -5,8 +5,11 @@ import random
 
 import pytest
 import trio
+from libp2p.peer.peerstore import env_to_send_in_RPC
 
-from outcry.p2p import Limits
+from outcry.p2p import Limits, Network
+from outcry.p2p.addresses import parse_peer_id
+from outcry.p2p.relay import service
 from outcry.p2p.relay.stream import CIRCUIT_ERRORS, PROTOCOL, CircuitRequest, RelayStream
 from outcry.p2p.transport import streams
 from tests.p2p.hearing import hear
@@ -96,6 +99,8 @@ async def test_validators_behind_sentries_connect_to_nobody_else_and_reach_all()
         for validator, sentry in zip(hidden, sentries, strict=True):
             assert [each.text for each in validator._peers if each.is_direct] == [sentry.peer_id]
             assert validator.announced == []
+            gossiped, _ = env_to_send_in_RPC(validator._host)
+            assert bytes([127, 0, 0, 1]) not in gossiped
 
 
 @pytest.mark.long
@@ -146,10 +151,10 @@ async def open_raw_circuits(nodes, count, limits):
     return relay, [await source._relay._open(view(source, relay), request) for _ in range(count)]
 
 
-async def test_a_relay_holds_a_bounded_number_of_circuits():
+async def test_a_relay_without_room_carries_no_circuit():
     async with open_topology(validators=2) as nodes:
-        relay, _ = await open_raw_circuits(nodes, 5, Limits(circuits_max=2))
-        assert relay.statistics().relay.circuits == 2
+        with pytest.raises(CIRCUIT_ERRORS):
+            await open_raw_circuits(nodes, 1, Limits(circuits_max=0))
 
 
 @pytest.mark.long
@@ -167,3 +172,23 @@ async def test_a_relay_forwards_no_more_than_its_rate_and_the_target_allow(
         assert waited.cancelled_caught
         assert await until(lambda: relay.statistics().relay.forwarded_bytes) <= bytes_max
         assert relay.statistics().peers_connected == 2, "a stalled circuit costs no connection"
+
+
+async def test_a_validator_cannot_flood_another_through_a_relay(monkeypatch):
+    monkeypatch.setattr(service, "CIRCUIT_INTERVAL_S", 10 * WAIT_S)
+    async with open_topology(validators=2) as nodes:
+        relay, _ = await open_raw_circuits(nodes, service.CIRCUITS_AT_ONCE, Limits())
+        await until(lambda: relay.statistics().relay.circuits == 1)
+        _, source, target = nodes.running
+        request = CircuitRequest(source.peer_id, target.peer_id, 1, False)
+        with pytest.raises(CIRCUIT_ERRORS):
+            await source._relay._open(view(source, relay), request)
+
+
+async def test_a_second_relay_is_a_gateway_of_the_target_whoever_claims_a_route(make_config):
+    sentry = Network(make_config(8, validators=3))
+    liar, target, gateway = (sentry._peers.of(parse_peer_id(peer_id(n))) for n in (1, 2, 9))
+    for peer in (liar, gateway):
+        peer.set_connections(1)
+    target.relay, gateway.relays_for = liar.text, {target.text}
+    assert sentry._relay._next_hop(CircuitRequest(peer_id(0), target.text, 2, False)) is gateway

@@ -30,8 +30,6 @@ def cluster(tmp_path):
             usual = f"bootstrap = {json.dumps(load_config(path).p2p.bootstrap)}"
             changed = f'{setting} = ["{made.node(peer).p2p}"]'
             path.write_text(path.read_text().replace(usual, changed))
-                path.read_text().replace(usual, f'{setting} = ["{made.node(peer).p2p}"]')
-            )
         made.start_nodes()
         yield made
 

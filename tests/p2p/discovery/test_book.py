@@ -84,8 +84,8 @@ def test_a_node_outnumbers_a_record_that_it_signed_with_a_wrong_clock(book):
     assert (book.own.number, book.own.transports) == (2**62 + 1, (HERE,))
 
 
-def test_former_validators_are_forgotten_once_most_present_ones_are_known(book):
-    present = {peer_id(number) for number in (0, 7, 8)}
+def test_former_validators_are_forgotten_once_all_present_ones_are_known(book):
+    present = {peer_id(number) for number in (0, 7)}
     book.set_validators(present)
     assert [each.peer for each in book.others()] == [peer_id(1)]
     book.add(record(7, 1), 0)

@@ -5,8 +5,10 @@ import socket
 import pytest
 import trio
 
-from outcry.p2p import PeerUnreachable, RequestRefused
-from outcry.p2p.discovery import gossip
+from outcry.devnet.processes import reserve_port
+from outcry.p2p import Network, PeerUnreachable, RequestRefused
+from outcry.p2p.addresses import parse_peer_id, parse_transport
+from outcry.p2p.discovery import gossip, targets
 from outcry.p2p.discovery.records import RelayAddress
 from outcry.primitives import codec
 from tests.p2p.discovery.test_book import HERE, record
@@ -96,3 +98,40 @@ async def test_a_peer_that_keeps_sending_forged_records_is_shut_out():
                 await trio.sleep(0.05)
         assert node.statistics().refused["E544"]
         assert not any(each.address for each in node.peers())
+
+
+@pytest.mark.long
+async def test_the_only_reachable_validator_is_found_again_after_a_key_rotation():
+    async with open_topology(validators=3) as nodes:
+        gateway, port = await nodes.start(9), reserve_port()
+        server = await nodes.start(0, gateway, reachable=True, listen_port=port)
+        homes = [await nodes.start(number, gateway) for number in (1, 2)]
+        await until(lambda: all(view(each, server).is_direct for each in homes))
+        await until(lambda: all(len(each._book.others()) == 2 for each in homes))
+        for each in (gateway, server):
+            await nodes.stop(each)
+        following = {peer_id(number): number for number in (1, 2, 7)}
+        for each in homes:
+            each.set_validators(following)
+        rotated = await nodes.start(7, listen_port=port)
+        rotated.set_validators(following)
+        await until_linked(rotated, *homes)
+
+
+async def test_an_address_does_not_pass_from_peer_to_peer_without_a_pause(make_config, mock_clock):
+    def owner_after(number):
+        node._dialler.on_other_peer(parse_transport(HERE), parse_peer_id(peer_id(number)))
+        return [each.peer_id for each in node.peers() if each.address]
+
+    node = Network(make_config(0, validators=2))
+    node.learn(f"{HERE}/p2p/{peer_id(1)}")
+    assert owner_after(5) == owner_after(6) == [peer_id(5)]
+    mock_clock.jump(targets.PASS_INTERVAL_S)
+    assert owner_after(6) == [peer_id(6)]
+
+
+async def test_a_book_with_two_records_of_one_peer_is_refused():
+    async with open_topology(validators=2) as nodes:
+        node, sender = await nodes.start(0), await nodes.start(9)
+        with pytest.raises(RequestRefused, match="two records"):
+            await push(sender, node, record(1, 1), record(1, 2))
