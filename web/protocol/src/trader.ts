@@ -20,6 +20,7 @@ import type { Part, Receipt } from "./receipts.ts";
 import { isRefused, misbehaved, Refused } from "./refused.ts";
 import { Sealer } from "./validators/sealing.ts";
 import { Seals } from "./validators/seals.ts";
+import { warnIfUnsafe } from "./versions.ts";
 import type { AccountView, EnvelopeView, KeyView, Status } from "./views.ts";
 
 /** A wallet, such as `window.ethereum`. */
@@ -91,6 +92,7 @@ export class Trader {
     trader.#changesNonces = changesNonces;
     if (join) trader.#join(joinMs);
     await trader.listed().catch(() => null); // learns the nonce; if not, the first order does
+    await warnIfUnsafe(network.genesis.version, () => api.get("/v1/status")).catch(() => null);
     return trader;
   }
 

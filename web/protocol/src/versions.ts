@@ -26,3 +26,11 @@ export function knownFaults(version: number): string[] {
 export function isPastKnownFaults(version: number): boolean {
   return KNOWN_FAULTS.every(({ fixed_in }) => fixed_in <= version);
 }
+
+/** Warn on the console if a network that began with version `first` now runs an unsafe one. */
+export async function warnIfUnsafe(first: number, status: () => Promise<Status>): Promise<void> {
+  if (isPastKnownFaults(first)) return;
+  const version = Math.max(first, (await status()).protocol?.version ?? 1);
+  const faults = knownFaults(version).join(", and ");
+  if (faults) console.warn(`version ${version} of this network's protocol is UNSAFE: ${faults}`);
+}
