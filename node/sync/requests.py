@@ -118,6 +118,7 @@ class Sync:
         self._serving = trio.CapacityLimiter(SERVING_THREADS_MAX)
         self._serving_strangers = trio.CapacityLimiter(STRANGERS_THREADS_MAX)
         self._fetching: set[bytes] = set()
+        self._shares_asked: set[tuple[str, int]] = set()  # peer and height of open requests
         self._removed = Repeated("blocks_removed", logger=log)
         self._ahead: dict[int, bytes] = {}  # one answer's batches by height
         self._counts = dict.fromkeys(
@@ -433,10 +434,16 @@ class Sync:
                 nursery.start_soon(self._ask_shares, target, height)
 
     async def _ask_shares(self, target: str, height: int) -> None:
-        wire = codec.encode(SharesWanted(height))
-        self._unsealing.on_given(
-            height, await self._ask(target, PROTOCOL_SHARES, wire, AllShares) or ()
-        )
+        """Ask a peer, unless it still owes this answer: more requests would only slow it down."""
+        if (target, height) in self._shares_asked:
+            return
+        self._shares_asked.add((target, height))
+        try:
+            wire = codec.encode(SharesWanted(height))
+            given = await self._ask(target, PROTOCOL_SHARES, wire, AllShares)
+        finally:
+            self._shares_asked.remove((target, height))
+        self._unsealing.on_given(height, given or ())
 
     async def _serve_shares(self, _peer: str, request: bytes) -> bytes:
         """Everybody's shares in a final batch, those that are at hand.
