@@ -33,6 +33,7 @@ from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.types.resolutions import NOTICE_DAYS_MIN
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.notes.cover import STANDARD_DIGITS
+from outcry.primitives.runtime.installing import EXTRAS
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.test_faults import ERRORS
 
@@ -69,6 +70,7 @@ LIMITS = {
     "E286": [f"at most {ROOMS_ITEMS_MAX} community rooms"],
     "E287": [f"has had {MARKETS_EVER_ITEMS_MAX:,} markets"],
     "E329": [f"version {SINCE[ShowCredential]} of"],
+    "E330": [EXTRAS["credentials"]],
     "E341": [f"version {SINCE[BuySubscription]} of"],
     "E368": [f"within {REVIEW_MS // DAY_MS} days"],
     "E670": [f"its {ENVELOPE_STEPS_MAX} steps"],

@@ -53,7 +53,7 @@ COMMAND = "from outcry.cli.main import main; main()"
 
 def alone(program: str, *more: str) -> list[str]:
     """The command for a program that finds only the listed packages, `more`, and what they need."""
-    installed = in_turn([*LISTED, *more]) | {"outcry"}
+    installed = in_turn([*LISTED, *more]) | {"outcry", "pip"}
     missing = {
         module
         for module, names in metadata.packages_distributions().items()
