@@ -85,6 +85,7 @@ class Host:
                     stdout=subprocess.PIPE,
                     stderr=log,
                     text=True,
+                    start_new_session=True,
                     timeout=WAIT_S_MAX,
                     check=False,
                 )
@@ -100,7 +101,9 @@ class Host:
         """Start a command in the background, with its output in the log called `program`."""
         with self.log(program).open("a") as log:
             shell = self._shell(f"exec {self.text(command)}")
-            return subprocess.Popen(shell, env=self._environment, stdout=log, stderr=log)
+            return subprocess.Popen(
+                shell, env=self._environment, stdout=log, stderr=log, start_new_session=True
+            )
 
     def log(self, program: str) -> Path:
         return self._logs / f"{self.name}.{program}.log"

@@ -9,6 +9,7 @@ from outcry.cli._options import WALLET_DEFAULT
 from tests.rehearsal import manual
 from tests.rehearsal.checks import in_parallel, require, wait_for
 from tests.rehearsal.excerpts import ROOT
+from tests.rehearsal.hosts import Host
 from tests.rehearsal.world import MARKET, STABLECOIN, World, read_off
 
 WITHDRAWN, PAYOUT_FEE = 100, 0.5  # as in the manual's command and network file
@@ -17,11 +18,15 @@ WITHDRAWN, PAYOUT_FEE = 100, 0.5  # as in the manual's command and network file
 def deposit(world: World) -> None:
     """Two traders create wallets, and deposit."""
     commands = {world.buyer: manual.DEPOSIT_DOLLARS, world.seller: manual.DEPOSIT_TOKENS}
-    for host, symbol in zip(commands, (STABLECOIN, "XOM"), strict=True):
+    symbols = {world.buyer: STABLECOIN, world.seller: "XOM"}
+
+    def create_wallet(host: Host) -> None:
         host.values |= {"node_url": world.gateway.url, "network_id": world.network_id}
         host.remember(manual.TRADER_VARIABLES, "export OUTCRY_PASSPHRASE=instead-of-a-prompt")
         world.accounts[host] = read_off(host.run(manual.NEW_WALLET))
-        world.fund(host, symbol, 1_000)
+        world.fund(host, symbols[host], 1_000)
+
+    in_parallel(create_wallet, commands)
     with world.report.timed("until both deposits are credited"):
         in_parallel(lambda host: host.run(commands[host]), commands)
 
