@@ -74,13 +74,13 @@ class Host:
     def run(self, command: Block | str, *, typed: str = "", codes: Collection[int] = (0,)) -> str:
         """Run a command, require one of the exit `codes`, and return its standard output."""
         line, began = self.text(command), time.monotonic()
-        with self.log("terminal").open("a", buffering=1) as log:
+        with self.log("terminal").open("a", buffering=1) as log, _terminal(typed) as keyboard:
             log.write(f"{time.strftime('%T', time.gmtime())} $ {line}\n")
             start = log.tell()
             try:
                 done = subprocess.run(
                     self._shell(line),
-                    input=typed,
+                    stdin=keyboard,
                     env=self._environment,
                     stdout=subprocess.PIPE,
                     stderr=log,
@@ -130,6 +130,18 @@ class Host:
         script = "\n".join(["cd", *self._profile, line])
         enter = ["nsenter", f"--target={self.pid}", "--net", "--mount"]
         return [*enter, "bash", "-e", "-o", "pipefail", "-c", script]
+
+
+@contextmanager
+def _terminal(typed: str) -> Iterator[int]:
+    """Open a pseudo-terminal on which this text has been typed, and then Ctrl-D."""
+    controller, terminal = os.openpty()
+    try:
+        os.write(controller, f"{typed}\x04".encode())
+        yield terminal
+    finally:
+        os.close(terminal)
+        os.close(controller)
 
 
 def _enter(namespace: int) -> None:

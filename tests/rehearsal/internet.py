@@ -88,7 +88,8 @@ class Internet:
         router, host = self.public_host(f"{name}-router"), self._new_host(name)
         router.run(f"ip link add name lan up type veth peer name eth0 netns {host.pid}")
         router.run(f"ip address add {ROUTER_IP}/24 dev lan; echo 1 > /proc/sys/net/ipv4/ip_forward")
-        router.run("nft -f -", typed=_NAT_RULES)
+        router.path("nftables.conf").write_text(_NAT_RULES)
+        router.run("nft -f ./nftables.conf")
         host.run(f"ip link set eth0 up; ip address add {HOME_IP}/24 dev eth0")
         host.run(f"ip route add default via {ROUTER_IP}")
         host.values["ip"] = router.values["ip"]

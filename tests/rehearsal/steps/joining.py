@@ -37,7 +37,8 @@ def start_newcomers(world: World) -> None:
 
     def start(newcomer: Validator) -> None:
         host, wallet_host = newcomer.host, newcomer.wallet_host
-        imported = wallet_host.run(manual.IMPORT_WALLET, typed=wallet_host.values["private_key"])
+        key = wallet_host.values["private_key"]
+        imported = wallet_host.run(f"echo {key} | {manual.IMPORT_WALLET.text()}")
         world.accounts[wallet_host] = host.values["operator"] = read_off(imported)
         world.fund(wallet_host, "XOM", NEWCOMER_TOKENS)
         wallet_host.run(manual.DEPOSIT_STAKE)
