@@ -224,6 +224,7 @@ class Node:
         nursery.start_soon(self.ledger.run)
         nursery.start_soon(self.chat_node.run)
         nursery.start_soon(self.snapshots.run)
+        nursery.start_soon(self.snapshots.collect_signatures)
         nursery.start_soon(self.pruning.run)
         nursery.start_soon(self.deny_list.run)
         nursery.start_soon(self._waker.run)

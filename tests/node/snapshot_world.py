@@ -110,7 +110,9 @@ class Wires:
         return SimpleNamespace(serve=serve, broadcast=lambda _kind, _payload: None)
 
     def peers(self):
-        return [SimpleNamespace(peer_id=name, connected=True) for name in self.handlers]
+        return [
+            SimpleNamespace(peer_id=name, connected=True, validator=None) for name in self.handlers
+        ]
 
     async def request(self, peer, protocol, payload, *, deadline_ms, response_bytes_max):
         self.asked.append((peer, protocol))

@@ -354,3 +354,16 @@ async def test_a_disk_that_is_full_is_named(world, monkeypatch):
     with pytest.raises(DiskFull):
         await join(world, wires)
     assert world.index.newest() is None
+
+
+async def test_a_gateway_fetches_the_signatures_so_that_it_alone_is_enough_to_join(world):
+    inner, outer = Wires(), Wires()
+    serve(world, inner, "validator", world.directory / "old", world.signers)
+    gateway = serve(world, outer, "gateway", world.directory / "old", [])
+    gateway._network = inner
+    for _ in range(2):
+        await gateway.fetch_signatures()
+    assert inner.asked == [("validator", PROTOCOL_SNAPSHOTS)], "it asks until it has enough"
+    state, _, index = await join(world, outer)
+    index.close()
+    assert state.exchange.height == world.snapshot.manifest.height

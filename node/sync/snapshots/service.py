@@ -1,5 +1,6 @@
 """The snapshots of one running node: made, signed, and shown to those who join."""
 
+import random
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Annotated
@@ -18,10 +19,11 @@ from outcry.node.execution.state import State
 from outcry.node.faults import NotFound
 from outcry.node.sync.snapshots.contents import read_head
 from outcry.node.sync.snapshots.maker import SnapshotMaker
-from outcry.node.sync.snapshots.signing import Root, Signatures, Under
+from outcry.node.sync.snapshots.signing import Root, Signatures, Under, is_signed
 from outcry.node.sync.wire import PROTOCOL_SETS, PROTOCOL_SNAPSHOTS
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.faults import RemoteFault
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX
 from outcry.storage import Index, Snapshot, SnapshotFolder
 
@@ -31,6 +33,7 @@ OFFERS_ITEMS_MAX = 4  # in one answer
 OFFERS_BYTES_MAX = 65_536  # of one answer
 QUESTION_BYTES_MAX = 64
 QUESTIONS_PER_SECOND = 50.0  # of one peer; more are refused
+FETCH_INTERVAL_MS = 3_000  # between two requests for missing signatures, and the deadline of one
 
 log = structlog.get_logger(__name__)
 
@@ -84,6 +87,7 @@ class Snapshots:
         self._have_signed = sign
         self._maker = SnapshotMaker(folder, index, network_id)
         self._signatures = Signatures(network_id, self._committee_of)
+        self._signed_root = b""  # of the newest snapshot for which enough signatures are here
 
     def _committee_of(self, epoch: int) -> Committee:
         """Errors: `WrongEpoch` for an older epoch than the one before, unless a snapshot that is
@@ -141,6 +145,44 @@ class Snapshots:
     def on_signature(self, payload: bytes, _sender: int) -> None:
         """See `Signatures.take`."""
         self._signatures.take(payload)
+
+    async def collect_signatures(self) -> None:
+        """Keep the signatures of the newest snapshot at hand for nodes that join, until cancelled.
+
+        Validators send them only to each other, and a gateway may be all that a new node reaches.
+        """
+        while True:
+            await trio.sleep(FETCH_INTERVAL_MS / 1_000)
+            try:
+                await self.fetch_signatures()
+            except RemoteFault as fault:
+                log.debug("signatures_not_fetched", code=fault.code)
+
+    async def fetch_signatures(self) -> None:
+        """Ask one peer for the signatures of the newest snapshot, unless enough of them are here.
+
+        Errors: those of a request, and of `Signatures.take`.
+        """
+        newest = next(iter(self._folder), None)
+        if newest is None or newest.root == self._signed_root:
+            return
+        epoch = read_head(newest, self._network_id).epoch
+        known = self._signatures.under(epoch, newest.root)
+        if is_signed(known, self._committee_of(epoch)):
+            self._signed_root = newest.root
+        elif peers := [peer for peer in self._network.peers() if peer.connected]:
+            validators = [peer for peer in peers if peer.validator is not None]
+            answer = await self._network.request(
+                random.choice(validators or peers).peer_id,
+                PROTOCOL_SNAPSHOTS,
+                b"",
+                deadline_ms=FETCH_INTERVAL_MS,
+                response_bytes_max=OFFERS_BYTES_MAX,
+            )
+            for offer in codec.decode(Offers, answer, bytes_max=OFFERS_BYTES_MAX):
+                for signature in offer.signatures:
+                    if signature.root == newest.root and signature not in known:
+                        self._signatures.take(codec.encode(signature))
 
     # Showing them
 
