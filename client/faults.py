@@ -98,8 +98,8 @@ class NodeUnreachable(ClientFault, code="E442"):
 
     def __init__(self, endpoints: str, reason: str) -> None:
         super().__init__(
-            f"no node answered at {_where(endpoints)} ({reason}); check the address in --node or "
-            "OUTCRY_NODE, or name another node"
+            f"no node answered at {_where(endpoints)} ({reason}); check the address in --node, "
+            "--network or OUTCRY_NODE, or name another node"
         )
 
 

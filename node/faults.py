@@ -171,7 +171,7 @@ class HistoryPruned(RequestFault, code="E493"):
     )
 
     def __init__(self, oldest: int) -> None:
-        super().__init__(f"this node has blocks from height {oldest} on")
+        super().__init__(f"the asked node has blocks only from height {oldest} on")
 
 
 class NotReady(RequestFault, code="E494"):

@@ -134,7 +134,12 @@ class AddressBook:
         except FileNotFoundError:
             return
         except (OSError, RemoteFault) as error:
-            log.warning("address_book_unreadable", path=str(path), reason=str(error))
+            log.warning(
+                "address_book_unreadable",
+                path=str(path),
+                reason=error.strerror if isinstance(error, OSError) else "it is damaged",
+                next="no action is needed: the node asks its peers for the addresses again",
+            )
             return
         if records and records[0].record.peer == self.own.peer:  # not so after a key rotation
             self._own = records[0]

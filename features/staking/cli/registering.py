@@ -226,7 +226,9 @@ def rotate_keys(
         print_json(result | local | {"consensus": consensus, "address": keys.address})
         return
     typer.echo(f"registered the keys in {source}; {effect_text(result)}")
-    if not wait:
+    if wait:
+        typer.echo("the new keys are in force")
+    else:
         typer.echo(
             "leave the new keys in their place and the node running: it switches to them by "
             "itself when they take effect, in the epoch after the next one"
