@@ -20,7 +20,9 @@ from tests.page.test_private import (
     words,
 )
 from tests.page.wallet import connect, funded_many, install
+from tests.sizes import sized
 
+CALLERS = sized(3, 6)  # the 60 streams of six need a machine on which little else runs
 SWITCHES = (
     "--use-fake-device-for-media-stream=fps=5",
     "--use-fake-ui-for-media-stream",
@@ -124,8 +126,8 @@ def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):
 
 @pytest.mark.long
 @pytest.mark.full
-def test_a_call_of_six_needs_a_subscription_and_drops_a_removed_member(visit, cluster, tmp_path):
-    founder, *wallets = funded_many(cluster.layout, 7, {"USD": 100, "XOM": 100})
+def test_a_group_call_needs_a_subscription_and_drops_a_removed_member(visit, cluster, tmp_path):
+    founder, *wallets = funded_many(cluster.layout, 1 + CALLERS, {"USD": 100, "XOM": 100})
     ann, bob, *others = pages = [enter(visit, wallet) for wallet in wallets]
     with Trader.connect(cluster.state.nodes[0].api, Wallet.from_hex(founder.secret)) as trader:
         trader.wait_executed(trader.authorize().id)
