@@ -35,7 +35,7 @@ from tests.released.stored_network import (
 from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parents[2]
-START_TIMEOUT_S = 180
+START_TIMEOUT_S = 420  # with --proven, it includes a deployment and the epochs of an upgrade
 MARKET = "XOM-USD"
 PRICES = {"1b100bd": Decimal("1.047")}  # between the bid and the ask of a stored pool
 # These networks need several epochs to reach the newest version, one for each.

@@ -20,6 +20,7 @@ from tests.page.test_pages import fits
 from tests.page.trading import fact, press, rows
 
 PATH, PASSPHRASE, TRUST = "#/private", "a long passphrase", "I trust this node, go on"
+PROVING_MS = 3 * WAIT_MS
 SPENDS = "**/v1/pool/spends?*"
 STORED = """() => new Promise((done) => {
   indexedDB.open("outcry.notes").onsuccess = ({target}) => {
@@ -63,7 +64,7 @@ def review(page, kind, title="Move money", **fields):
 
 def confirm(page):
     press(page, "Confirm")
-    expect(page.get_by_role("button", name="Confirm")).to_be_hidden(timeout=3 * WAIT_MS)
+    expect(page.get_by_role("button", name="Confirm")).to_be_hidden(timeout=PROVING_MS)
     assert page.get_by_role("dialog").all_inner_texts() == []
 
 
@@ -139,7 +140,7 @@ def close_while_paying(page, payee):
     """Close a tab whose proof is on its way; returns a function that lets the proof arrive."""
     page.route(SPENDS, lambda _: None)
     review(page, "Pay", amount="7", to=payee.address)
-    with page.expect_request(SPENDS) as sent:
+    with page.expect_request(SPENDS, timeout=PROVING_MS) as sent:
         press(page, "Confirm")
     url, body = sent.value.url, sent.value.post_data_json
     page.goto("about:blank")
@@ -155,7 +156,7 @@ def test_a_payment_that_a_closed_tab_has_left_is_finished_once(visit, ann):
     expect(card(page, "Move money")).to_contain_text("E186")
     assert is_usable(page)
     press(card(page, "Open transaction"), "Finish")
-    expect(page.get_by_text("The payment is made")).to_be_visible()
+    expect(page.get_by_text("The payment is made")).to_be_visible(timeout=PROVING_MS)
     assert deliver().json()["error"]["code"] == "E124"
     assert moved(payee, Kind.RECEIVED) == [7_000_000]
 
@@ -222,10 +223,10 @@ def test_the_page_lends_borrows_repays_and_redeems(visit, ann):
     fates = iter(["continue_", "abort"])  # of its two parts
     page.route(SPENDS, lambda route: getattr(route, next(fates))(), times=2)
     press(page, "Confirm")
-    page.get_by_role("button", name="Back").click(timeout=3 * WAIT_MS)
+    page.get_by_role("button", name="Back").click(timeout=PROVING_MS)
     expect(fact(card(page, "Open transaction"), "Executed")).to_have_text("67%")
     press(page, "Finish")
-    expect(page.get_by_text("Your notes have the loan")).to_be_visible()
+    expect(page.get_by_text("Your notes have the loan")).to_be_visible(timeout=PROVING_MS)
     expect(fact(card(page, "Position 1"), "Debt")).to_contain_text("300.0")
     assert len(moved(shielded, Kind.BORROWED)) == 2
     assert is_usable(page)
