@@ -34,7 +34,7 @@ class Durations:
     observation_s: int  # how long the network has to go on after each disturbance
 
 
-FULL = Durations(epoch_s=60, rollup_interval_s=30, chain_block_s=2, observation_s=30)
+FULL = Durations(epoch_s=30, rollup_interval_s=15, chain_block_s=1, observation_s=20)
 SHORT = Durations(epoch_s=15, rollup_interval_s=5, chain_block_s=0.5, observation_s=3)
 
 
@@ -74,6 +74,7 @@ FOUNDER_DOCTOR = Command(_PAGE, "outcry doctor --config …")
 RUN_FOUNDER = Command(_PAGE, "outcry node run …")
 CHOOSE_NODE = Command(_PAGE, "export OUTCRY_NODE=…")
 DEPOSIT_FOUNDER_STAKE = Command(_PAGE, "outcry wallet deposit XOM … --wallet …")
+CHOOSE_WALLET = Command(_PAGE, "export OUTCRY_WALLET=…")
 FOUNDER_STATUS = Command(_PAGE, "outcry validator status ann")
 
 _PAGE = "operations/validating.md"

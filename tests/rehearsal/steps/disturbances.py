@@ -41,11 +41,14 @@ def change_address(world: World) -> None:
     mover = world.founders[-1]
     others = [node for node in world.validators if node is not mover]
     ip = world.internet.assign_address(mover.host)
-    with world.report.timed("until all validators know the new address"):
-        wait_for(
-            f"all validators to know that {mover.name} is at {ip}",
-            lambda: all(f"/{ip}/" in node.link_to(mover).get("address", "") for node in others),
-        )
+
+    def is_connected(node: Validator) -> bool:
+        """A newcomer cannot be dialled, so it has to learn the address for a direct connection."""
+        sockets = node.host.run(f"ss --no-header --numeric --tcp state established dst {ip}")
+        return bool(sockets) and node.link_to(mover).get("relay") == ""
+
+    with world.report.timed("until all validators use the new address"):
+        wait_for(f"direct connections to {ip}", lambda: all(map(is_connected, others)))
     world.wait_until_linked()
     _observe(world)
 

@@ -71,6 +71,7 @@ def deposit_stakes(world: World) -> None:
         host.remember(manual.CHOOSE_NODE)
         host.run(manual.DEPOSIT_FOUNDER_STAKE)
         host.run(manual.FOUNDER_STATUS)
+        host.remember(manual.CHOOSE_WALLET)
         account = world.founders[0].get(f"/v1/accounts/{world.accounts[host]}")
         require(account["bonded"], f"the deposit of {founder.name} was not staked: {account}")
 
