@@ -20,6 +20,7 @@ from outcry.p2p.faults import AddressesExceeded
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.transport.dialler import Dialler
 from outcry.primitives.rates import RateTable
+from outcry.primitives.runtime.hosts import ip_of, is_public
 
 ADDRESSES_PER_PEER_MAX: Final = 8  # that the operator configures; more are refused with E543
 DIALLED_PEERS_MAX: Final = 256  # that the operator configures; more are refused with E543
@@ -81,7 +82,7 @@ class DialTargets:
 
     def update(self, renewed: Iterable[str] = ()) -> None:
         """Give each peer its addresses. The `renewed` ones return to the peers that claim them."""
-        claimed = [*self._configured, *self._learned()]
+        claimed = self._in_dialling_order([*self._configured, *self._learned()])
         kept = {address.transport for address in claimed} - set(map(parse_transport, renewed))
         self._answered_by = {at: peer for at, peer in self._answered_by.items() if at in kept}
         found: dict[ID, dict[Multiaddr, PeerAddress]] = {}
@@ -98,6 +99,16 @@ class DialTargets:
                 peer = self._peers.of(name)
                 peer.relays_for = clients.get(name, set())
                 self._dialler.set_addresses(peer, list(found.get(name, {}).values()))
+
+    def _in_dialling_order(self, addresses: list[PeerAddress]) -> list[PeerAddress]:
+        """Put public IP addresses last that no record announces: their peer may have moved."""
+        announced = {at for record in self._book.others() for at in record.transports}
+
+        def may_be_outdated(address: PeerAddress) -> bool:
+            host = ip_of(text := str(address.transport))
+            return host is not None and is_public(host) and text not in announced
+
+        return sorted(addresses, key=may_be_outdated)
 
     def _learned(self) -> Iterator[PeerAddress]:
         """The addresses that others have stated. A node behind sentries dials none of them."""

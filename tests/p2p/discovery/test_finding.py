@@ -135,3 +135,12 @@ async def test_a_book_with_two_records_of_one_peer_is_refused():
         node, sender = await nodes.start(0), await nodes.start(9)
         with pytest.raises(RequestRefused, match="two records"):
             await push(sender, node, record(1, 1), record(1, 2))
+
+
+async def test_an_announced_address_comes_before_the_public_one_that_it_has_replaced(make_config):
+    node = Network(make_config(0, validators=2))  # it does not run, so it dials nothing
+    old, new = (f"/ip4/192.88.99.{number}/tcp/1" for number in (1, 2))
+    node._book.add(record(1, 1, new), 0)
+    for transport in (old, HERE):
+        peer = node._targets.configure(f"{transport}/p2p/{peer_id(1)}")
+    assert [str(each.transport) for each in peer.addresses] == [HERE, new, old]
