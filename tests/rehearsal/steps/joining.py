@@ -35,20 +35,23 @@ def start_newcomers(world: World) -> None:
             host.values["node_url"] = known.url
             host.remember(manual.NEWCOMER_VARIABLES)
 
-    def start(newcomer: Validator) -> None:
+    def deposit(newcomer: Validator) -> None:
         host, wallet_host = newcomer.host, newcomer.wallet_host
         key = wallet_host.values["private_key"]
         imported = wallet_host.run(f"echo {key} | {manual.IMPORT_WALLET.text()}")
         world.accounts[wallet_host] = host.values["operator"] = read_off(imported)
         world.fund(wallet_host, "XOM", NEWCOMER_TOKENS)
         wallet_host.run(manual.DEPOSIT_STAKE)
+
+    def start(newcomer: Validator) -> None:
+        host = newcomer.host
         host.run(manual.INIT_NEWCOMER)
         newcomer.start()
         require_unreachable(host, world.gateway.host)
         findings = newcomer.examine("validator", "gas")
         world.chain.give_coins(read_off(findings, r"\bgas\b.*?(0x[0-9a-fA-F]{40})"), 1)
 
-    in_parallel(start, world.newcomers)
+    in_parallel(lambda work: in_parallel(work, world.newcomers), (deposit, start))
 
 
 def join(world: World) -> None:
