@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 
 from tests.rehearsal import manual
 from tests.rehearsal.checks import in_parallel, require, wait_for
@@ -37,10 +37,16 @@ def rotate_keys(world: World) -> None:
 
 
 def change_address(world: World) -> None:
-    """A founder's host gets another address while its node runs."""
+    """A founder's host gets another address.
+
+    A running node needs 10 s to notice that its connections are dead. That alone would be most of
+    the 5% of a short rehearsal, so there the node is stopped for the move.
+    """
     mover = world.founders[-1]
     others = [node for node in world.validators if node is not mover]
-    ip = world.internet.assign_address(mover.host)
+    is_short = world.durations is manual.SHORT
+    with _outage(world, mover, mover.stop) if is_short else nullcontext():
+        ip = world.internet.assign_address(mover.host)
 
     def is_connected(node: Validator) -> bool:
         """A newcomer cannot be dialled, so it has to learn the address for a direct connection."""
@@ -88,10 +94,10 @@ def _outage(world: World, node: Node, end: Callable[[], None]) -> Iterator[None]
     first = node.status()["height"] + 1
     end()
     yield
-    world.report.figure(f"blocks without {node.name}", world.monitor.height - first)
     with world.report.timed(f"restart of {node.name}"):
         node.start()
     node.outages.append(range(first, max(other.status()["height"] for other in world.nodes) + 1))
+    world.report.figure(f"blocks without {node.name}", len(node.outages[-1]))
     world.wait_until_linked()
 
 
