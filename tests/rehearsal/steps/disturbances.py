@@ -51,7 +51,8 @@ def change_address(world: World) -> None:
     def is_connected(node: Validator) -> bool:
         """A newcomer cannot be dialled, so it has to learn the address for a direct connection."""
         sockets = node.host.run(f"ss --no-header --numeric --tcp state established dst {ip}")
-        return bool(sockets) and node.link_to(mover).get("relay") == ""
+        link = node.link_to(mover)
+        return bool(sockets and link) and not link["relay"] and f"/{ip}/" in link["address"]
 
     with world.report.timed("until all validators use the new address"):
         wait_for(f"direct connections to {ip}", lambda: all(map(is_connected, others)))
