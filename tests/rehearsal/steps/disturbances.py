@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 
 from tests.rehearsal import manual
-from tests.rehearsal.checks import in_parallel, require, wait_for
+from tests.rehearsal.checks import in_parallel, wait_for
 from tests.rehearsal.nodes import Node, Validator
 from tests.rehearsal.steps.trading import wait_for_trades
 from tests.rehearsal.world import World
@@ -29,7 +29,7 @@ def rotate_keys(world: World) -> None:
         founder.wallet_host.run(manual.ROTATE, typed="y\n")
         log = founder.host.log("node")
         wait_for(f"the new keys of {founder.name}", lambda: "keys_rotated" in log.read_text())
-        require(founder.peer_id() != old_ids[founder], f"{founder.name} has its old peer id")
+        wait_for(f"{founder.name}'s new peer id", lambda: founder.peer_id() != old_ids[founder])
 
     in_parallel(rotate, world.founders)
     world.wait_until_linked()
