@@ -80,7 +80,7 @@ KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
         (p2p.BitswapMalformed, f"more than {_blocks.WANTS_PER_FRAME:,} wants"),
         (p2p.AddressMalformed, f"at most {ADDRESS_CHARACTERS_MAX} characters"),
         (p2p.AddressesExceeded, f"at most {DIALLED_PEERS_MAX} peers"),
-        (p2p.AddressesExceeded, f"and {ADDRESSES_PER_PEER_MAX} for each"),
+        (p2p.AddressesExceeded, f"with {ADDRESSES_PER_PEER_MAX} addresses for each"),
         (p2p.MessageTooLarge, f"{_gossip.GOSSIP_BYTES_MAX // KIB} KiB in gossip"),
         (storage.DiskFull, f"{INDEX_BYTES_MAX / 1e12:.1f} TB for `index.db`"),
         (storage.ExportOversized, f"exceeds the {EXPORT_BYTES_MAX // MIB} MiB"),

@@ -55,12 +55,14 @@ from outcry.node.api.routes.chat import POSTS_ITEMS_MAX
 from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
 from outcry.node.api.routes.markets import BOOK_LEVELS_MAX
 from outcry.node.api.routes.worth import POINTS_MAX
+from outcry.node.config import ANNOUNCED_ITEMS_MAX
 from outcry.node.files.uploads import FILES_PER_ACCOUNT_MAX
 from outcry.node.validators.participation import PROOFS_KEPT_ITEMS_MAX
 from outcry.p2p.peers import PEERS_MAX
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.ipfs.cid import to_text
+from outcry.primitives.protocol_versions import KNOWN_FAULTS
 from outcry.storage.queries import QUERY_ROWS_MAX
 from tests.exchange.lease_world import file
 from tests.node.api.api_world import Trader, sell
@@ -110,7 +112,8 @@ BOUNDS = [
     (
         VALIDATORS_ITEMS_MAX,
         """Status.passed_over Status.accused SignedProofView.signatures OracleMarketView.reports
-        ListingView.in_force NextSetView.members MotionView.operators LeaseView.keepers""",
+        ListingView.in_force NextSetView.members MotionView.operators LeaseView.keepers
+        Status.unreachable""",
     ),
     (
         FIRST_FUND_ID,
@@ -140,6 +143,8 @@ BOUNDS = [
     (shop.LANGUAGES_ITEMS_MAX, "ArbiterView.languages"),
     (TIERS_ITEMS_MAX, "FeesView.tiers"),
     (PEERS_MAX, "Status.peers"),
+    (ANNOUNCED_ITEMS_MAX, "P2pView.addresses"),
+    (len(KNOWN_FAULTS), "ProtocolView.known_faults"),
     (KEYS_PER_ACCOUNT_MAX, "AccountView.keys"),
     (NAMES_PER_OWNER_ITEMS_MAX, "AccountView.resting_names"),
     (WITHDRAWAL_TREE_DEPTH_MAX, "ClaimView.proof"),

@@ -54,7 +54,12 @@ from outcry.node.telemetry.metrics import (
 )
 from outcry.node.telemetry.vitals import of_agreement, of_disk, of_peers
 from outcry.p2p import NetworkStatistics, PeerStatus
-from outcry.p2p.statistics import BlockStatistics, GossipStatistics, RequestStatistics
+from outcry.p2p.statistics import (
+    BlockStatistics,
+    GossipStatistics,
+    RelayStatistics,
+    RequestStatistics,
+)
 from outcry.storage import (
     BlockstoreStatistics,
     Index,
@@ -83,7 +88,13 @@ PARTS = {
     "sync": (SyncStatistics,),
     "chat": (ChatNodeStatistics,),
     "feed": (FeedStatistics,),
-    "p2p": (NetworkStatistics, GossipStatistics, RequestStatistics, BlockStatistics),
+    "p2p": (
+        NetworkStatistics,
+        GossipStatistics,
+        RequestStatistics,
+        BlockStatistics,
+        RelayStatistics,
+    ),
     "exchange": (),
     "driver": (DriverStatistics,),
     "observer": (ObserverStatistics,),
