@@ -35,7 +35,7 @@ class Durations:
 
 
 FULL = Durations(epoch_s=30, rollup_interval_s=15, chain_block_s=1, observation_s=20)
-SHORT = Durations(epoch_s=15, rollup_interval_s=5, chain_block_s=0.5, observation_s=3)
+SHORT = Durations(epoch_s=20, rollup_interval_s=5, chain_block_s=0.5, observation_s=3)
 
 
 def filled(text: str, **values: object) -> str:
