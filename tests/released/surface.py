@@ -137,7 +137,7 @@ def main() -> int:
     then = json.loads(Path(file).read_text())
     importable = {  # a name may have moved, or be loaded on demand
         module: [name for name in names if hasattr(import_module(module), name)]
-        for module, names in then["modules"].items()
+        for module, names in then.get("modules", {}).items()  # the first release lists none
     }
     found = gone(then, surface() | {"modules": importable})
     print("\n".join(found) or "nothing is gone")
