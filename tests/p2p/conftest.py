@@ -16,6 +16,7 @@ from multiaddr.multiaddr import Multiaddr
 
 from outcry.p2p import Limits, Network, NetworkConfig, open_network, parse_address, peer_id_of_seed
 from outcry.p2p import quiet_libp2p as silence
+from outcry.p2p.discovery.gossip import AddressGossip
 from tests.p2p.hearing import hear
 from tests.waiting import until
 
@@ -105,6 +106,18 @@ async def _stock_host(seed: bytes, addresses: Sequence[str], **options: Any) -> 
 @pytest.fixture(autouse=True)
 def quiet_libp2p() -> None:
     silence()
+
+
+@pytest.fixture
+def discovery() -> None:
+    """Let nodes exchange address records, which relays need too."""
+
+
+@pytest.fixture(autouse=True)
+def _no_background_requests(request, monkeypatch) -> None:
+    """Without `discovery`, all messages, requests and streams that a test counts are its own."""
+    if "discovery" not in request.fixturenames:
+        monkeypatch.setattr(AddressGossip, "run", lambda *_: trio.sleep_forever())
 
 
 @pytest.fixture

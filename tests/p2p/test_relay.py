@@ -16,6 +16,8 @@ from tests.p2p.hearing import hear
 from tests.p2p.topology import open_topology, peer_id, until_linked, view
 from tests.waiting import WAIT_S, until
 
+pytestmark = pytest.mark.usefixtures("discovery")
+
 
 async def test_two_validators_talk_through_a_gateway_that_cannot_read_them(collect, monkeypatch):
     relayed, send_all = bytearray(), RelayStream.send_all

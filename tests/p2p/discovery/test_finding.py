@@ -15,6 +15,8 @@ from tests.p2p.discovery.test_book import HERE, record
 from tests.p2p.topology import open_topology, peer_id, until_linked, view
 from tests.waiting import WAIT_S, until
 
+pytestmark = pytest.mark.usefixtures("discovery")
+
 
 async def push(sender, receiver, *records):
     await sender.connect(receiver.address)
