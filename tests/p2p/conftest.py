@@ -116,8 +116,12 @@ def discovery() -> None:
 @pytest.fixture(autouse=True)
 def _no_background_requests(request, monkeypatch) -> None:
     """Without `discovery`, all messages, requests and streams that a test counts are its own."""
+
+    async def idle(_gossip, _port):
+        await trio.sleep_forever()
+
     if "discovery" not in request.fixturenames:
-        monkeypatch.setattr(AddressGossip, "run", lambda *_: trio.sleep_forever())
+        monkeypatch.setattr(AddressGossip, "run", idle)
 
 
 @pytest.fixture
