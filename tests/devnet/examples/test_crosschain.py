@@ -138,6 +138,9 @@ def test_a_wallet_without_an_account_deposits_from_one_chain_and_withdraws_to_an
     cluster.refresh()
     for trader in traders:
         trader.check("taken", "taken")
+    # The solver withdraws its quotes while the chains are away, and the next test needs them.
+    cluster.stop_service("solver")
+    start_solver(cluster)
 
 
 @pytest.mark.full
