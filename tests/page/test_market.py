@@ -208,16 +208,23 @@ def test_the_mark_is_drawn_and_takes_the_place_of_a_stale_trade(visit, outcry_no
 def test_a_wrong_book_is_never_shown_and_a_lost_node_greys_the_prices(visit, symbol, maker):
     place(maker, symbol, "buy 5 9.99")
     links, lies, is_cut = [], ["[999,6]"], []
+    held, is_holding = [], []  # a correction within one frame would leave no stale book to see
 
     def relay(link):
         if is_cut:
             link.close()
             return
         links.append(link)
-        link.connect_to_server().on_message(lambda text: link.send(falsified(text)))
+        link.connect_to_server().on_message(lambda text: forward(link, text))
 
-    def falsified(text):
-        return text.replace(lies.pop(), "[999,66]") if lies and lies[0] in text else text
+    def forward(link, text):
+        if is_holding:
+            held.append((link, text))
+        elif lies and lies[0] in text:
+            is_holding.append(True)
+            link.send(text.replace(lies.pop(), "[999,66]"))
+        else:
+            link.send(text)
 
     page = visit(path=f"#/trade/{symbol}", before=lambda new: new.route_web_socket("**/*", relay))
     book = page.get_by_role("grid")
@@ -228,6 +235,10 @@ def test_a_wrong_book_is_never_shown_and_a_lost_node_greys_the_prices(visit, sym
         new MutationObserver(note).observe(book, {subtree: true, attributes: true, characterData: true});
     }""")  # noqa: E501
     place(maker, symbol, "buy 1 9.99")
+    expect(book).to_have_class(STALE)
+    for link, text in held:
+        link.send(text)
+    is_holding.clear()
     expect_rows(page, "Bids", "9.99 6 6")
     assert page.evaluate("[...seen]") == ["stale/5", "/6"]
 
