@@ -39,6 +39,7 @@ def test_the_keys_outlive_the_validator_that_had_them(tmp_path, monkeypatch):
         cluster.kill("v0")
         (cluster.layout.node("g0") / "data" / "proving.keys").unlink(missing_ok=True)
         cluster.start_node("g0")
+        wait_until(lambda: cluster.height("g0"))  # the pool opens with the first block
         wait_until(lambda: get("g0", "/v1/pool").json()["keys"]["is_served"])
 
         monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
