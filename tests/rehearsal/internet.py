@@ -1,4 +1,4 @@
-"""The rehearsal's internet: a bridge, addresses, names, certificates and NATs, with no way out."""
+"""Builds the isolated network of the rehearsal: bridge, addresses, names, certificates and NATs."""
 
 import json
 import os

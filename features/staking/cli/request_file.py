@@ -4,8 +4,8 @@
     request = Request.load(path)          # on the wallet's machine; verifies the proofs
     await request.check_current(viewer)
 
-The proofs show that whoever wrote the file holds the keys in it. They cannot show that this was the
-operator's own node, so both machines print a fingerprint for the operator to compare.
+The proofs of possession show that the file's author holds its private keys. They do not identify
+that author, so both machines print a fingerprint for the operator to compare.
 """
 
 from pathlib import Path
