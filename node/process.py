@@ -7,7 +7,7 @@ has registered, it closes the node, puts them in place, and opens it again
 
 It does the same if a block fails to execute. Opening a node gives the state before that block, from
 the newest snapshot and the stored blocks; nobody sees the state that the block has half changed.
-It also opens the node again after a large step of the machine's clock (`node.agreement.clock`), and
+It also opens the node again if a step of the machine's clock requires it (`ClockStepped`), and
 to go on from a snapshot if peers have pruned what it lacks (`node.sync.snapshots.resync`).
 """
 

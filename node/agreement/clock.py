@@ -1,10 +1,8 @@
 """The node's clock: the machine's wall clock, without its small steps back.
 
 If the machine's clock is set back a little, this one goes on, a tenth slower, until the other has
-caught up, so timers keep running. A large step in either direction is followed at once. It spoils
-every instant that the replica remembers: its timers, and the start of its watch for a second
-process with the same key. So `Clock.wait` then ends the agreement, and `node.process` opens the
-node again, as after a restart.
+caught up, so timers keep running. A large step in either direction is followed at once. The driver
+learns of it through `take_step_ms`, and decides whether its replica can go on.
 """
 
 import time
@@ -12,9 +10,7 @@ from collections.abc import Callable
 
 import trio
 
-from outcry.node.faults import ClockStepped
-
-SMALL_STEP_MS_MAX = 5_000  # after a larger step of the machine's clock the node is opened again
+SMALL_STEP_MS_MAX = 5_000  # a larger step of the machine's clock is followed at once, and reported
 _NS_PER_MS = 1_000_000
 _SLOWER = 10  # while ahead of the machine's clock, 1/N is left out
 
@@ -27,6 +23,7 @@ class Clock:
 
     is_virtual = False
     """Whether it moves only when it is advanced; then no pause between blocks would ever end."""
+    _step_ns = 0
 
     def __init__(
         self,
@@ -39,7 +36,6 @@ class Clock:
         self._small_step_ns_max = small_step_ms_max * _NS_PER_MS
         self._read_ns = steady_ns()
         self._now_ns = wall_ns()
-        self._large_step_ns = 0
 
     def now_ms(self) -> int:
         """Milliseconds since 1970, as far as this machine knows."""
@@ -51,16 +47,16 @@ class Clock:
                 self._now_ns = max(wall, self._now_ns + elapsed - elapsed // _SLOWER)
                 break
         else:
-            self._now_ns, self._large_step_ns = wall, step
+            self._now_ns, self._step_ns = wall, min(step, self._step_ns or step)
         self._read_ns = steady
         return self._now_ns // _NS_PER_MS
 
-    async def wait(self, woken: trio.Event, pause_ms: int) -> None:
-        """Wait until `woken` is set, or this clock is so much later.
+    def take_step_ms(self) -> int:
+        """The large step since the last call, or 0. Of several, it is the one furthest back."""
+        step_ns, self._step_ns = self._step_ns, 0
+        return step_ns // _NS_PER_MS
 
-        Errors: `ClockStepped` once this clock has followed a large step.
-        """
-        if self._large_step_ns:
-            raise ClockStepped(self._large_step_ns // _NS_PER_MS)
+    async def wait(self, woken: trio.Event, pause_ms: int) -> None:
+        """Wait until `woken` is set, or this clock is so much later."""
         with trio.move_on_after(max(0, pause_ms) / 1_000):
             await woken.wait()

@@ -21,6 +21,7 @@ from outcry.consensus.faults import DoppelgangerSeen
 from outcry.node.agreement.clock import Clock
 from outcry.node.agreement.flush import JournalWrite, PendingWrites, perform
 from outcry.node.agreement.pace import Pace
+from outcry.node.faults import ClockStepped
 from outcry.node.telemetry.repetition import Repeated
 from outcry.p2p import Network
 from outcry.storage import Journal
@@ -229,7 +230,19 @@ class Driver:
         self._refusals.flush_due()
         await self._flush(effects)
 
+    def _check_clock(self) -> None:
+        """Raise `ClockStepped` if the instants that the replica remembers have become wrong.
+
+        A step back would delay all its timers. A step forward, as after a suspension of the
+        machine, only makes them due. But a replica that does not sign yet would then mistake
+        its key's earlier signatures for those of a second process.
+        """
+        step_ms = self._clock.take_step_ms()
+        if step_ms < 0 or (step_ms > 0 and self._replica.is_silent):
+            raise ClockStepped(step_ms)
+
     def _handle_inbox(self, now_ms: int) -> list[consensus.Effect]:
+        self._check_clock()
         effects: list[consensus.Effect] = []
         if not self._clock.is_virtual:
             self._replica.slow_down(self._pause_ms())

@@ -1,12 +1,10 @@
 """The node's clock follows the machine's, and smooths its small steps back."""
 
 import pytest
-import trio
 from hypothesis import given
 from hypothesis import strategies as st
 
 from outcry.node.agreement.clock import Clock
-from outcry.node.faults import ClockStepped
 
 MS = 1_000_000
 
@@ -61,30 +59,24 @@ def test_it_never_steps_back_and_timers_never_stop_unless_it_reports_a_step(step
         machine.wall += jump * MS
         now = clock.now_ms()
         assert 0 <= now - machine.wall // MS <= 5_000
-        if has_stepped(clock):
-            clock = machine.clock()
-        else:
+        if clock.take_step_ms() >= 0:
             assert now >= last + elapsed * 9 // 10 - 1
         last = now
 
 
-def has_stepped(clock):
-    try:
-        trio.run(clock.wait, trio.Event(), 0)
-    except ClockStepped:
-        return True
-    return False
-
-
-@pytest.mark.parametrize("steps_s", [[-7_200], [7_200], [7_200, -7_200], [-6], [-3, -3]], ids=str)
-def test_a_large_step_is_followed_at_once_and_reported(steps_s):
+@pytest.mark.parametrize(
+    ("steps_s", "reported_s"),
+    [([-7_200], -7_200), ([7_200], 7_200), ([9, -6], -6), ([-6, 9], -6), ([-3, -3], -6)],
+    ids=str,
+)
+def test_a_large_step_is_followed_at_once_and_reported_once(steps_s, reported_s):
     machine = Machine()
     clock = machine.clock()
     for step_s in steps_s:
         machine.wall += step_s * 1_000 * MS
         now = clock.now_ms()
     assert now == machine.wall // MS
-    assert has_stepped(clock)
+    assert (clock.take_step_ms(), clock.take_step_ms()) == (reported_s * 1_000, 0)
 
 
 def test_a_pause_of_the_process_between_two_readings_is_no_step():
@@ -96,4 +88,4 @@ def test_a_pause_of_the_process_between_two_readings_is_no_step():
 
     clock = Clock(wall_ns, lambda: machine.steady)
     assert clock.now_ms() == 1_060_000
-    assert not has_stepped(clock)
+    assert not clock.take_step_ms()
