@@ -35,6 +35,7 @@ from outcry.p2p.transport.handshakes import HandshakeLimiter
 from outcry.p2p.transport.ping import Pings
 from outcry.p2p.validators import checked_validators
 from outcry.primitives.faults import LocalFault
+from outcry.primitives.runtime.hosts import transport_of
 
 STOP_MS_MAX: Final = 3_000  # a host that takes longer to close is cut off
 
@@ -378,10 +379,7 @@ class Network:
     async def _run(self) -> None:
         """Run the host until `_stopping`; what it raises while it stops is contained."""
         config = self._config
-        listen = Multiaddr(
-            f"/{'ip6' if ':' in config.listen_host else 'ip4'}/{config.listen_host}"
-            f"/tcp/{config.listen_port}"
-        )
+        listen = Multiaddr(transport_of(config.listen_host, config.listen_port))
         try:
             async with AsyncExitStack() as stack:
                 await stack.enter_async_context(self._host.run([listen]))

@@ -12,6 +12,7 @@ from outcry.exchange.types.registration import ValidatorKeys
 from outcry.node.config import Config, P2pSection, split_listen
 from outcry.node.keys import NodeKeys
 from outcry.p2p.addresses import parse_address
+from outcry.primitives.runtime.hosts import transport_of
 
 _ALL_INTERFACES = {"0.0.0.0", "::"}
 
@@ -38,6 +39,5 @@ def dialled(p2p: P2pSection, peer_id: str, given: str) -> str:
         is_hidden = not p2p.strangers or p2p.sentries or p2p.announce != "auto"
         if host in _ALL_INTERFACES or port == 0 or is_hidden:
             return ""
-        kind = "ip6" if ":" in host else "ip4" if host.replace(".", "").isdigit() else "dns4"
-        given = f"/{kind}/{host}/tcp/{port}"
+        given = transport_of(host, port)
     return str(parse_address(f"{given.partition('/p2p/')[0]}/p2p/{peer_id}"))
