@@ -36,6 +36,7 @@ from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import held_status
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.requests import Sync
+from outcry.node.sync.server import SyncServer
 from outcry.node.sync.snapshots.signing import Signatures
 from outcry.node.sync.wire import TOPIC_ENVELOPES, NodeKind
 from outcry.node.validators.beacon import deal_seed
@@ -77,7 +78,8 @@ class Agreement:
         self.unsealing = Unsealing(signing.public, keys.sealing, p2p)
         at_hand, timing = self.mempool.__contains__, config.timing.timing()
         self.replica = consensus.Replica(agreement(genesis), key, at_hand, timing, self._opens_seed)
-        self.sync = Sync(
+        self.sync = Sync(p2p, self.replica, self.members, self.unsealing, self._network)
+        self._sync_server = SyncServer(
             p2p, self.replica, self.mempool, index, self.members, self.unsealing, self._network
         )
         self.intake = Intake(
@@ -144,7 +146,7 @@ class Agreement:
     async def run(self) -> None:
         check = JournalCheck(self._p2p, self.replica, self.members, self._execution, self._keys)
         frames = Frames(self._p2p, self.intake, self.unsealing, self._execution)
-        self.sync.serve()
+        self._sync_server.serve()
         check.serve()
         async with trio.open_nursery() as nursery:
             self._nursery = nursery

@@ -14,7 +14,7 @@ from outcry.node.execution.batch import decode_batch
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, write_state
 from outcry.node.files.blocks import reader_of
-from outcry.node.sync.requests import Sync
+from outcry.node.sync.server import SyncServer
 from outcry.node.sync.snapshots.contents import head, parts
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.joining import Joining
@@ -144,7 +144,7 @@ def serve(world: World, wires: Wires, name: str, directory: Path, signers) -> Sn
         tail=lambda _above: ([], certificate),
     )
     members = SimpleNamespace(peers=dict)  # nobody asks here who is a validator
-    Sync(network, replica, None, index, members, None, world.network).serve()
+    SyncServer(network, replica, None, index, members, None, world.network).serve()
     folder = SnapshotFolder(directory / "snapshots")
     node = Snapshots(folder, index, network, replica, world.network, None)
     for snapshot in folder:

@@ -39,7 +39,7 @@ async def catch_up(world, *answers, first_ms=0, ms=requests.QUIET_MS_MAX):
     peers = [SimpleNamespace(connected=True, validator=at, peer_id=str(at)) for at in places]
     network = SimpleNamespace(request=request, peers=lambda: peers)
     members = SimpleNamespace(is_member=True, peer_id=str)
-    sync = requests.Sync(network, replica, None, None, members, None, NETWORK)
+    sync = requests.Sync(network, replica, members, None, NETWORK)
     sync.driver = SimpleNamespace(post=lambda event: replica.handle(event, world.now))
     sync.want_chain(FetchChain(0, replica.height))
     with trio.move_on_after(ms / 1_000):

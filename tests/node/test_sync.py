@@ -50,7 +50,7 @@ class Peers:
 
 def sync_with(peers):
     members = SimpleNamespace(peer_id=lambda _place: "a peer")
-    return Sync(peers, None, None, None, members, None, NETWORK)
+    return Sync(peers, None, members, None, NETWORK)
 
 
 async def test_a_node_that_was_away_asks_once_for_many_blocks():

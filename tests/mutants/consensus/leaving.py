@@ -13,6 +13,7 @@ from outcry.node.execution.executor import sealed_in
 from outcry.node.keys import create_keys
 from outcry.node.orders.unsealing import Unsealing, _Batch
 from outcry.node.sync.requests import Sync
+from outcry.node.sync.server import SyncServer
 from outcry.node.sync.wire import PROTOCOL_SHARES
 from tests.mutants.consensus.syncing import NoAnswer
 from tests.mutants.engines import BySeed, Finding
@@ -101,8 +102,8 @@ async def _open_last_batch(neighbours: dict[int, list[int]], rotated: frozenset[
                 one = Unsealing(keys.signing().public, keys.sealing, line)  # type: ignore[arg-type]
                 one.recall(old.signing().public, old.sealing)
                 one.groups = hall.everybody[0].groups
-                one.elsewhere = Sync(line, None, None, None, None, one, hall.network)  # type: ignore[arg-type]
-                one.elsewhere.serve()
+                one.elsewhere = Sync(line, None, None, one, hall.network)  # type: ignore[arg-type]
+                SyncServer(line, None, None, None, None, one, hall.network).serve()  # type: ignore[arg-type]
                 nursery.start_soon(take_part, one)
     return len(opened)
 

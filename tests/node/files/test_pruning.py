@@ -17,6 +17,7 @@ from outcry.node.files.pruning import Pruning
 from outcry.node.opening import keep_genesis
 from outcry.node.sync import wire
 from outcry.node.sync.requests import Sync
+from outcry.node.sync.server import SyncServer
 from outcry.p2p import RequestRefused
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import RAW, cid_of
@@ -106,7 +107,7 @@ async def test_who_asks_for_what_was_removed_is_sent_on(index):
     qc = genesis_certificate(1, cid_of(b"genesis"))
     replica = SimpleNamespace(tail=lambda _above: ([], qc))
     members = SimpleNamespace(peers=dict)  # none of them asks
-    Sync(network, replica, None, index, members, None, NETWORK).serve()
+    SyncServer(network, replica, None, index, members, None, NETWORK).serve()
     with pytest.raises(HistoryPruned, match="from height 31 on"):
         await served[wire.PROTOCOL_CHAIN]("peer", codec.encode(wire.ChainWanted(25)))
     answer = await served[wire.PROTOCOL_CHAIN]("peer", codec.encode(wire.ChainWanted(30)))
@@ -115,7 +116,7 @@ async def test_who_asks_for_what_was_removed_is_sent_on(index):
     assert codec.decode(wire.BatchesAnswer, answer, bytes_max=len(answer)).batches == []
 
 
-async def test_who_was_away_for_too_long_is_told_what_to_do(index, nursery):
+async def test_who_was_away_for_too_long_is_told_what_to_do(nursery):
     async def refuse(_peer, _protocol, _payload, **_limits):
         raise RequestRefused("E493", "blocks are kept here from height 31 on; ask another node")
 
@@ -123,7 +124,7 @@ async def test_who_was_away_for_too_long_is_told_what_to_do(index, nursery):
     network = SimpleNamespace(request=refuse, peers=lambda: [peer])
     replica = SimpleNamespace(height=3, is_resting=False)
     members = SimpleNamespace(is_member=False)
-    sync = Sync(network, replica, None, index, members, None, NETWORK)
+    sync = Sync(network, replica, members, None, NETWORK)
     sync.driver = object()  # nothing is brought to it
     with capture_logs() as logs:
         nursery.start_soon(sync.run)

@@ -11,6 +11,7 @@ from msgspec import structs
 from outcry.node.execution.executor import sealed_in
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.requests import Sync
+from outcry.node.sync.server import SyncServer
 from outcry.node.sync.wire import NodeKind
 from outcry.p2p import quiet_libp2p
 from outcry.storage import Index
@@ -26,9 +27,9 @@ class Validator:
         self.network = network
         self.unsealing = Unsealing(keys.signing().public, keys.sealing, network)
         self.unsealing.groups.install(hall.genesis.first_set())
-        self.sync = Sync(network, None, None, index, None, self.unsealing, hall.network)
+        self.sync = Sync(network, None, None, self.unsealing, hall.network)
         self.unsealing.elsewhere = self.sync
-        self.sync.serve()
+        SyncServer(network, None, None, index, None, self.unsealing, hall.network).serve()
 
     async def listen(self):
         takers = {

@@ -21,7 +21,7 @@ async def test_a_peer_is_asked_again_only_after_it_has_answered(nursery):
     peers = [SimpleNamespace(peer_id=name, connected=True) for name in delays_s]
     network = SimpleNamespace(peers=lambda: peers, request=request)
     unsealing = SimpleNamespace(on_given=lambda *_: None)
-    sync = Sync(network, None, None, None, None, unsealing, bytes(32))
+    sync = Sync(network, None, None, unsealing, bytes(32))
     for _ in range(5):
         nursery.start_soon(sync.fetch_shares, 7)
         await trio.sleep(1)

@@ -25,7 +25,7 @@ from outcry.node.api.channels import watched
 from outcry.node.chat.service import CHECK_PAUSES
 from outcry.node.config import P2pSection
 from outcry.node.orders.intake import GOSSIP_THREADS_MAX
-from outcry.node.sync.requests import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
+from outcry.node.sync.server import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
 from outcry.node.telemetry.memory import LOOK_S_MAX
 from outcry.p2p import _budget, _conduct, _gossip, _guard
 from outcry.p2p.limits import Limits
