@@ -1,8 +1,10 @@
 """The machine's Chromium, headless, and what tests of the page do with it."""
 
+import ctypes
 import os
 import queue
 import shutil
+import sys
 import threading
 from contextlib import contextmanager
 from pathlib import Path
@@ -19,6 +21,7 @@ DESKTOP = {"viewport": {"width": 1440, "height": 900}}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
 NO_CHROMIUM = "needs Chromium, on PATH or in CHROMIUM: apt-get install chromium-headless-shell"
 AXE = Path(__file__).resolve().parents[2] / "web/node_modules/axe-core/axe.min.js"
+PR_CAPBSET_DROP, CAP_SYS_NICE = 24, 23
 
 
 def chromium():
@@ -27,9 +30,19 @@ def chromium():
     return os.environ.get("CHROMIUM") or next(filter(None, map(shutil.which, names)), None)
 
 
+def forbid_higher_priorities():
+    """Keep child processes from raising their priority, which only those of root could do.
+
+    Chromium would raise that of its media threads, and starve the page's workers and the nodes.
+    """
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(PR_CAPBSET_DROP, CAP_SYS_NICE, 0, 0, 0)
+
+
 @contextmanager
 def open_browser(*switches):
     assert chromium(), NO_CHROMIUM
+    forbid_higher_priorities()
     with sync_playwright() as playwright:
         yield playwright.chromium.launch(
             executable_path=chromium(), args=["--disable-gpu", *switches]
