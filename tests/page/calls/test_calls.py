@@ -23,7 +23,7 @@ from tests.page.wallet import connect, funded_many, install
 from tests.sizes import sized
 
 CALLERS = sized(3, 6)  # the 60 streams of six need a machine on which little else runs
-JOINING_MS = 90_000  # the page itself gives each link 45 s to connect
+JOINING_MS = 150_000  # the page itself gives each link 120 s to connect
 SWITCHES = (
     "--use-fake-device-for-media-stream=fps=5",
     "--use-fake-ui-for-media-stream",
@@ -80,11 +80,11 @@ def tiles(page):
 
 
 def sees_and_hears(page, others):
+    expect(tiles(page).locator("video")).to_have_count(others + 1, timeout=JOINING_MS)
     fields = "framesDecoded", "totalAudioEnergy"
     until(
         page, lambda: all(page.evaluate(RECEIVING, field) == others for field in fields), JOINING_MS
     )
-    expect(tiles(page).locator("video")).to_have_count(others + 1)
 
 
 def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):

@@ -5,7 +5,9 @@ import { signal } from "@preact/signals";
 import type { Seat } from "./signals.ts";
 
 const GATHER_MS_MAX = 4_000; // candidates that take longer are left out
-const CONNECT_MS_MAX = 45_000; // longer: the link has failed
+// Offer and answer each wait for a proof of work, and may take the minute for which they are valid.
+// If there is no route between the two, the browser reports that sooner.
+const CONNECT_MS_MAX = 120_000; // longer: the link has failed
 const CODECS = /\/(opus|vp8|rtx)$/i; // every browser has them; all others would not fit a message
 const KINDS = ["audio", "video"] as const;
 
