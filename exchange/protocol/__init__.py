@@ -19,6 +19,7 @@ from outcry.exchange.protocol import (
     version_5,
     version_6,
     version_7,
+    version_8,
 )
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.types.reports import ValidatorReport
@@ -34,6 +35,7 @@ VERSIONS: Final[tuple[Rules, ...]] = (
     version_5.RULES,
     version_6.RULES,
     version_7.RULES,
+    version_8.RULES,
 )
 """All that this program knows, ascending from 1 without a gap."""
 
