@@ -124,11 +124,13 @@ class PoolStatus(msgspec.Struct, frozen=True):
 
 
 class PauseView(msgspec.Struct, frozen=True):
-    """A part of the exchange that is paused, because it made the block at `height` fail.
+    """A part of the exchange that has been paused since the block at `height`.
 
     name        of the action or feature, or the symbol of the market
     owner       if an action is paused for one owner only, its address; otherwise null
     is_ending   whether the operators have resolved that it ends when the next epoch begins
+    until_ms    if operators have resolved the pause, the time after which the next epoch ends it;
+                null if it follows from a failed block
     """
 
     kind: Annotated[str, one_of(PauseKind)]
@@ -136,6 +138,7 @@ class PauseView(msgspec.Struct, frozen=True):
     owner: Hex20 | None
     height: int
     is_ending: bool
+    until_ms: int | None = None
 
 
 class Status(msgspec.Struct, frozen=True):

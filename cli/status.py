@@ -122,7 +122,7 @@ def _stands(found: "Status") -> str:
 
 
 def paused_line(pauses: "list[PauseView]") -> str:
-    """What is paused after blocks have failed, and since when."""
+    """What is paused, and since when."""
     return "; ".join(
         f"{pause.kind} {pause.name}{f' of {pause.owner}' if pause.owner else ''} "
         f"since block {pause.height}{', until the next epoch' if pause.is_ending else ''}"

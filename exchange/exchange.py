@@ -261,7 +261,7 @@ class Exchange(Queries):
         is_new_version = block.version > self.version
         if is_new_version:
             self.upgrade_to(block.version)
-        if is_new_version or epoch is not None or block.pauses:
+        if is_new_version or epoch is not None or block.pauses or self.pauses.scheduled():
             self.pauses.end_due(is_new_version=is_new_version, is_new_epoch=epoch is not None)
             self.pauses.begin(block.pauses)
             self._hooks = Hooks(self.features, self.pauses)

@@ -48,6 +48,7 @@ class Feature:
     How it is paused if a block fails (`exchange.recovery`):
 
     needs             the names of the features and last resorts whose pause is its own, too
+    exits             actions with which traders get their money out; these are paused last
     coupled           actions that stop only with the whole feature, or somebody would lose money
     paused_by_owner   those of them that can still be paused for a single owner
     is_shared         several markets depend on it, so one market is paused first
@@ -59,6 +60,7 @@ class Feature:
     form: ClassVar[Form[Any] | None] = None
     defines_markets: ClassVar[bool] = False
     needs: ClassVar[tuple[str, ...]] = ()
+    exits: ClassVar[tuple[type[Action], ...]] = ()
     coupled: ClassVar[tuple[type[Action], ...]] = ()
     paused_by_owner: ClassVar[tuple[type[Action], ...]] = ()
     is_shared: ClassVar[bool] = False
@@ -71,6 +73,11 @@ class Feature:
     def is_in(cls, _genesis: ExchangeGenesis) -> bool:
         """Whether a network that began so has this feature."""
         return True
+
+    @classmethod
+    def ordinary_actions(cls) -> list[type[Action]]:
+        """The actions that can be paused for everybody without locking or risking any money."""
+        return [action for action in cls.actions if action not in (*cls.exits, *cls.coupled)]
 
     @classmethod
     def refusal(cls) -> ActionFault:
@@ -145,6 +152,9 @@ class Feature:
 
     def resume_market(self, number: int) -> None:
         """A market's pause has ended with this block."""
+
+    def hear_pauses(self) -> None:
+        """Other pauses may be in force from this block on. Paused features hear this, too."""
 
     # ---- what must hold ------------------------------------------------------------------------
 

@@ -1,4 +1,4 @@
-"""The parts of the exchange that are paused because they have made a block fail.
+"""The parts of the exchange that are paused, because a block has failed or by a resolution.
 
     pauses.begin(block.pauses)            # `exchange.recovery` has found them
     pauses.check(account, action)         # or ActionPaused
@@ -11,7 +11,8 @@ A feature   does no scheduled work and refuses its actions. The features that ne
             markets that it runs are paused with it. Its accounting goes on.
 
 A pause ends with the first block of the next version, or of the epoch after a resolution: features
-that have missed an epoch's start go on with one, and traders have time to cancel.
+that have missed an epoch's start go on with one, and traders have time to cancel. A pause that
+operators have resolved also ends with the first epoch after its time.
 """
 
 from __future__ import annotations
@@ -21,6 +22,7 @@ from typing import TYPE_CHECKING, Final
 
 from msgspec.structs import replace
 
+from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.actions import Action, Cancel, CancelAll, CancelClient, market_of
 from outcry.exchange.types.block import EpochInput, VerdictInput
@@ -54,13 +56,17 @@ class PausesRecord(Record):
 
 
 class Pauses(Feature):
-    """The pauses that are `in_force`, and the `markets` and `features` that they stop."""
+    """The pauses that are `in_force`, and the `markets` and `features` that they stop.
+
+    `until_ms` has the end times of those that operators have resolved. Their feature stores it.
+    """
 
     form = Form("pauses", 1, PausesRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self.in_force: list[PauseRecord] = []
+        self.until_ms: dict[Pause, int] = {}
         self.markets: frozenset[int] = frozenset()
         self.features: frozenset[Feature] = frozenset()
         self._refused: dict[tuple[str, bytes | None], Pause] = {}  # by name and owner
@@ -95,8 +101,21 @@ class Pauses(Feature):
 
     # ---- beginning and end --------------------------------------------------------------------
 
-    def begin(self, pauses: Collection[Pause]) -> None:
-        """Put these in force, before anything of their block is executed. Effects: `Paused`."""
+    def schedule(self, pause: Pause, until_ms: int) -> None:
+        """Let a pause last from the next block until the first epoch after `until_ms`."""
+        self.until_ms[pause] = until_ms
+        self.in_force = [
+            replace(item, is_ending=False) if item.pause == pause else item
+            for item in self.in_force
+        ]
+
+    def scheduled(self) -> list[Pause]:
+        """The pauses that begin with the next block."""
+        return [pause for pause in self.until_ms if pause not in self]
+
+    def begin(self, found: Collection[Pause]) -> None:
+        """Put these and the scheduled ones in force, before their block. Effects: `Paused`."""
+        pauses = [*found, *(pause for pause in self.scheduled() if pause not in found)]
         self._announce(Paused, pauses)
         self._change([*self.in_force, *(PauseRecord(one, self.context.height) for one in pauses)])
 
@@ -109,9 +128,16 @@ class Pauses(Feature):
 
     def end_due(self, *, is_new_version: bool, is_new_epoch: bool) -> None:
         """End all with a new version, with a new epoch those resolved. Effects: `Resumed`."""
-        ended = [one for one in self.in_force if is_new_version or (is_new_epoch and one.is_ending)]
+        ended = [
+            one for one in self.in_force if is_new_version or (is_new_epoch and self._is_due(one))
+        ]
+        for item in ended:
+            self.until_ms.pop(item.pause, None)
         self._announce(Resumed, [item.pause for item in ended])
         self._change([item for item in self.in_force if item not in ended])
+
+    def _is_due(self, item: PauseRecord) -> bool:
+        return item.is_ending or self.until_ms.get(item.pause, NEVER) <= self.context.time_ms
 
     def defer_verdicts(self, epoch: EpochInput, staking: Feature) -> EpochInput:
         """The start of an epoch for the features. Its verdicts wait while `staking` is paused, and
@@ -133,6 +159,8 @@ class Pauses(Feature):
         for number in sorted(self.markets ^ before):
             for feature in self.context.features.values():
                 (feature.resume_market if number in before else feature.pause_market)(number)
+        for feature in self.context.features.values():
+            feature.hear_pauses()
 
     # ---- what is kept -------------------------------------------------------------------------
 
@@ -154,6 +182,15 @@ class Pauses(Feature):
                 for action in kind.actions:
                     self._refused[action.__name__, None] = cause
         self.markets, self.features = frozenset(markets), frozenset(features)
+
+
+class PausesByCause(Feature):
+    """The rule that a recovery pauses the action at which its block fails, and exits last."""
+
+
+def action_pause(kind: type, owner: bytes | None = None) -> Pause:
+    """The pause of a type of action or transaction, for everybody or for one owner."""
+    return Pause("action", kind.__name__, owner=owner)
 
 
 def market_pause(context: ExchangeContext, number: int) -> Pause:

@@ -7,6 +7,10 @@ All that could be paused stands in one list, the least harmful first. A binary s
 shortest beginning of the list with which the block executes; its last pause is needed. This is
 repeated with the pauses before that one, until the needed ones are enough.
 
+A sender can make a failing action depend on a sound one, whose pause would then be enough. So with
+`PausesByCause` the block is first cut after the action at which it begins to fail. The pauses of
+that action head the list, and those that stop an exit move behind markets and owners.
+
 The search asks only whether a trial executes, and never where or how it fails. So it also finds the
 cause of what shows at the end of a block, such as a negative balance, and all nodes come to the
 same pauses whether they run compiled modules or sources. Ordinary blocks pay nothing for it.
@@ -16,19 +20,21 @@ find what the others found.
 """
 
 from bisect import bisect_left
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import islice
 from typing import Final, get_args
 
-from outcry.exchange.envelope import Admitted, Transaction, Void
+from outcry.exchange.envelope import Admitted, Refused, Transaction, Void
 from outcry.exchange.exchange import Exchange
 from outcry.exchange.feature import Feature
 from outcry.exchange.hooks import SCHEDULED, has_hook
 from outcry.exchange.matching.halts import Halts
+from outcry.exchange.orders.brackets import Brackets
 from outcry.exchange.orders.commitments import Commitments
+from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.triggers import Triggers
-from outcry.exchange.pauses import feature_pause, market_pause
+from outcry.exchange.pauses import PausesByCause, action_pause, feature_pause, market_pause
 from outcry.exchange.protocol import FEATURE_OF, VERSIONS
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import BlockInput
@@ -62,18 +68,82 @@ def find_pauses(exchange: Exchange, block: BlockInput, executes: Executes) -> tu
 
     Errors: `StateCorrupt` if no pause helps, as when the accounting itself fails.
     """
+    if PausesByCause not in _features(exchange, block):
+        return _search(exchange, block, executes, possible_pauses(exchange, block))
+    while not executes(block):
+        failing = _shortest_failing(block, executes)
+        candidates = (*_suspects(exchange, failing, executes), *possible_pauses(exchange, failing))
+        block = _paused(block, *_search(exchange, failing, executes, candidates))
+    return block.pauses
+
+
+def _paused(block: BlockInput, *pauses: Pause) -> BlockInput:
+    return replace(block, pauses=(*block.pauses, *pauses))
+
+
+def _search(
+    exchange: Exchange, block: BlockInput, executes: Executes, possible: Iterable[Pause]
+) -> tuple[Pause, ...]:
+    """The earliest of the `possible` pauses that a block needs beside those that it has."""
 
     def is_enough(pauses: Sequence[Pause]) -> bool:
-        return executes(replace(block, pauses=tuple(pauses)))
+        return executes(_paused(block, *pauses))
 
-    candidates = list(dict.fromkeys(possible_pauses(exchange, block)))
-    room = OWNER_PAUSES_MAX - sum(item.pause.owner is not None for item in exchange.pauses.in_force)
+    candidates = list(dict.fromkeys(possible))
+    earlier = (*block.pauses, *(item.pause for item in exchange.pauses.in_force))
+    room = OWNER_PAUSES_MAX - sum(pause.owner is not None for pause in earlier)
     found: list[Pause] = []
     for pause in _needed(candidates, is_enough):
         found.append(pause)
         if sum(one.owner is not None for one in found) > room:
             return tuple(_needed([one for one in candidates if one.owner is None], is_enough))
     return tuple(found)
+
+
+def _shortest_failing(block: BlockInput, executes: Executes) -> BlockInput:
+    """A failing block, cut after a transaction and an action without which it executes."""
+
+    def fails(*transactions: Admitted | Refused) -> bool:
+        return not executes(replace(block, transactions=transactions))
+
+    items = block.transactions
+    count = bisect_left(range(len(items)), True, key=lambda end: fails(*items[:end]))
+    kept = list(items[:count])
+    if kept and isinstance(last := kept[-1], Admitted) and not _is_group(last):
+        cuts = [replace(last, actions=last.actions[:end]) for end in range(len(last.actions) + 1)]
+        place = bisect_left(cuts, True, hi=len(cuts) - 1, key=lambda cut: fails(*kept[:-1], cut))
+        kept[-1] = cuts[place]
+    return replace(block, transactions=tuple(kept))
+
+
+def _is_group(item: Admitted) -> bool:
+    return actions.Together in map(type, item.actions)
+
+
+def _suspects(exchange: Exchange, block: BlockInput, executes: Executes) -> Iterator[Pause]:
+    """The pauses that stop the last action of a failing block, the least harmful first."""
+    last = block.transactions[-1] if block.transactions else None
+    if not isinstance(last, Admitted) or not last.actions:
+        return
+    markets = range(len(exchange.engine.books))
+    if executes(_paused(block, feature_pause(Triggers))):  # it only starts or funds a waiting order
+        yield from map(action_pause, (*Parents.actions, *Brackets.actions, *Triggers.actions))
+        yield from (market_pause(exchange.context, number) for number in markets)
+        return
+    owner = _owner_of(exchange, last.transaction.account)
+    if _is_group(last):  # the pause of any of its actions would stop all of them
+        yield from (action_pause(actions.Together, owner), action_pause(actions.Together))
+        return
+    kind, market = type(last.actions[-1]), actions.market_of(last.actions[-1])
+    feature = FEATURE_OF[kind]
+    if kind in feature.ordinary_actions():
+        yield action_pause(kind)
+    if market is not None and market in markets:
+        yield market_pause(exchange.context, market)
+    if kind in (*feature.exits, *feature.paused_by_owner):
+        yield action_pause(kind, owner)
+    elif kind in feature.coupled:
+        yield feature_pause(feature)
 
 
 def _needed(
@@ -95,23 +165,36 @@ def _needed(
 
 def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     """All that can be paused for this block, the least harmful first."""
-    features = [
-        kind
-        for rules in VERSIONS[: block.version]
-        for kind in rules.features
-        if kind.is_in(exchange.genesis)
-    ]
-    for kind in reversed(features):
-        for action in kind.actions:
-            if action not in (*_ESSENTIAL, *kind.coupled):
-                yield Pause("action", action.__name__)
+    features = _features(exchange, block)
     # The newest first: a feature may fail by what an older one does, not the other way round.
-    yield from (feature_pause(kind) for kind in reversed(features) if _is_separate(kind))
+    separate = [kind for kind in reversed(features) if _is_separate(kind)]
+    single = [
+        action
+        for kind in reversed(features)
+        for action in kind.actions
+        if action not in (*_ESSENTIAL, *kind.coupled)
+    ]
+    narrow = [*map(action_pause, single), *map(feature_pause, separate)]
+    locking = _locking_pauses(features) if PausesByCause in features else set()
+    yield from (pause for pause in narrow if pause not in locking)
     yield from (market_pause(exchange.context, book.market) for book in exchange.engine.books)
     yield from _of_owners(exchange, block)
+    yield from (pause for pause in narrow if pause in locking)
     yield from map(feature_pause, shared_features(features))
     yield from (FILLS, EPOCHS)
-    yield from (Pause("action", kind.__name__) for kind in (*_ESSENTIAL, *get_args(Transaction)))
+    yield from map(action_pause, (*_ESSENTIAL, *get_args(Transaction)))
+
+
+def _features(exchange: Exchange, block: BlockInput) -> list[type[Feature]]:
+    """The features under a block's version, which the exchange may not have reached yet."""
+    kinds = (kind for rules in VERSIONS[: block.version] for kind in rules.features)
+    return [kind for kind in kinds if kind.is_in(exchange.genesis)]
+
+
+def _locking_pauses(features: Sequence[type[Feature]]) -> set[Pause]:
+    """The pauses of exits, and of the features without which money stays locked."""
+    exits = {action_pause(action) for kind in features for action in kind.exits}
+    return exits | {feature_pause(kind) for kind in features if kind.exits or kind.coupled}
 
 
 def shared_features(features: Sequence[type[Feature]]) -> list[type[Feature]]:
@@ -141,5 +224,9 @@ def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
         *((REQUEST, entry.account) for entry in (*exchange.inbox.pending(), *reported)),
     ]
     for name, address in names:
-        account = exchange.accounts.get(address)
-        yield Pause("action", name, owner=address if account is None else account.owner.address)
+        yield Pause("action", name, owner=_owner_of(exchange, address))
+
+
+def _owner_of(exchange: Exchange, address: bytes) -> bytes:
+    account = exchange.accounts.get(address)
+    return address if account is None else account.owner.address

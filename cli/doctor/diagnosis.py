@@ -47,7 +47,12 @@ def diagnose(status: "Status") -> Iterator[Finding]:
     if status.evm.stopped:
         what = "the vault has stopped for good: later trades do not count"
         yield fail("vault", what, "outcry exit")
-    for height in sorted({pause.height for pause in status.paused if not pause.is_ending}):
+    lasting = [pause for pause in status.paused if not pause.is_ending]
+    for pause in lasting:
+        if pause.until_ms is not None:
+            what = f"the operators have paused the {pause.kind} {pause.name}"
+            yield warn("paused", what, f"wait for the first epoch after {instant(pause.until_ms)}")
+    for height in sorted({pause.height for pause in lasting if pause.until_ms is None}):
         what = f"block {height} has failed, and a part of the exchange is paused"
         advice = f"wait for a release with a fix, or as an operator: outcry vote resume {height}"
         yield warn("paused", what, advice)

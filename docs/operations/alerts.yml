@@ -182,10 +182,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }}: a block has failed, and a part of the exchange is paused"
+          summary: "{{ $labels.instance }}: a part of the exchange is paused"
           description: >-
             The rest of the exchange goes on. Run outcry status to see what is paused, and report
-            the event block_failed from the node's log. docs/operations/recovery.md says how a pause ends.
+            block_failed if the node's log has it. docs/operations/recovery.md says how a pause ends.
       - alert: OutcryMissesVotes
         expr: >-
           quantile by (job, validator) (0.5,

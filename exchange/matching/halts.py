@@ -176,6 +176,8 @@ class Halts(Feature):
         self.context.engine.emit(Reopened(book.market))
         self.context.engine.hold_auction(book)
         book.trade()
+        if book.pool is not None:
+            book.pool.republish()
         if found is not None:
             market.reference = found.price * PPM
         market.extended, market.call_ms = False, halt_ms

@@ -69,5 +69,8 @@ class LiquidityPool(Protocol):
     def hold_auction(self) -> None:
         """Let book and pool meet at one price."""
 
+    def republish(self) -> None:
+        """Decide again which sides it quotes, after a change outside its curve."""
+
     def close(self) -> None:
         """Trade no more: the market is closed."""

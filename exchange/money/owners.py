@@ -44,6 +44,7 @@ class Owners(Feature):
     """
 
     actions = (CloseAccount,)
+    exits = actions
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)

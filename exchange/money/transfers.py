@@ -21,6 +21,7 @@ class Transfers(Feature):
     """The feature that moves money between the accounts of one owner, and to those of others."""
 
     actions = (Transfer, Pay)
+    exits = (Transfer,)
 
     def act(self, request: ActionContext) -> None:
         """Carry out a `Transfer` or a `Pay`.

@@ -55,6 +55,7 @@ class WithdrawalQueue(Feature):
     """
 
     actions = (Withdraw,)
+    exits = actions
     form = Form("withdrawals", 1, WithdrawalsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

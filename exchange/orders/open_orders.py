@@ -46,6 +46,7 @@ class OpenOrders(Feature):
         Fence,
         Together,
     )
+    exits = (Place, Reduce, Cancel, CancelClient, CancelAll, Fence)
 
     def act(self, request: ActionContext) -> None:
         """Carry out one of these. Errors: see where it leads; then nothing changed.

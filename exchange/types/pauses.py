@@ -55,6 +55,6 @@ class TransactionPaused(EnvelopeFault, code="E166"):
 
 
 class ActionPaused(ActionFault, code="E277"):
-    """The action, its market or its feature is paused, because it has made a block fail."""
+    """The action, its market or its feature is paused, after a failed block or by a resolution."""
 
     advice = _ADVICE

@@ -85,6 +85,7 @@ class Listings(StakedFeature):
     """The feature for markets opened after genesis; each open one has `bond` units reserved."""
 
     actions = (OpenMarket, CloseMarket)
+    exits = (CloseMarket,)
     form = Form("listings", 1, ListingsRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

@@ -13,7 +13,7 @@ from outcry.answers.node import (
     ProtocolView,
     Status,
 )
-from outcry.exchange.pauses import PauseRecord
+from outcry.exchange.pauses import PauseRecord, Pauses
 from outcry.node.rest import is_rest
 from outcry.node.telemetry.memory import resident_bytes
 from outcry.primitives.protocol_versions import known_faults
@@ -94,7 +94,7 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
         stalled_s=node.stalled_s,
         asking=agreed.is_asking,
         wait_ms=agreed.wait_ms,
-        paused=[_pause_view(item) for item in node.exchange.pauses.in_force],
+        paused=[_pause_view(item, node.exchange.pauses) for item in node.exchange.pauses.in_force],
         resting=_is_resting(node, agreed),
     )
 
@@ -120,10 +120,12 @@ def _is_resting(node: "Node", agreed: "AgreementStatus") -> bool:
     return is_rest(node.ledger.time_ms, node.ledger.due_ms, node.clock.now_ms())
 
 
-def _pause_view(item: PauseRecord) -> PauseView:
+def _pause_view(item: PauseRecord, pauses: Pauses) -> PauseView:
     pause = item.pause
     owner = None if pause.owner is None else f"0x{pause.owner.hex()}"
-    return PauseView(pause.kind, pause.name, owner, item.height, item.is_ending)
+    return PauseView(
+        pause.kind, pause.name, owner, item.height, item.is_ending, pauses.until_ms.get(pause)
+    )
 
 
 def _protocol_of(node: "Node", agreed: "AgreementStatus") -> ProtocolView:

@@ -350,6 +350,13 @@ def _move(draw: Draw) -> Action:
     return resolutions.Move(network, b"w" * 20, "https://next.example", draw.one(0, 30))
 
 
+@generates(resolutions.Suspend, "resolutions", 0.5, "validators")
+def _suspend(draw: Draw) -> resolutions.Suspend:
+    usual = "market", draw.exchange.markets[0].symbol
+    others = ("action", "AddLiquidity"), ("action", "Withdraw"), ("feature", "marketplace")
+    return resolutions.Suspend(*(usual if draw.chance(0.8) else draw.one(*others)), 1)
+
+
 @generates(resolutions.Resume, "resolutions", 0.3, "validators")
 def _resume(draw: Draw) -> Action:
     return resolutions.Resume(draw.one(0, *(one.height for one in draw.exchange.pauses.in_force)))

@@ -61,6 +61,7 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "Perpetuals": "NotPerpetual",
         "Proven": "NoStaking",
         "Resolutions": "NoStaking",
+        "PauseVotes": "NoStaking",
         "ResumeVotes": "NoStaking",
         "Staking": "NoStaking",
     }

@@ -5,10 +5,11 @@ found by bisection. Providers get the difference between the auction's price and
 """
 
 from bisect import bisect_left, bisect_right
+from collections.abc import Callable
 from itertools import accumulate, takewhile
 
 from outcry.exchange.matching.auctions import Clearing
-from outcry.exchange.matching.book import Book, BookSide
+from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.matching.pools import LiquidityPool
 from outcry.primitives.codec import AMOUNT_MAX
@@ -51,11 +52,13 @@ def clearing(pool: LiquidityPool, book: Book) -> Clearing | None:
     return Clearing(price, min(wanted(price), offered(-price)), wanted(price) - offered(-price))
 
 
-def hold(engine: Engine, pool: LiquidityPool, book: Book) -> None:
+def hold(
+    engine: Engine, pool: LiquidityPool, book: Book, firm_key: Callable[[BookSide], int | None]
+) -> None:
     """Trade the lots of an auction.
 
-    Effects: `Filled`; `Closed` for the orders that are filled, and for those that still cross
-        because the pool has used up its steps, or is short by rounding.
+    Effects: `Filled`; `Closed` for the orders that are filled, and for those that still cross the
+        other side's `firm_key` because the pool has used up its steps, or is short by rounding.
     """
     found = pool.clearing()
     if found is None:
@@ -71,21 +74,27 @@ def hold(engine: Engine, pool: LiquidityPool, book: Book) -> None:
     left = sweep.lots
     while left:
         order = other.levels[other.keys[-1]].head
-        account, size = order.account, min(left, order.remaining)
-        ppm = book.maker_ppm[account.owner.tier]
-        engine.money.release(account, other.token, size * order.level.reserved_per_lot)
-        order.carry = engine.fill_from_pool(
-            account, order.number, side, price, size, ppm, order.carry
-        )
-        engine.reduce(order, size)
+        size = min(left, order.remaining)
+        fill_resting(engine, order, side, price, size)
         left -= size
     pool.commit(sweep, price)
-    _cancel_crossing(engine, other, side)
-    _cancel_crossing(engine, side, other)
+    _cancel_crossing(engine, other, firm_key(side))
+    _cancel_crossing(engine, side, firm_key(other))
 
 
-def _cancel_crossing(engine: Engine, side: BookSide, against: BookSide) -> None:
-    if (key := against.best_key) is not None:
+def fill_resting(engine: Engine, order: Order, against: BookSide, price: int, lots: int) -> None:
+    """Settle a trade of the best resting order with the pool, at the maker's fee."""
+    account, level = order.account, order.level
+    ppm = against.book.maker_ppm[account.owner.tier]
+    engine.money.release(account, level.side.token, lots * level.reserved_per_lot)
+    order.carry = engine.fill_from_pool(
+        account, order.number, against, price, lots, ppm, order.carry
+    )
+    engine.reduce(order, lots)
+
+
+def _cancel_crossing(engine: Engine, side: BookSide, key: int | None) -> None:
+    if key is not None:
         for order in list(takewhile(lambda order: order.level.key >= -key, side.orders())):
             engine.remove(order, "steps")
             engine.touched.add(order.account)

@@ -5,6 +5,8 @@ from dataclasses import replace
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NOW
+from outcry.exchange.feature import Feature
+from outcry.exchange.matching.book import BookSide
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
@@ -15,6 +17,7 @@ from outcry.features.amm.rules.cover import Cover
 from outcry.features.amm.rules.custody import NO_SOURCE, Custody
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.rules.positions import Positions
+from outcry.features.amm.rules.quoting import QuoteGuard
 from outcry.features.amm.rules.records import AmmRecord, LiquidityPoolRecord, PositionRecord
 from outcry.features.amm.rules.rewards import Rewards
 from outcry.features.amm.types.actions import (
@@ -36,6 +39,7 @@ class Amm(Custodian):
     """The liquidity `pools` by market. One that was never used is not among them."""
 
     actions = (AddLiquidity, RemoveLiquidity, Collect, FundReward, SetCover, OpenMarketWithPoolFee)
+    exits = (RemoveLiquidity, SetCover)
     form = Form("amm", 1, AmmRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
@@ -45,6 +49,7 @@ class Amm(Custodian):
         self._cover = Cover(self.custody)
         self._rewards = Rewards(self.custody)
         self.positions = Positions(self.custody, self._cover)
+        self.guard = QuoteGuard(context)
         self._closed: set[int] = set()  # markets whose pools end with the next block
         context.the(Rollups).ask(self, self.custody.account)
 
@@ -101,21 +106,37 @@ class Amm(Custodian):
     def on_close(self, pool: Pool) -> None:
         self._closed.add(pool.book.market)
 
+    def may_quote(self, pool: Pool, side: BookSide) -> bool:
+        return self.guard.allows(pool, side)
+
+    def firm_key(self, side: BookSide) -> int | None:
+        if not self.guard.is_active:
+            return side.best_key
+        return None if side.best is None else side.best.key
+
+    def hear_pauses(self) -> None:
+        for pool in self.pools.values():
+            pool.republish()
+
     # ---- blocks -------------------------------------------------------------------------------
 
     def due_ms(self) -> int:
-        if self._closed or self.positions.surplus():
+        if self._closed or self.positions.surplus() or self.guard.has_trades:
             return NOW
         return min(self._rewards.due_ms(), self._cover.due_ms())
 
     def begin_block(self) -> None:
-        """Settle cover; end rewards, the pools of closed markets, and surplus positions."""
+        """Settle cover; end rewards, the pools of closed markets, and surplus positions.
+
+        Then pools that cross their books trade.
+        """
         self._cover.settle_due()
         self._rewards.end_due()
         for market in sorted(self._closed):
             self._dissolve(self.pools.pop(market))
         self._closed.clear()
         self.positions.remove(self.positions.surplus(), "displaced", NO_SOURCE)
+        self.guard.uncross()
 
     def _dissolve(self, pool: Pool) -> None:
         self.positions.remove(pool.positions.values(), "closed", NO_SOURCE)
@@ -126,6 +147,7 @@ class Amm(Custodian):
         pool.book.pool = None
 
     def look_back(self, events: Sequence[Event]) -> None:
+        self.guard.review()
         if events and type(events[-1]) is RollupCut:
             self.custody.note_published()
 
@@ -178,12 +200,13 @@ class Amm(Custodian):
 
     def audit(self) -> None:
         """Errors: `StateCorrupt` if the liquidity in range is not that of the positions, or see
-        `Custody.audit`."""
+        `QuoteGuard.audit` and `Custody.audit`."""
         for pool in self.pools.values():
             point, positions = pool.curve.point, pool.positions.values()
             in_range = (one.liquidity for one in positions if one.lower <= point.tick < one.upper)
             if sum(in_range) != point.liquidity:
                 raise StateCorrupt(f"the pool of {pool.book.symbol} has miscounted its liquidity")
+            self.guard.audit(pool)
         self.custody.audit()
 
     def record(self) -> AmmRecord:
@@ -212,3 +235,11 @@ class Amm(Custodian):
                 self.custody.add_cover(sponsor, pool.book.quote, units)
             if pool.book.is_closed:
                 self.on_close(pool)
+
+
+class GuardedQuotes(Feature):
+    """The rule that a pool never crosses its book, and does not quote while it cannot be left."""
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.the(Amm).guard.is_active = True

@@ -5,7 +5,7 @@ from typing import Final, Protocol
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.matching.auctions import Clearing
-from outcry.exchange.matching.book import Book, BookSide
+from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.money.accounts import Account
 from outcry.features.amm.rules import auctions
 from outcry.features.amm.rules.claims import Position, Reward
@@ -26,6 +26,12 @@ class PoolListener(Protocol):
 
     def on_close(self, pool: "Pool") -> None:
         """The market is closed."""
+
+    def may_quote(self, pool: "Pool", side: BookSide) -> bool:
+        """Whether the pool's next lot on this side may be offered in the book."""
+
+    def firm_key(self, side: BookSide) -> int | None:
+        """The key of a side's best offer that will not give way to an order which crosses it."""
 
 
 class Pool:
@@ -65,7 +71,7 @@ class Pool:
     # ---- for the engine -----------------------------------------------------------------------
 
     def sweep(self, side: BookSide) -> Sweep:
-        sweep = Sweep(self._quoters[side])
+        sweep = self.curve_sweep(side)
         sweep.key = side.pool_key
         return sweep
 
@@ -93,7 +99,13 @@ class Pool:
         return self._clearing[1]
 
     def hold_auction(self) -> None:
-        auctions.hold(self.context.engine, self, self.book)
+        auctions.hold(self.context.engine, self, self.book, self._listener.firm_key)
+
+    def republish(self) -> None:
+        bids, asks = self.book.bids, self.book.asks
+        before = bids.pool_key, asks.pool_key
+        self._publish()
+        bids.changes += (bids.pool_key, asks.pool_key) != before
 
     def close(self) -> None:
         self.quote()
@@ -105,10 +117,27 @@ class Pool:
         """Tell the book the best bid and ask; this has to follow all changes of the curve."""
         self._depths.clear()
         self._clearing = -1, None
-        for side, quoter in self._quoters.items():
-            key = quoter.refresh()
-            side.pool_key = NO_KEY if self.book.is_closed else key
+        for quoter in self._quoters.values():
+            quoter.refresh()
             self.meter.used += max(0, quoter.first.walk.end.steps - 1)
+        self._publish()
+
+    def _publish(self) -> None:
+        for side, quoter in self._quoters.items():
+            is_quoted = not self.book.is_closed and self._listener.may_quote(self, side)
+            side.pool_key = quoter.key_of(quoter.first) if is_quoted else NO_KEY
+
+    def curve_sweep(self, side: BookSide) -> Sweep:
+        """Begin to plan an order against one side of the curve, even if that is not quoted."""
+        return Sweep(self._quoters[side])
+
+    def crossed_order(self, side: BookSide) -> Order | None:
+        """The first resting order that the next lot of a side crosses, while the market trades."""
+        book, quoter = self.book, self._quoters[side]
+        level = (book.asks if side is book.bids else book.bids).best
+        if level is None or book.is_calling or book.is_closed:
+            return None
+        return level.head if quoter.key_of(quoter.first) >= -level.key else None
 
     def move(self, walk: Walk) -> None:
         """Carry out a walk of less than a lot, which a provider has paid for."""

@@ -43,6 +43,7 @@ class Crosschain(StakedFeature):
     """All actions of cross-chain swaps but takes. While it is paused, no turn ends."""
 
     actions = (SetSolverBond, PublishQuotes, OpenLock, StepLock)
+    exits = (SetSolverBond,)
     coupled = (StepLock,)
     needs = ("locks",)
 

@@ -246,6 +246,7 @@ class TicketCancellations(FundFeature):
     """The feature that cancels tickets, so that a pause of the queues locks nobody's money."""
 
     actions = (CancelTicket,)
+    exits = actions
 
     def act(self, request: ActionContext) -> None:
         """Cancel a ticket. Errors: `UnknownTicket`."""

@@ -45,6 +45,7 @@ class FundTrades(FundFeature):
     """The feature that trades shares against notes."""
 
     actions = (BuyShares, RedeemShares)
+    exits = (RedeemShares,)
     needs = ("notes", "amm")
     form = Form("fund_trades", 1, FundTradesRecord)
 

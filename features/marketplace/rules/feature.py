@@ -60,6 +60,7 @@ class Marketplace(StakedFeature, Custodian):
         OpenReview,
         AnswerReview,
     )
+    exits = (CloseListing, RetireArbiter)
     reports = (ReviewKeyReport,)
     coupled = STEPS
     form = Form("marketplace", 1, MarketplaceRecord)

@@ -63,6 +63,7 @@ class Placements(StakedFeature):
     """The featured `places` and the `bids` for them, by listing, the oldest first."""
 
     actions = (BidForPlacement, CancelPlacementBid)
+    exits = (CancelPlacementBid,)
     needs = ("marketplace",)
     form = Form("placements", 1, PlacementsRecord)
 

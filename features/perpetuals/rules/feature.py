@@ -82,6 +82,7 @@ class Perpetuals(PerpetualQueries, Custodian):
     """All perpetual markets of an exchange, and all margin."""
 
     actions = (AddMargin, RemoveMargin, SetLeverage, Isolate, Backstop)
+    exits = (RemoveMargin,)
     coupled = paused_by_owner = (AddMargin,)
     is_shared = True
     form = Form("perpetuals", 1, PerpetualsRecord)

@@ -82,6 +82,7 @@ class Proven(StakedFeature):
     """
 
     actions = (OperateState, PlaceProven, CancelProven, PayProven)
+    exits = (PayProven,)
     reports = (ProvenInboxReport, ProvenBlockReport, ProvenConditionReport)
     coupled = (CancelProven,)
     needs = ("epochs",)  # not "resolutions": a long pause lets anybody close the state

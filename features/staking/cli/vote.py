@@ -1,7 +1,7 @@
 """`outcry vote`: what the operators of validators resolve together."""
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, Any
+from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
@@ -24,6 +24,7 @@ app = App(
 )
 
 DAYS_DEFAULT = 90
+PAUSE_HOURS_DEFAULT = 24
 TERMS_FILE_BYTES_MAX = 65_536  # a larger file is not read
 
 
@@ -146,6 +147,32 @@ def set_terms(
     cast_vote(motion, options)
 
 
+@app.command("pause", epilog="Example: outcry vote pause market XOM-USD --hours 6")
+def pause(
+    options: OwnerOptions,
+    part: Annotated[
+        Literal["action", "market", "feature"], typer.Argument(help="What kind of part to pause.")
+    ],
+    name: Annotated[str, typer.Argument(help="Its name, such as FlashLoan, XOM-USD or loans.")],
+    hours: Annotated[
+        int, typer.Option("--hours", help="How long it lasts, up to three days.")
+    ] = PAUSE_HOURS_DEFAULT,
+) -> None:
+    """Vote to pause a part of the exchange, for example while a fault is being fixed.
+
+    Operators with four fifths of the power have to give the same name and hours. The pause begins
+    at once, and ends with the first epoch after that time. Free balances can always leave.
+    """
+    from outcry.features.staking.types.resolutions import PAUSE_HOURS_MAX, Suspend
+
+    async def motion(_trader: "Trader") -> "Action":
+        return Suspend(part, name.strip().upper() if part == "market" else name.strip(), hours)
+
+    if not 1 <= hours <= PAUSE_HOURS_MAX:
+        raise typer.BadParameter(f"give 1 to {PAUSE_HOURS_MAX} hours", param_hint="--hours")
+    cast_vote(motion, options)
+
+
 @app.command("resume", epilog="Example: outcry vote resume 48211")
 def resume(
     options: OwnerOptions,
@@ -153,7 +180,7 @@ def resume(
         int, typer.Argument(min=1, help="The block since which outcry status shows the pause.")
     ],
 ) -> None:
-    """Vote to end the pauses that began with a failed block.
+    """Vote to end the pauses that began with a block.
 
     If operators with four fifths of the power agree, they end when the next epoch begins. If their
     cause is still there, the next block that meets it brings another recovery.

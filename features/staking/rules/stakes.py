@@ -93,6 +93,7 @@ class Staking(StakedFeature, ValidatorRegistry):
     """
 
     actions = (Join, TopUp, Leave, Unjail, RotateKeys)
+    exits = (Leave,)
     form = Form("stakes", 1, StakesRecord)
 
     def __init__(self, context: ExchangeContext) -> None:

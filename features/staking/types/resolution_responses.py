@@ -9,6 +9,7 @@ from outcry.answers.texts import Hex20, Hex32, Number, one_of
 MotionKind = Literal[
     "pool",
     "move",
+    "pause",
     "resume",
     "token",
     "perpetual",

@@ -1,7 +1,7 @@
 """The motions that validators' operators vote on, and their events. See
 `features.staking.rules.resolutions`."""
 
-from typing import Annotated, ClassVar, Final, TypeAlias
+from typing import Annotated, ClassVar, Final, Literal, TypeAlias
 
 import msgspec
 
@@ -20,6 +20,8 @@ from outcry.primitives.hashing import digest
 
 NOTICE_DAYS_MIN: Final = 30  # a move with less is refused with E196, except on a development chain
 NOTICE_DAYS_MAX: Final = 3_650  # with more: E101
+PAUSE_HOURS_MAX: Final = 72  # a longer pause is refused with E101
+PAUSE_NAME_CHARS_MAX: Final = 64  # a longer name is refused with E101
 
 _MOTION: Final = "outcry/motion/1"
 
@@ -66,6 +68,20 @@ class Resume(Motion, tag=79):
     kind = "resume"
 
     height: Unsigned
+
+
+class Suspend(Motion, tag=78):
+    """Pause the action, market or feature with the name `target`, from the next block until the
+    first epoch that begins after `hours`."""
+
+    kind = "pause"
+
+    part: Literal["action", "market", "feature"]
+    target: Annotated[str, msgspec.Meta(max_length=PAUSE_NAME_CHARS_MAX)]
+    hours: Annotated[int, msgspec.Meta(ge=1, le=PAUSE_HOURS_MAX)]
+
+    def text(self) -> str:
+        return f"{self.part} {self.target} for {self.hours} h"
 
 
 AnyMotion: TypeAlias = OpenPool | Move | Resume

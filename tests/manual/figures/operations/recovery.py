@@ -3,9 +3,11 @@
 from outcry.exchange import recovery
 from outcry.exchange.pauses import feature_pause
 from outcry.exchange.protocol import VERSIONS
+from outcry.features.staking.types.resolutions import PAUSE_HOURS_MAX
 
 SHARED = recovery.shared_features([kind for rules in VERSIONS for kind in rules.features])
 FIGURES = [
+    f"for up to {PAUSE_HOURS_MAX} hours",
     f"At most {recovery.OWNER_PAUSES_MAX} such pauses",
     ", ".join(f"`{feature_pause(kind).name}`" for kind in SHARED),
 ]

@@ -1,0 +1,102 @@
+"""A pool never crosses its book, and does not quote while its providers cannot leave."""
+
+import pytest
+
+from outcry.exchange import BlockInput
+from outcry.exchange.due import NOW
+from outcry.exchange.pauses import action_pause, feature_pause
+from outcry.exchange.snapshots import take as snapshot
+from outcry.exchange.types.actions import CancelAll, Conditional, Side, Trigger
+from outcry.exchange.types.events import Closed, Halted, Reopened, Triggered
+from outcry.exchange.types.genesis import Token
+from outcry.features.amm.rules import Amm
+from outcry.features.amm.types.actions import RemoveLiquidity
+from outcry.primitives.liquidity.lots import NO_KEY
+from tests.exchange.staking.staking_world import StakingWorld
+from tests.exchange.world import buy, codes, place, restored, sell
+from tests.features.amm.rules.world import HALTING, PRICE, LiquidityWorld, add, events, fills, take
+
+FAR, SCREEN = 10**11, 65  # so many positions have more bounds than a pool looks through
+ASK, HIDDEN_BID = PRICE + 1, 5 * PRICE
+
+
+def with_hidden_bid(version=8, ask=ASK, **terms):
+    """A deep book, and a pool whose bid above the asks lies behind positions without a lot."""
+    world = LiquidityWorld(version=version, **terms)
+    world.do(world.carol, sell(PRICE, 1), sell(ask, 10**6), buy(PRICE - 1, 10**6))
+    world.do(world.bob, take(Side.BUY, 1))
+    for upper in range(world.bound_at(FAR), 0, -120)[:SCREEN]:
+        world.provide(upper - 60, upper, 0, 10**6, price=FAR)
+    lower = world.bound_at(HIDDEN_BID)
+    world.provide(lower, lower + 60, 0, 10**6)
+    return world
+
+
+def uncover(world, *then):
+    """Remove the positions that hide the bid; more actions can follow in the same block."""
+    actions = *map(RemoveLiquidity, range(1, SCREEN + 1)), *then
+    return world.run(*(world.alice.envelope(one, last_valid=999) for one in actions))
+
+
+@pytest.mark.parametrize(("version", "is_through"), [(7, True), (8, False)])
+def test_only_version_7_prints_a_trade_above_the_best_ask(version, is_through):
+    [(price, _, _)] = fills(uncover(with_hidden_bid(version), take(Side.SELL, 1)))
+    assert (price > ASK) == is_through
+
+
+def test_the_pool_takes_the_crossed_orders_at_their_price_in_the_next_block():
+    world = with_hidden_bid()
+    world.do(world.bob, Conditional(buy(1, 1), Trigger.RISES, ASK, 0, ""))
+    uncover(world)
+    twin = restored(world.exchange)
+    assert world.amm.due_ms() == twin.context.the(Amm).due_ms() == NOW
+    result = world.run()
+    assert {(price, is_pools) for price, _, is_pools in fills(result)} == {(ASK, True)}
+    assert events(result, Triggered)
+    assert twin.apply(world.blocks[-1]) == result
+    assert world.amm.due_ms() != NOW
+
+
+def test_the_pool_quotes_again_once_the_crossed_orders_are_cancelled():
+    world = with_hidden_bid(ask=2 * PRICE, rules=HALTING)
+    uncover(world)
+    assert (fills(world.run()), world.pool.book.bids.pool_key) == ([], NO_KEY)  # beyond the band
+    assert world.amm.due_ms() != NOW
+    world.do(world.carol, CancelAll(0))
+    twin = restored(world.exchange)
+    assert twin.engine.books[0].bids.pool_key == world.pool.book.bids.pool_key > 2 * PRICE
+    assert snapshot(twin) == snapshot(world.exchange)
+
+
+@pytest.mark.parametrize(("version", "halts"), [(7, True), (8, False)])
+def test_only_version_7_halts_at_a_bid_that_crosses_the_book(version, halts):
+    result = uncover(with_hidden_bid(version, rules=HALTING), sell(ASK, 1))
+    assert bool(events(result, Halted)) == halts
+
+
+@pytest.mark.parametrize(("version", "cancelled"), [(7, 1), (8, 0)])
+def test_only_version_7_cancels_orders_if_the_pool_runs_out_of_steps(version, cancelled):
+    world = with_hidden_bid(version, rules=HALTING)
+    for price in range(HIDDEN_BID - 1_000, 4 * PRICE, -1_000):
+        world.provide(world.bound_at(price), world.bound_at(price) + 60, 0, 10**6)
+    world.pool.book.call()
+    world.do(world.alice, *map(RemoveLiquidity, range(1, 6)))
+    result = world.wait(HALTING.halt_ms)
+    assert events(result, Reopened)
+    assert [one.reason for one in events(result, Closed)].count("steps") == cancelled
+    assert cancelled or {price for price, _, _ in fills(world.run())} == {ASK}
+
+
+@pytest.mark.parametrize("side", Side)
+@pytest.mark.parametrize("pause", [feature_pause(Amm), action_pause(RemoveLiquidity)], ids=str)
+def test_a_pool_that_cannot_be_left_waits_and_then_meets_the_new_prices(monkeypatch, pause, side):
+    monkeypatch.setattr(StakingWorld, "version", 8)
+    world = StakingWorld(tokens=[Token("A", 2, 1), Token("USD", 2, 1)])
+    provider, taker, *_ = world.outsiders
+    assert codes(world.ask(provider, add(base=10**5, quote=10**5))) == []
+    height, price = world.exchange.height + 1, {Side.BUY: 520, Side.SELL: 480}[side]
+    world.carry_out(BlockInput(height, world.exchange.time_ms, (), pauses=(pause,)))
+    assert fills(world.ask(taker, place(side, price, 2))) == []
+    assert restored(world.exchange).engine.books[0].bids.pool_key == NO_KEY
+    world.exchange.pauses.end_with_epoch(height)
+    assert fills(world.begin()) == [(price, 2, True)]
