@@ -12,7 +12,7 @@ others keep their tier some blocks longer.
 
 from bisect import bisect_right
 from collections import Counter, deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
@@ -54,6 +54,8 @@ class Volumes(Feature):
         self._steps = [tier.volume for tier in fees.tiers]
         self._units: dict[Account, int] = {}
         self._days: deque[tuple[int, dict[Account, int]]] = deque()  # the oldest first
+        self.paid_part: Callable[[Filled, int], int] | None = None
+        """Gives the part of a trade's volume that its fees have paid for; set by its feature."""
 
     def open_market(self, _number: int, market: Market) -> None:
         self._worth.append(_worth(market, self.context.genesis.fees.volume_token))
@@ -77,6 +79,8 @@ class Volumes(Feature):
             maker, taker = known(fill.maker_account).owner, known(fill.taker_account).owner
             per_tick, per_lot = worth[fill.market]
             units = 0 if maker is taker else fill.size * (fill.price * per_tick + per_lot)
+            if units and self.paid_part is not None:
+                units = self.paid_part(fill, units)
             if fill.maker != POOL_ORDER:
                 traded[maker] = traded.get(maker, 0) + units
             traded[taker] = traded.get(taker, 0) + units

@@ -4,7 +4,11 @@ from typing import Final
 
 from outcry.exchange.pauses import PausesByCause
 from outcry.exchange.protocol.rules import Rules
-from outcry.features.amm.rules.feature import GuardedQuotes
+from outcry.features.amm.rules.safeguards import CoverBaselines, GuardedQuotes, PaidDisplacement
+from outcry.features.crosschain.rules.locks import LocksAwaitRollups
+from outcry.features.marketplace.rules.safeguards import ShopSafeguards
+from outcry.features.pricing.rules.paid_volumes import PaidVolumes
+from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.features.staking.rules.pause_votes import PauseVotes
 
 RULES: Final = Rules(
@@ -12,11 +16,23 @@ RULES: Final = Rules(
     "a pool that would cross its book takes those orders first, "
     "and one that cannot be left does not quote; "
     "a recovery pauses the action at which its block fails, and exits last; "
-    "operators resolve pauses",
+    "operators resolve pauses; "
+    "reference prices come from the oracle, or are medians weighted by value; "
+    "cover pays for losses since a position's first day; "
+    "volume counts as far as it has paid fees; displacing a sponsor has a fee; "
+    "an arbiter's bond is older than its cases and unbonds slowly, each review is paid for, "
+    "and no purchase is released before it is shipped; "
+    "locks ask for no rollup blocks",
     (
         GuardedQuotes,
         PausesByCause,
         PauseVotes,
+        ReferencePrices,
+        CoverBaselines,
+        PaidVolumes,
+        PaidDisplacement,
+        ShopSafeguards,
+        LocksAwaitRollups,
     ),
     is_fix=True,
 )

@@ -376,9 +376,12 @@ def _placement_changed(ledger: Ledger, event: PlacementChanged) -> None:
 def _service_paid(ledger: Ledger, event: ServicePaid) -> None:
     if event.service == "featured":
         ledger.mandates.use(ledger.winning_bids.pop(), event.account, event.units, ("featured",))
+    elif ledger.mandates.is_review_fee(event, ledger.exchange.context.size_units(event.token)):
+        ledger.mandates.use(event.source, event.account, 1, ("review",))
     else:
+        require(event.token == ledger.stake_token, "services are paid in the stake token")
         ledger.mandates.use(event.source, event.account, event.units, ("service",))
-    ledger.add(event.account, WALLET, ledger.stake_token, -event.units)
+    ledger.add(event.account, WALLET, event.token, -event.units)
 
 
 @rule(Shielded)

@@ -35,6 +35,7 @@ from outcry.features.marketplace.types.terms import escrow_address
 from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.pricing.types.actions import BuyDownloads
+from outcry.features.pricing.types.events import ServicePaid
 from outcry.features.staking.types.actions import Join, TopUp
 from outcry.features.tokens.types.actions import ProposeToken
 from outcry.primitives.faults import RemoteFault
@@ -143,8 +144,17 @@ class Mandates:
         accounts = self._know(sender) if reaches and self.owner_of(sender) == sender else [sender]
         allowed = [item for action in actions for item in self._allowed_by(action, sender)]
         allowed += [_allowed_fee(action) for action in actions if hasattr(action, "fee_max")]
+        allowed += [
+            (("review",), 1)
+            for one in actions
+            if isinstance(one, shop.SealReview | shop.AnswerReview)
+        ]
         self._grant(source, accounts, allowed)
         self.stakes[sender] += self._all[source].left["stake",]
+
+    def is_review_fee(self, paid: ServicePaid, fee: int) -> bool:
+        """Whether a payment is that `fee`, for a review or an answer in its transaction."""
+        return paid.units == fee and self._all[paid.source].left["review",] > 0
 
     def _grant(self, source: bytes, accounts: Sequence[bytes], allowed: Allowances) -> None:
         mandate = self._all[source] = Mandate(accounts, Counter())

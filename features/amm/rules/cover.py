@@ -1,6 +1,8 @@
 """Cover for impermanent loss, out of money that a sponsor has set aside: nothing is minted.
 
-Prices are the pool's mean over a day, which one trade cannot move.
+A provider can open a position at any price in an empty pool, and trade it back to the true one at
+once. So from version 8 on a loss counts only since the position's *baseline*: what it holds at the
+reference price after its first day. To falsify that, it must be open to arbitrage for that long.
 """
 
 from collections import OrderedDict
@@ -13,15 +15,22 @@ from outcry.features.amm.rules.deposits import check_size
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.types import terms
 from outcry.features.amm.types.errors import DepositTooSmall
-from outcry.primitives.liquidity.arithmetic import BASE, PPM, QUOTE, root_at
+from outcry.primitives.liquidity.arithmetic import BASE, PPM, QUOTE
 
 
 class Cover:
-    """The cover of all pools."""
+    """The cover of all pools.
+
+    If it `needs_baselines`, new positions are `waiting` for theirs, the oldest first. `baselines`
+    are units of base and quote, by the position's number.
+    """
 
     def __init__(self, custody: Custody) -> None:
         self._context, self._custody = custody.context, custody
         self._covered: OrderedDict[int, Position] = OrderedDict()  # the oldest first
+        self.needs_baselines = False
+        self.waiting: OrderedDict[int, Position] = OrderedDict()
+        self.baselines: dict[int, tuple[int, int]] = {}
 
     # ---- sponsors -----------------------------------------------------------------------------
 
@@ -29,28 +38,34 @@ class Cover:
         """Let a sponsor have so much free cover in a pool.
 
         From: an envelope of the account with the scopes TRANSFER and WITHDRAW.
-        Effects: the smallest of too many sponsors gets its free cover back; `PoolTransfer`.
+        Effects: `PoolTransfer`. The smallest of too many sponsors gets its free cover back, and the
+            new one pays a fee.
         Errors: `DepositTooSmall`, `InsufficientFunds`; then nothing changed.
         """
-        token, more = pool.book.quote, units - pool.cover.get(sponsor, 0)
+        token, more, fee = pool.book.quote, units - pool.cover.get(sponsor, 0), 0
         if units:
             check_size(self._context, (token, units))
             self._context.money.check_free(sponsor, token, more, "the cover")
             if sponsor not in pool.cover and len(pool.cover) >= terms.SPONSORS_MAX:
-                self._displace(pool, units)
-            pool.cover[sponsor] = units
+                fee = self._displace(pool, units)
+            pool.cover[sponsor] = units - fee
         else:
             pool.cover.pop(sponsor, None)
         self._pay_sponsor(sponsor, pool, -more, source)
+        self._custody.add_cover(sponsor, token, -fee)
+        self._custody.pay_displacement(pool, token, fee, source)
 
-    def _displace(self, pool: Pool, units: int) -> None:
+    def _displace(self, pool: Pool, units: int) -> int:
+        """End the smallest sponsor's cover; the fee for that. Errors: `DepositTooSmall`."""
         smallest = min(pool.cover, key=pool.cover.__getitem__)
         if units <= pool.cover[smallest]:
             raise DepositTooSmall(
                 f"the pool has {terms.SPONSORS_MAX} sponsors; give more than "
                 f"{pool.cover[smallest]} units of token {pool.book.quote}"
             )
+        fee = self._custody.displacement_fee(pool.cover[smallest])
         self.offer(smallest, pool, 0, NO_SOURCE)
+        return fee
 
     def _pay_sponsor(self, sponsor: Account, pool: Pool, units: int, source: bytes) -> None:
         self._custody.add_cover(sponsor, pool.book.quote, -units)
@@ -64,6 +79,8 @@ class Cover:
         sponsor = position.sponsor = max(free, key=free.__getitem__)
         position.cover = min(free[sponsor], position.deposit[QUOTE] * terms.COVER_PPM // PPM)
         free[sponsor] -= position.cover
+        if self.needs_baselines:
+            self.waiting[position.number] = position
 
     def watch(self, position: Position) -> None:
         """Settle a position's cover when it is due, if it has any."""
@@ -81,19 +98,27 @@ class Cover:
             self._pay_sponsor(sponsor, pool, position.cover, NO_SOURCE)
         position.sponsor, position.cover = None, 0
         del self._covered[position.number]
+        self.waiting.pop(position.number, None)
+        self.baselines.pop(position.number, None)
 
     def due_ms(self) -> int:
-        """When the next position is old enough."""
-        oldest = next(iter(self._covered.values()), None)
-        return NEVER if oldest is None else oldest.since_ms + terms.COVER_MS
+        """When the next position is old enough for its baseline, or to be paid."""
+        return min(
+            _aged_ms(self.waiting, terms.BASELINE_MS), _aged_ms(self._covered, terms.COVER_MS)
+        )
 
     def settle_due(self) -> None:
-        """Pay the losses of the positions that are old enough. Effects: `PoolTransfer`."""
-        while self.due_ms() <= self._context.time_ms:
+        """Take the baselines and pay the losses that are due. Effects: `PoolTransfer`."""
+        now_ms = self._context.time_ms
+        while _aged_ms(self.waiting, terms.BASELINE_MS) <= now_ms:
+            number, position = self.waiting.popitem(last=False)
+            self.baselines[number] = position.principal(position.pool.reference_root)
+        while _aged_ms(self._covered, terms.COVER_MS) <= now_ms:
             position = next(iter(self._covered.values()))
             assert position.sponsor is not None
             pool, token = position.pool, position.pool.book.quote
-            units = max(0, min(position.cover, net_loss(position)))
+            starts = position.deposit, self.baselines.get(position.number, position.deposit)
+            units = max(0, min(position.cover, *(net_loss(position, held) for held in starts)))
             position.cover -= units
             self._custody.add_cover(position.sponsor, token, -units)
             self._context.touched.add(position.sponsor)  # a restart must not forget its leaf
@@ -103,12 +128,15 @@ class Cover:
             self.release(position)
 
 
-def net_loss(position: Position) -> int:
-    """The loss against holding less the earnings in both tokens, in quote units at the mean."""
-    pool, root = position.pool, root_at(position.pool.mean_tick)
-    lost = [
-        held - now for held, now in zip(position.deposit, position.principal(root), strict=True)
-    ]
+def _aged_ms(positions: OrderedDict[int, Position], age_ms: int) -> int:
+    """When the first of some positions reaches an age."""
+    return next(iter(positions.values())).since_ms + age_ms if positions else NEVER
+
+
+def net_loss(position: Position, held: tuple[int, int]) -> int:
+    """The loss against holding `held`, less all earnings, in quote units at the reference price."""
+    pool, root = position.pool, position.pool.reference_root
+    lost = [then - now for then, now in zip(held, position.principal(root), strict=True)]
     for token, *earnings in zip(pool.tokens, position.earned(), position.collected, strict=True):
         if token in (pool.book.base, pool.book.quote):
             lost[pool.tokens.index(token)] -= sum(earnings)

@@ -16,7 +16,8 @@ from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.amm.rules.claims import Position, Reward
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.types.events import PoolTransfer
-from outcry.features.amm.types.terms import pools_address
+from outcry.features.amm.types.terms import DISPLACEMENT_PPM, pools_address
+from outcry.primitives.liquidity.arithmetic import PPM
 
 NO_SOURCE: Final = bytes(32)  # the source of what happens by itself
 
@@ -27,6 +28,7 @@ class Custody:
     def __init__(self, context: ExchangeContext) -> None:
         self.context = context
         self.account = context.accounts.open(pools_address(context.network))
+        self.charges_displacement = False
         self._claims: dict[Account, list[Position | Reward]] = {}
         self._cover: dict[Account, Counter[int]] = {}  # free and set aside, by token
         self._values: dict[Account, dict[int, int]] = {}
@@ -57,6 +59,15 @@ class Custody:
                     source, account.address, pool.book.market, position, token, units, reason
                 )
             )
+
+    def displacement_fee(self, displaced: int) -> int:
+        """The units that go from a sponsor's deposit to the network if it displaces so many."""
+        return displaced * DISPLACEMENT_PPM // PPM if self.charges_displacement else 0
+
+    def pay_displacement(self, pool: Pool, token: int, fee: int, source: bytes) -> None:
+        """Pay that fee out of a deposit that the pools have received. Effects: `PoolTransfer`."""
+        if fee:
+            self.transfer(self.context.accounts.fees, pool, token, fee, "forfeit", source)
 
     # ---- claims -------------------------------------------------------------------------------
 

@@ -5,7 +5,6 @@ from dataclasses import replace
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NOW
-from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import BookSide
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
@@ -46,9 +45,9 @@ class Amm(Custodian):
         super().__init__(context)
         self.pools: dict[int, Pool] = {}
         self.custody = Custody(context)
-        self._cover = Cover(self.custody)
+        self.cover = Cover(self.custody)
         self._rewards = Rewards(self.custody)
-        self.positions = Positions(self.custody, self._cover)
+        self.positions = Positions(self.custody, self.cover)
         self.guard = QuoteGuard(context)
         self._closed: set[int] = set()  # markets whose pools end with the next block
         context.the(Rollups).ask(self, self.custody.account)
@@ -95,7 +94,7 @@ class Amm(Custodian):
             elif isinstance(action, FundReward):
                 self._rewards.fund(account, pool, action, source)
             else:
-                self._cover.offer(account, pool, action.units, source)
+                self.cover.offer(account, pool, action.units, source)
             self._keep(pool)
 
     def on_move(self, pool: Pool, tick: int) -> None:
@@ -123,14 +122,14 @@ class Amm(Custodian):
     def due_ms(self) -> int:
         if self._closed or self.positions.surplus() or self.guard.has_trades:
             return NOW
-        return min(self._rewards.due_ms(), self._cover.due_ms())
+        return min(self._rewards.due_ms(), self.cover.due_ms())
 
     def begin_block(self) -> None:
         """Settle cover; end rewards, the pools of closed markets, and surplus positions.
 
         Then pools that cross their books trade.
         """
-        self._cover.settle_due()
+        self.cover.settle_due()
         self._rewards.end_due()
         for market in sorted(self._closed):
             self._dissolve(self.pools.pop(market))
@@ -143,7 +142,7 @@ class Amm(Custodian):
         for reward in list(pool.rewards):
             self._rewards.end(reward)
         for sponsor in list(pool.cover):
-            self._cover.offer(sponsor, pool, 0, NO_SOURCE)
+            self.cover.offer(sponsor, pool, 0, NO_SOURCE)
         pool.book.pool = None
 
     def look_back(self, events: Sequence[Event]) -> None:
@@ -169,7 +168,7 @@ class Amm(Custodian):
         for one in (account, *(other for _, other in sorted(account.subaccounts.items()))):
             self.positions.remove(self.custody.positions(one), "closed", source)
             for pool in self._covered_by(one):
-                self._cover.offer(one, pool, 0, source)
+                self.cover.offer(one, pool, 0, source)
 
     def give_back(self, account: Account, token: int, units: int, source: bytes) -> None:
         """Take back free cover, and end positions that hold the token, the newest first."""
@@ -181,7 +180,7 @@ class Amm(Custodian):
 
         for pool in self._covered_by(account):
             if is_short() and pool.book.quote == token:
-                self._cover.offer(account, pool, 0, source)
+                self.cover.offer(account, pool, 0, source)
         for position in reversed(self.custody.positions(account)):
             if is_short() and any(part for held, part in position.holdings() if held == token):
                 self.positions.remove([position], "withdrawn", source)
@@ -235,11 +234,3 @@ class Amm(Custodian):
                 self.custody.add_cover(sponsor, pool.book.quote, units)
             if pool.book.is_closed:
                 self.on_close(pool)
-
-
-class GuardedQuotes(Feature):
-    """The rule that a pool never crosses its book, and does not quote while it cannot be left."""
-
-    def __init__(self, context: ExchangeContext) -> None:
-        super().__init__(context)
-        context.the(Amm).guard.is_active = True

@@ -10,7 +10,8 @@ from outcry.exchange.money.accounts import Account
 from outcry.features.amm.rules import auctions
 from outcry.features.amm.rules.claims import Position, Reward
 from outcry.features.amm.rules.mean import MeanTick
-from outcry.primitives.liquidity.arithmetic import BASE, QUOTE, moved, root_at
+from outcry.features.pricing.rules.reference_prices import ReferencePrices
+from outcry.primitives.liquidity.arithmetic import BASE, Q96, QUOTE, moved, root_at, root_of
 from outcry.primitives.liquidity.curve import Curve, Point, Walk
 from outcry.primitives.liquidity.lots import FINE, NO_KEY, Quoter, Sweep, depth
 
@@ -165,6 +166,14 @@ class Pool:
     def mean_tick(self) -> int:
         """The pool tick's mean over the last day, or since the pool was last empty."""
         return self.mean.at(self.curve.point.tick, self.context.time_ms)
+
+    @property
+    def reference_root(self) -> int:
+        """The root of the oracle's price if both tokens have one, otherwise that of the mean."""
+        prices, base, quote = self.context.get(ReferencePrices), self.book.base, self.book.quote
+        if prices is None or not (prices.is_external(base) and prices.is_external(quote)):
+            return root_at(self.mean_tick)
+        return root_of(prices.convert(Q96, base, quote), Q96)
 
     # ---- time ---------------------------------------------------------------------------------
 

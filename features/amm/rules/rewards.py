@@ -32,13 +32,14 @@ class Rewards:
         """Begin a reward.
 
         From: an envelope of the account with the scopes TRANSFER and WITHDRAW.
-        Effects: the smallest of too many rewards ends; `PoolTransfer`, `RewardFunded`.
+        Effects: the smallest of too many rewards ends, for a fee; `PoolTransfer`, `RewardFunded`.
         Errors: `UnknownToken`, `DepositTooSmall`, `InsufficientFunds`; then nothing changed.
         """
         context, token, units = self._context, action.token, action.units
         context.check_token(token)
         check_size(context, (token, units))
         context.money.check_free(account, token, units, "the reward")
+        fee = 0
         if len(pool.rewards) >= SPONSORS_MAX:
             smallest = min(pool.rewards, key=lambda one: size_of(context, *one.holdings()))
             least = (size_of(context, *smallest.holdings()) + 1) * context.size_units(token)
@@ -48,12 +49,15 @@ class Rewards:
                     f"give {least} units of token {token} or more"
                 )
             self.end(smallest)
+            fee = self._custody.displacement_fee(least)
+            units -= fee
         pool.accrue()
         until_ms = context.time_ms + action.days * DAY_MS
         self.insert(
             Reward(account, pool, pool.reward_counter(token), units, context.time_ms, until_ms)
         )
-        self._custody.transfer(account, pool, token, -units, "reward_funding", source)
+        self._custody.transfer(account, pool, token, -action.units, "reward_funding", source)
+        self._custody.pay_displacement(pool, token, fee, source)
         context.engine.emit(
             RewardFunded(source, account.address, action.market, token, units, until_ms)
         )

@@ -129,8 +129,9 @@ class Locks(StakedFeature, Custodian):
         """Store a lock's new state. Effects: `LockChanged` for both sides."""
         context, is_confirmed = self.context, lock.decision == "confirmed"
         self.table.put(lock)
-        if change in ("confirmed", "taken_back" if is_confirmed else "taken"):
-            self._wanted_rollup = context.the(Rollups).number + 1  # it is in another leaf now
+        changes_leaf = change in ("confirmed", "taken_back" if is_confirmed else "taken")
+        if changes_leaf and context.get(LocksAwaitRollups) is None:
+            self._wanted_rollup = context.the(Rollups).number + 1
         for address in lock.terms.owner, lock.terms.payer:
             context.touched.add(context.accounts.known(address))
             fields = lock.id, change, lock.share or b"", penalty
@@ -226,6 +227,10 @@ class Locks(StakedFeature, Custodian):
         self.solvers.records = {one.address: one for one in record.solvers}
         self.solvers.sheets = {one.solver: one for one in record.sheets}
         self._reserved = self._count_reserved()
+
+
+class LocksAwaitRollups(StakedFeature):
+    """The rule that a lock asks for no rollup block: its fee is far less than the gas for one."""
 
 
 def _outcome(lock: SwapLock) -> SwapOutcome:

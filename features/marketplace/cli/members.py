@@ -112,5 +112,5 @@ def register(
 
 @arbiter_app.command("retire", epilog="Example: outcry shop arbiter retire")
 def retire(options: OwnerSendOptions) -> None:
-    """Take no more disputes. The bond is free when the last one has ended."""
+    """Take no more disputes. The bond is free 30 days after the last one has ended."""
     send(lambda trader: trader.marketplace.retire_arbiter(), "you take no more disputes", options)

@@ -130,7 +130,10 @@ def review(
     stars: Annotated[int, typer.Argument(min=1, max=STARS_MAX, help="Number of stars.")],
     text: Annotated[str, typer.Argument(help="Text of the review.")] = "",
 ) -> None:
-    """Review the other side of an ended purchase. Both reviews become public together."""
+    """Review the other side of an ended purchase. Both reviews become public together.
+
+    If the purchase was refunded, this costs about a cent in its token.
+    """
     _take(options, number, lambda shop: shop.review(number, stars, text))
 
 
@@ -146,5 +149,5 @@ def answer(
     number: PurchaseArgument,
     text: Annotated[str, typer.Argument(help="Text of the answer.")],
 ) -> None:
-    """Answer a buyer's review in public, once."""
+    """Answer a buyer's review in public, once. If it was refunded, this costs about a cent."""
     _take(options, number, lambda shop: shop.answer(number, text))

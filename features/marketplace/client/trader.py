@@ -113,5 +113,5 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
         return await self._send(actions.SetArbiter(units, fee_ppm, list(languages)))
 
     async def retire_arbiter(self) -> Submission:
-        """Take no more disputes. The bond is free when the last one has ended."""
+        """Take no more disputes. The bond is free 30 days after the last one has ended."""
         return await self._send(actions.RetireArbiter())

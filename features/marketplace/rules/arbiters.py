@@ -1,17 +1,20 @@
 """The register of arbiters: their bonds, penalties, and the draw."""
 
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Iterable
-from itertools import accumulate
+from collections.abc import Iterable, Iterator
+from itertools import accumulate, groupby, islice, takewhile
 from typing import Final
 
+from outcry.exchange.deadlines import DUE_PER_BLOCK_ITEMS_MAX
+from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
 from outcry.features.marketplace.rules.custody import ShopCustody
 from outcry.features.marketplace.rules.state import Arbiter, ShopPurchase
 from outcry.features.marketplace.types.actions import SetArbiter
 from outcry.features.marketplace.types.errors import ArbiterRefused
 from outcry.features.marketplace.types.events import ArbiterSet
+from outcry.features.marketplace.types.terms import UNBONDING_MS
 
 ARBITERS_ITEMS_MAX: Final = 256  # active ones; a larger bond retires the smallest
 PENALTY_PARTS: Final = 10  # a missed deadline costs at most one such part of the bond
@@ -39,13 +42,19 @@ class ArbiterDraw:
 
 
 class Arbiters:
-    """All arbiters `by_address`, those that are `active`, and the number of their open `cases`."""
+    """All arbiters `by_address`, those that are `active`, and the number of their open `cases`.
+
+    bonded_ms  when an active arbiter has last registered or raised its bond; none before version 8
+    free_ms    when the bond of a retired one without cases becomes free, the earliest first
+    """
 
     def __init__(self, custody: ShopCustody) -> None:
         self._custody = custody
         self.by_address: dict[bytes, Arbiter] = {}
         self.active: dict[bytes, Arbiter] = {}
         self.cases: Counter[bytes] = Counter()
+        self.bonded_ms: dict[bytes, int] = {}
+        self.free_ms: dict[bytes, int] = {}
 
     def restore(self, arbiter: Arbiter) -> None:
         """Add a stored arbiter."""
@@ -79,25 +88,59 @@ class Arbiters:
         custody.check_bond(account, action.bond - arbiter.bond)
         if displaced is not None:
             self.retire(displaced, source)
+        if custody.has_safeguards and (address not in self.active or action.bond > arbiter.bond):
+            self.bonded_ms[address] = custody.context.time_ms
+            self.free_ms.pop(address, None)
         arbiter.fee_ppm, arbiter.languages = action.fee_ppm, action.languages
         arbiter.is_active = True
         self.by_address[address] = self.active[address] = arbiter
         self._set_bond(arbiter, action.bond, source)
 
     def retire(self, arbiter: Arbiter, source: bytes) -> None:
-        """Give an arbiter no more cases. Effects: `ArbiterSet`; without cases its bond is free."""
+        """Give an arbiter no more cases. Effects: `ArbiterSet`; without cases it unbonds."""
+        custody, address = self._custody, arbiter.address
         arbiter.is_active = False
-        self.active.pop(arbiter.address, None)
-        if self.cases[arbiter.address]:
+        self.active.pop(address, None)
+        self.bonded_ms.pop(address, None)
+        if self.cases[address]:
+            self._set_bond(arbiter, arbiter.bond, source)
+        elif custody.has_safeguards:
+            self.free_ms[address] = custody.context.time_ms + UNBONDING_MS
             self._set_bond(arbiter, arbiter.bond, source)
         else:
-            self._set_bond(self.by_address.pop(arbiter.address), 0, source)
+            self._set_bond(self.by_address.pop(address), 0, source)
 
     def tidy(self, address: bytes, source: bytes) -> None:
-        """Free the bond of a retired arbiter if its last case has ended."""
-        arbiter = self.by_address.get(address)
+        """Let a retired arbiter unbond if its last case has ended."""
+        arbiter = None if address in self.free_ms else self.by_address.get(address)
         if arbiter is not None and not arbiter.is_active and not self.cases[address]:
             self.retire(arbiter, source)
+
+    @property
+    def next_free_ms(self) -> int:
+        """When the next bond becomes free."""
+        return next(iter(self.free_ms.values()), NEVER)
+
+    def free_due(self, source: bytes) -> None:
+        """Free the bonds whose time has come. Effects: `ArbiterSet`."""
+        now_ms = self._custody.context.time_ms
+        due = takewhile(lambda address: self.free_ms[address] <= now_ms, self.free_ms)
+        for address in list(islice(due, DUE_PER_BLOCK_ITEMS_MAX)):
+            del self.free_ms[address]
+            self._set_bond(self.by_address.pop(address), 0, source)
+
+    def draws(self, cases: Iterable[ShopPurchase]) -> Iterator[tuple[ShopPurchase, ArbiterDraw]]:
+        """Each of these ascending purchases, with a draw among the bonds that are older than it."""
+
+        def since_ms(arbiter: Arbiter) -> int:
+            return self.bonded_ms.get(arbiter.address, -1)
+
+        by_age = sorted(self.active.values(), key=since_ms)
+        for count, group in groupby(
+            cases, lambda one: bisect_left(by_age, one.paid_ms, key=since_ms)
+        ):
+            draw = ArbiterDraw(by_age[:count])
+            yield from ((purchase, draw) for purchase in group)
 
     def penalize(self, purchase: ShopPurchase, source: bytes) -> None:
         """Pay a part of an absent arbiter's bond to both sides, and retire it below half the least.

@@ -8,7 +8,6 @@ from typing import Final
 from outcry.exchange.due import NOW
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.features.listings.rules import NO_SOURCE
-from outcry.features.marketplace.rules.arbiters import ArbiterDraw
 from outcry.features.marketplace.rules.purchases import Purchases
 from outcry.features.marketplace.rules.state import ShopPurchase
 from outcry.features.marketplace.types import actions, terms
@@ -20,6 +19,7 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.liquidity.arithmetic import PPM
 
 _DRAW: Final = "outcry/arbiter-draw/1"
+_RELEASES: Final = (actions.ConfirmPurchase, actions.ProposeSplit)  # they would lose the order note
 
 
 def duration_ms(purchase: ShopPurchase) -> int:
@@ -48,7 +48,10 @@ class Escrows:
         """The steps that a role can take now."""
         if self._purchases.is_overdue(purchase) or self._is_void(purchase):
             return []
-        return [one for one in actions.STEPS if role in one.roles and purchase.state in one.states]
+        found = [one for one in actions.STEPS if role in one.roles and purchase.state in one.states]
+        if self._custody.has_safeguards and purchase.state in UNSHIPPED:
+            return [one for one in found if one not in _RELEASES]
+        return found
 
     def take(self, request: ActionContext, step: PurchaseStep) -> None:
         """Take a step.
@@ -174,8 +177,8 @@ class Escrows:
     def draw(self, beacon: bytes) -> None:
         """Give the waiting cases their arbiters. The next block tells the parties."""
         purchases = self._purchases
-        draw = ArbiterDraw(purchases.arbiters.active.values())
-        for purchase in map(purchases.find, sorted(purchases.without_arbiter)):
+        waiting = map(purchases.find, sorted(purchases.without_arbiter))
+        for purchase, draw in purchases.arbiters.draws(waiting):
             seed = digest(_DRAW, self._context.network, beacon, purchase.number.to_bytes(8, "big"))
             dispute = purchase.dispute
             if drawn := draw.pick(seed, {purchase.buyer, purchase.seller, dispute.first}):

@@ -123,10 +123,10 @@ class Marketplace(StakedFeature, Custodian):
     def due_ms(self) -> int:
         purchases = self.purchases
         deadline_ms = max(purchases.deadlines.next_ms, purchases.grace_until_ms)
-        return min(deadline_ms, self.listings.expiries.next_ms)
+        return min(deadline_ms, self.listings.expiries.next_ms, self.arbiters.next_free_ms)
 
     def begin_block(self) -> None:
-        """End the listings and the states of purchases whose time is over."""
+        """End the listings, the states of purchases and the bonds whose time is over."""
         purchases, listings, now_ms = self.purchases, self.listings, self.context.time_ms
         if self.context.height > self._height + 1 and purchases.deadlines.entries:
             purchases.grace_until_ms = now_ms + GRACE_MS
@@ -136,6 +136,7 @@ class Marketplace(StakedFeature, Custodian):
         if now_ms >= purchases.grace_until_ms:
             for number in purchases.deadlines.passed(now_ms):
                 self.escrows.expire(purchases.by_number[number])
+        self.arbiters.free_due(NO_SOURCE)
 
     # ---- as a custodian -----------------------------------------------------------------------
 
@@ -151,6 +152,10 @@ class Marketplace(StakedFeature, Custodian):
     def check_unbound(self, account: Account) -> None:
         if self.purchases.open_by_party.get(account.address):
             raise AccountBound("the account has open purchases, sales or cases; end them first")
+        if self.custody.has_safeguards and account.address in self.arbiters.by_address:
+            raise AccountBound(
+                "the account has an arbiter's bond; retire, and wait until it is free"
+            )
 
     def leave(self, account: Account, source: bytes) -> None:
         """End an account's listings, profile and arbitration. If it leaves through the vault, its

@@ -8,10 +8,11 @@ from outcry.features.marketplace.types.actions import AnswerReview, OpenReview, 
 from outcry.features.marketplace.types.errors import ReviewRefused
 from outcry.features.marketplace.types.events import ReviewChanged
 from outcry.features.marketplace.types.terms import NOTE_BYTES_MAX, SIDES, Role
+from outcry.features.pricing.types.events import ServicePaid
 
 
 class Reviews:
-    """The sealing, publishing and answering of reviews. None of it moves or holds back money."""
+    """The sealing, publishing and answering of reviews. None of it touches an escrow."""
 
     def __init__(self, purchases: Purchases) -> None:
         self._purchases, self._context = purchases, purchases.custody.context
@@ -37,10 +38,24 @@ class Reviews:
             )
         return purchase, role
 
+    def _charge(self, request: ActionContext, purchase: ShopPurchase) -> None:
+        """Have the author pay the commission of the cheapest purchase, if this one has paid less.
+
+        Effects: `ServicePaid`. Errors: `InsufficientFunds`.
+        """
+        custody, author, token = self._purchases.custody, request.account, purchase.token
+        fee = self._context.size_units(token)
+        if custody.has_safeguards and purchase.commission < fee:
+            self._context.money.check_free(author, token, fee, "a review of a refunded purchase")
+            custody.pricing.collect(author, "storage", token, fee)
+            paid = ServicePaid(request.source, author.address, "storage", token, fee)
+            self._context.engine.emit(paid)
+
     def seal(self, request: ActionContext, action: SealReview) -> None:
-        """Take a sealed review. Errors: `ListingRefused` for a long text, those of `_check`."""
+        """Take a sealed review. Errors: `ListingRefused`, those of `_check` and `_charge`."""
         purchase, role = self._check(request, action.purchase, "review")
         check_size(action.text, NOTE_BYTES_MAX, "the review")
+        self._charge(request, purchase)
         with self._purchases.changing(purchase, request.source):
             purchase.reviews.append(Review(role, self._context.time_ms, action))
         self._announce(purchase, role, "sealed", request.source)
@@ -65,9 +80,10 @@ class Reviews:
         return False
 
     def answer(self, request: ActionContext, action: AnswerReview) -> None:
-        """Take a seller's answer. Errors: `ListingRefused` for a long text, those of `_check`."""
+        """Take a seller's answer. Errors: `ListingRefused`, those of `_check` and `_charge`."""
         purchase, _ = self._check(request, action.purchase, "answer")
         check_size(action.text, NOTE_BYTES_MAX, "the answer")
+        self._charge(request, purchase)
         review = purchase.review_by("buyer")
         assert review is not None, "see `steps`"
         with self._purchases.changing(purchase, request.source):

@@ -25,7 +25,7 @@ from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import unhexed
 from outcry.node.faults import Denied
 
-SHOWN_ARBITERS_MAX: Final = 1_000  # the active ones, then retired ones that still have cases
+SHOWN_ARBITERS_MAX: Final = 1_000  # the active ones, then retired ones that still have a bond
 SCANNED_ITEMS_MAX: Final = 5_000  # purchases for one page; then it is short, and has a `next`
 
 

@@ -80,6 +80,7 @@ class ShopViews:
             cases=self._market.arbiters.cases[arbiter.address],
             rulings=member.rulings,
             missed=member.missed,
+            free_ms=self._market.arbiters.free_ms.get(arbiter.address),
         )
 
     def card(self, listing: ShopListing) -> responses.ListingCard:

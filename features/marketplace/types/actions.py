@@ -135,7 +135,7 @@ class SetArbiter(ShopAction, tag=104):
 
 
 class RetireArbiter(ShopAction, tag=105):
-    """Take no more disputes. The bond is free when the last one has ended."""
+    """Take no more disputes. The bond is free 30 days after the last one has ended."""
 
 
 # ---- purchases --------------------------------------------------------------------------------
@@ -209,7 +209,7 @@ class ShipPurchase(PurchaseStep, tag=109):
 
 
 class ConfirmPurchase(PurchaseStep, tag=110):
-    """Release the money to the seller."""
+    """Release the money to the seller. From version 8 on, the item must have been shipped."""
 
     scope = _PAYING
     verb, roles, states = "confirm", ("buyer",), OPEN
@@ -226,7 +226,8 @@ class RefundPurchase(PurchaseStep, tag=111):
 
 class ProposeSplit(PurchaseStep, tag=112):
     """Offer to end the purchase with this refund, until its state changes; None takes the offer
-    back. If the other side has offered the same, the purchase ends."""
+    back. If the other side has offered the same, the purchase ends. From version 8 on, the item
+    must have been shipped."""
 
     scope = _PAYING
     verb, roles, states = "split", SIDES, OPEN

@@ -46,7 +46,10 @@ class ShopMemberView(Struct, frozen=True):
 
 
 class ArbiterView(Struct, frozen=True):
-    """An arbiter with its open `cases`, its `rulings`, and the deadlines that it has `missed`."""
+    """An arbiter with its open `cases`, its `rulings`, and the deadlines that it has `missed`.
+
+    If it has retired and has no cases, its bond becomes free at block time `free_ms`.
+    """
 
     address: Hex20
     name: str
@@ -57,6 +60,7 @@ class ArbiterView(Struct, frozen=True):
     cases: Number
     rulings: Number
     missed: Number
+    free_ms: Number | None = None
 
 
 class ArbiterList(Struct, frozen=True):

@@ -31,6 +31,7 @@ CONFIRM_DIGITAL_MS: Final = 3 * DAY_MS
 RULE_MS: Final = 14 * DAY_MS
 APPEAL_MS: Final = 3 * DAY_MS
 REVIEW_MS: Final = 30 * DAY_MS
+UNBONDING_MS: Final = 30 * DAY_MS  # of a retired arbiter, after its last case
 
 ListingKind = Literal["goods", "digital", "service"]
 Category = Literal[

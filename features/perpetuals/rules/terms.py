@@ -80,6 +80,11 @@ class Terms:
     is_listed: bool = False  # by a resolution
 
     @property
+    def is_simulated(self) -> bool:
+        """Whether only development networks have it, with an index that no exchange quotes."""
+        return not self.is_listed and any(self.asset == asset for asset, *_ in _DEVELOPMENT)
+
+    @property
     def leverage_max(self) -> int:
         """That of the smallest positions."""
         return PPM // self.tiers[0][1]

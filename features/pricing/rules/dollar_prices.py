@@ -1,4 +1,4 @@
-"""Time-weighted prices of tokens in dollars, from the network's own trades.
+"""The prices of tokens in dollars under version 7, from the network's own trades.
 
 A token's price is the median of the last `HOURS` finished hours in which it traded, each with its
 volume-weighted price. So volume buys no weight beyond one hour, and to set the price, a trader
@@ -56,13 +56,18 @@ class DollarPrices:
 
     def count(self, trade: Filled) -> None:
         """Add a trade, if its market counts."""
-        if market := self._markets.get(trade.market):
-            base = trade.size * market.lot_units
-            quote = trade.size * trade.price * market.tick_units
-            if market.quote == self._dollar:
-                self._add(market.base, base, quote)
-            else:
-                self._add(market.quote, quote, base)
+        if sides := self.sides(trade.market, trade.price, trade.size):
+            self._add(*sides)
+
+    def sides(self, number: int, ticks: int, lots: int) -> tuple[int, int, int] | None:
+        """A trade's token, its units, and the dollar's; None if the market does not count."""
+        market = self._markets.get(number)
+        if market is None:
+            return None
+        base, quote = lots * market.lot_units, lots * ticks * market.tick_units
+        if market.quote == self._dollar:
+            return market.base, base, quote
+        return market.quote, quote, base
 
     def _add(self, token: int, units: int, dollar_units: int) -> None:
         traded, hour = self.traded.get(token), self._context.time_ms // HOUR_MS

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from typing import Protocol
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
@@ -20,6 +21,13 @@ from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.events import EpochClosed
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
+
+
+class TokenPrices(Protocol):
+    """A source of the prices of tokens."""
+
+    def of(self, token: int) -> int:
+        """The price of a whole token in millionths of a dollar, at least 1."""
 
 
 class PricingRecord(Record):
@@ -46,7 +54,8 @@ class Pricing(StakedFeature):
         super().__init__(context)
         self.table = context.genesis.prices
         self.token = context.the(Staking).token
-        self.prices = DollarPrices(context)
+        self.hourly_prices = DollarPrices(context)
+        self.prices: TokenPrices = self.hourly_prices  # until `ReferencePrices` replace them
         self.collected: Counter[tuple[PaidService, int]] = Counter()
         self.emitted = self.rent = 0
         self._subscriptions: dict[tuple[bytes, Plan], int] = {}
@@ -134,8 +143,8 @@ class Pricing(StakedFeature):
 
     def look_back(self, events: Sequence[Event]) -> None:
         for event in events:
-            if type(event) is Filled:
-                self.prices.count(event)
+            if type(event) is Filled and self.prices is self.hourly_prices:
+                self.hourly_prices.count(event)
             elif type(event) is EpochClosed:
                 self.emitted += event.emitted
             elif type(event) is Leased:
@@ -143,7 +152,7 @@ class Pricing(StakedFeature):
 
     def record(self) -> PricingRecord:
         return PricingRecord(
-            list(self.prices.traded.values()),
+            list(self.hourly_prices.traded.values()),
             list(self.collected.items()),
             list(self._subscriptions.items()),
             self.emitted,
@@ -151,7 +160,7 @@ class Pricing(StakedFeature):
         )
 
     def restore(self, record: PricingRecord) -> None:
-        self.prices.traded = {one.token: one for one in record.traded}
+        self.hourly_prices.traded = {one.token: one for one in record.traded}
         self.collected = Counter(dict(record.collected))
         self._subscriptions = dict(record.subscriptions)
         self.emitted, self.rent = record.emitted, record.rent

@@ -54,7 +54,7 @@ class PoolLedger:
         elif event.position:
             owner = self._positions.get(event.position)
             require(owner == (event.account, event.market), "the position is not the account's")
-        if not event.position:
+        if not event.position and event.reason != "forfeit":
             key = purpose, event.account, event.market, event.token
             self._sponsored[key] -= event.units
             require(self._sponsored[key] >= 0, "a sponsor gets more than it has given")

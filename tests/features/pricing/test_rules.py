@@ -45,7 +45,9 @@ def world():
 
 
 @pytest.mark.parametrize(("market", "price"), [(0, 4 * DOLLAR), (1, DOLLAR // 4)])
-def test_a_price_counts_once_it_has_held_for_most_hours(world, market, price):
+def test_a_price_of_version_7_counts_once_it_has_held_for_most_hours(monkeypatch, market, price):
+    monkeypatch.setattr(Services, "version", 7)
+    world = Services()
     for _ in range(HOURS // 2):
         world.trade_for_an_hour(20, market=market)
     assert world.pricing.prices.of(XOM) == DOLLAR
@@ -53,6 +55,9 @@ def test_a_price_counts_once_it_has_held_for_most_hours(world, market, price):
     assert restored(world.exchange).context.the(Pricing).prices.of(XOM) == price
     world.do(world.buyer, BuySubscription("group_video", 1, AMOUNT_MAX))
     assert world.spent() == 2_000 * DOLLAR // price
+    world.version = 8
+    world.run()
+    assert restored(world.exchange).context.the(Pricing).prices.of(XOM) == price
 
 
 def test_a_wash_trade_moves_no_price_however_long_it_stays_the_last(world):

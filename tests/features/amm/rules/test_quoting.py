@@ -8,13 +8,12 @@ from outcry.exchange.pauses import action_pause, feature_pause
 from outcry.exchange.snapshots import take as snapshot
 from outcry.exchange.types.actions import CancelAll, Conditional, Side, Trigger
 from outcry.exchange.types.events import Closed, Halted, Reopened, Triggered
-from outcry.exchange.types.genesis import Token
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.types.actions import RemoveLiquidity
 from outcry.primitives.liquidity.lots import NO_KEY
-from tests.exchange.staking.staking_world import StakingWorld
 from tests.exchange.world import buy, codes, place, restored, sell
 from tests.features.amm.rules.world import HALTING, PRICE, LiquidityWorld, add, events, fills, take
+from tests.features.marketplace.rules.world import Shop
 
 FAR, SCREEN = 10**11, 65  # so many positions have more bounds than a pool looks through
 ASK, HIDDEN_BID = PRICE + 1, 5 * PRICE
@@ -89,12 +88,11 @@ def test_only_version_7_cancels_orders_if_the_pool_runs_out_of_steps(version, ca
 
 @pytest.mark.parametrize("side", Side)
 @pytest.mark.parametrize("pause", [feature_pause(Amm), action_pause(RemoveLiquidity)], ids=str)
-def test_a_pool_that_cannot_be_left_waits_and_then_meets_the_new_prices(monkeypatch, pause, side):
-    monkeypatch.setattr(StakingWorld, "version", 8)
-    world = StakingWorld(tokens=[Token("A", 2, 1), Token("USD", 2, 1)])
+def test_a_pool_that_cannot_be_left_waits_and_then_meets_the_new_prices(pause, side):
+    world = Shop()
     provider, taker, *_ = world.outsiders
     assert codes(world.ask(provider, add(base=10**5, quote=10**5))) == []
-    height, price = world.exchange.height + 1, {Side.BUY: 520, Side.SELL: 480}[side]
+    height, price = world.exchange.height + 1, {Side.BUY: 7, Side.SELL: 3}[side]
     world.carry_out(BlockInput(height, world.exchange.time_ms, (), pauses=(pause,)))
     assert fills(world.ask(taker, place(side, price, 2))) == []
     assert restored(world.exchange).engine.books[0].bids.pool_key == NO_KEY

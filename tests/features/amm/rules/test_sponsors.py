@@ -5,7 +5,8 @@ import pytest
 from outcry.exchange.types.actions import CloseAccount, Side
 from outcry.features.amm.rules.mean import HOUR_MS, MeanTick
 from outcry.features.amm.types.actions import Collect, FundReward, RemoveLiquidity, SetCover
-from outcry.features.amm.types.terms import COVER_MS, DAY_MS, SPONSORS_MAX
+from outcry.features.amm.types.terms import BASELINE_MS, COVER_MS, DAY_MS, SPONSORS_MAX
+from tests.exchange.world import restored
 from tests.features.amm.rules.world import (
     DEPOSIT,
     FUNDS,
@@ -50,8 +51,23 @@ def test_only_a_larger_reward_ends_the_smallest_and_its_sponsor_cannot_take_it_b
     assert len(world.pool.rewards) == SPONSORS_MAX
 
 
-def covered(cover=DEPOSIT):
-    world = LiquidityWorld()
+@pytest.mark.parametrize(("version", "fee"), [(7, 0), (8, 20)])
+@pytest.mark.parametrize("is_cover", [False, True])
+def test_displacing_a_sponsor_costs_a_part_of_its_deposit(monkeypatch, is_cover, version, fee):
+    def deposit(units):
+        return SetCover(0, units) if is_cover else FundReward(0, USD, units, 1)
+
+    for module in "types.terms", "rules.rewards":
+        monkeypatch.setattr(f"outcry.features.amm.{module}.SPONSORS_MAX", 1)
+    world = LiquidityWorld(version=version)
+    world.do(world.carol, deposit(2_000))
+    assert paid(world.do(world.bob, deposit(10**6), SetCover(0, 0)), "forfeit") == fee
+    world.wait(DAY_MS)
+    assert (world.gains(world.carol), world.gains(world.bob)) == ([0, 0, 0], [0, -fee, 0])
+
+
+def covered(cover=DEPOSIT, version=8):
+    world = LiquidityWorld(version=version)
     world.do(world.carol, SetCover(0, cover))
     return world, world.provide(*WIDE, wants_cover=True)
 
@@ -60,6 +76,7 @@ def covered(cover=DEPOSIT):
 def test_cover_pays_the_loss_against_holding_up_to_what_was_set_aside(price):
     world, position = covered()
     assert position.cover == DEPOSIT // 10
+    world.wait(BASELINE_MS)
     world.do(world.bob, take(Side.BUY, 10**6, price))
     (base, quote), now = position.principal(), 1.0001**world.pool.curve.point.tick
     loss = (DEPOSIT - base) * now + DEPOSIT - quote - position.earned()[1]
@@ -67,6 +84,20 @@ def test_cover_pays_the_loss_against_holding_up_to_what_was_set_aside(price):
     assert units == pytest.approx(min(loss, DEPOSIT // 10), rel=1e-4)
     world.do(world.carol, SetCover(0, 0))
     assert world.gains(world.carol) == [0, -units, 0]
+
+
+@pytest.mark.parametrize(("opened_in", "units"), [(7, DEPOSIT // 10), (8, 0)])
+@pytest.mark.parametrize(("side", "true_price"), [(Side.BUY, 30_000), (Side.SELL, 3_500)])
+def test_only_a_position_of_version_7_is_paid_for_a_false_first_price(
+    opened_in, units, side, true_price
+):
+    world, _ = covered(version=opened_in)
+    world.version = 8
+    world.do(world.alice, take(side, 10**6, true_price))
+    for wait_ms in BASELINE_MS, COVER_MS:
+        world.exchange = restored(world.exchange)
+        result = world.wait(wait_ms)
+    assert paid(result, "cover") == units
 
 
 def test_a_price_that_is_pushed_at_the_end_brings_no_cover():

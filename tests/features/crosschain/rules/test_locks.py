@@ -18,7 +18,7 @@ from outcry.primitives import merkle
 from outcry.primitives.ed25519 import SigningKey
 from tests.exchange.staking.staking_world import FUNDS
 from tests.exchange.world import NETWORK, Trader, codes, restored
-from tests.features.crosschain.rules.world import BOND, UNITS, USD, XOM, Swap
+from tests.features.crosschain.rules.world import BOND, UNITS, USD, XOM, LockWorld, Swap
 
 
 @pytest.mark.parametrize("direction", ["deposit", "withdrawal"])
@@ -183,7 +183,21 @@ def test_a_stalled_network_takes_a_minute_off_a_turn(world):
     assert swap.turn.ends_ms - world.locks.clock_ms == SOLVER_TURN_MS - 60_000
 
 
-def test_a_rollup_block_is_cut_whenever_the_lock_is_in_another_leaf(world):
+def test_a_swap_costs_validators_no_rollup_block(world):
+    swap = world.opened()
+    rollups = world.exchange.rollups.number
+    swap.send("owner", "confirm")
+    world.wait(1_000)
+    assert world.exchange.rollups.number == rollups
+    world.begin()
+    index = world.exchange.accounts.known(world.trader.address).index
+    assert world.balances.leaf(index)[1][USD] == FUNDS + UNITS
+
+
+def test_version_7_cuts_a_rollup_block_whenever_the_lock_is_in_another_leaf(monkeypatch):
+    monkeypatch.setattr(LockWorld, "version", 7)
+    world = LockWorld()
+
     def published():
         index = world.exchange.accounts.known(world.trader.address).index
         return world.balances.leaf(index)[1][USD] - FUNDS

@@ -65,7 +65,7 @@ class Swap:
 
 
 class LockWorld(StakingWorld):
-    version = 7
+    version = 8
 
     def __init__(self):
         super().__init__()

@@ -24,7 +24,7 @@ THIRD = 2
 
 
 class FundWorld(StakingWorld, PoolWorld):
-    version = 7
+    version = 8
 
     def __init__(self, exponent=None, rules=None, day_units=WEALTH, keys=KEYS, factory=FACTORY):
         self._founded = {

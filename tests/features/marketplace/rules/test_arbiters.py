@@ -43,6 +43,7 @@ def test_an_arbiter_cannot_raise_the_fee_or_take_the_bond_out_of_a_case(world):
     assert world.balance(world.first, XOM)[1] == BOND
     world.do(world.first, shop.RuleDispute(1, 0))
     world.wait()
+    world.unbond()
     assert (world.balance(world.first, XOM)[1], world.gains()[2]) == (0, 300)
 
 
@@ -60,4 +61,5 @@ def test_a_larger_bond_displaces_the_smallest_of_a_full_register(world, monkeypa
     world.do(world.first, shop.SetArbiter(BOND + 5, 0, ["en"]))
     assert world.refused(world.buyer, shop.SetArbiter(BOND, 0, ["en"])) == ArbiterRefused.code
     world.do(world.buyer, shop.SetArbiter(BOND + 1, 0, ["en"]))
+    world.unbond()
     assert world.balance(world.second, XOM)[1] == 0

@@ -85,7 +85,8 @@ def test_free_purchases_are_limited_for_each_buyer(world, monkeypatch):
 def test_a_full_register_forgets_free_purchases_first_and_never_an_open_one(world, monkeypatch):
     monkeypatch.setattr(purchases, "PURCHASES_ITEMS_MAX", 2)
     one = order(world.listing())
-    world.do(world.buyer, one, shop.ConfirmPurchase(1), one, shop.CancelPurchase(2), one)
+    world.reach("shipped")
+    world.do(world.buyer, shop.ConfirmPurchase(1), one, shop.CancelPurchase(2), one)
     assert list(world.shop.purchases.by_number) == [1, 3]
     world.do(world.buyer, one)
     assert world.refused(world.buyer, one) == errors.MarketplaceFull.code

@@ -92,7 +92,7 @@ def take(exchange, trader, step):
     return True
 
 
-ALWAYS = {"buyer confirm", "buyer split", "seller refund", "seller split"}
+AFTER_SHIPPING = {"buyer confirm", "buyer split", "seller split"}
 ALLOWED = {
     "disputed": {"first rule"},
     "paid": {"seller accept", "seller cancel", "buyer cancel"},
@@ -121,14 +121,15 @@ def test_any_two_steps_in_one_block_leave_one_state_and_pay_each_unit_once(world
                 exchange = restored(world.exchange)
                 take(exchange, getattr(world, name), step)
         finish(exchange)
-    assert taken == ALWAYS | ALLOWED[stage]
+    releases = set() if stage in ("paid", "accepted") else AFTER_SHIPPING
+    assert taken == {"seller refund"} | releases | ALLOWED[stage]
 
 
 def finish(exchange):
     marketplace = exchange.context.the(Marketplace)
     for days in (0, 30, 30):
         time_ms = exchange.time_ms + days * DAY_MS
-        exchange.apply(BlockInput(exchange.height + 1, time_ms, (), version=7))
+        exchange.apply(BlockInput(exchange.height + 1, time_ms, (), version=exchange.version))
     exchange.audit()
     ended = marketplace.purchases.find(1)
     assert ended.refunded + ended.proceeds + ended.commission + ended.dispute.fee == PRICE
@@ -167,11 +168,11 @@ def test_nobody_can_give_more_than_was_paid(world):
 
 
 def test_a_split_needs_equal_offers_in_the_same_state(world):
-    world.reach("accepted")
-    world.do(world.seller, shop.ProposeSplit(1, 5_000), shop.ShipPurchase(1, None, 0))
+    world.reach("shipped")
+    world.do(world.seller, shop.ProposeSplit(1, 5_000), shop.DisputePurchase(1))
     world.do(world.buyer, shop.ProposeSplit(1, 5_000))
     world.do(world.seller, shop.ProposeSplit(1, 4_999))
-    assert world.purchase().state == "shipped"
+    assert world.purchase().state == "disputed"
     world.do(world.seller, shop.ProposeSplit(1, 5_000))
     assert (world.purchase().state, world.gains()) == ("split", HALVED)
 
@@ -238,6 +239,7 @@ def test_no_party_takes_an_escrow_or_a_bond_along_by_leaving(world):
     world.wait()
     world.wait()
     assert world.balance(world.buyer, USD) == (5_000, 0)
+    world.unbond()
     assert world.balance(world.first, XOM) == (BOND - 200, 0)
 
 

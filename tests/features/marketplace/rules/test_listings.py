@@ -82,9 +82,11 @@ def test_a_bid_for_a_featured_place_returns_when_its_listing_has_no_week_left(wo
     assert (world.gains(XOM), world.balance(world.seller, XOM)[1]) == (paid, 1)
 
 
-def test_closing_the_account_ends_listings_profile_and_arbitration(world):
+def test_closing_the_account_ends_its_listings_and_profile(world):
     world.do(world.seller, shop.SetProfile(file("me")), shop.SetArbiter(100, 0, ["en"]))
     assert world.balance(world.seller, XOM)[1] == 102
+    world.do(world.seller, shop.RetireArbiter())
+    world.unbond()
     world.do(world.seller, CloseAccount())
     assert (world.balance(world.seller, XOM), len(world.exchange.leases)) == ((0, 0), 0)
 

@@ -21,7 +21,7 @@ def report(world, author, number=1):
 
 def rate(world, buyer, stars, quantity=1, *, is_refunded=False):
     """Buy, end and review; the seller's score then."""
-    number = world.reach("paid", buyer, quantity=quantity)
+    number = world.reach("paid" if is_refunded else "shipped", buyer, quantity=quantity)
     if is_refunded:
         world.do(world.seller, shop.CancelPurchase(number))
     else:

@@ -7,7 +7,7 @@ from outcry.exchange.types.scopes import Scope
 from outcry.features.leases.types import FileToLease
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.types import actions as shop
-from outcry.features.marketplace.types.terms import review_commitment
+from outcry.features.marketplace.types.terms import UNBONDING_MS, review_commitment
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ipfs.cid import cid_of
 from tests.exchange.staking.staking_world import FUNDS, StakingWorld
@@ -46,7 +46,7 @@ def sealed_review(purchase, author, stars):
 
 
 class Shop(StakingWorld):
-    version = 7
+    version = 8
 
     def __init__(self):
         super().__init__()
@@ -110,6 +110,10 @@ class Shop(StakingWorld):
     def wait(self, number=1):
         """Let the deadline of a purchase come."""
         return self.run(time_ms=self.shop.purchases.deadline_ms(self.purchase(number)))
+
+    def unbond(self):
+        """Let the bonds of retired arbiters become free."""
+        self.run(time_ms=self.exchange.time_ms + UNBONDING_MS)
 
     def gains(self, token=USD):
         """What buyer, seller and both arbiters have more than at first."""

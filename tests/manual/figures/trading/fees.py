@@ -20,7 +20,6 @@ from outcry.features.marketplace.types.featured import BID_MS, PLACES
 from outcry.features.perpetuals.rules import terms
 from outcry.features.perpetuals.rules.clearinghouse import INSURANCE_SHARE_PPM
 from outcry.features.pricing.client.viewer import SLIPPAGE_PERCENT
-from outcry.features.pricing.rules.dollar_prices import HOURS
 from outcry.features.pricing.service.premium import HISTORY_FACTOR, SPACE_FACTOR
 from outcry.features.pricing.types.actions import MONTHS_MAX
 from outcry.features.pricing.types.terms import dollars
@@ -86,8 +85,6 @@ FIGURES = [
     f"A {'tenth' if 10 * INSURANCE_SHARE_PPM == PPM else '?'} of each fee",
     f"| {dollars(_PRICES.featured_min)} to {dollars(_PRICES.featured_max)} | a week |",
     *(f"| {dollars(getattr(_PRICES, name))} | {per} | `{name}` |" for name, per in _PER.items()),
-    f"its last {HOURS} finished hours",
-    f"dominate {HOURS // 2 + 1} of those hours",
     f"sign {SLIPPAGE_PERCENT}% more",
     f"keep {bounds_of('#a').in_room:,} messages | {_LONG.in_room:,}, and {_LONG.per_author:,} of",
     f"{SPACE_FACTOR} times the space",

@@ -1,0 +1,147 @@
+"""The reference price of each token, which all rules use that value one token in another.
+
+    prices = context.the(ReferencePrices)
+    prices.of(token)                      # in millionths of a dollar
+    prices.convert(units, token, other)
+
+It is the oracle's index where there is one. Otherwise it is the median of the last `HOURS` periods
+of trading, each with the weighted median of its trades. A trade weighs as much as the smaller of
+its two sides is worth, so that no absurd price gives it more weight than it has paid fees for.
+
+Source: docs/internals/prices.md.
+"""
+
+from collections import Counter
+from collections.abc import Sequence
+from statistics import median_low
+from typing import Final
+
+import msgspec
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
+from outcry.exchange.types.events import Event, Filled
+from outcry.exchange.types.genesis import margin_token
+from outcry.exchange.types.service_prices import DOLLAR
+from outcry.features.perpetuals.rules.feature import UPDATE_MS, Perpetuals
+from outcry.features.perpetuals.rules.oracle import GOOD, Oracle, median
+from outcry.features.pricing.rules.dollar_prices import HOUR_MS, HOURS, DollarPrices
+from outcry.features.pricing.rules.feature import Pricing
+from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
+from outcry.primitives.sections import Form
+
+PERIOD_MICRODOLLARS_MIN: Final = 1_000 * DOLLAR  # with less weight, a period lasts another hour
+MOVE_FACTOR: Final = 2  # a trade further from the reference price counts as if it were so far
+PRICE_DIGITS: Final = 4  # that a period tells apart; this bounds the size of its `weights`
+
+
+class PriceHistory(msgspec.Struct, array_like=True):
+    """A token's `prices` in its last periods, and the `weights` by price in the present one."""
+
+    prices: list[Unsigned]
+    weights: dict[Unsigned, int] = {}
+    oracle_hour: Unsigned | None = None  # the last hour in which the oracle had a price
+
+    @property
+    def price(self) -> int:
+        return median_low(self.prices)
+
+    def close_period(self) -> None:
+        """Begin the next period, if the present one has enough weight."""
+        if sum(self.weights.values()) >= PERIOD_MICRODOLLARS_MIN:
+            self.prices = [*self.prices[1:], median(sorted(self.weights.items()))]
+            self.weights = {}
+
+
+class ReferencePricesRecord(Record):
+    """The stored state of `ReferencePrices`, by token."""
+
+    histories: dict[Unsigned, PriceHistory]
+
+
+class ReferencePrices(Feature):
+    """The prices of whole tokens, which begin where those of version 7 have ended."""
+
+    form = Form("reference_prices", 1, ReferencePricesRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        pricing = context.get(Pricing)
+        self._dollar = margin_token(context.genesis)
+        self._earlier = DollarPrices(context) if pricing is None else pricing.hourly_prices
+        self._histories: dict[int, PriceHistory] = {}
+        if pricing is not None:
+            pricing.prices = self
+
+    def of(self, token: int) -> int:
+        """A token's reference price in millionths of a dollar, at least 1."""
+        history = self._histories.get(token)
+        return self._earlier.of(token) if history is None else history.price
+
+    def convert(self, units: int, token: int, other: int) -> int:
+        """What units of a token are worth in units of another, rounded down."""
+        value = units * self.of(token) * self._scale(other)
+        return value // (self.of(other) * self._scale(token))
+
+    def is_external(self, token: int) -> bool:
+        """Whether a token is the dollar, or its price is an index of this hour or the last."""
+        return token == self._dollar or self._has_index_since(token, self._hour - 1)
+
+    def _has_index_since(self, token: int, hour: int) -> bool:
+        last = self._histories[token].oracle_hour if token in self._histories else None
+        return last is not None and last >= hour
+
+    @property
+    def _hour(self) -> int:
+        return self.context.time_ms // HOUR_MS
+
+    def _scale(self, token: int) -> int:
+        return int(10 ** self.context.tokens[token].decimals)
+
+    # ---- blocks -------------------------------------------------------------------------------
+
+    def look_back(self, events: Sequence[Event]) -> None:
+        """End periods with a new hour, read the oracle, and count the block's trades."""
+        context = self.context
+        if context.before_ms // HOUR_MS < self._hour:
+            for history in self._histories.values():
+                history.close_period()
+        if context.before_ms // UPDATE_MS < context.time_ms // UPDATE_MS:
+            self._read_oracle()
+        lots: Counter[tuple[int, int]] = Counter()
+        for event in events:
+            if type(event) is Filled:
+                lots[event.market, event.price] += event.size
+        for (market, ticks), size in lots.items():
+            if sides := self._earlier.sides(market, ticks, size):
+                self._count(*sides)
+
+    def _read_oracle(self) -> None:
+        """Take the first good index of each hour, for the tokens that have its asset's symbol."""
+        context, perpetuals = self.context, self.context.get(Perpetuals)
+        tokens = {token.symbol: number for number, token in context.tokens.items()}
+        for market, contract in () if perpetuals is None else perpetuals.clearing.contracts.items():
+            terms = contract.terms
+            token = None if terms.is_simulated else tokens.get(terms.asset)
+            if token is None or token == self._dollar or self._has_index_since(token, self._hour):
+                continue
+            if (reading := context.the(Oracle).read(market)).state == GOOD:
+                price = min(max(1, int(reading.index * terms.tick * DOLLAR)), AMOUNT_MAX)
+                self._histories[token] = PriceHistory([price] * HOURS, {}, self._hour)
+
+    def _count(self, token: int, units: int, dollar_units: int) -> None:
+        """Add a trade against the dollar to a token's present period."""
+        assert self._dollar is not None
+        reference, scale = self.of(token), self._scale(token)
+        value = dollar_units * DOLLAR // self._scale(self._dollar)
+        lowest, highest = max(1, reference // MOVE_FACTOR), min(reference * MOVE_FACTOR, AMOUNT_MAX)
+        price = min(max(lowest, value * scale // units), highest)
+        price -= price % 10 ** max(0, len(str(price)) - PRICE_DIGITS)
+        weights = self._histories.setdefault(token, PriceHistory([reference] * HOURS)).weights
+        weights[price] = weights.get(price, 0) + min(value, units * reference // scale)
+
+    def record(self) -> ReferencePricesRecord:
+        return ReferencePricesRecord(self._histories)
+
+    def restore(self, record: ReferencePricesRecord) -> None:
+        self._histories = record.histories

@@ -1,0 +1,108 @@
+"""From version 8 on, bonds and reviews cost something, and an unshipped purchase stays open."""
+
+import pytest
+
+from outcry.exchange.types.actions import CloseAccount, Withdraw
+from outcry.features.marketplace.types import actions as shop
+from outcry.features.marketplace.types.terms import UNBONDING_MS, UNSHIPPED
+from tests.exchange.world import codes, restored
+from tests.features.marketplace.rules.world import (
+    BOND,
+    PRICE,
+    USD,
+    XOM,
+    Shop,
+    file,
+    review_key,
+    sealed_review,
+)
+
+LARGE_BOND = shop.SetArbiter(400 * BOND, 0, ["en"])
+
+
+@pytest.fixture
+def old_world(monkeypatch):
+    monkeypatch.setattr(Shop, "version", 7)
+    return Shop()
+
+
+@pytest.mark.parametrize("version", [7, 8])
+@pytest.mark.parametrize("is_raised", [False, True])
+def test_only_version_7_draws_a_bond_younger_than_the_purchase(old_world, version, is_raised):
+    world, late = old_world, old_world.operators[0]
+    if is_raised:
+        world.do(late, shop.SetArbiter(BOND, 0, ["en"]))
+    world.reach("appealed")
+    world.version = version
+    world.do(late, LARGE_BOND)
+    world.reach("appealed")
+    world.exchange = restored(world.exchange)
+    world.draw()
+    drawn = [world.purchase(number).dispute.arbiter for number in (1, 2)]
+    assert drawn == [(late if version == 7 else world.second).address, late.address]
+
+
+def test_a_bond_is_free_thirty_days_after_the_last_case(world):
+    world.reach("disputed")
+    world.do(world.first, shop.RetireArbiter())
+    world.do(world.first, shop.RuleDispute(1, 0))
+    free_ms = world.exchange.time_ms + UNBONDING_MS
+    world.wait()
+    assert world.refused(world.first, CloseAccount())
+    world.exchange = restored(world.exchange)
+    assert world.shop.due_ms() == free_ms
+    world.run(time_ms=free_ms - 1)
+    assert world.balance(world.first, XOM)[1] == BOND
+    world.run()
+    assert world.balance(world.first, XOM)[1] == 0
+
+
+def test_an_arbiter_who_returns_keeps_its_bond_but_not_its_age(world):
+    world.reach("appealed")
+    world.do(world.second, shop.RetireArbiter(), shop.SetArbiter(BOND, 0, ["de"]))
+    world.draw()
+    assert world.purchase().state == "drawing"
+    world.unbond()
+    assert world.balance(world.second, XOM)[1] == BOND
+
+
+@pytest.mark.parametrize(("refund", "fee"), [(PRICE, 1), (PRICE - 49, 1), (PRICE - 50, 0)])
+def test_reviews_and_answers_pay_the_commission_that_their_purchase_has_not(world, refund, fee):
+    buyer, seller = world.buyer, world.seller
+    world.reach("shipped")
+    for side in buyer, seller:
+        world.do(side, shop.ProposeSplit(1, refund))
+    before = world.gains()
+    for side in buyer, seller:
+        world.do(side, sealed_review(1, side.address, 5))
+    world.do(seller, shop.OpenReview(1, review_key(buyer.address)), shop.AnswerReview(1, file("a")))
+    assert world.gains()[:2] == (before[0] - fee, before[1] - 2 * fee)
+
+
+def test_a_review_that_cannot_be_paid_is_not_stored(world):
+    buyer = world.buyer
+    world.do(world.seller, shop.CancelPurchase(world.reach("paid")))
+    world.do(buyer, Withdraw(USD, world.balance(buyer, USD)[0], buyer.address))
+    assert world.refused(buyer, sealed_review(1, buyer.address, 1))
+    assert world.purchase().reviews == []
+
+
+@pytest.mark.parametrize("state", UNSHIPPED)
+@pytest.mark.parametrize("step", [shop.ConfirmPurchase(1), shop.ProposeSplit(1, 5)], ids=repr)
+def test_an_unshipped_purchase_keeps_its_note_and_is_refunded(old_world, state, step):
+    world = old_world
+    world.do(world.seller, shop.ProposeSplit(world.reach(state), 5))
+    world.version = 8
+    assert world.refused(world.buyer, step)
+    assert file("note") in world.purchase().files()
+    world.wait()
+    assert (world.purchase().state, world.gains()) == ("refunded", (0, 0, 0, 0))
+
+
+def test_version_7_releases_early_frees_a_bond_at_once_and_charges_no_review(old_world):
+    world = old_world
+    assert codes(world.ask(world.buyer, shop.ConfirmPurchase(world.reach("paid")))) == []
+    world.do(world.seller, shop.CancelPurchase(world.reach("paid")))
+    world.do(world.buyer, sealed_review(2, world.buyer.address, 1))
+    world.do(world.first, CloseAccount())
+    assert (world.balance(world.first, XOM), world.gains()[0]) == ((0, 0), -PRICE)

@@ -1,0 +1,12 @@
+"""Figures in docs/internals/prices.md."""
+
+from outcry.exchange.types.service_prices import DOLLAR
+from outcry.features.pricing.rules.dollar_prices import HOURS
+from outcry.features.pricing.rules.reference_prices import PERIOD_MICRODOLLARS_MIN, PRICE_DIGITS
+
+FIGURES = [
+    f"the last {HOURS} *periods*",
+    f"weigh {PERIOD_MICRODOLLARS_MIN // DOLLAR:,} dollars",
+    f"to {PRICE_DIGITS} digits",
+    f"double or halve in {HOURS // 2 + 1} hours",
+]
