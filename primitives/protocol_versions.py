@@ -17,6 +17,9 @@ class KnownFault(NamedTuple):
 KNOWN_FAULTS: Final = (
     KnownFault(2, 6, "a trader can take the free balance of any seller"),
     KnownFault(3, 6, "a trader can move a debt in perpetual futures to others"),
+    KnownFault(
+        7, 8, "a trader can trigger others' stop orders, and take cover or a disputed escrow"
+    ),
 )
 """All warnings of nodes, commands, the SDK and the trading page follow from this table."""
 

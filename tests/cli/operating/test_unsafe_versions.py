@@ -37,7 +37,7 @@ def test_each_fault_ends_with_a_version_that_needs_no_notice():
 
 
 @pytest.mark.parametrize(
-    ("version", "is_warned"), [(1, True), (2, True), (5, True), (NEWEST, False)]
+    ("version", "is_warned"), [(1, True), (2, True), (5, True), (7, True), (NEWEST, False)]
 )
 def test_a_network_is_warned_until_it_has_passed_all_unsafe_versions(version, is_warned):
     genesis = replace(make_genesis(), version=version)
@@ -64,7 +64,7 @@ def test_the_node_and_the_commands_warn_only_of_an_unsafe_version(outcry, versio
     assert [text.count(THEFT) for text in texts] == [min(faults, 1)] * len(texts)
 
 
-@pytest.mark.parametrize(("epochs", "findings"), [(0, 1), (4, 0)])
+@pytest.mark.parametrize(("epochs", "findings"), [(0, 1), (6, 0)])
 def test_a_stopped_node_is_judged_by_its_newest_block(tmp_path, epochs, findings):
     with local_node(tmp_path, version=5) as node:
         for _ in range(epochs):
