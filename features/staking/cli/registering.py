@@ -122,7 +122,7 @@ def join(
     Give the --request that outcry validator request-join wrote, or --config if the node is on this
     machine. The account becomes the validator's operator. Keep the node running, because a
     validator that does not vote is jailed. It votes from the epoch after the next one on, at first
-    with half its power.
+    with half its power. If --wait was interrupted, repeat the command: it stakes nothing twice.
     """
     source = _source(request_file, config, address=address, elsewhere=elsewhere)
     files = None
@@ -132,16 +132,21 @@ def join(
         check_least(source, stake)
         files, owner = open_files(source), open_wallet(wallet)
 
+    is_repeated = False
+
     async def check(trader: "Trader") -> None:
-        nonlocal request
-        await trader.validators.check_stake(stake)
+        nonlocal request, is_repeated
+        consensus = request.keys.consensus if files is None else files.keys.signing().public
+        is_repeated = wait and await _has_joined(trader, consensus, stake)
+        if not is_repeated:
+            await trader.validators.check_stake(stake)
         if files is not None:
             from outcry.features.staking.cli.requesting import join_request
 
             request = await join_request(trader, files, owner.account, address, elsewhere=elsewhere)
 
-    async def work(trader: "Trader") -> "Submission":
-        return await trader.validators.join(request.keys, stake)
+    async def work(trader: "Trader") -> "Submission | None":
+        return None if is_repeated else await trader.validators.join(request.keys, stake)
 
     network = request.network if files is None else files.genesis.network_id()
     result = act(work, node, owner, network, check=check, wait_for="voting" if wait else "")
@@ -233,6 +238,19 @@ def rotate_keys(
             "leave the new keys in their place and the node running: it switches to them by "
             "itself when they take effect, in the epoch after the next one"
         )
+
+
+async def _has_joined(trader: "Trader", consensus: bytes, stake: str) -> bool:
+    """Whether the account's validator has this key and this stake, and votes or is going to."""
+    from outcry.client import amounts
+
+    known = (await trader.validators()).find("0x" + trader.address.hex())
+    return (
+        known is not None
+        and known.status in ("candidate", "entering", "voting")
+        and known.newest_keys.consensus == "0x" + consensus.hex()
+        and known.stake == amounts.units(stake, trader.stake_token)
+    )
 
 
 def _source(request_file: Path | None, config: Path | None, **node_options: object) -> Path:

@@ -157,6 +157,8 @@ def test_an_operators_life(told: Outcry, network: Living) -> None:
     assert "eve is registered with 2000; its status in epoch" in done.out
     assert re.search(r"epoch \d+, \d+ s to go: (candidate|entering)", done.err)
     assert "E222" in told(*words, "2000", code=1).err
+    assert "E222" in told(*words, "1500", "--wait", code=1).err
+    assert told(*words, "2000", "--wait", "--json")["state"] == "registered before"
 
     shown = told("validator", "status", "--json")
     eve = next(item for item in shown["in_force"] if item["name"] == "eve")
