@@ -22,6 +22,8 @@ LocalFault
   SwapIncomplete     E953  a swap has ended before all of its amount traded
 """
 
+from collections.abc import Sequence
+
 from outcry.primitives.faults import LocalFault, RemoteFault
 
 
@@ -66,8 +68,13 @@ class KuboRefused(RemoteFault, code="E410"):
 class NodeExists(LocalFault, code="E467"):
     """The command would overwrite keys, a configuration or a genesis."""
 
-    def __init__(self, path: object, option: str = "--directory") -> None:
-        super().__init__(f"{path} exists; move it away, or choose another place with {option}")
+    def __init__(
+        self, path: object, option: str = "--directory", leftovers: Sequence[str] = ()
+    ) -> None:
+        advice = "move it away"
+        if leftovers:
+            advice = f"if an earlier run was interrupted, move {' and '.join(leftovers)} away"
+        super().__init__(f"{path} exists; {advice}, or choose another place with {option}")
 
 
 class NotAValidator(LocalFault, code="E478"):

@@ -84,6 +84,8 @@ def check_links(status: "Status") -> Iterator[Finding]:
             reason, _, advice = harmless(peer.dial_error).partition("; ")
             what = f"cannot reach {name}: {reason or 'no address to dial'}, and no relay reaches it"
             usual = f"ask whether {name} runs; if it does, see docs/operations/networking.md"
+            if not status.peers_connected:
+                usual = "this node has no peer at all: outcry doctor checks its [p2p] bootstrap"
             yield warn("peers", what, advice or usual)
 
 
@@ -130,7 +132,7 @@ def _standing(own: "OwnView", epoch: int) -> Finding | None:
     """Why a validator is not in the set, or will leave it; None if it is in and may stay."""
     if own.status == "unregistered":
         what = "signs nothing: this validator is not registered"
-        advice = "outcry validator request-join --config node.toml --operator ADDRESS"
+        advice = "outcry validator request-join --config FILE --operator ADDRESS"
         return fail("validator", what, advice)
     if own.status == "jailed" or own.jailed_until:
         is_served = own.jailed_until <= epoch

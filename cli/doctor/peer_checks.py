@@ -2,6 +2,7 @@
 
 import socket
 from collections.abc import Iterator
+from contextlib import suppress
 
 from outcry.answers.node import Status
 from outcry.cli.doctor.findings import Finding, fail, ok, warn
@@ -11,6 +12,7 @@ from outcry.node.keys import NodeKeys
 CONNECT_TIMEOUT_S = 3
 PEERS_TRIED_MAX = 64  # of the configured addresses
 PORT_MAX = 65_535
+GREETING = b"\x13/multistream/1.0.0\n"  # both sides begin a libp2p connection with this
 
 
 def check_peers(config: Config, keys: NodeKeys | None, running: Status | None) -> Iterator[Finding]:
@@ -30,7 +32,7 @@ def check_peers(config: Config, keys: NodeKeys | None, running: Status | None) -
 
 
 def _check_addresses(config: Config, own: str) -> Iterator[Finding]:
-    """Check that the configured addresses accept connections; a founder's own is left out."""
+    """Check that the configured addresses lead to libp2p nodes; a founder's own is left out."""
     setting, kind = ("sentries", "sentry") if config.p2p.sentries else ("bootstrap", "bootstrap")
     configured = config.p2p.sentries or config.p2p.bootstrap
     wanted = [item for item in configured if not own or not item.endswith(own)][:PEERS_TRIED_MAX]
@@ -45,8 +47,11 @@ def _check_addresses(config: Config, own: str) -> Iterator[Finding]:
             yield warn("peers", f"{address} has a port above {PORT_MAX}", advice)
             continue
         try:
-            socket.create_connection((host, int(port)), CONNECT_TIMEOUT_S).close()
-            reached += 1
+            if speaks_libp2p(host, int(port)):
+                reached += 1
+            else:
+                advice = f"in [p2p] {setting}, give the port of the node's peers, not of its API"
+                yield warn("peers", f"{address} is open, but no node answers there", advice)
         except (OSError, UnicodeError) as error:
             advice = "ask the node's operator, or check the firewall"
             yield warn("peers", f"{address} does not answer ({error})", advice)
@@ -54,3 +59,12 @@ def _check_addresses(config: Config, own: str) -> Iterator[Finding]:
         yield ok("peers", f"{reached} of {len(wanted)} {kind} addresses answer")
     else:
         yield fail("peers", f"no {kind} address answers", "check the network and the addresses")
+
+
+def speaks_libp2p(host: str, port: int) -> bool:
+    """Whether the program at an open port returns libp2p's greeting. Errors: OSError."""
+    with socket.create_connection((host, port), CONNECT_TIMEOUT_S) as connection:
+        connection.sendall(GREETING)
+        with suppress(TimeoutError, ConnectionResetError), connection.makefile("rb") as reader:
+            return reader.read(len(GREETING)) == GREETING
+    return False

@@ -201,9 +201,10 @@ def make_node(
     """
     _check_plan(plan)
     config, keystore = directory / CONFIG_NAME, directory / KEYSTORE_NAME
-    for path in (config, keystore, *([directory / GENESIS_NAME] if genesis else [])):
-        if path.exists():
-            raise NodeExists(path)
+    wanted = config, keystore, *([directory / GENESIS_NAME] if genesis else [])
+    if existing := [path for path in wanted if path.exists()]:
+        leftovers = [path.name for path in existing] if existing[0] == keystore else []
+        raise NodeExists(existing[0], leftovers=leftovers)
     given = passphrase(confirm=True)
 
     from outcry.node.genesis.document import save_genesis
@@ -220,13 +221,18 @@ def make_node(
 
 def _check_plan(plan: Plan) -> None:
     """Errors: BadParameter."""
-    from outcry.node.config import EVM_ENDPOINTS_MAX
+    from outcry.node.config import EVM_ENDPOINTS_MAX, split_listen
 
     if not NAME_PATTERN.fullmatch(plan.name):
         raise typer.BadParameter("--name: use 1 to 32 lower-case letters, digits and dashes")
-    for listen in (plan.p2p_listen, plan.api_listen):
+    listens = plan.p2p_listen, plan.api_listen
+    for listen in listens:
         if not LISTEN_PATTERN.fullmatch(listen):
             raise typer.BadParameter(f"{listen!r} is not HOST:PORT, such as 0.0.0.0:4001")
+    (p2p_host, p2p_port), (api_host, api_port) = map(split_listen, listens)
+    hosts = {p2p_host, api_host}
+    if p2p_port == api_port != 0 and (len(hosts) == 1 or hosts & {"0.0.0.0", "::"}):
+        raise typer.BadParameter("give --p2p and --api different ports")
     if '"' in plan.evm or "\\" in plan.evm or len(endpoints(plan.evm)) > EVM_ENDPOINTS_MAX:
         raise typer.BadParameter(f"--evm: give 1 to {EVM_ENDPOINTS_MAX} addresses, without quotes")
     if not IPFS_PATTERN.fullmatch(plan.ipfs):

@@ -146,7 +146,7 @@ class Joining:
                 if not self._peers():
                     log.warning(
                         "no_peers",
-                        next="add the address of a node to [p2p] bootstrap in node.toml, unless "
+                        next="check [p2p] bootstrap in node.toml with outcry doctor, unless "
                         "this is the first node of its network",
                     )
                 log.info("no_snapshot", meaning="all blocks since the genesis are fetched")

@@ -5,6 +5,7 @@ import os
 import socket
 import subprocess
 import sys
+import threading
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -13,13 +14,14 @@ from typing import Any
 import msgspec
 import pytest
 
+from outcry.cli.doctor.peer_checks import GREETING, speaks_libp2p
 from outcry.client import Wallet
 from outcry.consensus import ONCE_KINDS
 from outcry.consensus.announcement import Start
 from outcry.devnet.processes import reserve_port
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
 from outcry.exchange.types.network import NetworkGenesis, TokenContract, ValidatorGenesis
-from outcry.node.config import load_config
+from outcry.node.config import load_config, split_listen
 from outcry.node.execution.upgrading import STARTS_MARK
 from outcry.node.exits import Exit
 from outcry.node.genesis.document import load_genesis, save_genesis
@@ -107,6 +109,18 @@ def test_a_gateway_takes_genesis_and_peers_from_a_network(
     assert load_genesis(tmp_path / "genesis.json").network_id() == theirs.network_id()
     assert load_config(tmp_path / "node.toml").node.role == "gateway"
     assert "genesis" not in done.err
+
+
+def test_init_recognizes_the_files_of_an_interrupted_run(outcry: Outcry, node: Path) -> None:
+    node.unlink()
+    done = outcry("init", "--name", "alice", "--directory", "alice", "--light")
+    assert "E467" in done.err
+    assert "if an earlier run was interrupted, move keys.json away" in done.err
+
+
+def test_init_refuses_one_port_for_peers_and_the_api(outcry: Outcry) -> None:
+    done = outcry("init", "--name", "x", "--p2p", "0.0.0.0:4001", "--api", "127.0.0.1:4001")
+    assert (done.code, "different ports" in done.err) == (2, True)
 
 
 def test_init_never_overwrites(outcry: Outcry, node: Path) -> None:
@@ -265,6 +279,9 @@ def test_a_running_gateways_own_ports_are_no_complaint(outcry: Outcry, gateway: 
     told = examine(outcry, gateway)
     assert states(told, "node") == {"ok"}
     assert states(told, "api port") == states(told, "p2p port") == {"ok"}
+    config = load_config(gateway)
+    ports = (split_listen(part.listen) for part in (config.p2p, config.api))
+    assert [speaks_libp2p(*port) for port in ports] == [True, False]
     other = gateway.with_name("other.toml")
     other.write_text(gateway.read_text().replace('name = "gate"', 'name = "fence"'))
     told = examine(outcry, other)
@@ -272,16 +289,27 @@ def test_a_running_gateways_own_ports_are_no_complaint(outcry: Outcry, gateway: 
     assert states(told, "api port") == states(told, "p2p port") == {"fail"}
 
 
-def test_peers_are_dialled(outcry: Outcry, node: Path) -> None:
+@pytest.mark.parametrize(
+    ("reply", "state", "summary"),
+    [(GREETING, "ok", "1 of 3"), (b"HTTP/1.1 400 Bad Request\r\n", "fail", "not of its API")],
+    ids=["libp2p", "http"],
+)
+def test_peers_are_dialled(outcry: Outcry, node: Path, reply, state, summary) -> None:
+    def answer():
+        with peer.accept()[0] as connection:
+            connection.recv(100)
+            connection.sendall(reply)
+
     with socket.create_server(("127.0.0.1", 0)) as peer, socket.socket() as away:
+        threading.Thread(target=answer, daemon=True).start()
         away.bind(("127.0.0.1", 0))
         ports = peer.getsockname()[1], away.getsockname()[1], 65_536
         addresses = [f"/ip4/127.0.0.1/tcp/{port}/p2p/x" for port in ports]
         text = node.read_text()
         node.write_text(text.replace("bootstrap = []", f"bootstrap = {addresses}"))
         told = examine(outcry, node)
-        assert states(told, "peers") == {"ok", "warn"}
-        for words in "1 of 3", "does not answer", "has a port above 65535":
+        assert states(told, "peers") == {state, "warn"}
+        for words in summary, "does not answer", "has a port above 65535":
             assert words in json.dumps(told)
         node.write_text(text.replace("bootstrap = []", 'bootstrap = ["nonsense"]'))
         done = outcry("doctor", "--config", str(node))
