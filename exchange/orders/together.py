@@ -16,13 +16,15 @@ from typing import Protocol
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted
+from outcry.exchange.feature import Feature
 from outcry.exchange.matching.book import Book, BookSide, Order
-from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, Engine, is_cancellable
+from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, is_cancellable
 from outcry.exchange.matching.fillability import RESTING
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.conditions import check_waits
 from outcry.exchange.orders.offers import PrivateOffer
 from outcry.exchange.orders.places import check_room
+from outcry.exchange.orders.waiting import Waiting
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     Action,
@@ -69,13 +71,20 @@ class GroupRules(Protocol):
         """Finish the envelope after its last action."""
 
 
+class CheckedPartners(Feature):
+    """The rule that a trial checks the kind of the order that a conditional one names as `other`.
+
+    Without it, a group can pass its trial and then be carried out without that conditional order.
+    """
+
+
 def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> bool:
     """Whether all actions of an envelope can be carried out; if not, says why.
 
     Effects: none, or `ActionRejected` for the first that cannot, and `Rejected` for the envelope.
     """
     engine, pauses = context.engine, context.the(Pauses)
-    trial, groups = Trial(engine, account), context.groups
+    trial, groups = Trial(context, account), context.groups
     never = [
         place
         for place, one in enumerate(item.actions)
@@ -127,8 +136,9 @@ class _Across:
 class Trial:
     """An account after the actions that have `passed`, none of which was carried out."""
 
-    def __init__(self, engine: Engine, account: Account) -> None:
-        self._engine = engine
+    def __init__(self, context: ExchangeContext, account: Account) -> None:
+        self._engine = context.engine
+        self._checks_partners = context.get(CheckedPartners) is not None
         self.account = account
         self._free = [wallet.free for wallet in account.wallets]
         self._open_count = account.open_count
@@ -290,11 +300,22 @@ class Trial:
         against = book.bids if action.when is Trigger.RISES else book.asks
         check_waits(book, action, self._across(against).best_key())
         self.check_name(order)
-        if action.other and not self._is_held(order.market, action.other):
+        if action.other and not self._can_be_partner(order.market, action.other):
             raise UnknownOrder(f"the account has no order {action.other!r} that could end with it")
         self._waiting += 1
         check_room(self.account, book, self._waiting)
         self._new.add((order.market, order.client_id))
+
+    def _can_be_partner(self, market: int, client_id: str) -> bool:
+        """Whether the order with this client id can end together with a conditional order."""
+        if not self._is_held(market, client_id):
+            return False
+        if not self._checks_partners or (market, client_id) in self._new:
+            return True
+        holder = self.account.clients[market, client_id]
+        if isinstance(holder, Waiting):
+            return holder.other not in self._gone  # it may have ended with its own partner
+        return isinstance(holder, Order)
 
     def _is_held(self, market: int, client_id: str) -> bool:
         """Whether there is an order with this client id now."""

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from outcry.exchange.orders.together import CheckedPartners
 from outcry.exchange.pauses import PausesByCause
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.amm.rules.safeguards import CoverBaselines, GuardedQuotes, PaidDisplacement
@@ -22,7 +23,8 @@ RULES: Final = Rules(
     "volume counts as far as it has paid fees; displacing a sponsor has a fee; "
     "an arbiter's bond is older than its cases and unbonds slowly, each review is paid for, "
     "and no purchase is released before it is shipped; "
-    "locks ask for no rollup blocks",
+    "locks ask for no rollup blocks; "
+    "the trial of a group checks the partners of conditional orders",
     (
         GuardedQuotes,
         PausesByCause,
@@ -33,6 +35,7 @@ RULES: Final = Rules(
         PaidDisplacement,
         ShopSafeguards,
         LocksAwaitRollups,
+        CheckedPartners,
     ),
     is_fix=True,
 )
