@@ -54,6 +54,7 @@ _ESSENTIAL: Final = (
     actions.CloseAccount,
     actions.Withdraw,
 )
+_WAITING: Final = (*Triggers.actions, *Parents.actions, *Brackets.actions)
 _BY_OWNER: Final = {
     *_ESSENTIAL,
     *(action for feature in FEATURE_OF.values() for action in feature.paused_by_owner),
@@ -125,21 +126,21 @@ def _suspects(exchange: Exchange, block: BlockInput, executes: Executes) -> Iter
     last = block.transactions[-1] if block.transactions else None
     if not isinstance(last, Admitted) or not last.actions:
         return
-    markets = range(len(exchange.engine.books))
-    if executes(_paused(block, feature_pause(Triggers))):  # it only starts or funds a waiting order
-        yield from map(action_pause, (*Parents.actions, *Brackets.actions, *Triggers.actions))
-        yield from (market_pause(exchange.context, number) for number in markets)
+    markets = [market_pause(exchange.context, book.market) for book in exchange.engine.books]
+    kind, market = type(last.actions[-1]), actions.market_of(last.actions[-1])
+    own_market = [pause for pause in markets if pause.market == market]
+    if kind not in _WAITING and executes(_paused(block, feature_pause(Triggers))):
+        # A waiting order takes part, so the last action may only have brought its money.
+        yield from (*map(action_pause, Parents.actions), *own_market, *markets)
         return
     owner = _owner_of(exchange, last.transaction.account)
     if _is_group(last):  # the pause of any of its actions would stop all of them
         yield from (action_pause(actions.Together, owner), action_pause(actions.Together))
         return
-    kind, market = type(last.actions[-1]), actions.market_of(last.actions[-1])
     feature = FEATURE_OF[kind]
     if kind in feature.ordinary_actions():
         yield action_pause(kind)
-    if market is not None and market in markets:
-        yield market_pause(exchange.context, market)
+    yield from own_market
     if kind in (*feature.exits, *feature.paused_by_owner):
         yield action_pause(kind, owner)
     elif kind in feature.coupled:

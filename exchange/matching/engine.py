@@ -210,6 +210,10 @@ class Engine(Tape):
             need = lots * order.level.reserved_per_lot
         pays.free -= need
         pays.reserved += need
+        if (
+            pool is not None
+        ):  # the trade may have uncovered a lot that the rest of the order crosses
+            pool.republish()
 
     def _match(
         self,

@@ -27,7 +27,7 @@ minutes from the American Limit Up-Limit Down plan. The reference price is
 - not the middle of bid and ask: orders that are cancelled again cost nothing.
 
 A market order never halts the market: in a thin book the smallest one would. Nobody can halt a
-market by hand, because no majority of validators should be able to stop one.
+market by hand: only four fifths of the power can pause one, for a limited time.
 """
 
 from collections.abc import Iterable, Sequence

@@ -7,7 +7,16 @@ from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.recovery import OWNER_PAUSES_MAX
-from outcry.exchange.types.actions import Lifetime, Pay, Together, Transfer, Twap, Withdraw
+from outcry.exchange.types.actions import (
+    Conditional,
+    Lifetime,
+    Pay,
+    Together,
+    Transfer,
+    Trigger,
+    Twap,
+    Withdraw,
+)
 from outcry.exchange.types.events import Withdrawn
 from outcry.exchange.types.pauses import Paused, Resumed
 from outcry.exchange.types.scopes import SCOPE_ALL
@@ -43,6 +52,15 @@ def test_a_market_whose_trade_funds_a_failing_order_goes_on():
     [poor] = network.traders(1)
     network.run(network.alice.envelope(Pay(BASE, 1_000, poor.address), buy(5_000, 1)))
     network.run(poor.envelope(sell(5_000, 1), FATAL, TRANSFER))
+    assert network.paused == ["market BASE-QUOTE2"]
+
+
+def test_a_stop_order_that_funds_a_failing_order_is_not_paused():
+    network = Network()
+    [poor] = network.traders(1)
+    network.run(network.alice.envelope(Pay(BASE, 1_000, poor.address), buy(5_000, 2)))
+    stop = Conditional(sell(5_000, 1), Trigger.FALLS, 5_000, 0, "")
+    network.run(poor.envelope(stop), network.bob.envelope(sell(5_000, 1)), poor.envelope(FATAL))
     assert network.paused == ["market BASE-QUOTE2"]
 
 

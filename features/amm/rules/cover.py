@@ -2,11 +2,13 @@
 
 A provider can open a position at any price in an empty pool, and trade it back to the true one at
 once. So from version 8 on a loss counts only since the position's *baseline*: what it holds at the
-reference price after its first day. To falsify that, it must be open to arbitrage for that long.
+reference price after its first day. To falsify that, it must be open to arbitrage.
 """
 
-from collections import OrderedDict
+from collections import Counter, OrderedDict
+from typing import NamedTuple
 
+from outcry.exchange.counting import count
 from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
 from outcry.features.amm.rules.claims import Position
@@ -18,18 +20,26 @@ from outcry.features.amm.types.errors import DepositTooSmall
 from outcry.primitives.liquidity.arithmetic import BASE, PPM, QUOTE
 
 
+class BaselineWait(NamedTuple):
+    """A baseline is taken at block time `due_ms`, if the pool's clock has reached `clock_ms`."""
+
+    due_ms: int
+    clock_ms: int
+
+
 class Cover:
     """The cover of all pools.
 
-    If it `needs_baselines`, new positions are `waiting` for theirs, the oldest first. `baselines`
+    If it `needs_baselines`, new positions are `waiting` for theirs, the soonest first. `baselines`
     are units of base and quote, by the position's number.
     """
 
     def __init__(self, custody: Custody) -> None:
         self._context, self._custody = custody.context, custody
         self._covered: OrderedDict[int, Position] = OrderedDict()  # the oldest first
+        self._set_aside: Counter[tuple[Pool, Account]] = Counter()
         self.needs_baselines = False
-        self.waiting: OrderedDict[int, Position] = OrderedDict()
+        self.waiting: OrderedDict[int, BaselineWait] = OrderedDict()
         self.baselines: dict[int, tuple[int, int]] = {}
 
     # ---- sponsors -----------------------------------------------------------------------------
@@ -57,15 +67,17 @@ class Cover:
 
     def _displace(self, pool: Pool, units: int) -> int:
         """End the smallest sponsor's cover; the fee for that. Errors: `DepositTooSmall`."""
-        smallest = min(pool.cover, key=pool.cover.__getitem__)
-        if units <= pool.cover[smallest]:
+        sizes = dict(pool.cover)
+        if self._custody.charges_displacement:  # or a short-lived position would make it free
+            sizes = {one: free + self._set_aside[pool, one] for one, free in sizes.items()}
+        smallest = min(sizes, key=sizes.__getitem__)
+        if units <= sizes[smallest]:
             raise DepositTooSmall(
                 f"the pool has {terms.SPONSORS_MAX} sponsors; give more than "
-                f"{pool.cover[smallest]} units of token {pool.book.quote}"
+                f"{sizes[smallest]} units of token {pool.book.quote}"
             )
-        fee = self._custody.displacement_fee(pool.cover[smallest])
         self.offer(smallest, pool, 0, NO_SOURCE)
-        return fee
+        return self._custody.displacement_fee(sizes[smallest])
 
     def _pay_sponsor(self, sponsor: Account, pool: Pool, units: int, source: bytes) -> None:
         self._custody.add_cover(sponsor, pool.book.quote, -units)
@@ -80,12 +92,17 @@ class Cover:
         position.cover = min(free[sponsor], position.deposit[QUOTE] * terms.COVER_PPM // PPM)
         free[sponsor] -= position.cover
         if self.needs_baselines:
-            self.waiting[position.number] = position
+            self._wait(position, position.pool.clock_ms + terms.BASELINE_MS)
+
+    def _wait(self, position: Position, clock_ms: int) -> None:
+        due_ms = self._context.time_ms + terms.BASELINE_MS
+        self.waiting[position.number] = BaselineWait(due_ms, clock_ms)
 
     def watch(self, position: Position) -> None:
         """Settle a position's cover when it is due, if it has any."""
         if position.sponsor is not None:
             self._covered[position.number] = position
+            count(self._set_aside, (position.pool, position.sponsor), position.cover)
 
     def release(self, position: Position) -> None:
         """Free what is set aside for a position. A sponsor who has left gets it back."""
@@ -96,6 +113,7 @@ class Cover:
             pool.cover[sponsor] += position.cover
         else:
             self._pay_sponsor(sponsor, pool, position.cover, NO_SOURCE)
+        count(self._set_aside, (pool, sponsor), -position.cover)
         position.sponsor, position.cover = None, 0
         del self._covered[position.number]
         self.waiting.pop(position.number, None)
@@ -103,22 +121,32 @@ class Cover:
 
     def due_ms(self) -> int:
         """When the next position is old enough for its baseline, or to be paid."""
-        return min(
-            _aged_ms(self.waiting, terms.BASELINE_MS), _aged_ms(self._covered, terms.COVER_MS)
-        )
+        return min(self._baseline_ms, self._payment_ms)
+
+    @property
+    def _baseline_ms(self) -> int:
+        return next(iter(self.waiting.values())).due_ms if self.waiting else NEVER
+
+    @property
+    def _payment_ms(self) -> int:
+        oldest = next(iter(self._covered.values()), None)
+        return NEVER if oldest is None else oldest.since_ms + terms.COVER_MS
 
     def settle_due(self) -> None:
         """Take the baselines and pay the losses that are due. Effects: `PoolTransfer`."""
-        now_ms = self._context.time_ms
-        while _aged_ms(self.waiting, terms.BASELINE_MS) <= now_ms:
-            number, position = self.waiting.popitem(last=False)
-            self.baselines[number] = position.principal(position.pool.reference_root)
-        while _aged_ms(self._covered, terms.COVER_MS) <= now_ms:
+        while self._baseline_ms <= self._context.time_ms:
+            number, wait = self.waiting.popitem(last=False)
+            position = self._covered[number]
+            if position.pool.clock_ms < wait.clock_ms:
+                self._wait(position, wait.clock_ms)
+            else:
+                self.baselines[number] = position.principal(position.pool.reference_root)
+        while self._payment_ms <= self._context.time_ms:
             position = next(iter(self._covered.values()))
             assert position.sponsor is not None
             pool, token = position.pool, position.pool.book.quote
-            starts = position.deposit, self.baselines.get(position.number, position.deposit)
-            units = max(0, min(position.cover, *(net_loss(position, held) for held in starts)))
+            units = self._payment(position)
+            count(self._set_aside, (pool, position.sponsor), -units)
             position.cover -= units
             self._custody.add_cover(position.sponsor, token, -units)
             self._context.touched.add(position.sponsor)  # a restart must not forget its leaf
@@ -127,10 +155,12 @@ class Cover:
             )
             self.release(position)
 
-
-def _aged_ms(positions: OrderedDict[int, Position], age_ms: int) -> int:
-    """When the first of some positions reaches an age."""
-    return next(iter(positions.values())).since_ms + age_ms if positions else NEVER
+    def _payment(self, position: Position) -> int:
+        """The covered part of a position's loss; nothing if it never got its baseline."""
+        if position.number in self.waiting:
+            return 0
+        starts = position.deposit, self.baselines.get(position.number, position.deposit)
+        return max(0, min(position.cover, *(net_loss(position, held) for held in starts)))
 
 
 def net_loss(position: Position, held: tuple[int, int]) -> int:

@@ -12,7 +12,7 @@ from outcry.features.amm.rules.claims import Position, Reward
 from outcry.features.amm.rules.mean import MeanTick
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.primitives.liquidity.arithmetic import BASE, Q96, QUOTE, moved, root_at, root_of
-from outcry.primitives.liquidity.curve import Curve, Point, Walk
+from outcry.primitives.liquidity.curve import STEPS_MAX, Curve, Point, Walk
 from outcry.primitives.liquidity.lots import FINE, NO_KEY, Quoter, Sweep, depth
 
 FEE_COUNTERS: Final = 2  # those of rewards follow
@@ -41,6 +41,7 @@ class Pool:
     tokens      by growth counter: base and quote for the fees, then those of rewards
     accrued_ms  the block time up to which `rewards` are in the curve's counters
     cover       by sponsor, the quote units that are free for new positions
+    hidden_ms   the time up to `accrued_ms` in which the clock of its mean has stood still
     """
 
     def __init__(
@@ -57,7 +58,7 @@ class Pool:
         self.tokens = [book.base, book.quote]
         self.positions: dict[int, Position] = {}
         self.rewards: list[Reward] = []
-        self.accrued_ms = 0
+        self.accrued_ms = self.hidden_ms = 0
         self.cover: dict[Account, int] = {}
         self.mean = MeanTick()
         self._listener = listener
@@ -165,7 +166,7 @@ class Pool:
     @property
     def mean_tick(self) -> int:
         """The pool tick's mean over the last day, or since the pool was last empty."""
-        return self.mean.at(self.curve.point.tick, self.context.time_ms)
+        return self.mean.at(self.curve.point.tick, self.clock_ms)
 
     @property
     def reference_root(self) -> int:
@@ -176,6 +177,17 @@ class Pool:
         return root_of(prices.convert(Q96, base, quote), Q96)
 
     # ---- time ---------------------------------------------------------------------------------
+
+    @property
+    def clock_ms(self) -> int:
+        """The time by which the mean is weighted.
+
+        With `ReferencePrices` it stands still while the next lot is too many steps away to be
+        quoted, because no arbitrage could correct the price then.
+        """
+        steps = max(quoter.first.walk.end.steps for quoter in self._quoters.values())
+        is_hidden = steps >= STEPS_MAX and self.context.get(ReferencePrices) is not None
+        return (self.accrued_ms if is_hidden else self.context.time_ms) - self.hidden_ms
 
     def growth(self) -> list[int]:
         """The curve's counters with the rewards up to now; changes nothing."""
@@ -193,9 +205,9 @@ class Pool:
         self.curve.growth = self.growth()
         for reward in self.rewards:
             reward.spent += reward.pending()
+        self.hidden_ms, self.accrued_ms = now_ms - self.clock_ms, now_ms
         if self.positions:
-            self.mean.advance(self.curve.point.tick, now_ms)
-        self.accrued_ms = now_ms
+            self.mean.advance(self.curve.point.tick, self.clock_ms)
 
     def reward_counter(self, token: int) -> int:
         """The counter for rewards in a token, which begins now if there was none."""
@@ -212,7 +224,7 @@ class Pool:
     def insert(self, position: Position) -> None:
         """Put a position on the curve."""
         if not self.mean.marks:
-            self.mean.advance(self.curve.point.tick, self.context.time_ms)
+            self.mean.advance(self.curve.point.tick, self.clock_ms)
         self.positions[position.number] = position
         self.curve.change(position.lower, position.upper, position.liquidity)
         if position.sells is not None:

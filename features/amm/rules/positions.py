@@ -13,7 +13,12 @@ from outcry.features.amm.rules.pool import FEE_COUNTERS, Pool
 from outcry.features.amm.types import terms
 from outcry.features.amm.types.actions import AddLiquidity
 from outcry.features.amm.types.cover import check_cover
-from outcry.features.amm.types.errors import PositionTooYoung, TooManyPositions, UnknownPosition
+from outcry.features.amm.types.errors import (
+    CoverRefused,
+    PositionTooYoung,
+    TooManyPositions,
+    UnknownPosition,
+)
 from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved
 from outcry.primitives.liquidity.arithmetic import BASE, QUOTE, amounts_of, ceil_div
 from outcry.primitives.liquidity.lots import FINE
@@ -53,6 +58,11 @@ class Positions:
         if action.wants_cover:
             mean_tick = pool.mean_tick if pool.positions else None
             check_cover(action, deposit.move.end.tick, mean_tick, sum(pool.cover.values()))
+            lots = deposit.principal[BASE] // pool.book.lot_units
+            if self._cover.needs_baselines and lots < terms.COVER_LOTS_MIN:
+                raise CoverRefused(
+                    f"cover needs a deposit of {terms.COVER_LOTS_MIN} lots; add more"
+                )
         return deposit
 
     def add(self, account: Account, pool: Pool, action: AddLiquidity, source: bytes) -> None:

@@ -24,6 +24,7 @@ class QuoteGuard:
 
     def __init__(self, context: ExchangeContext) -> None:
         self.is_active = False
+        self.fund_exit = ""  # the name of the action that leaves a fund; set by its feature
         self._engine, self._pauses = context.engine, context.the(Pauses)
         self._crossing: dict[int, Pool] = {}  # by market
 
@@ -31,12 +32,18 @@ class QuoteGuard:
         """Whether a pool may quote on this side of its book now."""
         if not self.is_active:
             return True
-        if self._pauses.of(RemoveLiquidity.__name__):
+        if self._is_locked(pool):
             return False
         if pool.crossed_order(side) is None:
             return True
         self._crossing[pool.book.market] = pool
         return False
+
+    def _is_locked(self, pool: Pool) -> bool:
+        """Whether a pause keeps its providers from leaving, or the holders of a fund in it."""
+        if self._pauses.of(self.fund_exit) and any(one.is_fund for one in pool.positions.values()):
+            return True
+        return self._pauses.of(RemoveLiquidity.__name__) is not None
 
     def review(self) -> None:
         """Let pools quote again whose crossed orders have left."""
@@ -50,7 +57,7 @@ class QuoteGuard:
         return any(map(_next_match, self._crossing.values()))
 
     def uncross(self) -> None:
-        """Let each pool take the orders that it crosses, at their prices and within the band.
+        """Let each pool take the orders that it crosses, at their prices or the band's edge.
 
         Effects: `Filled` and `Closed`, for about `STEPS_MAX` steps in each pool.
         """
@@ -59,9 +66,9 @@ class QuoteGuard:
         for _, pool in sorted(self._crossing.items()):
             last_step = engine.meter.used + STEPS_MAX
             while engine.meter.used < last_step and (match := _next_match(pool)):
-                side, order = match
-                sweep, price = pool.curve_sweep(side), order.level.price
-                sweep.take(-order.level.key, order.remaining)
+                side, order, key = match
+                sweep, price = pool.curve_sweep(side), abs(key)
+                sweep.take(key, order.remaining)
                 engine.stir()
                 fill_resting(engine, order, side, price, sweep.lots)
                 pool.commit(sweep, price)
@@ -73,10 +80,11 @@ class QuoteGuard:
                 raise StateCorrupt(f"the pool of {pool.book.symbol} crosses its book")
 
 
-def _next_match(pool: Pool) -> tuple[BookSide, Order] | None:
-    """The side of a pool that crosses a resting order within the band, and that order."""
+def _next_match(pool: Pool) -> tuple[BookSide, Order, int] | None:
+    """A side of the pool, the order that it crosses, and its key for a trade within the band."""
     for side in pool.book.bids, pool.book.asks:
-        order = pool.crossed_order(side)
-        if order is not None and order.level.side.has_in_band(order.level.key):
-            return side, order
+        if (order := pool.crossed_order(side)) is not None:
+            key = max(-order.level.key, side.low_key)
+            if key <= min(side.high_key, pool.curve_sweep(side).key):
+                return side, order, key
     return None

@@ -2,6 +2,7 @@
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
+from outcry.features.amm.rules.cover import BaselineWait
 from outcry.features.amm.rules.feature import Amm
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
@@ -24,10 +25,11 @@ class PaidDisplacement(Feature):
 
 
 class CoverBaselinesRecord(Record):
-    """The stored baselines of covered positions by number, and those that still wait for one."""
+    """The stored baselines and waits of positions by number, and pools' `hidden_ms` by market."""
 
     baselines: dict[Unsigned, tuple[int, int]]
-    waiting: list[Unsigned]
+    waiting: list[tuple[Unsigned, int, int]]
+    hidden_ms: dict[Unsigned, Unsigned]
 
 
 class CoverBaselines(Feature):
@@ -41,9 +43,14 @@ class CoverBaselines(Feature):
         self._amm.cover.needs_baselines = True
 
     def record(self) -> CoverBaselinesRecord:
-        return CoverBaselinesRecord(self._amm.cover.baselines, list(self._amm.cover.waiting))
+        cover, pools = self._amm.cover, sorted(self._amm.pools.items())
+        waiting = [(number, *wait) for number, wait in cover.waiting.items()]
+        hidden_ms = {market: pool.hidden_ms for market, pool in pools if pool.hidden_ms}
+        return CoverBaselinesRecord(cover.baselines, waiting, hidden_ms)
 
     def restore(self, record: CoverBaselinesRecord) -> None:
-        cover, positions = self._amm.cover, self._amm.positions.by_number
+        cover = self._amm.cover
         cover.baselines = record.baselines
-        cover.waiting.update((number, positions[number]) for number in record.waiting)
+        cover.waiting.update((number, BaselineWait(*wait)) for number, *wait in record.waiting)
+        for market, hidden_ms in record.hidden_ms.items():
+            self._amm.pools[market].hidden_ms = hidden_ms

@@ -17,6 +17,7 @@ DISPLACEMENT_PPM: Final = 10_000  # of the displaced deposit; the new sponsor's 
 BASELINE_MS: Final = DAY_MS + 3_600_000  # then a pool's mean is all from a position's lifetime
 COVER_MS: Final = 30 * DAY_MS
 COVER_PPM: Final = 100_000  # of a position's quote deposit
+COVER_LOTS_MIN: Final = 5  # of the base, so that arbitrage finds whole lots both ways; fewer: E678
 COVER_REACH_TICKS_MIN: Final = 6_932  # pool ticks to half, and to twice, the price; fewer: E678
 COVER_DISTANCE_TICKS_MAX: Final = 99  # 1% between the price and its mean; more: E678
 

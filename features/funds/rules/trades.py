@@ -12,6 +12,7 @@ from msgspec.structs import asdict
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.features.amm.rules import Amm
 from outcry.features.funds.rules.feature import FundFeature, Funds
 from outcry.features.funds.rules.fund import Fund, check_standard
 from outcry.features.funds.types.actions import BuyShares, RedeemShares
@@ -56,6 +57,7 @@ class FundTrades(FundFeature):
         self._young: OrderedDict[bytes, int] = OrderedDict()
         self._notes.verifier.learn(BuyShares, self._check_purchase)
         self._notes.verifier.learn(RedeemShares, self._check_redemption)
+        context.the(Amm).guard.fund_exit = RedeemShares.__name__
 
     def act(self, request: ActionContext) -> None:
         """Buy or redeem shares as proofs say.

@@ -6,6 +6,8 @@ from collections.abc import Iterable, Iterator
 from itertools import accumulate, groupby, islice, takewhile
 from typing import Final
 
+from msgspec.structs import replace
+
 from outcry.exchange.deadlines import DUE_PER_BLOCK_ITEMS_MAX
 from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
@@ -17,6 +19,7 @@ from outcry.features.marketplace.types.events import ArbiterSet
 from outcry.features.marketplace.types.terms import UNBONDING_MS
 
 ARBITERS_ITEMS_MAX: Final = 256  # active ones; a larger bond retires the smallest
+RAISES_ITEMS_MAX: Final = 4  # of one bond; then its two oldest count as one, at the later time
 PENALTY_PARTS: Final = 10  # a missed deadline costs at most one such part of the bond
 
 
@@ -44,8 +47,8 @@ class ArbiterDraw:
 class Arbiters:
     """All arbiters `by_address`, those that are `active`, and the number of their open `cases`.
 
-    bonded_ms  when an active arbiter has last registered or raised its bond; none before version 8
-    free_ms    when the bond of a retired one without cases becomes free, the earliest first
+    raises   from version 8 on, the last times at which each bond was raised, and from how much
+    free_ms  when the bond of a retired one without cases becomes free, the earliest first
     """
 
     def __init__(self, custody: ShopCustody) -> None:
@@ -53,7 +56,7 @@ class Arbiters:
         self.by_address: dict[bytes, Arbiter] = {}
         self.active: dict[bytes, Arbiter] = {}
         self.cases: Counter[bytes] = Counter()
-        self.bonded_ms: dict[bytes, int] = {}
+        self.raises: dict[bytes, list[tuple[int, int]]] = {}
         self.free_ms: dict[bytes, int] = {}
 
     def restore(self, arbiter: Arbiter) -> None:
@@ -88,20 +91,26 @@ class Arbiters:
         custody.check_bond(account, action.bond - arbiter.bond)
         if displaced is not None:
             self.retire(displaced, source)
-        if custody.has_safeguards and (address not in self.active or action.bond > arbiter.bond):
-            self.bonded_ms[address] = custody.context.time_ms
-            self.free_ms.pop(address, None)
+        if custody.has_safeguards and action.bond > arbiter.bond:
+            self._note_raise(arbiter)
+        self.free_ms.pop(address, None)
         arbiter.fee_ppm, arbiter.languages = action.fee_ppm, action.languages
         arbiter.is_active = True
         self.by_address[address] = self.active[address] = arbiter
         self._set_bond(arbiter, action.bond, source)
+
+    def _note_raise(self, arbiter: Arbiter) -> None:
+        raises = self.raises.setdefault(arbiter.address, [])
+        raises.append((self._custody.context.time_ms, arbiter.bond))
+        if len(raises) > RAISES_ITEMS_MAX:
+            (_, first), (time_ms, second) = raises[:2]
+            raises[:2] = [(time_ms, min(first, second))]
 
     def retire(self, arbiter: Arbiter, source: bytes) -> None:
         """Give an arbiter no more cases. Effects: `ArbiterSet`; without cases it unbonds."""
         custody, address = self._custody, arbiter.address
         arbiter.is_active = False
         self.active.pop(address, None)
-        self.bonded_ms.pop(address, None)
         if self.cases[address]:
             self._set_bond(arbiter, arbiter.bond, source)
         elif custody.has_safeguards:
@@ -127,20 +136,21 @@ class Arbiters:
         due = takewhile(lambda address: self.free_ms[address] <= now_ms, self.free_ms)
         for address in list(islice(due, DUE_PER_BLOCK_ITEMS_MAX)):
             del self.free_ms[address]
+            self.raises.pop(address, None)
             self._set_bond(self.by_address.pop(address), 0, source)
 
     def draws(self, cases: Iterable[ShopPurchase]) -> Iterator[tuple[ShopPurchase, ArbiterDraw]]:
         """Each of these ascending purchases, with a draw among the bonds that are older than it."""
+        times = sorted(ms for address in self.active for ms, _ in self.raises.get(address, ()))
+        for _, group in groupby(cases, lambda purchase: bisect_left(times, purchase.paid_ms)):
+            alike = list(group)
+            draw = ArbiterDraw(self._before(one, alike[0].paid_ms) for one in self.active.values())
+            yield from ((purchase, draw) for purchase in alike)
 
-        def since_ms(arbiter: Arbiter) -> int:
-            return self.bonded_ms.get(arbiter.address, -1)
-
-        by_age = sorted(self.active.values(), key=since_ms)
-        for count, group in groupby(
-            cases, lambda one: bisect_left(by_age, one.paid_ms, key=since_ms)
-        ):
-            draw = ArbiterDraw(by_age[:count])
-            yield from ((purchase, draw) for purchase in group)
+    def _before(self, arbiter: Arbiter, time_ms: int) -> Arbiter:
+        """A copy of an arbiter, with the part of its bond that is older than a time."""
+        earlier = (bond for ms, bond in self.raises.get(arbiter.address, ()) if ms >= time_ms)
+        return replace(arbiter, bond=min([arbiter.bond, *earlier]))
 
     def penalize(self, purchase: ShopPurchase, source: bytes) -> None:
         """Pay a part of an absent arbiter's bond to both sides, and retire it below half the least.

@@ -48,10 +48,9 @@ class Escrows:
         """The steps that a role can take now."""
         if self._purchases.is_overdue(purchase) or self._is_void(purchase):
             return []
-        found = [one for one in actions.STEPS if role in one.roles and purchase.state in one.states]
-        if self._custody.has_safeguards and purchase.state in UNSHIPPED:
-            return [one for one in found if one not in _RELEASES]
-        return found
+        is_early = self._custody.has_safeguards and purchase.state in UNSHIPPED
+        possible = (one for one in actions.STEPS if not (is_early and one in _RELEASES))
+        return [one for one in possible if role in one.roles and purchase.state in one.states]
 
     def take(self, request: ActionContext, step: PurchaseStep) -> None:
         """Take a step.

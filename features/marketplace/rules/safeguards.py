@@ -10,8 +10,8 @@ from outcry.primitives.sections import Form
 class ShopSafeguardsRecord(Record):
     """The stored times of arbiters' bonds; see `Arbiters`."""
 
-    bonded_ms: dict[Bytes20, Unsigned]
-    free_ms: dict[Bytes20, Unsigned]
+    raises: dict[Bytes20, list[tuple[Unsigned, Unsigned]]]
+    free_ms: list[tuple[Bytes20, Unsigned]]
 
 
 class ShopSafeguards(StakedFeature):
@@ -27,7 +27,7 @@ class ShopSafeguards(StakedFeature):
         self._arbiters = marketplace.arbiters
 
     def record(self) -> ShopSafeguardsRecord:
-        return ShopSafeguardsRecord(self._arbiters.bonded_ms, self._arbiters.free_ms)
+        return ShopSafeguardsRecord(self._arbiters.raises, list(self._arbiters.free_ms.items()))
 
     def restore(self, record: ShopSafeguardsRecord) -> None:
-        self._arbiters.bonded_ms, self._arbiters.free_ms = record.bonded_ms, record.free_ms
+        self._arbiters.raises, self._arbiters.free_ms = record.raises, dict(record.free_ms)

@@ -7,12 +7,13 @@
 It is the oracle's index where there is one. Otherwise it is the median of the last `HOURS` periods
 of trading, each with the weighted median of its trades. A trade weighs as much as the smaller of
 its two sides is worth, so that no absurd price gives it more weight than it has paid fees for.
+Only a fee in dollars can give it more, so that a price which is far too low can recover.
 
 Source: docs/internals/prices.md.
 """
 
-from collections import Counter
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
 from statistics import median_low
 from typing import Final
 
@@ -20,6 +21,7 @@ import msgspec
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
+from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Event, Filled
 from outcry.exchange.types.genesis import margin_token
 from outcry.exchange.types.service_prices import DOLLAR
@@ -31,6 +33,7 @@ from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
 from outcry.primitives.sections import Form
 
 PERIOD_MICRODOLLARS_MIN: Final = 1_000 * DOLLAR  # with less weight, a period lasts another hour
+WEIGHT_PER_FEE: Final = 1_000  # a fee in dollars vouches for as much as it would pay for at 0.1%
 MOVE_FACTOR: Final = 2  # a trade further from the reference price counts as if it were so far
 PRICE_DIGITS: Final = 4  # that a period tells apart; this bounds the size of its `weights`
 
@@ -108,13 +111,21 @@ class ReferencePrices(Feature):
                 history.close_period()
         if context.before_ms // UPDATE_MS < context.time_ms // UPDATE_MS:
             self._read_oracle()
-        lots: Counter[tuple[int, int]] = Counter()
-        for event in events:
-            if type(event) is Filled:
-                lots[event.market, event.price] += event.size
-        for (market, ticks), size in lots.items():
-            if sides := self._earlier.sides(market, ticks, size):
-                self._count(*sides)
+        self._count_all(event for event in events if type(event) is Filled)
+
+    def _count_all(self, trades: Iterable[Filled]) -> None:
+        """Count a block's trades, those of one market and price together."""
+        lots: defaultdict[tuple[int, int], int] = defaultdict(int)
+        fees: defaultdict[tuple[int, int], int] = defaultdict(int)
+        for trade in trades:
+            is_quote = self.context.markets[trade.market].quote == self._dollar
+            taker_gets_dollars = is_quote == (trade.side is Side.SELL)
+            level = trade.market, trade.price
+            lots[level] += trade.size
+            fees[level] += trade.taker_fee if taker_gets_dollars else trade.maker_fee
+        for level, size in lots.items():
+            if sides := self._earlier.sides(*level, size):
+                self._count(*sides, fees[level])
 
     def _read_oracle(self) -> None:
         """Take the first good index of each hour, for the tokens that have its asset's symbol."""
@@ -129,16 +140,19 @@ class ReferencePrices(Feature):
                 price = min(max(1, int(reading.index * terms.tick * DOLLAR)), AMOUNT_MAX)
                 self._histories[token] = PriceHistory([price] * HOURS, {}, self._hour)
 
-    def _count(self, token: int, units: int, dollar_units: int) -> None:
+    def _count(self, token: int, units: int, dollar_units: int, dollar_fee: int) -> None:
         """Add a trade against the dollar to a token's present period."""
         assert self._dollar is not None
         reference, scale = self.of(token), self._scale(token)
         value = dollar_units * DOLLAR // self._scale(self._dollar)
+        vouched = dollar_fee * WEIGHT_PER_FEE * DOLLAR // self._scale(self._dollar)
         lowest, highest = max(1, reference // MOVE_FACTOR), min(reference * MOVE_FACTOR, AMOUNT_MAX)
         price = min(max(lowest, value * scale // units), highest)
         price -= price % 10 ** max(0, len(str(price)) - PRICE_DIGITS)
         weights = self._histories.setdefault(token, PriceHistory([reference] * HOURS)).weights
-        weights[price] = weights.get(price, 0) + min(value, units * reference // scale)
+        weights[price] = weights.get(price, 0) + min(
+            value, max(units * reference // scale, vouched)
+        )
 
     def record(self) -> ReferencePricesRecord:
         return ReferencePricesRecord(self._histories)

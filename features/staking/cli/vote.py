@@ -151,7 +151,7 @@ def set_terms(
 def pause(
     options: OwnerOptions,
     part: Annotated[
-        Literal["action", "market", "feature"], typer.Argument(help="What kind of part to pause.")
+        Literal["action", "market", "feature"], typer.Argument(help="The kind of part to pause.")
     ],
     name: Annotated[str, typer.Argument(help="Its name, such as FlashLoan, XOM-USD or loans.")],
     hours: Annotated[

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.devnet.creation import TOKENS
-from outcry.devnet.markets import FEES, read_markets
+from outcry.devnet.markets import FEES, STANDARD
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
 from outcry.exchange.types.service_prices import DOLLAR
@@ -18,16 +18,16 @@ from tests.features.amm.rules.world import add, take
 
 XOM, USD, COIN = 0, 1, 10**8
 ONE_DOLLAR, THOUSAND = 10_000, 100_000  # as a price in ticks; XOM as a size in lots
-QUIET, FREE = 1, 2  # markets
+FREE = 1  # the market in which, as with one's own position, no fee is paid in dollars
 MOST_HOURS = HOURS // 2 + 1
 
 
 class Markets(World):
-    """A devnet's tokens and fees, with a second market and one without fees."""
+    """A devnet's tokens and fees, with a second market without fees."""
 
     def __init__(self, version=8):
         self.version = version
-        markets = [*read_markets(["QUIET:cancels-first"]), Market("FREE", XOM, USD, 10**6, 1, 0, 0)]
+        markets = [STANDARD, Market("FREE", XOM, USD, 10**6, 1, 0, 0)]
         super().__init__(tokens=TOKENS, markets=markets, fees=FEES)
         owners = self.alice.address, self.bob.address
         self.run(report=[self.chain.add(one, it, 10**17) for one in owners for it in (XOM, USD)])
@@ -65,16 +65,20 @@ def test_a_price_counts_once_it_has_held_for_most_hours():
 
 @pytest.mark.parametrize("absurd", [(10**11, 1), (1, 1_000 * THOUSAND)], ids=["high", "low"])
 def test_an_absurd_price_weighs_only_as_much_as_its_cheaper_side(absurd):
-    assert Markets().price_after(MOST_HOURS, (11_000, THOUSAND), (*absurd, QUIET)) == 1.1
+    assert Markets().price_after(MOST_HOURS, (11_000, THOUSAND), (*absurd, FREE)) == 1.1
 
 
 def test_small_trades_in_a_quiet_market_end_no_period():
-    assert Markets().price_after(MOST_HOURS, (10**11, 1)) == 1
+    assert Markets().price_after(MOST_HOURS, (10**11, 1, FREE)) == 1
 
 
 @pytest.mark.parametrize(("ticks", "price"), [(10**6, 2), (100, 0.5)])
 def test_the_price_at_most_doubles_or_halves_in_that_time(ticks, price):
     assert Markets().price_after(MOST_HOURS, (ticks, 100 * THOUSAND)) == price
+
+
+def test_a_price_that_is_far_too_low_recovers_by_trades_that_pay_fees():
+    assert Markets().price_after(MOST_HOURS, (10_000 * ONE_DOLLAR, 20)) == 2
 
 
 def test_the_oracle_decides_while_it_has_an_index():

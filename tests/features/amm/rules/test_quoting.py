@@ -10,9 +10,11 @@ from outcry.exchange.types.actions import CancelAll, Conditional, Side, Trigger
 from outcry.exchange.types.events import Closed, Halted, Reopened, Triggered
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.types.actions import RemoveLiquidity
+from outcry.features.staking.types.resolutions import Suspend
 from outcry.primitives.liquidity.lots import NO_KEY
 from tests.exchange.world import buy, codes, place, restored, sell
 from tests.features.amm.rules.world import HALTING, PRICE, LiquidityWorld, add, events, fills, take
+from tests.features.funds.rules.world import FundWorld
 from tests.features.marketplace.rules.world import Shop
 
 FAR, SCREEN = 10**11, 65  # so many positions have more bounds than a pool looks through
@@ -54,6 +56,38 @@ def test_the_pool_takes_the_crossed_orders_at_their_price_in_the_next_block():
     assert events(result, Triggered)
     assert twin.apply(world.blocks[-1]) == result
     assert world.amm.due_ms() != NOW
+
+
+def test_the_rest_of_an_order_does_not_cross_a_lot_that_its_own_trade_has_uncovered():
+    world, high = LiquidityWorld(), 10**9
+    top = world.bound_at(high)
+    for width, hundredths in (60, 202), (120, 201), (180, 201):
+        world.provide(
+            top - width, top, 0, hundredths * high // 100, price=high, is_range_order=True
+        )
+    world.provide(top - 12_000, top - 11_940, 0, 100 * high)
+    for upper in range(top - 300, 0, -120)[:63]:  # with the range orders, just too many
+        world.provide(upper - 60, upper, 0, 10**6)
+    world.do(world.bob, sell(PRICE, 20))
+    twin, result = restored(world.exchange), world.run()
+    assert fills(result)
+    assert twin.apply(world.blocks[-1]) == result
+
+
+def test_an_ask_below_the_band_is_taken_at_its_edge():
+    world = with_hidden_bid(rules=HALTING)
+    world.do(world.carol, CancelAll(0), sell(1, 1))
+    uncover(world)
+    lowest, _ = world.pool.book.band
+    assert fills(world.run()) == [(lowest, 1, True)]
+
+
+def test_a_pool_does_not_quote_while_shares_of_its_fund_cannot_be_redeemed():
+    world = FundWorld()
+    world.buy()
+    assert fills(world.ask(world.bob, take(Side.SELL, 10)))
+    world.vote(Suspend("feature", "notes", 1))
+    assert fills(world.ask(world.bob, take(Side.SELL, 10))) == []
 
 
 def test_the_pool_quotes_again_once_the_crossed_orders_are_cancelled():

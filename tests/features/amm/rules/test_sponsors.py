@@ -100,6 +100,24 @@ def test_only_a_position_of_version_7_is_paid_for_a_false_first_price(
     assert paid(result, "cover") == units
 
 
+def test_a_false_price_that_nobody_can_trade_at_is_no_baseline():
+    world, _ = covered()
+    far = 10**11
+    world.do(world.alice, take(Side.BUY, 10**6))
+    for upper in range(world.bound_at(far), 0, -120)[:65]:
+        world.provide(upper - 60, upper, 0, 10**6, price=far)
+    world.wait(BASELINE_MS)
+    assert (world.amm.cover.baselines, world.pool.hidden_ms > 0) == ({}, True)
+    world.exchange = restored(world.exchange)
+    assert paid(world.wait(COVER_MS), "cover") == 0
+
+
+def test_cover_that_is_set_aside_defends_its_sponsors_place(monkeypatch):
+    monkeypatch.setattr("outcry.features.amm.types.terms.SPONSORS_MAX", 1)
+    world, _ = covered(5_000)
+    assert world.refusals(world.bob, SetCover(0, 5_000)) == {"E674"}
+
+
 def test_a_price_that_is_pushed_at_the_end_brings_no_cover():
     world, _ = covered()
     world.wait(COVER_MS - 1_000)
@@ -119,6 +137,7 @@ def test_cover_needs_a_sponsor_a_wide_range_and_a_usual_price():
     world, _ = covered()
     assert world.refusals(world.bob, add(*WIDE, market=1, wants_cover=True)) == {"E678"}
     assert world.refusals(world.bob, add(wants_cover=True)) == {"E678"}
+    assert world.refusals(world.bob, add(*WIDE, base=40_000, wants_cover=True)) == {"E678"}
     world.wait(HOUR_MS)
     world.do(world.bob, take(Side.BUY, 10**6, 10_200))
     assert world.refusals(world.bob, add(*WIDE, wants_cover=True)) == {"E678"}

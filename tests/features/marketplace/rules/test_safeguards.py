@@ -1,5 +1,8 @@
 """From version 8 on, bonds and reviews cost something, and an unshipped purchase stays open."""
 
+from hashlib import sha256
+from statistics import mean
+
 import pytest
 
 from outcry.exchange.types.actions import CloseAccount, Withdraw
@@ -37,9 +40,12 @@ def test_only_version_7_draws_a_bond_younger_than_the_purchase(old_world, versio
     world.do(late, LARGE_BOND)
     world.reach("appealed")
     world.exchange = restored(world.exchange)
-    world.draw()
-    drawn = [world.purchase(number).dispute.arbiter for number in (1, 2)]
-    assert drawn == [(late if version == 7 else world.second).address, late.address]
+    seeds = [sha256(bytes([number])).digest() for number in range(400)]
+    chances = [
+        mean(draw.pick(seed, {world.first.address}).address == late.address for seed in seeds)
+        for _, draw in world.shop.arbiters.draws(map(world.purchase, (1, 2)))
+    ]
+    assert chances == pytest.approx([1 if version == 7 else is_raised / 2, 1], abs=0.07)
 
 
 def test_a_bond_is_free_thirty_days_after_the_last_case(world):
@@ -57,13 +63,13 @@ def test_a_bond_is_free_thirty_days_after_the_last_case(world):
     assert world.balance(world.first, XOM)[1] == 0
 
 
-def test_an_arbiter_who_returns_keeps_its_bond_but_not_its_age(world):
+def test_a_bond_keeps_its_age_if_its_arbiter_returns_or_raises_it(world):
     world.reach("appealed")
-    world.do(world.second, shop.RetireArbiter(), shop.SetArbiter(BOND, 0, ["de"]))
+    world.do(world.second, shop.RetireArbiter(), shop.SetArbiter(BOND + 1, 0, ["de"]))
     world.draw()
-    assert world.purchase().state == "drawing"
+    world.do(world.second, shop.RuleDispute(1, 0))
     world.unbond()
-    assert world.balance(world.second, XOM)[1] == BOND
+    assert world.balance(world.second, XOM)[1] == BOND + 1
 
 
 @pytest.mark.parametrize(("refund", "fee"), [(PRICE, 1), (PRICE - 49, 1), (PRICE - 50, 0)])
