@@ -82,6 +82,8 @@ class Stocked:
         for _ in range(BLOCKS):
             for _ in range(purchases):
                 number = self._buy()
+                self._act(number - 1, shop.AcceptPurchase(number))
+                self._act(number - 1, shop.ShipPurchase(number, None, 0))
                 self._act(number, shop.ConfirmPurchase(number))
             self._end_block()
         return 1e6 * (process_time() - started) / BLOCKS

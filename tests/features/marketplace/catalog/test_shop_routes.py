@@ -107,7 +107,11 @@ def test_the_validator_opens_due_reviews_and_no_other_box(stall, monkeypatch):
     sent, send = set(), stall.node.reports.send
     monkeypatch.setattr(stall.node.reports, "send", lambda one: (sent.add(one.key), send(one)))
     number, path = stall.publish(bundle("Clock")), f"/members/{stall.address}/reviews"
-    stall.do(stall.buyer, actions.ConfirmPurchase(purchase := stall.buy(number)))
+    purchase = stall.buy(number)
+    stall.do(
+        stall.seller, actions.AcceptPurchase(purchase), actions.ShipPurchase(purchase, None, 0)
+    )
+    stall.do(stall.buyer, actions.ConfirmPurchase(purchase))
     stall.review(stall.buyer, purchase, 4, "Ticks loudly")
     [sealed] = stall.get(f"/purchases/{purchase}")["reviews"]
     assert (sealed["stars"], sealed["text"], sent) == (None, "", set())

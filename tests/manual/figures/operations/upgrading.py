@@ -13,5 +13,5 @@ FIGURES = [
     f"at least {NOTICE_MS // 3_600_000} hours later",
     f"(chain ids {' and '.join(map(str, sorted(DEVELOPMENT_CHAINS)))})",
     f"After {_NUMBERS[Rules(1).idle_epochs_max]} epochs without a vote it is jailed",
-    f"| 0.3.0 | {NEWEST} |",
+    f"| unreleased | {NEWEST} |",
 ]
