@@ -43,6 +43,7 @@ from outcry.features.names.rules import Names
 from outcry.features.notes.rules import Notes
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.rooms.rules import Rooms
+from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.merkle import MerkleTree
 
@@ -188,6 +189,12 @@ class Queries:
         Errors: `UnknownAccount`.
         """
         return self.accounts.content(self.accounts.known(address))
+
+    @property
+    def validator_day_ms(self) -> int:
+        """The day by which changes of the validator set are limited; 0 if they go by epochs."""
+        context = self.context
+        return 0 if context.get(SlowTakeovers) is None else context.genesis.validator_day_ms
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""

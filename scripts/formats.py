@@ -14,7 +14,7 @@ from msgspec import Struct
 from outcry.exchange import core_state
 from outcry.exchange.admission import SINCE
 from outcry.exchange.protocol import VERSIONS
-from outcry.node.execution.state import PARTICIPATION, UPGRADES
+from outcry.node.execution.state import PACE, PARTICIPATION, UPGRADES
 from outcry.primitives.sections import Form
 
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "internals" / "formats.md"
@@ -43,7 +43,7 @@ def state(page: str) -> str:
     forms += [
         feature.form for rules in VERSIONS for feature in rules.features if feature.form is not None
     ]
-    forms += [UPGRADES, PARTICIPATION]
+    forms += [UPGRADES, PARTICIPATION, PACE]
     lines = [f"{form.name} {form.version}: {form.record.__name__}" for form in forms]
     records = re.findall(r"^```records\n(.*?)^```", page, re.DOTALL | re.MULTILINE)
     listed = set("".join(records).splitlines())

@@ -18,6 +18,8 @@ from outcry.consensus.participation.judgement import Verdict as Verdict
 from outcry.consensus.participation.judgement import first_standing as first_standing
 from outcry.consensus.participation.judgement import judge as judge
 from outcry.consensus.participation.keepers import keepers as keepers
+from outcry.consensus.participation.pace import Pace as Pace
+from outcry.consensus.participation.pace import PaceRecord as PaceRecord
 from outcry.consensus.participation.power import POWER_TOTAL as POWER_TOTAL
 from outcry.consensus.participation.power import cap_of as cap_of
 from outcry.consensus.participation.power import genesis_powers as genesis_powers

@@ -7,7 +7,7 @@ Pure: the same blocks give the same judgement on every validator.
 See docs/internals/participation.md.
 """
 
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
@@ -24,6 +24,8 @@ SET_AHEAD_EPOCHS = 2  # what epoch e - 1 showed changes the set of e + 1
 IDLE_CHANCES_MIN = LATE_ROUNDS_MAX + 1
 
 Reason = Literal["contradiction", "idle"]
+JailLimit = Callable[[Sequence[bytes]], Sequence[bytes]]
+"""Given the operators that are due for jail, the longest silent first, those that are jailed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +64,7 @@ def judge(
     measured_set: ValidatorSet,
     standings: Mapping[bytes, Standing],
     excused: Collection[bytes] = (),
+    jail_limit: JailLimit | None = None,
 ) -> Judgement:
     """Judge the members of `measured_set` by what was `measured` in its epoch.
 
@@ -73,6 +76,9 @@ def judge(
     third of the power before the first of them is judged. Nobody is idle in jail. Idleness costs no
     stake if the operator is `excused`: its program may not know the version of the protocol in
     force.
+
+    With a `jail_limit`, silence is treated as possible censorship: it costs the epoch's rewards,
+    but neither stake nor score, and only those that the limit chooses are jailed.
     Errors: ValueError if measurement and set are not of one epoch.
     """
     if measured.epoch != measured_set.epoch:
@@ -84,29 +90,45 @@ def judge(
     found = dict(standings)
     verdicts: dict[bytes, Verdict] = {}
     qualities: dict[bytes, int] = {}
+    unpaid: set[bytes] = set()
+    idle: list[bytes] = []
     for operator in members:
         duties = measured.duties.get(operator, {})
         standing = found.get(operator) or first_standing(operator)
         qualities[operator] = quality(duties, slots.get(operator, ()))
-        standing = _scored(standing, duties, slots.get(operator, ()), qualities[operator])
-        standing = _counted(standing, duties)
+        if jail_limit is not None and is_silent(duties) and operator not in offences:
+            unpaid.add(operator)
+        else:
+            standing = _scored(standing, duties, slots.get(operator, ()), qualities[operator])
+        found[operator] = standing = _counted(standing, duties)
         due = duties["vote"].chances if "vote" in duties else 0
         if standing.idle >= rules.idle_epochs_max and due >= IDLE_CHANCES_MIN:
-            standing = _jailed(standing, measured.epoch, rules.jail_idle_epochs)
-            slash = 0 if operator in excused else rules.slash_idle_ppm
-            verdicts[operator] = Verdict(operator, slash, True, "idle")
-        found[operator] = standing
+            idle.append(operator)
+    if jail_limit is not None:
+        ranked = sorted(set(idle) - offences.keys(), key=lambda name: (-found[name].idle, name))
+        excused = idle = list(jail_limit(ranked))
+    for operator in idle:
+        found[operator] = _jailed(found[operator], measured.epoch, rules.jail_idle_epochs)
+        slash = 0 if operator in excused else rules.slash_idle_ppm
+        verdicts[operator] = Verdict(operator, slash, True, "idle")
     for operator, epochs in offences.items():
         standing = found.get(operator) or first_standing(operator)
         found[operator] = _jailed(standing, measured.epoch, rules.jail_contradiction_epochs)
         slash = min(PPM, rules.slash_contradiction_ppm * len(epochs))
         verdicts[operator] = Verdict(operator, slash, True, "contradiction")
+    paid = qualities | dict.fromkeys(unpaid, 0)
     return Judgement(
         {operator: found[operator] for operator in sorted(found)},
         tuple(verdicts[operator] for operator in sorted(verdicts)),
-        tuple(_weight(item, found, qualities) for item in measured_set.members),
+        tuple(_weight(item, found, paid) for item in measured_set.members),
         qualities,
     )
+
+
+def is_silent(duties: Mapping[str, Tally]) -> bool:
+    """Whether an epoch shows no vote of a member, although it had enough blocks to show one."""
+    vote = duties.get("vote")
+    return vote is not None and not vote.hits and vote.chances >= IDLE_CHANCES_MIN
 
 
 def _convictions(measured: Measurement) -> tuple[dict[bytes, set[int]], dict[bytes, set[int]]]:

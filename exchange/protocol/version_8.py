@@ -11,6 +11,7 @@ from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.features.staking.rules.pause_votes import PauseVotes
+from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 
 RULES: Final = Rules(
     8,
@@ -24,7 +25,8 @@ RULES: Final = Rules(
     "an arbiter's bond is older than its cases and unbonds slowly, each review is paid for, "
     "and no purchase is released before it is shipped; "
     "locks ask for no rollup blocks; "
-    "the trial of a group checks the partners of conditional orders",
+    "the trial of a group checks the partners of conditional orders; "
+    "jail for silence and changes of power are limited by the day",
     (
         GuardedQuotes,
         PausesByCause,
@@ -36,6 +38,7 @@ RULES: Final = Rules(
         ShopSafeguards,
         LocksAwaitRollups,
         CheckedPartners,
+        SlowTakeovers,
     ),
     is_fix=True,
 )

@@ -32,6 +32,7 @@ TIERS_ITEMS_MAX = 10  # more tiers: the genesis is refused
 BUDGETS_ITEMS_MAX = 8  # more budgets: the genesis is refused
 HANDED_BACK_MAX_PPM = 500_000  # refused if traders could get back more than half of the fees
 UNBONDING_EPOCHS_MAX = 10_000  # a longer wait for a stake: the genesis is refused
+VALIDATOR_DAY_MS_MAX = 86_400_000  # also the default; a longer day: the genesis is refused
 INFLATION_DEFAULT_PPM = 20_000  # of the stake tokens in the exchange, a year
 FEE_SHARE_DEFAULT_PPM = 700_000  # of the fees, for those who validate
 DOLLARS = ("USD", "USDC", "USDT", "DAI")  # the first that a network has is the margin
@@ -224,7 +225,10 @@ class StakingGenesis(Record):
                       paid out of the reserve, and only as far as that reaches
     fee_share_ppm     the validators' part of the fees
     unbonding_epochs  how long a stake can still be slashed after its validator was in a set
+    day_ms            a shorter day for the limits on changes of the set; see `validator_day_ms`
     """
+
+    later = 1
 
     token: Annotated[int, msgspec.Meta(ge=0, lt=TOKENS_ITEMS_MAX)]
     stake_min: Units
@@ -234,6 +238,7 @@ class StakingGenesis(Record):
     inflation_ppm: SharePpm
     fee_share_ppm: SharePpm
     unbonding_epochs: Annotated[int, msgspec.Meta(ge=1, le=UNBONDING_EPOCHS_MAX)]
+    day_ms: Annotated[int, msgspec.Meta(ge=1, le=VALIDATOR_DAY_MS_MAX)] | None = None
 
 
 class PoolTerms(Record):
@@ -314,6 +319,16 @@ class ExchangeGenesis(Record):
     def pays_notes(self) -> bool:
         """Whether the vault can pay private notes after the end."""
         return self.vault_version > 1
+
+    @property
+    def validator_day_ms(self) -> int:
+        """The day by which changes of the validator set are limited from version 8 on.
+
+        On a development chain it is 0 unless the genesis names one: the limits go by epochs there.
+        """
+        if self.staking is not None and self.staking.day_ms is not None:
+            return self.staking.day_ms
+        return 0 if self.chain_id in DEVELOPMENT_CHAINS else VALIDATOR_DAY_MS_MAX
 
     def holders(self) -> list[bytes] | None:
         """Who holds the places in the first set; None where that does not matter."""

@@ -345,6 +345,7 @@ class Execution:
             beacon = self.participation.mix_beacon(openings, self.exchange.leases, block.time_ms)
             if beacon is not None:
                 self.exchange.hear_beacon(beacon)
+            self.participation.count_in_days(self.exchange.validator_day_ms, block.time_ms)
             if given.epoch is not None:
                 self.participation.after(self.exchange.roster())
         self.height, self.time_ms = block.height, block.time_ms

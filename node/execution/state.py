@@ -25,7 +25,7 @@ from outcry.node.faults import SnapshotInvalid
 from outcry.node.genesis.document import agreement
 from outcry.node.validators.first_release import read_first_release
 from outcry.node.validators.participation import Participation
-from outcry.node.validators.remembered import PARTICIPATION
+from outcry.node.validators.remembered import PACE, PARTICIPATION
 from outcry.primitives import first_release, sections
 from outcry.primitives.attachments import attach, detach
 from outcry.primitives.buffers import NewBuffer
@@ -84,6 +84,8 @@ def state_pieces(state: State) -> Iterator[bytes]:
         kept = [*sections_of(state.exchange), UPGRADES.pack(state.upgrades.record())]
         if state.participation is not None:
             kept.append(PARTICIPATION.pack(state.participation.record()))
+            if state.participation.pace is not None:
+                kept.append(PACE.pack(state.participation.pace.record()))
         return attach(attachments_of(state.exchange), sections.write(kept))
 
 
@@ -109,7 +111,7 @@ def read_state(
         if genesis.exchange.staking is not None:
             if record is None:
                 raise Unreadable("it lacks the work of the validators")
-            participation = Participation.restored(genesis, committee, record)
+            participation = Participation.restored(genesis, committee, record, PACE.unpack(kept))
             committee = participation.committee
         # What was announced before a state without that shows in what members say afterwards.
         if announced is None:

@@ -91,6 +91,7 @@ class StakingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     inflation_ppm: int = genesis.INFLATION_DEFAULT_PPM
     fee_share_ppm: int = genesis.FEE_SHARE_DEFAULT_PPM
     unbonding_epochs: int = 2
+    day_s: Annotated[int, msgspec.Meta(ge=1, le=DAY_S)] | None = None
 
 
 class FounderSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -265,6 +266,7 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
             inflation_ppm=spec.staking.inflation_ppm,
             fee_share_ppm=spec.staking.fee_share_ppm,
             unbonding_epochs=spec.staking.unbonding_epochs,
+            day_ms=None if spec.staking.day_s is None else 1_000 * spec.staking.day_s,
         ),
         fees=_changed(genesis.FeeRules(), spec.fees),
         storage=_changed(genesis.StorageRules(), spec.storage),

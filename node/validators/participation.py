@@ -28,6 +28,8 @@ from outcry.consensus.participation import (
     Judgement,
     Measurement,
     Opening,
+    Pace,
+    PaceRecord,
     Rules,
     Standing,
     Tally,
@@ -161,6 +163,8 @@ class Participation:
         """Pieces of files that validators have to show in this epoch."""
         self.election: Election | None = None
         """The newest one: the set of the next epoch, and why others are not in it."""
+        self.pace: Pace | None = None
+        """The limits that count in days; None while the network has none."""
         self._agreed_for = array("Q", [FIRST_EPOCH])  # epochs whose set was agreed on; ascending
 
     @classmethod
@@ -169,7 +173,7 @@ class Participation:
         return None if genesis.exchange.staking is None else cls(genesis, committee)
 
     def record(self) -> ParticipationRecord:
-        """All that is remembered between two blocks."""
+        """All that is remembered between two blocks; `pace` has a record of its own."""
         oldest = self.reports[0].opening if self.reports else self._witness.opening
         election = self.election
         return ParticipationRecord(
@@ -189,7 +193,11 @@ class Participation:
 
     @classmethod
     def restored(
-        cls, genesis: NetworkGenesis, committee: Committee, record: ParticipationRecord
+        cls,
+        genesis: NetworkGenesis,
+        committee: Committee,
+        record: ParticipationRecord,
+        pace: PaceRecord | None = None,
     ) -> "Participation":
         """One that goes on from a `record`, like the one that gave it.
 
@@ -206,6 +214,7 @@ class Participation:
         found.election = _election(record.election, found._standings)
         found._released = () if found.election is None else found.election.released
         found._agreed_for = array("Q", _epochs(record.agreed))
+        found.pace = None if pace is None else Pace(pace)
         found._beacon = record.beacon
         found.seeds = Seeds.restored(network, genesis.epoch_ms, record.seeds)
         found.challenges = Challenges.restored(network, genesis.epoch_ms, record.challenges)
@@ -258,10 +267,25 @@ class Participation:
             member = self._witness.accused(evidence)
             if member is not None:
                 self.proofs.append(Proof(block.height, evidence, member))
-        if measured is None:
-            return None
-        judgement = judge(self.rules, measured, members, self._standings, excused)
-        self.reports.append(EpochReport(opening, members, measured, judgement, shown))
+        begun = None
+        if measured is not None:
+            judgement = self._judge(measured, members, excused)
+            self.reports.append(EpochReport(opening, members, measured, judgement, shown))
+            begun = self._begin_epoch(judgement)
+        if self.pace is not None:
+            self.pace.see(block.time_ms, ((link.author, link.time_ms) for link in block.links))
+        return begun
+
+    def _judge(
+        self, measured: Measurement, members: ValidatorSet, excused: Collection[bytes]
+    ) -> Judgement:
+        """Judge the epoch that has just ended, by the rules that were in force in it."""
+        if self.pace is None:
+            return judge(self.rules, measured, members, self._standings, excused)
+        return self.pace.close_epoch(self.rules, measured, members, self._standings, self.in_force)
+
+    def _begin_epoch(self, judgement: Judgement) -> EpochInput:
+        """Adopt the standings of a judgement, and return what the exchange has to carry out."""
         self._standings = judgement.standings
         in_force = self._witness.in_force
         powers = in_force.powers()
@@ -300,6 +324,11 @@ class Participation:
             leases.give_keys(self._beacon)
         return self._beacon
 
+    def count_in_days(self, day_ms: int, time_ms: int) -> None:
+        """Apply the limits of `Pace` from the block of `time_ms` on, unless `day_ms` is 0."""
+        if day_ms and self.pace is None:
+            self.pace = Pace(PaceRecord(day_ms, time_ms))
+
     def after(self, roster: Iterable[Registration]) -> None:
         """Compute the set of the next epoch; once, after an epoch's first block."""
         candidates = [
@@ -327,7 +356,8 @@ class Participation:
     def _binding(self, in_force: ValidatorSet) -> bytes:
         """A digest of everything that later sets depend on: it makes the state root bind it."""
         standings = [self._standings[operator] for operator in sorted(self._standings)]
-        return digest(_BINDING, self._network, codec.encode([in_force, standings]))
+        pace = [] if self.pace is None else [self.pace.record()]
+        return digest(_BINDING, self._network, codec.encode([in_force, standings, *pace]))
 
     def decides_since(self, epoch: int) -> int:
         """Since which epoch the set of `epoch` decides."""

@@ -11,7 +11,7 @@ blocks write the same. An epoch is reported as it was judged: later rules may ju
 from typing import Final
 
 from outcry.consensus import Evidence, Member, ValidatorSet
-from outcry.consensus.participation import Standing
+from outcry.consensus.participation import PaceRecord, Standing
 from outcry.consensus.participation.judgement import Reason
 from outcry.consensus.participation.remembered import ConvictionRecord, OpeningRecord, WitnessRecord
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
@@ -158,3 +158,4 @@ class ParticipationRecord(Record):
 
 
 PARTICIPATION: Final = Form("participation", 1, ParticipationRecord)
+PACE: Final = Form("pace", 1, PaceRecord)  # only where the limits count in days

@@ -220,3 +220,13 @@ def test_a_file_can_name_prices_and_budgets(load):
     exchange, usual = load(("fee_account =", named)).draft.exchange, load().draft.exchange
     assert (exchange.prices.storage, exchange.budgets[0].ppm) == (7, 50_000)
     assert (usual.service_prices, usual.budgets) == (None, None)
+
+
+@pytest.mark.parametrize(
+    ("chain_id", "line", "day_ms"),
+    [(5, "", 86_400_000), (31_337, "", 0), (5, "day_s = 60", 60_000), (31_337, "day_s = 9", 9_000)],
+)
+def test_the_day_of_the_validators_limits_depends_on_the_chain(load, chain_id, line, day_ms):
+    plan = load(("[staking]", f"[staking]\n{line}"))
+    genesis = plan.draft.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=chain_id), 1)
+    assert genesis.exchange.validator_day_ms == day_ms

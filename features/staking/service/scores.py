@@ -14,6 +14,7 @@ import time
 from collections import OrderedDict
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 
 import trio
 
@@ -33,6 +34,7 @@ from outcry.consensus.participation import (
     quality,
     risen,
 )
+from outcry.consensus.participation.judgement import is_silent
 from outcry.consensus.participation.score import share_done
 from outcry.exchange.types.network import decode_node_record
 from outcry.features.staking.types import responses
@@ -150,7 +152,8 @@ class Scores:
         if last - opening.height > BLOCKS_MAX:
             raise EpochTooLong(members.epoch, last - opening.height, BLOCKS_MAX)
         look = await self._look(opening, last, age_s_max=RUNNING_AGE_S_MAX)
-        judgement = judge(kept.rules, look.measured, members, standings)
+        limit = None if kept.pace is None else partial(kept.pace.jailable, members)
+        judgement = judge(kept.rules, look.measured, members, standings, jail_limit=limit)
         judged = _Epoch(
             opening, members, look.measured, judgement, standings, look.last, closed=False
         )
@@ -294,6 +297,8 @@ def _score_view(operator: bytes, judged: _Epoch, look: _Look | None) -> response
     convicted = [item for item in judged.measured.convicted if item.operator == operator]
     before = _score_before(operator, judged, bool(convicted) or _had_chances(duties))
     costs = _Costs(operator, judged, duties, {item.slot for item in convicted}, before)
+    if before is None and judged.before is not None and is_silent(duties):
+        before = after.score  # silence has left the score as it was, and so has cost no power
     misses = look.misses[operator] if look is not None and look.last == judged.last else None
     verdict = next((item for item in judgement.verdicts if item.operator == operator), None)
     return responses.ScoreView(

@@ -2,9 +2,10 @@
 
 import dataclasses
 
-from outcry.consensus.participation import Measurement, Tally, elect, judge
+from outcry.consensus.participation import Measurement, Pace, PaceRecord, Tally, elect, judge
 from tests.consensus.participation.registry import RULES, founded, operator, power
 
+EPOCH_MS = 3_600_000
 DUE = 50
 DILIGENT = {"vote": Tally(DUE, DUE), "propose": Tally(DUE, DUE), "report": Tally(DUE, DUE)}
 SILENT = {"vote": Tally(0, DUE), "propose": Tally(0, DUE), "report": Tally(0, DUE)}
@@ -15,10 +16,14 @@ class Network:
     """Validators 0.. of a founding set, with a registry that knows nothing of money.
 
     `duties` are what an operator does in an epoch, DILIGENT if it is not named; `convict` puts
-    proofs into the epoch that is going on.
+    proofs into the epoch that is going on. With `day_ms` the limits count in days; `ahead_ms` says
+    by place how far a clock is ahead, and block time follows the fastest.
     """
 
-    def __init__(self, founders, candidates, rules=RULES):
+    def __init__(self, founders, candidates, rules=RULES, day_ms=0):
+        self.pace = Pace(PaceRecord(day_ms, 0)) if day_ms else None
+        self.ahead_ms = {}
+        self.judgement = None
         self.rules = rules
         self.epoch = 1
         self.sets = {1: founded(founders, 1), 2: founded(founders, 2)}
@@ -47,6 +52,18 @@ class Network:
         item = self.candidates[operator(number)]
         self.candidates[operator(number)] = dataclasses.replace(item, **given)
 
+    def _judge(self, measured, members):
+        if self.pace is None:
+            return judge(self.rules, measured, members, self.standings)
+        clocks = {
+            member.place: self.epoch * EPOCH_MS + self.ahead_ms.get(member.place, 0)
+            for member in members.members
+        }
+        self.pace.see(max(clocks.values()), clocks.items())
+        self.pace = Pace(self.pace.record())  # as after a snapshot
+        in_force = self.sets[self.epoch]
+        return self.pace.close_epoch(self.rules, measured, members, self.standings, in_force)
+
     def _close(self):
         """The first block of the next epoch is executed."""
         over, self.epoch = self.epoch, self.epoch + 1
@@ -56,7 +73,7 @@ class Network:
         }
         measured = Measurement(over, done, tuple(self.convicted))
         self.convicted = []
-        judgement = judge(self.rules, measured, in_it, self.standings)
+        self.judgement = judgement = self._judge(measured, in_it)
         for verdict in judgement.verdicts:
             self.verdicts.append((self.epoch, verdict))
             if verdict.operator in self.candidates:

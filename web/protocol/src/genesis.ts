@@ -40,6 +40,7 @@ const STAKING = {
   inflation_ppm: NUMBER,
   fee_share_ppm: NUMBER,
   unbonding_epochs: NUMBER,
+  day_ms: [NUMBER, null],
 } as const;
 const FEES = {
   volume_token: NUMBER,
@@ -113,6 +114,7 @@ const GENESIS = {
 } as const;
 /** The defaults of fields that came later. At the end of a record they are left out. */
 const LATER = new Map<string, number | null>([
+  ["day_ms", null],
   ["funding_ms", 60_000],
   ["vault_version", 1],
   ["pool", null],

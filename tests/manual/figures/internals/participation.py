@@ -15,6 +15,7 @@ from outcry.consensus.participation.duties import (
     REPORT_BLOCKS_MAX,
 )
 from outcry.consensus.participation.judgement import IDLE_CHANCES_MIN, SET_AHEAD_EPOCHS
+from outcry.consensus.participation.pace import JAIL_WINDOW_DAYS, JAILED_POWER_MAX
 from outcry.consensus.participation.power import (
     CAP_OF_FOUR,
     CAP_OF_MORE,
@@ -79,7 +80,10 @@ FIGURES = [
     f"| {percent(RULES.slash_contradiction_ppm)} | for {_JAIL} epochs |",
     f"no vote in {NAMED[RULES.idle_epochs_max]} epochs in a row",
     f"if at least {IDLE_CHANCES_MIN} votes were due",
-    f"| {percent(RULES.slash_idle_ppm)} | for {RULES.jail_idle_epochs} epoch |",
+    f"| none | for {RULES.jail_idle_epochs} epoch, ",
+    f"costs {percent(RULES.slash_idle_ppm)} of the stake",
+    f"at most 1/{POWER_TOTAL // JAILED_POWER_MAX} of the power, or one member, in "
+    f"{JAIL_WINDOW_DAYS} days",
     f"After {_JAIL} epochs of jail, the validator may be a member again in "
     f"e + {SET_AHEAD_EPOCHS - 1 + _JAIL}",
     f"{percent(INFLATION_DEFAULT_PPM)} a year of all stake tokens",

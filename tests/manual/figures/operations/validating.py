@@ -33,9 +33,9 @@ FIGURES = [
     f"beyond {STAKE_CEILING_PERCENT / 100} times the median",
     f"This costs {100 * _RULES.slash_contradiction_ppm // PPM}% of the stake, and jail for "
     f"{_RULES.jail_contradiction_epochs} epochs.",
-    f"does not vote for {_NUMBERS[_RULES.idle_epochs_max]} epochs, or in its first one, loses "
-    f"{100 * _RULES.slash_idle_ppm / PPM}% of the stake, and is jailed for "
-    f"{_NUMBERS[_RULES.jail_idle_epochs]} epoch.",
+    f"does not vote for {_NUMBERS[_RULES.idle_epochs_max]} epochs, or in its first one, is "
+    f"jailed for {_NUMBERS[_RULES.jail_idle_epochs]} epoch,",
+    f"costs {100 * _RULES.slash_idle_ppm / PPM}% of the stake.",
     f"up to {_SHARES[_lost]} of the power",
     f"after {_NUMBERS[_RULES.grace_closings]} epoch of grace",
     f"`unbonding_epochs` more, {StakingSection('XOM', '1').unbonding_epochs} by default",
