@@ -13,11 +13,15 @@ from outcry.consensus.participation import (
     POWER_TOTAL,
     SCORE_ONE,
     Candidate,
+    Measurement,
+    Pace,
+    PaceRecord,
     Rules,
+    Standing,
+    Tally,
     elect,
     first_standing,
     fixed,
-    risen,
 )
 from outcry.consensus.participation.score import SHARE_FLOOR
 from outcry.primitives.validator_set import Member, ValidatorSet
@@ -25,7 +29,10 @@ from outcry.primitives.validator_set import Member, ValidatorSet
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "internals" / "participation.md"
 STAKE = 100_000
 RULES = Rules(stake_min=1_000)
-EPOCHS_MAX = 120  # until powers have settled, or an outsider has two thirds
+EPOCHS_MAX = 120  # until powers have settled
+DAYS_MAX = 60  # until an outsider has two thirds
+EPOCH_MS = 3_600_000
+EPOCHS_IN_DAY = 24
 
 
 def logarithms() -> str:
@@ -148,9 +155,9 @@ def _power(found: ValidatorSet) -> int:
 
 
 def takeovers() -> str:
-    """Epochs until an outsider with unlimited stake and many diligent validators has that much."""
+    """Days until an outsider with unlimited stake and many diligent validators has that much."""
     lines = [
-        "| honest validators | epochs to a quarter of the power | to a third | to two thirds "
+        "| honest validators | days to a quarter of the power | to a third | to two thirds "
         "| largest gain in one epoch |",
         "|---|---|---|---|---|",
     ]
@@ -158,7 +165,8 @@ def takeovers() -> str:
         shares = _takeover(count)
         marks = [next(i for i, share in enumerate(shares) if share >= mark) for mark in _MARKS]
         step = max(after - before for before, after in itertools.pairwise(shares))
-        cells = [str(count), *map(str, marks), f"{100 * step / POWER_TOTAL:.1f}%"]
+        days = [f"{epochs / EPOCHS_IN_DAY:.1f}" for epochs in marks]
+        cells = [str(count), *days, f"{100 * step / POWER_TOTAL:.1f}%"]
         lines.append(f"| {' | '.join(cells)} |")
     return "\n".join(lines)
 
@@ -171,16 +179,19 @@ def _takeover(count: int) -> list[int]:
     honest = _candidates(1, [(count, STAKE, SCORE_ONE)])
     outsiders = _candidates(2, [(64, STAKE * 115 // 100, SCORE_ONE)])
     found = _genesis_set(honest)
-    standings = {name: structs.replace(first_standing(name), score=SCORE_ONE) for name in honest}
+    standings: Mapping[bytes, Standing] = {
+        name: structs.replace(first_standing(name), score=SCORE_ONE) for name in honest
+    }
     shares = [0]
     candidates = [item for item, _ in (honest | outsiders).values()]
-    for epoch in range(2, EPOCHS_MAX):
-        election = elect(RULES, found, standings, candidates, epoch)
-        found = election.set
-        standings = {
-            name: structs.replace(item, score=risen(item.score, SCORE_ONE), idle=0)
-            for name, item in election.standings.items()
-        }
+    pace = Pace(PaceRecord(EPOCHS_IN_DAY * EPOCH_MS, 0))
+    for time_ms in range(0, DAYS_MAX * pace.day_ms, EPOCH_MS):
+        pace.see(time_ms, ((member.place, time_ms) for member in found.members))
+        duties = {member.operator: {"vote": Tally(1, 1)} for member in found.members}
+        measured = Measurement(found.epoch, duties, ())
+        standings = pace.close_epoch(RULES, measured, found, standings, found).standings
+        election = pace.elect(RULES, found, standings, candidates, EPOCH_MS)
+        found, standings = election.set, election.standings
         shares.append(_power(found))
         if shares[-1] >= _MARKS[-1]:
             break

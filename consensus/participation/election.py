@@ -77,27 +77,35 @@ def elect(
     standings: Mapping[bytes, Standing],
     candidates: Sequence[Candidate],
     epoch: int,
+    *,
+    may_change: bool = True,
 ) -> Election:
     """The set of `epoch`, from the one in force before it and the candidates of the registry.
 
     Members keep their places, entrants take the lowest vacant ones. When nobody may be in it the
-    set stays as it is. Errors: ValueError if two candidates have one operator or consensus key,
-    or `epoch` is not after that of the set in force.
+    set stays as it is. Unless power `may_change` hands, only members that leave or are jailed go,
+    and candidates enter only if no member remains.
+    Errors: ValueError if two candidates have one operator or consensus key, or `epoch` is not after
+    that of the set in force.
     """
     if epoch <= in_force.epoch:
         raise ValueError(f"the set of epoch {in_force.epoch} is in force, not before {epoch}")
-    field = _spared(sort_out(rules, in_force, standings, candidates, epoch), in_force)
+    field = sort_out(rules, in_force, standings, candidates, epoch)
+    field = _spared(field, in_force) if may_change else _without(field, ())
     if not field.stayers and not field.entrants:
         return _unchanged(rules, in_force, field, standings, candidates, epoch)
     able, silent = _able(rules, field), _silent(field, standings)
-    plan = _plan(rules, in_force, field, epoch, able, silent)
+    if may_change or not field.stayers:
+        plan = _plan(rules, in_force, field, epoch, able, silent)
+    else:
+        plan = _standstill(rules, in_force, field, epoch)
     members = _members(plan.chosen, plan.powers)
     kept = _remembered(rules, standings, field, plan.chosen, in_force, candidates, epoch)
     return Election(
         ValidatorSet(epoch, members),
         kept,
         field.released,
-        _reasons(field, plan, able, candidates, silent, epoch),
+        _reasons(rules, field, plan, able, candidates, silent, epoch),
         field.median,
         plan.target,
         plan.moved,
@@ -124,6 +132,11 @@ def _spared(field: Field, in_force: ValidatorSet) -> Field:
         going.append(item)
     if not field.stayers:
         going = []  # somebody has to stay; they go once others have entered
+    return _without(field, going)
+
+
+def _without(field: Field, going: Sequence[Contender]) -> Field:
+    """The field in which the first of the failing members are `going`, and the others stay."""
     staying = [*field.stayers, *field.failing[len(going) :]]
     gone = {item.candidate.operator for item in going}
     refused = {name: field.graces[name] for name in gone}
@@ -168,6 +181,11 @@ def _plan(
         plan = _planned(rules, in_force, field, epoch, entrants[:entering], CHANGE_POWER_MAX)
         if plan is not None and (not field.stayers or _is_safe(plan, silent)):
             return plan
+    return _standstill(rules, in_force, field, epoch)
+
+
+def _standstill(rules: Rules, in_force: ValidatorSet, field: Field, epoch: int) -> _Plan:
+    """The plan in which nobody enters, and members gain only what those that go leave behind."""
     plan = _planned(rules, in_force, field, epoch, (), 0)
     assert plan is not None  # only entrants can be too many
     return plan
@@ -327,6 +345,7 @@ def _remembered(
 
 
 def _reasons(
+    rules: Rules,
     field: Field,
     plan: _Plan,
     able: Sequence[Contender],
@@ -340,9 +359,11 @@ def _reasons(
     for item in (*field.stayers, *field.entrants):
         operator = item.candidate.operator
         if operator in plan.powers:
-            reasons[operator] = _held(item, field, plan, epoch)
+            reasons[operator] = _held(rules, item, field, plan, epoch)
         elif operator in waiting:
             reasons[operator] = "waits to enter: others use up what may change in one epoch"
+            if not plan.moved_max:
+                reasons[operator] = "waits to enter: the limit of change is used up for now"
             if silent:
                 reasons[operator] += ", or members that do not vote yet are too many"
         else:
@@ -350,13 +371,16 @@ def _reasons(
     return {item.operator: reasons[item.operator] for item in candidates}
 
 
-def _held(item: Contender, field: Field, plan: _Plan, epoch: int) -> str:
+def _held(rules: Rules, item: Contender, field: Field, plan: _Plan, epoch: int) -> str:
     operator = item.candidate.operator
     power = plan.powers[operator]
     notes: list[str] = []
     if operator in field.graces:
         when = "the next closing that finds it so"
-        if field.below[operator] > 1:
+        closings = rules.grace_closings + 1 - field.below[operator]
+        if closings > 1:
+            when = f"the last of {closings} more closings that find it so"
+        elif closings < 1:
             when = "a closing at which fewer are to go"
         notes.append(f"{field.graces[operator]}: out at {when}")
     sixths = ramp_sixths(item.since, epoch)

@@ -3,6 +3,7 @@
     pace = Pace(PaceRecord(day_ms, block.time_ms))
     pace.see(block.time_ms, clocks)                  # with every block
     judgement = pace.close_epoch(rules, measured, measured_set, standings, in_force)
+    election = pace.elect(rules, in_force, judgement.standings, candidates, epoch_ms)
 
 A waiting time begins at a block's time. Half of the power can set that time ahead, so the wait ends
 only when members with more than two thirds of the power have reported a later time.
@@ -11,13 +12,14 @@ See docs/internals/participation.md.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from outcry.consensus.participation.election import CHANGE_POWER_MAX
+from outcry.consensus.participation.election import CHANGE_POWER_MAX, Election, elect
 from outcry.consensus.participation.judgement import Judgement, judge
 from outcry.consensus.participation.power import POWER_TOTAL
-from outcry.consensus.participation.records import Measurement, Standing
+from outcry.consensus.participation.records import Candidate, Measurement, Standing
 from outcry.consensus.participation.rules import Rules
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.validator_set import ValidatorSet
@@ -34,6 +36,8 @@ class PaceRecord(Record):
     confirmed_ms  the latest time that more than two thirds of the power reported in a closed epoch
     clocks        (place, the time in its member's newest link of the running epoch)
     jailed        (block time, power) of each jail for silence that still counts
+    changed_ms    the block time of the last election in which power could change hands
+    wait_ms       how long after that no more may
     """
 
     day_ms: Unsigned
@@ -41,6 +45,8 @@ class PaceRecord(Record):
     confirmed_ms: Unsigned = 0
     clocks: tuple[tuple[Unsigned, Unsigned], ...] = ()
     jailed: tuple[tuple[Unsigned, Unsigned], ...] = ()
+    changed_ms: Unsigned = 0
+    wait_ms: Unsigned = 0
 
 
 class Pace:
@@ -52,6 +58,8 @@ class Pace:
         self._confirmed_ms = record.confirmed_ms
         self._clocks = dict(record.clocks)
         self._jailed = record.jailed
+        self._changed_ms = record.changed_ms
+        self._wait_ms = record.wait_ms
 
     def record(self) -> PaceRecord:
         """All that is remembered between two blocks."""
@@ -61,6 +69,8 @@ class Pace:
             confirmed_ms=self._confirmed_ms,
             clocks=tuple(sorted(self._clocks.items())),
             jailed=self._jailed,
+            changed_ms=self._changed_ms,
+            wait_ms=self._wait_ms,
         )
 
     def see(self, time_ms: int, clocks: Iterable[tuple[int, int]]) -> None:
@@ -97,6 +107,29 @@ class Pace:
                 chosen.append(operator)
                 used += power
         return chosen
+
+    def elect(
+        self,
+        rules: Rules,
+        in_force: ValidatorSet,
+        standings: Mapping[bytes, Standing],
+        candidates: Sequence[Candidate],
+        epoch_ms: int,
+    ) -> Election:
+        """Elect the next set, with a limit of change and a grace that last for a day.
+
+        After an election that has used a part of the limit, no power changes hands for that part of
+        a day, rounded up. So the small movements of scores do not keep an entrant waiting.
+        """
+        rules = replace(rules, grace_closings=-(-self.day_ms // epoch_ms))
+        may_change = self._confirmed_ms >= self._changed_ms + self._wait_ms
+        epoch = in_force.epoch + 1
+        election = elect(rules, in_force, standings, candidates, epoch, may_change=may_change)
+        if may_change:
+            used = min(election.moved, CHANGE_POWER_MAX)
+            self._changed_ms = self._time_ms
+            self._wait_ms = -(-self.day_ms * used // CHANGE_POWER_MAX)
+        return election
 
     def _quorum_time_ms(self, members: ValidatorSet) -> int:
         """The latest time that the clocks of more than two thirds of the power have reached."""

@@ -147,6 +147,7 @@ class Participation:
             raise ValueError("without stakes nothing changes the set")
         self.rules = Rules(stake_min=staking.stake_min)
         self._network = committee.network
+        self._epoch_ms = genesis.epoch_ms
         # Of its own: it is read in another thread than the agreement's.
         first = Committee.of(committee.network, committee.set) if committee.set else committee
         self._witness = Witness.first(first)
@@ -342,8 +343,11 @@ class Participation:
             )
             for item in roster
         ]
-        in_force = self._witness.in_force
-        election = elect(self.rules, in_force, self._standings, candidates, in_force.epoch + 1)
+        in_force, standings = self._witness.in_force, self._standings
+        if self.pace is None:
+            election = elect(self.rules, in_force, standings, candidates, in_force.epoch + 1)
+        else:
+            election = self.pace.elect(self.rules, in_force, standings, candidates, self._epoch_ms)
         election = replace(election, set=structs.replace(election.set, seed=self._beacon))
         self.election = election
         self._standings, self._released = election.standings, election.released

@@ -20,6 +20,7 @@ PLACEHOLDERS = {
     "temporary": "/tmp",
     "stablecoin": "USD",
     "epoch_s": r"(?<=epoch_s = )\d+",
+    "day_s": r"(?<=day_s = )\d+",
     "rollup_interval_s": r"(?<=rollup_interval_s = )\d+",
 }
 
@@ -29,13 +30,14 @@ class Durations:
     """The times that are shorter than in a real network. Both sizes have the same steps."""
 
     epoch_s: int
+    day_s: int  # of the limits on changes of the validator set
     rollup_interval_s: int
     chain_block_s: float
     observation_s: int  # how long the network has to go on after each disturbance
 
 
-FULL = Durations(epoch_s=30, rollup_interval_s=15, chain_block_s=1, observation_s=20)
-SHORT = Durations(epoch_s=20, rollup_interval_s=5, chain_block_s=0.5, observation_s=3)
+FULL = Durations(epoch_s=30, day_s=45, rollup_interval_s=15, chain_block_s=1, observation_s=20)
+SHORT = Durations(epoch_s=20, day_s=30, rollup_interval_s=5, chain_block_s=0.5, observation_s=3)
 
 
 def filled(text: str, **values: object) -> str:
@@ -66,6 +68,7 @@ IMPORT_PAYER = Command(_PAGE, "echo … | outcry wallet import …")
 INIT_FOUNDER = Command(_PAGE, "outcry init --name …")
 NEW_FOUNDER_WALLET = Command(_PAGE, "outcry wallet new …")
 NETWORK_FILE = Block(_PAGE, "…[[founders]]…")
+STAKING_DAY = Command(_PAGE, "day_s = …")
 STABLECOIN_TABLES = Block(_PAGE, '[[tokens]]…"USDC"…')
 ESTIMATE_DEPLOYMENT = Command(_PAGE, "outcry settlement deploy network.toml … --dry-run")
 DEPLOY = Command(_PAGE, "outcry settlement deploy network.toml … --gas-money 0.5")

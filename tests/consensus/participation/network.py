@@ -80,13 +80,9 @@ class Network:
                 item = self.candidates[verdict.operator]
                 left = item.stake - item.stake * verdict.slash_ppm // 1_000_000
                 self.candidates[verdict.operator] = dataclasses.replace(item, stake=left)
-        election = elect(
-            self.rules,
-            self.sets[self.epoch],
-            judgement.standings,
-            list(self.candidates.values()),
-            self.epoch + 1,
-        )
+        candidates = list(self.candidates.values())
+        given = self.rules, self.sets[self.epoch], judgement.standings, candidates
+        election = self.pace.elect(*given, EPOCH_MS) if self.pace else elect(*given, self.epoch + 1)
         self.elections.append(election)
         self.standings = election.standings
         self.sets[self.epoch + 1] = election.set

@@ -3,9 +3,9 @@
 import pytest
 
 from outcry.consensus import Slot
-from outcry.consensus.participation import POWER_TOTAL, Conviction
-from tests.consensus.participation.network import EPOCH_MS, SILENT, Network
-from tests.consensus.participation.registry import STAKE, candidate, numbers, operator
+from outcry.consensus.participation import CHANGE_POWER_MAX, POWER_TOTAL, Conviction
+from tests.consensus.participation.network import EPOCH_MS, SHIRKING, SILENT, Network
+from tests.consensus.participation.registry import STAKE, candidate, key, numbers, operator
 
 DAY = 4  # epochs
 WEEK = 7 * DAY
@@ -98,3 +98,83 @@ def test_half_of_the_power_cannot_shorten_the_week_with_false_clocks():
     network.ahead_ms = dict.fromkeys(range(3), 2 * WEEK * EPOCH_MS)
     network.run(5)
     assert jail_epochs(network) == [4]
+
+
+# ---- the limit of change ----------------------------------------------------------------------
+
+
+def register(network, newcomers, stake=STAKE):
+    network.candidates |= {operator(number): candidate(number, stake) for number in newcomers}
+
+
+def sizes(network):
+    return [len(election.set.members) for election in network.elections]
+
+
+def test_one_large_entrant_enters_in_a_day():
+    network = network_of(4)
+    register(network, (4, 5))
+    network.run(DAY + 1)
+    assert sizes(network) == [5] * DAY + [6]
+    assert "limit of change is used up" in network.elections[1].reasons[operator(5)]
+
+
+@pytest.mark.parametrize("count", [7, 16, 32])
+def test_outsiders_with_larger_stakes_gain_a_twelfth_of_the_power_in_a_day(count):
+    network, outsiders = network_of(count), range(100, 110)
+    register(network, outsiders, 2 * STAKE)
+    for epochs in range(2 * DAY):
+        network.run(1)
+        gained = sum(network.power(number, network.epoch + 1) for number in outsiders)
+        assert 0 < gained <= CHANGE_POWER_MAX * (1 + epochs / DAY)
+
+
+def test_moving_scores_do_not_delay_an_entrant():
+    network = network_of(5)
+    network.duties = {operator(0): SHIRKING}
+    network.run(2)
+    register(network, [5])
+    network.run(1)
+    assert all(election.moved for election in network.elections)
+    assert sizes(network) == [5, 5, 6]
+
+
+def test_a_raised_median_removes_one_member_a_day_after_a_day_of_grace():
+    network = network_of(7)
+    for number in range(4):
+        network.change(number, stake=STAKE * 6 // 5)
+    network.run(2 * DAY + 1)
+    assert sizes(network) == [7] * DAY + [6] * DAY + [5]
+    assert f"the last of {DAY} more closings" in network.elections[0].reasons[operator(6)]
+
+
+def test_members_leave_and_rotate_keys_while_the_limit_is_used_up():
+    network = network_of(5)
+    register(network, (5, 6))
+    network.run(1)
+    network.change(0, leaving=True)
+    network.change(1, consensus=key(99))
+    network.run(1)
+    elected = network.elections[-1].set
+    assert numbers(elected) == {1, 2, 3, 4} | (numbers(network.elections[0].set) & {5, 6})
+    assert elected.member(operator(1)).consensus == key(99)
+
+
+def test_if_all_members_leave_a_candidate_enters_although_the_limit_is_used_up():
+    network = network_of(2)
+    register(network, [2])
+    network.run(1)
+    register(network, [3])
+    for number in range(3):
+        network.change(number, leaving=True)
+    network.run(1)
+    assert numbers(network.elections[-1].set) == {3}
+
+
+def test_half_of_the_power_cannot_shorten_the_day_with_false_clocks():
+    network = network_of(5)
+    register(network, (5, 6))
+    network.run(1)
+    network.ahead_ms = dict.fromkeys(range(3), WEEK * EPOCH_MS)
+    network.run(DAY - 1)
+    assert sizes(network) == [6] * DAY

@@ -25,7 +25,8 @@ def deploy_vault(world: World) -> None:
         return heading + manual.filled(founder_table, **founder.host.values)
 
     network = manual.filled(
-        network,
+        network.replace("[staking]", f"[staking]\n{manual.STAKING_DAY.text()}"),
+        day_s=world.durations.day_s,
         epoch_s=world.durations.epoch_s,
         rollup_interval_s=world.durations.rollup_interval_s,
     )
