@@ -105,7 +105,8 @@ class FullFleet:
     `epoch_ms` is the length of an epoch, 0 for a single one. `journal` opens vote journals.
     With `templates` off, first starts make their files themselves. With `staking` the genesis has
     stakes, which deposits bring, and the set of validators changes by what each of them does.
-    `known` are the rules of versions 2, 3 and so on that all programs know at first.
+    `known` are the rules of versions 2, 3 and so on that all programs know at first, and the
+    network begins with `version`.
     """
 
     def __init__(
@@ -121,9 +122,10 @@ class FullFleet:
         templates: bool = True,
         staking: bool = False,
         known: Sequence[bytes] = SIMULATED,
+        version: int = 1,
     ) -> None:
         verify = ed25519.verify if signatures == "ed25519" else stand_in_verify
-        self._common = _common(tuple(powers), signatures, staking)
+        self._common = _common(tuple(powers), signatures, staking, version)
         self.keys: list[Signer] = self._common.keys
         network = self._common.network
         first, name = network.first_set(), network.network_id()
@@ -165,13 +167,13 @@ class FullFleet:
 class _Common:
     """The parts that all fleets of the same validators share, made once."""
 
-    def __init__(self, powers: Sequence[int], signatures: str, staking: bool) -> None:
+    def __init__(self, powers: Sequence[int], signatures: str, staking: bool, version: int) -> None:
         make: Callable[[bytes], Signer] = StandInKey
         if signatures == "ed25519":
             make = ed25519.SigningKey
         self.keys = [make(_secret("consensus", index)) for index in range(len(powers))]
         stakes = _staking(len(powers)) if staking else None
-        self.network = _network(self.keys, powers, stakes)
+        self.network = _network(self.keys, powers, stakes, version)
         self.cid = cid_of(self.network.block())
         self.traders = _Traders(self.network)
         self.deposits = deposited([*_stakes(self.network), *self.traders.deposits()])
@@ -186,8 +188,8 @@ class _Common:
 
 
 @cache
-def _common(powers: tuple[int, ...], signatures: str, staking: bool) -> _Common:
-    return _Common(powers, signatures, staking)
+def _common(powers: tuple[int, ...], signatures: str, staking: bool, version: int) -> _Common:
+    return _Common(powers, signatures, staking, version)
 
 
 def _staking(count: int) -> genesis.StakingGenesis:
@@ -219,7 +221,10 @@ def _stakes(network: NetworkGenesis) -> list[tuple[bytes, int, int]]:
 
 
 def _network(
-    keys: Sequence[Signer], powers: Sequence[int], staking: genesis.StakingGenesis | None
+    keys: Sequence[Signer],
+    powers: Sequence[int],
+    staking: genesis.StakingGenesis | None,
+    version: int,
 ) -> NetworkGenesis:
     """A genesis whose keys beside those of consensus belong to nobody: nothing here uses them."""
     validators = [
@@ -250,6 +255,7 @@ def _network(
         vault=b"\x01" * 20,
         vault_block=0,
         contracts=contracts,
+        version=version,
     )
 
 

@@ -157,7 +157,7 @@ class FullNode:
 
         network, committee = self._genesis.network, self._genesis.agreed.committee
         # Epochs are short here, so the notice is one of them.
-        upgrades = Upgrades(first_record(committee, 1))
+        upgrades = Upgrades(first_record(committee, 1, self.known[: network.version - 1]))
         self._execution = Execution(
             State(process.exchange, Participation.of(network, committee), upgrades),
             self._domain,

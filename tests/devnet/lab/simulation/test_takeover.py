@@ -13,7 +13,7 @@ STEPS_MAX = 600
 
 
 def test_from_version_8_on_a_stopped_validator_is_jailed_without_a_slash():
-    cluster = Cluster(4, epoch_ms=EPOCH_MS, staking=True, known=KNOWN)
+    cluster = Cluster(4, epoch_ms=EPOCH_MS, staking=True, known=KNOWN, version=7)
     node = cluster.nodes[0]
     participation, upgrades = node._execution.participation, node._execution.upgrades
 
