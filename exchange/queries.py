@@ -4,6 +4,7 @@ exchange.book(0), exchange.account(address), exchange.statistics()
 """
 
 from bisect import bisect_left
+from dataclasses import replace
 from typing import Generic
 
 from outcry.exchange.context import ExchangeContext, F
@@ -43,6 +44,7 @@ from outcry.features.names.rules import Names
 from outcry.features.notes.rules import Notes
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.rooms.rules import Rooms
+from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.merkle import MerkleTree
@@ -198,7 +200,13 @@ class Queries:
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""
-        return [] if self.context.registry is None else self.context.registry.roster()
+        found = [] if self.context.registry is None else self.context.registry.roster()
+        return [replace(one, awaits_admission=self.awaits_admission(one.operator)) for one in found]
+
+    def awaits_admission(self, operator: bytes) -> bool:
+        """Whether an operator has a validator that cannot be elected until it is admitted."""
+        admission = self.context.get(ValidatorAdmission)
+        return admission is not None and admission.is_awaited_by(operator)
 
     def statistics(self) -> ExchangeStatistics:
         """Counts after the last block."""

@@ -10,6 +10,7 @@ from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
+from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.pause_votes import PauseVotes
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 
@@ -26,7 +27,8 @@ RULES: Final = Rules(
     "and no purchase is released before it is shipped; "
     "locks ask for no rollup blocks; "
     "the trial of a group checks the partners of conditional orders; "
-    "jail for silence and changes of power are limited by the day",
+    "jail for silence and changes of power are limited by the day; "
+    "operators admit candidates",
     (
         GuardedQuotes,
         PausesByCause,
@@ -39,6 +41,7 @@ RULES: Final = Rules(
         LocksAwaitRollups,
         CheckedPartners,
         SlowTakeovers,
+        ValidatorAdmission,
     ),
     is_fix=True,
 )

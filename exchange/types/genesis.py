@@ -226,9 +226,10 @@ class StakingGenesis(Record):
     fee_share_ppm     the validators' part of the fees
     unbonding_epochs  how long a stake can still be slashed after its validator was in a set
     day_ms            a shorter day for the limits on changes of the set; see `validator_day_ms`
+    admission         whether, from version 8 on, the operators have to admit each candidate
     """
 
-    later = 1
+    later = 2
 
     token: Annotated[int, msgspec.Meta(ge=0, lt=TOKENS_ITEMS_MAX)]
     stake_min: Units
@@ -239,6 +240,7 @@ class StakingGenesis(Record):
     fee_share_ppm: SharePpm
     unbonding_epochs: Annotated[int, msgspec.Meta(ge=1, le=UNBONDING_EPOCHS_MAX)]
     day_ms: Annotated[int, msgspec.Meta(ge=1, le=VALIDATOR_DAY_MS_MAX)] | None = None
+    admission: bool = False
 
 
 class PoolTerms(Record):

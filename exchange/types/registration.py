@@ -67,6 +67,7 @@ class Registration:
     leaving: bool
     unjail: bool
     node: bytes
+    awaits_admission: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,7 @@ from msgspec import structs
 
 from outcry.consensus.participation import genesis_powers, is_large_enough, median_stake
 from outcry.exchange.protocol import NEWEST
-from outcry.exchange.types.genesis import ExchangeGenesis, OperatorGenesis
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, ExchangeGenesis, OperatorGenesis
 from outcry.exchange.types.genesis import check_genesis as check_exchange
 from outcry.exchange.types.network import (
     NetworkGenesis,
@@ -38,13 +38,17 @@ class Founder:
 
 @dataclass(frozen=True)
 class GenesisDraft:
-    """A genesis without the parts that come from the EVM chain; `draft_genesis` makes it."""
+    """A genesis without the parts that come from the EVM chain; `draft_genesis` makes it.
+
+    If `admission` is None, candidates need admission except on a development chain.
+    """
 
     name: str
     exchange: ExchangeGenesis
     validators: Sequence[ValidatorGenesis]
     epoch_ms: int
     version: int = NEWEST
+    admission: bool | None = None
 
     def signers(self) -> list[Signer]:
         """Who signs the first rollup block, as the vault is to know them."""
@@ -62,7 +66,7 @@ class GenesisDraft:
         genesis = NetworkGenesis(
             name=self.name,
             time_ms=time_ms,
-            exchange=structs.replace(self.exchange, chain_id=deployment.chain_id),
+            exchange=self._exchange_on(deployment.chain_id),
             validators=list(self.validators),
             vault=deployment.vault_bytes,
             vault_block=deployment.block,
@@ -80,6 +84,14 @@ class GenesisDraft:
         check_exchange(genesis.exchange)
         check_founders(genesis.validators, len(self.validators))
         return genesis
+
+    def _exchange_on(self, chain_id: int) -> ExchangeGenesis:
+        """The genesis of the exchange, with the parts that depend on its chain."""
+        staking = self.exchange.staking
+        admission = chain_id not in DEVELOPMENT_CHAINS if self.admission is None else self.admission
+        if staking is not None and admission:
+            staking = structs.replace(staking, admission=True)
+        return structs.replace(self.exchange, chain_id=chain_id, staking=staking)
 
 
 def draft_genesis(

@@ -92,6 +92,7 @@ class StakingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     fee_share_ppm: int = genesis.FEE_SHARE_DEFAULT_PPM
     unbonding_epochs: int = 2
     day_s: Annotated[int, msgspec.Meta(ge=1, le=DAY_S)] | None = None
+    admission: bool | None = None
 
 
 class FounderSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -281,6 +282,7 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
         for item, public in zip(spec.founders, keys, strict=True)
     ]
     draft = draft_genesis(spec.name, exchange, founders, epoch_ms=1_000 * spec.epoch_s)
+    draft = replace(draft, admission=spec.staking.admission)
     peers = [
         f"{item.address}/p2p/{founder.keys.peer_id}"
         for item, founder in zip(spec.founders, founders, strict=True)

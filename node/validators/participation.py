@@ -332,6 +332,7 @@ class Participation:
 
     def after(self, roster: Iterable[Registration]) -> None:
         """Compute the set of the next epoch; once, after an epoch's first block."""
+        in_force, standings = self._witness.in_force, self._standings
         candidates = [
             Candidate(
                 operator=item.operator,
@@ -342,8 +343,8 @@ class Participation:
                 node=item.node,
             )
             for item in roster
+            if not item.awaits_admission or in_force.member(item.operator)
         ]
-        in_force, standings = self._witness.in_force, self._standings
         if self.pace is None:
             election = elect(self.rules, in_force, standings, candidates, in_force.epoch + 1)
         else:

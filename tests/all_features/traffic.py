@@ -31,6 +31,7 @@ from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.primitives.sealing import BadSeal, Sealed
 from tests.all_features.actions import ACTIONS, Row
 from tests.all_features.generators import (  # noqa: F401
+    admission_actions,
     credential_actions,
     fund_actions,
     lock_actions,

@@ -55,6 +55,7 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "Listings": "NoStaking",
         "PerpetualListings": "NoStaking",
         "Tokens": "NoStaking",
+        "ValidatorAdmission": "NoStaking",
         "Loans": "NoLoans",
         "Moderation": "NoStaking",
         "Notes": "PoolClosed",

@@ -230,3 +230,18 @@ def test_the_day_of_the_validators_limits_depends_on_the_chain(load, chain_id, l
     plan = load(("[staking]", f"[staking]\n{line}"))
     genesis = plan.draft.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=chain_id), 1)
     assert genesis.exchange.validator_day_ms == day_ms
+
+
+@pytest.mark.parametrize(
+    ("chain_id", "line", "is_required"),
+    [
+        (5, "", True),
+        (1_337, "", False),
+        (5, "admission = false", False),
+        (1_337, "admission = true", True),
+    ],
+)
+def test_a_network_on_a_real_chain_begins_with_admission(load, chain_id, line, is_required):
+    plan = load(("[staking]", f"[staking]\n{line}"))
+    genesis = plan.draft.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=chain_id), 1)
+    assert genesis.exchange.staking.admission is is_required

@@ -152,8 +152,8 @@ def safe(value):
 
 
 def geneses():
-    """One of today, one of the first release, one whose dollar has few decimals, and two with the
-    second vault."""
+    """One of today, one of the first release, one whose dollar has few decimals, two with the
+    second vault, and one for each later field of staking."""
     first = make_genesis(NODES[:4], staked=True)
     contracts = [TokenContract(item.address, 10**18 - 1) for item in first.contracts]
     today = replace(first, name="0x12", contracts=contracts, version=3)
@@ -163,12 +163,15 @@ def geneses():
     second = replace(first.exchange, vault_version=2)
     keys = VerifyingKeys(HASH, bytes(32), b"t" * 300, b"l", b"o", b"a")
     amounts = [LARGE] * len(tokens)
+    staking = first.exchange.staking
+    stakings = replace(staking, day_ms=30_000), replace(staking, admission=True)
     return [
         today,
         make_genesis(NODES[:4], staked=False),
         replace(first, exchange=coarse, version=3),
         replace(first, exchange=second),
         replace(first, exchange=replace(second, pool=PoolTerms(keys, amounts, amounts)), version=4),
+        *(replace(first, exchange=replace(first.exchange, staking=one)) for one in stakings),
     ]
 
 

@@ -89,6 +89,7 @@ RUN_NEWCOMER = Command(_PAGE, "outcry node run …")
 NEWCOMER_DOCTOR = Command(_PAGE, "outcry doctor --config …")
 REQUEST_JOIN = Command(_PAGE, "outcry validator request-join … --out join.json")
 JOIN = Command(_PAGE, "outcry validator join --request join.json … --wait")
+ADMIT = Command(_PAGE, "outcry vote validator …")
 
 _PAGE = "operations/keys.md"
 REQUEST_ROTATION = Command(_PAGE, "outcry validator request-rotation … --out rotation.json")

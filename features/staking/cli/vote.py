@@ -8,6 +8,7 @@ import typer
 from outcry.cli._connect import as_trader, ask, finish, open_viewer
 from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli._output import instant, print_json, print_table, say
+from outcry.features.staking.cli import admission
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -303,6 +304,9 @@ def abstain(options: OwnerOptions) -> None:
         return Abstain()
 
     cast_vote(motion, options)
+
+
+app.add_commands(admission.app)
 
 
 def cast_vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:

@@ -13,6 +13,7 @@ from outcry.exchange.types.faults import InsufficientFunds
 from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.staking.client.viewer import StakingViewer
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
+from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
 from outcry.features.staking.types.errors import AlreadyRegistered
 
 
@@ -72,6 +73,14 @@ class StakingTrader(StakingViewer, TraderNamespace):
     async def rotate_keys(self, keys: ValidatorKeys) -> Submission:
         """Replace the validator's keys from the next validator set on."""
         return await self._staked([RotateKeys(keys)])
+
+    def candidate_motion(self, operator: bytes) -> AdmitValidator:
+        """The motion to admit the validator of `operator`; an operator votes with `batch`."""
+        return AdmitValidator(operator)
+
+    def admission_motion(self, *, is_required: bool) -> SetAdmission:
+        """The motion to require that candidates are admitted, or to end that requirement."""
+        return SetAdmission(is_required)
 
     async def _staked(self, actions: Sequence[Action]) -> Submission:
         """Errors: `NoStaking`, before anything is signed."""

@@ -12,9 +12,9 @@ validators have named it, and promises a time until which they can leave in the 
 move can name another successor, but never an earlier time.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
-from typing import Final, TypeVar
+from typing import TypeVar
 
 from msgspec.structs import astuple
 
@@ -45,8 +45,6 @@ from outcry.features.staking.types.resolutions import (
 from outcry.primitives.codec import Bytes20, Record
 from outcry.primitives.sections import Form
 
-MAJORITY_PPM: Final = 800_000  # of the power, as for a version of the protocol
-
 M = TypeVar("M", bound=Motion)
 
 
@@ -67,7 +65,7 @@ class Support:
 
 
 class Resolutions(StakedFeature):
-    """The votes of operators: one of each kind at most."""
+    """The votes of operators: one on each topic at most."""
 
     actions = (OpenPool, Move, Abstain)
     needs = ("epochs",)
@@ -75,7 +73,7 @@ class Resolutions(StakedFeature):
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        self._votes: dict[tuple[bytes, str], Motion] = {}  # by operator and kind
+        self._votes: dict[tuple[bytes, str], Motion] = {}  # by operator and topic
         self.moving: Moving | None = None
 
     @property
@@ -113,11 +111,11 @@ class Resolutions(StakedFeature):
         operator = request.account.address
         self.check_operator(operator)
         check(motion)
-        self._votes[operator, motion.kind] = motion
+        self._votes[operator, motion.topic()] = motion
         ppm = self._support(motion).ppm
-        is_resolved = ppm >= MAJORITY_PPM
+        is_resolved = ppm >= motion.majority_ppm
         if is_resolved:
-            self._votes = {key: vote for key, vote in self._votes.items() if key[1] != motion.kind}
+            self.drop_votes({motion.topic()})
             carry_out(motion)
         fields = motion.kind, motion.name(), ppm, is_resolved
         self.context.engine.emit(Voted(request.source, operator, *fields))
@@ -126,9 +124,13 @@ class Resolutions(StakedFeature):
         """The votes of a kind with their operators, for the feature that stores them."""
         return [(key[0], vote) for key, vote in self._votes.items() if isinstance(vote, kind)]
 
+    def drop_votes(self, topics: Collection[str]) -> None:
+        """Forget all votes on these topics."""
+        self._votes = {key: vote for key, vote in self._votes.items() if key[1] not in topics}
+
     def restore_votes(self, votes: Iterable[tuple[bytes, Motion]]) -> None:
         """Add votes that were stored."""
-        self._votes |= {(operator, vote.kind): vote for operator, vote in votes}
+        self._votes |= {(operator, vote.topic()): vote for operator, vote in votes}
 
     def check_operator(self, operator: bytes) -> None:
         """Check that an account operates a validator of this epoch. Errors: `NoVote`."""

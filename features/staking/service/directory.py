@@ -217,11 +217,15 @@ class Validators(Service):
         name = registered.name if registered else _record(member).name
         power_next = None if following is None else (later.power if later else 0)
         reasons: Mapping[bytes, str] = known.election.reasons if known.election else {}
+        verdict = reasons.get(operator, "")
+        awaits_admission = not (member or later) and self._exchange.awaits_admission(operator)
+        if awaits_admission:
+            verdict = f"waits until operators admit it: outcry vote validator 0x{operator.hex()}"
         return responses.ValidatorView(
             operator="0x" + operator.hex(),
             name=name,
             status=status,
-            reason=_reason(registered, later or member, standing, reasons.get(operator, "")),
+            reason=_reason(registered, later or member, standing, verdict),
             place=member.place if member else None,
             since=member.since if member else None,
             power=member.power if member else 0,
@@ -236,6 +240,7 @@ class Validators(Service):
             signs_rollups=bytes.fromhex(keys.anchor[2:]) in self._node.rollups.awaited(),
             keys=keys,
             keys_next=keys_next,
+            awaits_admission=awaits_admission,
         )
 
     def _computed(self) -> ValidatorSet | None:

@@ -15,6 +15,8 @@ MotionKind = Literal[
     "perpetual",
     "issuer",
     "issuer_removal",
+    "validator",
+    "admission",
     "terms",
     "fund",
     "treasury",
@@ -28,7 +30,7 @@ class MotionView(msgspec.Struct, frozen=True):
     `subject` is the hash of the keys with which the pool would open, or the id of the network to
     which this one would move; for "resume" the height at which the pauses began, as a big-endian
     number. Other kinds repeat `motion` there, and have their `terms` in words. It is resolved
-    when `support_ppm` reaches 800,000.
+    when `support_ppm` reaches 800,000, or 666,667 for "validator".
     """
 
     kind: Annotated[str, one_of(MotionKind)]

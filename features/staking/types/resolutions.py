@@ -18,6 +18,7 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 from outcry.primitives.hashing import digest
 
+MAJORITY_PPM: Final = 800_000  # of the power, as for a version of the protocol
 NOTICE_DAYS_MIN: Final = 30  # a move with less is refused with E196, except on a development chain
 NOTICE_DAYS_MAX: Final = 3_650  # with more: E101
 PAUSE_HOURS_MAX: Final = 72  # a longer pause is refused with E101
@@ -27,10 +28,15 @@ _MOTION: Final = "outcry/motion/1"
 
 
 class Motion(Action):
-    """An operator's vote for something. It replaces the operator's last vote of its `kind`."""
+    """An operator's vote for something. It replaces the operator's last vote on its `topic`."""
 
     scope = Scope.STAKE
     kind: ClassVar[str]
+    majority_ppm: ClassVar[int] = MAJORITY_PPM
+
+    def topic(self) -> str:
+        """What it decides. Motions with the same topic are alternatives to each other."""
+        return self.kind
 
     def name(self) -> bytes:
         """32 bytes that are the same for all who vote for the same."""

@@ -39,6 +39,8 @@ class ValidatorView(msgspec.Struct, frozen=True):
     power_next     in the next set; null if that is not computed yet
     signs_rollups  whether rollup blocks that are not signed yet need it, in the set or not
     keys_next      its keys from the next set on; null if they stay the same
+
+    If it `awaits_admission`, it is not elected until two thirds of the power have voted for it.
     """
 
     operator: str
@@ -56,6 +58,7 @@ class ValidatorView(msgspec.Struct, frozen=True):
     signs_rollups: bool
     keys: KeysView
     keys_next: KeysView | None
+    awaits_admission: bool = False
 
     @property
     def staked(self) -> int:

@@ -1,6 +1,7 @@
 """A gateway follows docs/operations/node.md, and two newcomers follow validating.md."""
 
 import shlex
+from functools import partial
 
 from tests.rehearsal import manual
 from tests.rehearsal.checks import in_parallel, require, wait_for
@@ -55,16 +56,36 @@ def start_newcomers(world: World) -> None:
 
 
 def join(world: World) -> None:
-    """The newcomers join, with wallets on other hosts, and connect through a relay."""
+    """The newcomers register from other hosts, are admitted, and connect through a relay."""
 
     def register(newcomer: Validator) -> None:
         newcomer.host.run(manual.REQUEST_JOIN)
         newcomer.host.send("join.json", newcomer.wallet_host)
         newcomer.wallet_host.run(manual.JOIN, typed="y\n")
 
-    in_parallel(register, world.newcomers)
+    registrations = [partial(register, newcomer) for newcomer in world.newcomers]
+    in_parallel(lambda work: work(), [*registrations, partial(_admit_newcomers, world)])
     world.wait_until_linked()
     one, other = world.newcomers
     link = wait_for("the link between the newcomers", lambda: one.link_to(other))
     require(link["relay"], f"{one.name} reaches {other.name} without a relay: {link}")
     world.report.figure("validators", one.status()["validators"])
+
+
+def _admit_newcomers(world: World) -> None:
+    """The founders vote for each newcomer in turn, until it is admitted."""
+    node = world.founders[0]  # the one that their wallets use
+
+    def waiting() -> set[str]:
+        return {
+            one["name"] for one in node.get("/v1/validators")["others"] if one["awaits_admission"]
+        }
+
+    names = {newcomer.name for newcomer in world.newcomers}
+    wait_for("the newcomers to wait for admission", lambda: waiting() == names)
+    for newcomer in world.newcomers:
+        command = manual.filled(manual.ADMIT.text(), operator=world.accounts[newcomer.wallet_host])
+        for founder in world.founders:
+            if newcomer.name in waiting():
+                founder.wallet_host.run(command)
+    require(not waiting(), "the founders' votes have not admitted all newcomers")

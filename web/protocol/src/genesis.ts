@@ -41,6 +41,7 @@ const STAKING = {
   fee_share_ppm: NUMBER,
   unbonding_epochs: NUMBER,
   day_ms: [NUMBER, null],
+  admission: FLAG,
 } as const;
 const FEES = {
   volume_token: NUMBER,
@@ -113,8 +114,9 @@ const GENESIS = {
   version: NUMBER,
 } as const;
 /** The defaults of fields that came later. At the end of a record they are left out. */
-const LATER = new Map<string, number | null>([
+const LATER = new Map<string, number | boolean | null>([
   ["day_ms", null],
+  ["admission", false],
   ["funding_ms", 60_000],
   ["vault_version", 1],
   ["pool", null],
