@@ -42,7 +42,8 @@ def status(
     from outcry.primitives.secp256k1 import checksum_address
 
     async def work(viewer: "Viewer") -> tuple[Status, NetworkGenesis, list[Remark]]:
-        remarks = [] if options.as_json else await further_markets(viewer)
+        sources = () if options.as_json else (_takeover_cost, further_markets)
+        remarks = [remark for find in sources for remark in await find(viewer)]
         return await viewer.status(), viewer.genesis, remarks
 
     found, genesis, remarks = ask(options.node, work)
@@ -90,6 +91,30 @@ def status(
             typer.echo(f"{name} {finding.advice} ({finding.what})")
     if ready and not found.ready:
         raise typer.Exit(1)
+
+
+async def _takeover_cost(viewer: "Viewer") -> list[Remark]:
+    """A line with the cost of a third of the power, beside the vault's value."""
+    from outcry.answers.takeover import TakeoverView
+    from outcry.cli._elsewhere import quick_answer
+
+    found = await quick_answer(viewer, "/v1/takeover", TakeoverView)
+    decimals = {token.symbol: token.decimals for token in viewer.genesis.exchange.tokens}
+    if found is None or not {found.stake_token, found.reference} <= decimals.keys():
+        return []
+
+    def amount(units: int, symbol: str) -> str:
+        return f"{units / 10 ** decimals[symbol]:,.2f} {symbol}"
+
+    cost = amount(found.stake, found.stake_token)
+    if found.stake_value is not None:
+        cost += f" ({amount(found.stake_value, found.reference)})"
+    if found.needs_admission:
+        cost += " and needs the operators' admission"
+    held = amount(found.vault_value, found.reference)
+    if found.unpriced:
+        held += f", not counting {', '.join(found.unpriced)} (no price)"
+    return [Remark("takeover", f"a third of the power costs about {cost}; the vault holds {held}")]
 
 
 def _link_lines(found: "Status") -> dict[str, str]:

@@ -90,6 +90,8 @@ def test_the_network_shows_its_validators_blocks_and_fees(cluster, visit):
     shares = re.findall(r"([\d.]+)%", fees.inner_text())
     assert abs(sum(map(float, shares)) - 100) < 0.5
     assert shares[0] == max(shares, key=float)
+    takeover = page.get_by_role("region", name="Cost of a takeover")
+    expect(takeover).to_contain_text(re.compile(r"third of the power[\d\s.]+XOM.*vault.*\d USD"))
     insurance = page.get_by_role("region", name="Insurance")
     expect(insurance.get_by_title(read(cluster, "/v1/insurance")["address"])).to_be_visible()
     assert serious_faults(page) == []

@@ -2,6 +2,7 @@
 
 from msgspec.structs import astuple
 
+from outcry.answers.takeover import TakeoverView
 from outcry.client.namespace import Namespace
 from outcry.client.viewer import ROWS_DEFAULT
 from outcry.features.staking.types import queries
@@ -52,6 +53,10 @@ class StakingViewer(Namespace):
     async def resolutions(self) -> ResolutionsView:
         """Operators' open motions, and the successor of this network as the node reports it."""
         return await self._query(queries.RESOLUTIONS)
+
+    async def takeover(self) -> TakeoverView:
+        """An estimate of what a third of the power costs, and the value of the vault."""
+        return await self._query(queries.TAKEOVER)
 
     async def check_joining(self, units: int) -> None:
         """Raise `StakeTooSmall` if a stake of `units` is not enough to join now."""

@@ -18,6 +18,7 @@ from outcry.answers.node import OwnView
 from outcry.consensus import Member, Slot, ValidatorSet
 from outcry.consensus.participation import Standing, first_standing, keepers
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
+from outcry.consensus.participation.takeover import Takeover, cheapest_third
 from outcry.exchange import RegistrationView
 from outcry.exchange.types.faults import NoStaking
 from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord, decode_node_record
@@ -99,6 +100,15 @@ class Validators(Service):
             return wanted
         stakes = [registered[one.operator].stake for one in members if one.operator in registered]
         return max(wanted, min(stakes, default=0) + 1)
+
+    def cheapest_third(self) -> Takeover:
+        """The stake that an outsider needs for a third of the power. Errors: `NoStaking`."""
+        known = self._participation()
+        stakes = {item.operator: item.stake for item in self._exchange.roster()}
+        operators = [member.operator for member in known.in_force.members]
+        standings = [known.standings.get(one) or first_standing(one) for one in operators]
+        members = [(stakes.get(item.operator, 0), item.score) for item in standings]
+        return cheapest_third(known.rules, members)
 
     async def sealing(self, epoch: int | None = None) -> responses.SealingView:
         """The validators to seal to in `epoch`, by default the current one. Errors: `NoStaking`."""

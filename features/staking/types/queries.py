@@ -6,6 +6,7 @@ import msgspec
 
 from outcry.answers.parameters import GivenNumber, Limit
 from outcry.answers.queries import Query
+from outcry.answers.takeover import TakeoverView
 from outcry.features.staking.types.resolution_responses import ResolutionsView
 from outcry.features.staking.types.responses import (
     Contradictions,
@@ -71,4 +72,7 @@ RESOLUTIONS = Query(
     "/v1/resolutions",
     "The votes of operators, and the network that succeeds this one",
     ResolutionsView,
+)
+TAKEOVER = Query(
+    "/v1/takeover", "The cost of a third of the power, and the vault's value", TakeoverView
 )

@@ -118,7 +118,7 @@ BOUNDS = [
     (
         FIRST_FUND_ID,
         """Tokens.later_tokens Markets.later_tokens FeesView.later_collected
-        AccountView.later_balances RiskView.later_holdings""",
+        AccountView.later_balances RiskView.later_holdings TakeoverView.unpriced""",
     ),
     (ISSUERS_ITEMS_MAX, "IssuersView.issuers ClaimRequirementView.issuers"),
     (COUNTRIES_ITEMS_MAX, "IssuerView.jurisdictions ClaimRequirementView.countries"),

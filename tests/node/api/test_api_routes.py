@@ -115,6 +115,7 @@ def examples(api):
         "/v1/owners/{address}/value": f"/v1/owners/{alice}/value?interval=1m",
         "/v1/evidence": "/v1/evidence?limit=3",
         "/v1/resolutions": "/v1/resolutions",
+        "/v1/takeover": "/v1/takeover",
         "/v1/names": f"/v1/names?accounts={alice},{bob}",
         "/v1/names/{name}": "/v1/names/alice",
         "/v1/rooms": "/v1/rooms",

@@ -11,6 +11,7 @@ import { Blocks, type Progress, useProgress } from "./Blocks.tsx";
 import { FeeFlow } from "./FeeFlow.tsx";
 import { Insurance } from "./Insurance.tsx";
 import { Rollups } from "./Rollups.tsx";
+import { Takeover } from "./Takeover.tsx";
 import { t } from "./texts.ts";
 import { Validators } from "./Validators.tsx";
 import "./network.css";
@@ -42,6 +43,7 @@ export function NetworkPage() {
           }
         </Loaded>
       </Card>
+      {state.value?.listing && <Takeover />}
       <div class="network-pair">
         <Blocks progress={progress} />
         <Rollups progress={progress} />

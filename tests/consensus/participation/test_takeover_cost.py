@@ -1,0 +1,37 @@
+"""The estimated cost of a third of the power agrees with what elections give."""
+
+import pytest
+
+from outcry.consensus.participation import POWER_TOTAL
+from outcry.consensus.participation.takeover import cheapest_third
+from tests.consensus.participation import registry
+from tests.consensus.participation.registry import FULL, RULES, STAKE, candidate
+
+EPOCHS = 16  # until the powers have settled
+
+
+def share_of_outsider(members, validators, each):
+    """The part of the power that so many perfect validators with `each` stake reach."""
+    everybody = [*members, *[(each, FULL)] * validators]
+    candidates = [candidate(number, stake) for number, (stake, _) in enumerate(everybody)]
+    known = registry.standings(
+        *(registry.standing(number, score) for number, (_, score) in enumerate(everybody))
+    )
+    found = registry.founded(len(members))
+    for _ in range(EPOCHS):
+        found = registry.elected(found, known, candidates).set
+    return 1 - sum(registry.power(found, number) for number in range(len(members))) / POWER_TOTAL
+
+
+@pytest.mark.parametrize("count", [3, 5, 8, 16, 25, 32])
+@pytest.mark.parametrize("score", [FULL, FULL // 2])
+def test_the_estimate_buys_a_third_and_a_little_less_does_not(count, score):
+    members = [(STAKE + 1_000 * number, score) for number in range(count)]
+    stake, validators = cheapest_third(RULES, members)
+    each = stake // validators
+    assert share_of_outsider(members, validators, each * 1_001 // 1_000) > 1 / 3
+    assert share_of_outsider(members, validators, each * 99 // 100) < 1 / 3
+
+
+def test_against_members_without_stakes_the_minimum_suffices():
+    assert cheapest_third(RULES, [(0, FULL)] * 4) == (2 * RULES.stake_min, 2)
