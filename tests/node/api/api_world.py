@@ -31,7 +31,7 @@ from outcry.consensus.report import FIRST_PREVIOUS, sign_link
 from outcry.consensus.sequencer import Circle
 from outcry.consensus.set_agreement import sign_set
 from outcry.exchange import BlockInput, Entry, EntryKind, Observation, admit
-from outcry.exchange.envelope import sign_authorization
+from outcry.exchange.envelope import Admitted, SealedEnvelope, sign_authorization
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
@@ -65,6 +65,7 @@ from outcry.primitives.evm.anchors import entry_accumulator
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.sealing import BadSeal
 from outcry.primitives.validator_set import SetCertificate, SetSignature
 from outcry.storage import ChainRecord, Index
 from tests.node.api.api_people import ALL_SCOPES as ALL_SCOPES
@@ -309,6 +310,7 @@ class World:
         self._received = commits
         self.turn = trio.Lock()  # held while a block is made
         self.epoch, self.round = 1, 0
+        self._is_epoch_ending = False
         self.habits: dict[str, Any] = {}
         self.answers: dict[int, bytes] = {}  # what each link of a place carries, such as prices
 
@@ -496,13 +498,22 @@ class World:
         self._tip = block.cid
         return block
 
+    def _check_seal_time(self, admitted: Admitted) -> None:
+        """Refuse a seal that may be too old in its turn; a real node goes by its clock for that."""
+        envelope, groups = admitted.transaction, self.node.groups
+        is_at_risk = self._is_epoch_ending and isinstance(envelope, SealedEnvelope)
+        if is_at_risk and groups.opening(envelope, groups.newest).epoch < groups.newest:
+            raise BadSeal(groups.newest)
+
     async def live(self) -> None:
         """Make blocks and epochs without end; each epoch but the first agrees on the next set.
 
         `habits` tells meanwhile how blocks are made, see `_make_block`.
         """
+        self.node.intake._check_seal_time = self._check_seal_time
         while True:
             for number in range(EPOCH_BLOCKS):
+                self._is_epoch_ending = number >= EPOCH_BLOCKS // 2 or number == 0
                 agreed = number == 1 and self.epoch > 1
                 change = self.agreement_on_set() if agreed else None
                 await self.block(change=change, **self.habits)
