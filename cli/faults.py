@@ -68,13 +68,16 @@ class KuboRefused(RemoteFault, code="E410"):
 class NodeExists(LocalFault, code="E467"):
     """The command would overwrite keys, a configuration or a genesis."""
 
+    advice = "move the file away, or choose another place"
+
     def __init__(
         self, path: object, option: str = "--directory", leftovers: Sequence[str] = ()
     ) -> None:
-        advice = "move it away"
+        sentence = f"{path} exists; move it away, or choose another place with {option}"
         if leftovers:
-            advice = f"if an earlier run was interrupted, move {' and '.join(leftovers)} away"
-        super().__init__(f"{path} exists; {advice}, or choose another place with {option}")
+            files = " and ".join(leftovers)
+            sentence = f"{path} exists; if an earlier run was interrupted, move {files} away"
+        super().__init__(sentence)
 
 
 class NotAValidator(LocalFault, code="E478"):
