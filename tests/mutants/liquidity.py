@@ -75,7 +75,7 @@ STORIES = [  # name, the mistake, where it is known from, the test, and what is 
      (deposits._plan_move, "max(lowest, min(highest, start.root))", "start.root")),
     ("cover-at-last-price", "Cover pays the loss at a pushed price.", "own",
      Story(sponsors.test_a_price_that_is_pushed_at_the_end_brings_no_cover),
-     (net_loss, "pool.mean_tick", "pool.curve.point.tick")),
+     (net_loss, "pool.reference_root", "pool.curve.point.root")),
 ]  # fmt: skip
 
 MUTANTS = [

@@ -7,6 +7,7 @@ from itertools import product
 
 import pytest
 
+from outcry import Trader
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.primitives.evm.balances import Balances
 from tests.features.crosschain.failures import rows
@@ -95,9 +96,10 @@ async def test_who_has_what_in_the_end(
 
 
 class OutcryEnds(rows.NoFailure):
-    """Notes after each step what the vault would pay if no further rollup block came."""
+    """Notes after each step what the vault would pay if only one more rollup block came."""
 
     def prepare(self):
+        self.outsider = self.history.node.wallet(USD=1_000)
         silence_s = SILENCE_MS_MAX / 1_000  # then a rollup block has the sides' deposits
         self.history.node.advance(silence_s, step=silence_s)
 
@@ -105,8 +107,11 @@ class OutcryEnds(rows.NoFailure):
         self.first, self.paid_out = self.leaves(), {}
 
     async def after_step(self):
-        self.history.node.advance(1)  # the least time between two rollup blocks
-        lock = self.history.seen.lock
+        node, lock = self.history.node, self.history.seen.lock
+        if (lock.decision, lock.status) not in self.paid_out:
+            async with Trader.connect(node.url, self.outsider) as outsider:
+                await outsider.confirm(await outsider.withdraw("USD", 1))  # it pays for that block
+        node.advance(1)  # the least time between two rollup blocks
         gains = tuple(now - first for now, first in zip(self.leaves(), self.first, strict=True))
         self.paid_out.setdefault((lock.decision, lock.status), set()).add(gains)
 

@@ -145,6 +145,7 @@ def test_another_program_does_not_repeat_an_interrupted_payment(
         with pytest.raises(PurchaseRepeated, match="may still"):
             buy(again, listing)
         buyer.confirm(*buyer.send_many([wire]))
+        take(seller, "ship", 1)
         take(buyer, "confirm", 1)
         with pytest.raises(PurchaseRepeated, match="purchase 1"):
             buy(again, listing)
