@@ -29,7 +29,8 @@ WHY_IT_ENDS = {
     "exchange/matching/engine.py trade_all": "each step fills an order whole, or trades the rest",
     "exchange/matching/engine.py _match_pooled": "each step trades lots or ends an order",
     "features/amm/rules/auctions.py hold": "each step fills an order whole, or trades the rest",
-    "features/amm/rules/cover.py settle_due": "each step releases a position's cover",
+    "features/amm/rules/cover.py settle_due": "each step ends a cover, or ends or defers a wait",
+    "features/amm/rules/quoting.py uncross": "each step counts on the meter, up to a bound",
     "features/amm/rules/rewards.py end_due": "each step ends a reward",
     "features/funds/rules/queues.py _try_batch": "each step forgets a filled ticket",
     "features/funds/rules/trades.py begin_block": "each step forgets a root",
@@ -46,6 +47,7 @@ WHY_IT_ENDS = {
     "exchange/orders/triggers.py follow": "each step takes a due order; only counted steps add any",
     "exchange/orders/waiting.py reached": "each step takes an order out",
     "exchange/recovery.py _needed": "each step shortens the list of candidates",
+    "exchange/recovery.py find_pauses": "each step adds a pause from a finite list, or raises",
     "exchange/views.py merged_depth": "each step adds a level, up to the depth",
 }
 
