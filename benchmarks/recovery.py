@@ -26,20 +26,20 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan, processor_seconds, run_load
 from outcry.devnet.plan import Plan
 from outcry.devnet.wiring import Wiring
-from outcry.exchange.types.actions import Transfer
+from outcry.exchange.types.actions import CancelAfter
 from outcry.node.genesis.document import load_genesis
 
-SPARE_S = 30  # of the epoch, for funding the load's accounts and for the fatal transfer
+SPARE_S = 30  # of the epoch, for funding the load's accounts and for the fatal action
 POLL_S = 0.2
-FATAL_TRANSFER = Transfer(1, 666, 1)
+FATAL_ACTION = CancelAfter(66_600)
 DEFECTS = f"""
-from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.expiry import Expiries
+from outcry.exchange.orders.switches import Switches
 
 
-def _act(self, asked, act=Transfers.act):
+def _act(self, asked, act=Switches.act):
     act(self, asked)
-    if asked.action.units == {FATAL_TRANSFER.units}:
+    if repr(asked.action) == "{FATAL_ACTION!r}":
         raise KeyError("a defect in an action")
 
 
@@ -50,7 +50,7 @@ def _begin_block(self, begin=Expiries.begin_block):
         raise KeyError("a defect in scheduled work")
 
 
-Transfers.act, Expiries.begin_block = _act, _begin_block
+Switches.act, Expiries.begin_block = _act, _begin_block
 """
 
 
@@ -65,7 +65,7 @@ class Measured:
 
 
 def start_defective(cluster: Cluster, plan: Plan, build: Path) -> None:
-    """Start a network whose nodes raise after `FATAL_TRANSFER`, and after an order has expired."""
+    """Start a network whose nodes raise after `FATAL_ACTION`, and after an order has expired."""
     shutil.copytree(Path(outcry.__file__).parent, build / "outcry")
     with (build / "outcry" / "node" / "process.py").open("a") as file:
         file.write(DEFECTS)
@@ -111,8 +111,8 @@ async def measure(cluster: Cluster, rate: int) -> Measured:
         if (await trader.status()).epoch > 1:
             raise SystemExit("the epoch has ended before the load; give a lower --rate")
         loaded_cpu_s, began_s = _cpu_s(cluster), time.monotonic()
-        await trader.batch([FATAL_TRANSFER])
-        await wait_paused(cluster, Transfer.__name__)
+        await trader.batch([FATAL_ACTION])
+        await wait_paused(cluster, CancelAfter.__name__)
     cpu_s = loaded_cpu_s - idle_cpu_s, _cpu_s(cluster) - loaded_cpu_s
     return Measured(report.executed, time.monotonic() - began_s, *cpu_s)
 

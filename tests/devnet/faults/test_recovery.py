@@ -3,7 +3,7 @@
 import pytest
 import trio
 
-from benchmarks.recovery import FATAL_TRANSFER, start_defective, wait_paused
+from benchmarks.recovery import FATAL_ACTION, start_defective, wait_paused
 from outcry.client import OrderRejected, Trader, Wallet
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.plan import Plan
@@ -52,15 +52,15 @@ async def test_blocks_go_on_after_a_defect_in_an_action_and_one_in_scheduled_wor
     async with connected(cluster, 0) as alice, connected(cluster, 1) as bob:
         await together(bring_in(alice), bring_in(bob))
         for trader in (alice, bob):
-            sent = await trader.batch([FATAL_TRANSFER])
-            await assert_paused(cluster, "Transfer")
+            sent = await trader.batch([FATAL_ACTION])
+            await assert_paused(cluster, "CancelAfter")
             with pytest.raises(OrderRejected) as refused:
                 await trader.confirm(sent, deadline_s=WAIT_S)
             assert refused.value.code == "E277"
         assert recoveries(cluster) == {1}
 
         await alice.buy(MARKET, "1", "0.5", good_for_s=3)
-        await assert_paused(cluster, "Transfer", "expiries")
+        await assert_paused(cluster, "CancelAfter", "expiries")
         assert recoveries(cluster) == {2}
         assert cluster.dead() == []
 
