@@ -40,7 +40,7 @@ def test_only_version_7_draws_a_bond_younger_than_the_purchase(old_world, versio
     world.do(late, LARGE_BOND)
     world.reach("appealed")
     world.exchange = restored(world.exchange)
-    seeds = [sha256(bytes([number])).digest() for number in range(400)]
+    seeds = [sha256(bytes(number)).digest() for number in range(400)]
     chances = [
         mean(draw.pick(seed, {world.first.address}).address == late.address for seed in seeds)
         for _, draw in world.shop.arbiters.draws(map(world.purchase, (1, 2)))
