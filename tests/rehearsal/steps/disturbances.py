@@ -10,6 +10,10 @@ from tests.rehearsal.nodes import Node, Validator
 from tests.rehearsal.steps.trading import wait_for_trades
 from tests.rehearsal.world import World
 
+# Noticing a dead relay takes 10 s, however short the epochs are. Without this further time, that
+# alone would be 5% of the last newcomer's votes in a short rehearsal.
+AFTER_RELAY_S = 140
+
 
 def rotate_keys(world: World) -> None:
     """All founders rotate their keys, one in each epoch."""
@@ -87,6 +91,8 @@ def kill_relay(world: World) -> None:
             wait_for("another relay", lambda: one.link_to(other).get("relay", relay_id) != relay_id)
         _observe(world)
         world.internet.set_cable(relay.host, "up")
+    if world.durations is manual.SHORT:
+        time.sleep(AFTER_RELAY_S)
 
 
 @contextmanager
