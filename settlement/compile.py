@@ -4,7 +4,10 @@ Vyper is needed here and in tests only, so it is imported inside. Its output is 
 for one version, one EVM version and one source.
 """
 
+import decimal
 import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -19,9 +22,18 @@ log = structlog.get_logger(__name__)
 
 COMPILER_VERSION = "0.4.3"
 EVM_VERSION = "prague"
+DECIMAL_DIGITS = 78  # vyper computes constants with as many digits as 2^256 has
 ROOM = Path(__file__).parent
 
 
+@contextmanager
+def _compiler_precision() -> Iterator[None]:
+    """Keep vyper's decimal context to itself: importing it replaces that of the whole thread."""
+    with decimal.localcontext(prec=DECIMAL_DIGITS):
+        yield
+
+
+@_compiler_precision()
 def compiler_output(source: Path, *formats: str) -> dict[str, Any]:
     """What vyper makes of one `.vy` file, with the modules beside it and those of this package.
 

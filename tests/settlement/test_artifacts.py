@@ -70,3 +70,15 @@ sys.exit(f"imported {heavy}" if heavy else 0)
         [sys.executable, "-c", code], cwd=Path(ROOM).parent, capture_output=True, check=False
     )
     assert run.returncode == 0, run.stderr
+
+
+@pytest.mark.long
+def test_compiling_leaves_the_precision_of_decimals_alone(tmp_path):
+    (tmp_path / "Empty.vy").write_text("count: public(uint256)\n")
+    program = (
+        "import decimal, pathlib\n"
+        "from outcry.settlement.compile import compile_contract\n"
+        "compile_contract(pathlib.Path('Empty.vy'))\n"
+        "assert decimal.getcontext().prec == decimal.DefaultContext.prec\n"
+    )
+    subprocess.run([sys.executable, "-c", program], cwd=tmp_path, check=True)
