@@ -49,6 +49,7 @@ async def test_a_node_without_anything_joins_by_a_snapshot_however_often_it_is_k
     def join():
         cluster.stop_node("g0")
         shutil.rmtree(cluster.layout.node("g0") / "data")
+        cluster.log("g0").write_text("")
         for seconds in KILLED_AFTER_S:
             cluster.start_node("g0", wait=False)
             time.sleep(seconds)
@@ -56,8 +57,9 @@ async def test_a_node_without_anything_joins_by_a_snapshot_however_often_it_is_k
         cluster.start_node("g0")
 
     await trio.to_thread.run_sync(join)
-    found = [event for event in events(cluster, "g0") if event["event"] == "joined"]
-    assert found[-1]["height"] > 1
+    # A kill can come between the installation of the snapshot and the line that reports it.
+    first_start = next(event for event in events(cluster, "g0") if event["event"] == "replayed")
+    assert first_start["height"] - first_start["blocks"] > 1
     with trio.fail_after(60):
         while (here := get(cluster, "g0", "status"))["height"] < get(cluster, "v0", "status")[
             "height"
