@@ -30,11 +30,13 @@ from outcry.exchange.envelope import (
     Void,
     envelope_id,
 )
-from outcry.exchange.protocol import NEWEST, VERSIONS
+from outcry.exchange.protocol import FEATURE_OF, NEWEST, VERSIONS
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     Action,
+    CancelAfter,
     CloseAccount,
+    Place,
     TokenId,
     needs_wide_markets,
 )
@@ -56,6 +58,7 @@ from outcry.primitives.text.mismatch import record_mismatch
 REGISTRATIONS_PER_ENVELOPE_MAX: Final = 1  # their proofs cost milliseconds; more: E101
 WIDE_MARKETS_VERSION: Final = 2  # before it no action can name a market beyond the first 64
 WIDE_TOKENS_VERSION: Final = 7  # nor, before this one, a token beyond the first 16
+SEALED_CHECKS_VERSION: Final = 8  # before it, a sealed envelope could close its account 64 times
 
 SINCE: Final[Mapping[type[Action], int]] = {
     action: rules.number
@@ -73,6 +76,10 @@ _BY_TOKENS: Final = codec.AMOUNT_MAX  # for a version that depends on the tokens
 _VERSIONS: Final = {kind: _BY_TOKENS if _TOKEN_FIELDS[kind] else SINCE[kind] for kind in SINCE}
 
 _SCOPES: Final = {action: int(action.scope) for action in SINCE}  # flags themselves are slow
+
+_EXITS: Final = frozenset(
+    {CancelAfter}.union(*(one.exits + one.coupled for one in FEATURE_OF.values())) - {Place}
+)
 
 ACTIONS: Final[Any] = Annotated[
     list[Union[tuple(SINCE)]],  # type: ignore[misc]  # noqa: UP007  # made of the features
@@ -105,6 +112,11 @@ def scope_needed(actions: Sequence[Action]) -> int:
     return needed
 
 
+def are_exits(actions: Sequence[Action]) -> bool:
+    """Whether all of these cancel orders, get money out, or keep their owner from losing any."""
+    return _EXITS.issuperset(map(type, actions))
+
+
 def admit(wire: bytes, domain: Domain) -> Admitted:
     """Decode a transaction and check all that does not depend on the exchange's state.
 
@@ -126,7 +138,7 @@ def claimed(wire: bytes, domain: Domain) -> Admitted:
     name = envelope_id(wire, domain.network)
     if not isinstance(transaction, Envelope):
         return Admitted(name, transaction, version=_version_of_kind(transaction))
-    actions = _decode_actions(transaction.payload)
+    actions = decode_actions(transaction.payload)
     return Admitted(name, transaction, tuple(actions), version_of(actions))
 
 
@@ -182,7 +194,7 @@ def unsigned(
 
     A registration's proofs take milliseconds. Errors: `MalformedEnvelope`, `BadKeys`.
     """
-    actions = _decode_actions(payload)
+    actions = decode_actions(payload)
     version = version_of(actions)
     if version > known:  # before all else, as a program that knows no more would say
         raise MalformedEnvelope(f"this needs version {version} of the protocol")
@@ -197,12 +209,20 @@ def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
     Registrations are refused in there: their proofs are checked before a place is given.
     """
     try:
-        actions = _decode_actions(plain or b"")
+        actions = decode_actions(plain or b"")
     except MalformedEnvelope:
         return Void(admitted.id, SealedWrongly.code, admitted)
-    if any(action.is_slow for action in actions):
+    kinds = list(map(type, actions))
+    if any(kind.is_slow for kind in set(kinds)):
         return Void(admitted.id, SealedWrongly.code, admitted)
-    return Admitted(admitted.id, admitted.transaction, tuple(actions), version_of(actions))
+    opened = Admitted(admitted.id, admitted.transaction, tuple(actions), version_of(actions))
+    try:
+        _check_kinds(kinds)
+    except MalformedEnvelope:
+        return Void(
+            admitted.id, SealedWrongly.code, admitted, opened, version=SEALED_CHECKS_VERSION
+        )
+    return opened
 
 
 def by_rules_of(version: int, item: Admitted | Refused) -> Admitted | Refused:
@@ -210,6 +230,8 @@ def by_rules_of(version: int, item: Admitted | Refused) -> Admitted | Refused:
     heard of a later one."""
     if item.version <= version:
         return item
+    if isinstance(item, Void) and item.opened is not None:
+        return by_rules_of(version, item.opened)
     if isinstance(item, Admitted) and isinstance(item.transaction, SealedEnvelope):
         return Void(item.id, SealedWrongly.code, Admitted(item.id, item.transaction))
     return Refused(item.id, MalformedEnvelope.code)
@@ -227,6 +249,7 @@ def check_actions(actions: Sequence[Action]) -> None:
     except (Malformed, OverflowError, UnicodeEncodeError):
         why = record_mismatch(actions) or f"it needs 1 to {ACTIONS_ITEMS_MAX} actions"
         raise MalformedEnvelope(f"no envelope can carry this: {why}; correct that") from None
+    _check_kinds(list(map(type, actions)))
 
 
 def version_of(actions: Sequence[Action]) -> int:
@@ -256,7 +279,7 @@ def _version_in(wire: bytes) -> int:
     try:
         transaction = _decode(wire)
         if isinstance(transaction, Envelope):
-            return version_of(_decode_actions(transaction.payload))
+            return version_of(decode_actions(transaction.payload))
     except (OversizedEnvelope, MalformedEnvelope):
         return 1  # it is so by the rules of all versions
     return _version_of_kind(transaction)
@@ -277,8 +300,8 @@ def _decode(wire: bytes) -> Transaction:
     return transaction
 
 
-def _decode_actions(payload: bytes) -> list[Action]:
-    """Errors: `MalformedEnvelope`."""
+def decode_actions(payload: bytes) -> list[Action]:
+    """The actions in an envelope's payload. Errors: `MalformedEnvelope`."""
     try:
         actions: list[Action] = codec.decode(ACTIONS, payload, bytes_max=ENVELOPE_BYTES_MAX)
     except (Malformed, Oversized) as fault:
@@ -296,11 +319,16 @@ def _check_together(actions: Sequence[Action]) -> bool:
         raise MalformedEnvelope(
             "an envelope carries one Join or RotateKeys at most; send several envelopes"
         )
-    if sum(type(action) is CloseAccount for action in actions) > 1:  # each looks at all accounts
+    _check_kinds(list(map(type, actions)))
+    return slow > 0
+
+
+def _check_kinds(kinds: Sequence[type[Action]]) -> None:
+    """Check the combination of actions in any envelope. Errors: `MalformedEnvelope`."""
+    if kinds.count(CloseAccount) > 1:  # each looks at all accounts
         raise MalformedEnvelope(
             "an envelope can close its account only once; leave out the other CloseAccount"
         )
-    return slow > 0
 
 
 def _signed_by_key(claim: Admitted) -> tuple[bytes, bytes, bytes] | None:

@@ -1,5 +1,7 @@
 """Hands each action of a transaction that was accepted to the feature that carries it out."""
 
+from typing import Final
+
 from outcry.exchange.admission import unsigned
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted
@@ -17,7 +19,12 @@ from outcry.exchange.types.block import Entry, EntryKind
 from outcry.exchange.types.events import Rejected, rejected
 from outcry.exchange.types.faults import ActionFault, KeyNotAuthorized
 from outcry.exchange.types.pauses import REQUEST, TransactionPaused
+from outcry.exchange.work.allowances import Allowances
+from outcry.exchange.work.meter import ENVELOPE_WORK_MAX
 from outcry.primitives.faults import RemoteFault
+
+REFUSAL_WORK: Final = 2  # for raising an action's error, and keeping its reason
+RESUMPTION_WORK: Final = 5  # for a triggered order, a child order, or an action after an auction
 
 
 class Dispatcher:
@@ -27,7 +34,7 @@ class Dispatcher:
         self._context, self._engine, self._version = context, context.engine, version
         self._commitments, self._triggers = context.the(Commitments), context.the(Triggers)
         self._owners, self._pauses = context.the(Owners), context.the(Pauses)
-        self._restricted = context.restricted
+        self._restricted, self._allowances = context.restricted, context.get(Allowances)
         self._handlers: dict[type[Action], Handler] = {
             action: feature.act
             for feature in context.features.values()
@@ -54,35 +61,64 @@ class Dispatcher:
             self.act_all(account, admitted, set())
 
     def act_all(self, account: Account, item: Admitted, done: Done) -> None:
-        """Carry out what is not `done`, or let it wait; each action is refused on its own."""
-        engine, revoked = self._engine, self._owners.revoked
+        """Carry out an envelope that no allowance pays for, and the orders that it triggers."""
+        if self.carry_out(account, item, done, ENVELOPE_WORK_MAX):
+            self.follow()
+
+    def carry_out(self, account: Account, item: Admitted, done: Done, work_max: int) -> bool:
+        """Carry out what is not `done`, or let it wait; False if the envelope is refused whole.
+
+        Each action is refused on its own, also once those before it have done `work_max` units.
+        """
+        engine, meter, revoked = self._engine, self._engine.meter, self._owners.revoked
         engine.touched.add(account)
+        meter.limit(work_max)
         if revoked and account.owner.keys.get(item.transaction.key) in revoked:
+            meter.lift()
             engine.emit(Rejected(item.id, KeyNotAuthorized.code))
-            return
-        engine.meter.limit()
+            return False
         is_group = Together in map(type, item.actions)
         if is_group:
             is_possible = are_possible(self._context, account, item)
-            engine.meter.lift()  # a group's steps count in its trial only
+            meter.lift()  # a group is limited in its trial only
             if not is_possible:
-                return
+                return False
         for position, action in enumerate(item.actions):
             if done and (item.id, position) in done:
                 continue
             try:
+                meter.begin_action(action.weight)
                 self._act(account, action, item.id, position)
             except ActionFault as fault:
+                meter.add(REFUSAL_WORK)
                 engine.emit(rejected(item.id, position, account.address, action, fault.code))
                 self._context.reasons.note(item.id, position, fault)
-        engine.meter.lift()
+        meter.lift()
         if is_group and self._context.groups is not None:
             self._context.groups.end(account, item.id)
-        if engine.stirred or self._triggers.due:
+        return True
+
+    def follow(self) -> None:
+        """Place the orders that the last envelope has triggered."""
+        if self._engine.stirred or self._triggers.due:
             self._triggers.follow()
 
     def resume(self, request: ActionContext) -> None:
-        """Carry out what had to wait."""
+        """Carry out what had to wait, at the cost of its owner, or a part of another action."""
+        meter, allowances = self._engine.meter, self._allowances
+        if allowances is None or allowances.payer is not None or not meter.is_enforced:
+            self._resume(request)
+            return
+        before = meter.work
+        allowances.payer = payer = allowances.table.of(request.account)
+        try:
+            meter.add(RESUMPTION_WORK)
+            self._resume(request)
+        finally:
+            allowances.payer = None
+            payer.charge(meter.work - before, self._context.time_ms)
+
+    def _resume(self, request: ActionContext) -> None:
         self._engine.touched.add(request.account)
         self._act(request.account, request.action, request.source, request.position, request.waited)
 

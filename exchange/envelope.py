@@ -195,10 +195,11 @@ class Void(Refused):
     """A sealed envelope that has its place, and nothing to execute: its nonce is used up.
 
     With E112 its sender is at fault, and loses a bond. With E020 it was sealed to validators whose
-    epoch was over when it got its place.
+    epoch was over when it got its place. Networks before its `version` execute it as `opened`.
     """
 
     admitted: Admitted
+    opened: Admitted | None = None
 
 
 def envelope_id(wire: bytes, network: bytes) -> bytes:

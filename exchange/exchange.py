@@ -57,13 +57,12 @@ from outcry.exchange.money.conservation import Conservation
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
-from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.orders.cancellations import Acting, Done, cancel_first
+from outcry.exchange.orders.cancellations import Acting
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
@@ -86,6 +85,8 @@ from outcry.exchange.types.faults import (
 from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused
+from outcry.exchange.work.carry_over import CarryOver
+from outcry.exchange.work.scheduler import MeteredScheduler, Scheduler, check_under_way
 from outcry.primitives import codec, later_fields
 from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.hashing import digest
@@ -145,6 +146,9 @@ class Exchange(Queries):
         self._hooks = Hooks(self.features, self.pauses)
         self._dispatcher = Dispatcher(context, version)
         context.act = self._dispatcher.resume
+        self._carry_over = context.get(CarryOver)
+        scheduler = Scheduler if self._carry_over is None else MeteredScheduler
+        self.scheduler = scheduler(context, self._dispatcher)
         self.commitments = context.the(Commitments)
         self.withdrawals = context.the(WithdrawalQueue)
         self.inbox, self.fees, self.rollups = (
@@ -152,7 +156,7 @@ class Exchange(Queries):
             context.the(Fees),
             context.the(Rollups),
         )
-        self.triggers, self._owners = context.the(Triggers), context.the(Owners)
+        self.triggers = context.the(Triggers)
 
     go_over_to = upgrade_to  # its released name
 
@@ -169,7 +173,10 @@ class Exchange(Queries):
         or any other exception this object must not be used: see `exchange.recovery`.
         """
         self._begin(block)
-        context, hooks = self.context, self._hooks
+        context, hooks, scheduler = self.context, self._hooks, self.scheduler
+        if self._carry_over is not None and self._carry_over.beacon is not None:
+            self._use_beacon(self._carry_over.beacon)
+            self._carry_over.beacon = None
         self._observe(block.observations)
         self._hear(block)
         for begin in hooks.begin_block:
@@ -183,19 +190,19 @@ class Exchange(Queries):
             ]
         for hear in hooks.hear_transactions:
             hear(transactions)
+        scheduler.begin_block(block)
         if context.cancels_first:
-            batch, done = self._cancel_first(transactions)
+            batch = self._cancel_first(transactions)
         else:
-            batch, done = filter(None, map(self._transact, transactions)), set()
+            batch = filter(None, map(self._transact, transactions))
         for resume in hooks.resume:
             resume()
         for entry in requests:
             self._dispatcher.serve(entry)
         if not context.cancels_first:
-            self._owners.revoked.clear()  # nobody was judged yet who could use them
-        for account, admitted in batch:
-            self._dispatcher.act_all(account, admitted, done)
-        self._owners.revoked.clear()
+            scheduler.forget_revoked()  # nobody was judged yet who could use them
+        scheduler.execute(batch)
+        scheduler.forget_revoked()
         for end in hooks.end_block:
             end()
         if self.triggers in self.pauses.features:
@@ -213,14 +220,22 @@ class Exchange(Queries):
         )
         self.root = digest(_STATE, self.network, *self.root_parts)
         names = tuple(item.accumulator for item in requests if item.kind is EntryKind.ACT)
-        waiting, resumed = self.commitments.note_waiting()
+        waiting, resumed, carried = scheduler.end_block()
         askers = () if rollup is None else tuple(context.the(WithdrawalQueue).askers)
-        return BlockResult(
-            block.height, events, self.root, rollup, waiting, resumed, balances, names, askers
-        )
+        details = waiting, resumed, balances, names, askers, carried
+        return BlockResult(block.height, events, self.root, rollup, *details)
 
     def hear_beacon(self, beacon: bytes) -> None:
-        """Give the features an epoch's randomness, between two blocks."""
+        """Take an epoch's randomness, between two blocks.
+
+        From version 8 on the next block uses it, so that a failure can be recovered from.
+        """
+        if self._carry_over is None:
+            self._use_beacon(beacon)
+        else:
+            self._carry_over.beacon = beacon
+
+    def _use_beacon(self, beacon: bytes) -> None:
         for hear in self._hooks.hear_beacon:
             hear(beacon)
 
@@ -317,11 +332,14 @@ class Exchange(Queries):
 
         Key expiry is judged by the time of the last block. `under_way` counts the account's pending
         sealed envelopes: each may cost a bond.
-        Errors: the `EnvelopeFault` with which the block would reject it; `VoidBondMissing`.
+        Errors: the `EnvelopeFault` with which the block would reject it; `VoidBondMissing`,
+            `Overdrawn`, `EnvelopesWait`.
         """
         account, _ = self._check(admitted, height)
+        self.scheduler.check(account, admitted)
         if isinstance(admitted.transaction, SealedEnvelope):
             self.context.the(VoidBonds).check(account, under_way)
+            check_under_way(self.scheduler.sealed_max(account), under_way)
 
     def check_registering(self, admitted: Admitted, height: int) -> None:
         """`check`, and whether the account could have a validator at all; changes nothing.
@@ -330,6 +348,7 @@ class Exchange(Queries):
         Errors: those of `check`; `NoStaking`, `InsufficientFunds`.
         """
         account, _ = self._check(admitted, height)
+        self.scheduler.check(account, admitted)
         if self.context.registry is None:
             raise NoStaking
         self.context.registry.check_means(account)
@@ -396,24 +415,19 @@ class Exchange(Queries):
         self._refuse(item, item.code)
         return None
 
-    def _cancel_first(self, items: Sequence[Admitted | Refused]) -> tuple[Iterable[Acting], Done]:
+    def _cancel_first(self, items: Sequence[Admitted | Refused]) -> Iterable[Acting]:
         """Judge all transactions before anybody acts, and carry out the cancellations among them.
 
         But those of accounts that are not there yet, which somebody may open, are judged in their
         turn: they have nothing to cancel.
         """
         judged = [self._transact(item) if self._has_account(item) else item for item in items]
-        # Where the book has closed, nobody leaves before the auction.
-        open_ = [item for item in self.context.cancels_first if item not in self.commitments.closed]
-        acting = [item for item in judged if isinstance(item, tuple)]
-        if self.pauses.in_force:
-            acting = [item for item in acting if not self.pauses.concern(*item)]
-        done = cancel_first(self.engine, open_, acting)
+        self.scheduler.cancel_first([item for item in judged if isinstance(item, tuple)])
         batch = (
             item if item is None or isinstance(item, tuple) else self._transact(item)
             for item in judged
         )
-        return filter(None, batch), done
+        return filter(None, batch)
 
     def _has_account(self, item: Admitted | Refused) -> bool:
         admitted = item.admitted if isinstance(item, Void) else item
@@ -432,6 +446,7 @@ class Exchange(Queries):
         key = account.authorize(request, self.height, self.time_ms)
         may = request.key, request.scope, request.expires_ms, key.subaccount, key.broker
         self.engine.emit(Authorized(source, account.address, *may))
+        self.scheduler.charge_authorization(account)
 
     # ---- roots ---------------------------------------------------------------------------------
 

@@ -125,8 +125,8 @@ class Feature:
         """Learn from what has happened in the block; nothing more happens in it."""
 
     def hear_beacon(self, beacon: bytes) -> None:
-        """Use randomness that no action so far could foresee. It comes once in an epoch, between
-        two blocks, so no event or payment can follow before the next one."""
+        """Use randomness that no action so far could foresee. It comes once in an epoch. Before
+        version 8 that is between two blocks, so it must emit no event and make no payment."""
 
     def due_ms(self) -> int:
         """The block time from which on it has work even in an empty block; `NOW`, or `NEVER`.

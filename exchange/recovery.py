@@ -72,7 +72,7 @@ def find_pauses(exchange: Exchange, block: BlockInput, executes: Executes) -> tu
     if PausesByCause not in _features(exchange, block):
         return _search(exchange, block, executes, possible_pauses(exchange, block))
     while not executes(block):
-        failing = _shortest_failing(block, executes)
+        failing = _shortest_failing(exchange, block, executes)
         candidates = (*_suspects(exchange, failing, executes), *possible_pauses(exchange, failing))
         block = _paused(block, *_search(exchange, failing, executes, candidates))
     return block.pauses
@@ -101,20 +101,30 @@ def _search(
     return tuple(found)
 
 
-def _shortest_failing(block: BlockInput, executes: Executes) -> BlockInput:
+def _shortest_failing(exchange: Exchange, block: BlockInput, executes: Executes) -> BlockInput:
     """A failing block, cut after a transaction and an action without which it executes."""
+    carried = exchange.scheduler.carried()
+    items = (*carried, *block.transactions)
+
+    def with_only(kept: Sequence[Admitted | Refused]) -> BlockInput:
+        earlier = tuple(item for item in kept[: len(carried)] if isinstance(item, Admitted))
+        return replace(block, carried=earlier, transactions=tuple(kept[len(carried) :]))
 
     def fails(*transactions: Admitted | Refused) -> bool:
-        return not executes(replace(block, transactions=transactions))
+        return not executes(with_only(transactions))
 
-    items = block.transactions
     count = bisect_left(range(len(items)), True, key=lambda end: fails(*items[:end]))
     kept = list(items[:count])
     if kept and isinstance(last := kept[-1], Admitted) and not _is_group(last):
         cuts = [replace(last, actions=last.actions[:end]) for end in range(len(last.actions) + 1)]
         place = bisect_left(cuts, True, hi=len(cuts) - 1, key=lambda cut: fails(*kept[:-1], cut))
         kept[-1] = cuts[place]
-    return replace(block, transactions=tuple(kept))
+    return with_only(kept)
+
+
+def _transactions(block: BlockInput) -> tuple[Admitted | Refused, ...]:
+    """The transactions of a cut block, behind those that earlier blocks have left to it."""
+    return (*(block.carried or ()), *block.transactions)
 
 
 def _is_group(item: Admitted) -> bool:
@@ -123,7 +133,7 @@ def _is_group(item: Admitted) -> bool:
 
 def _suspects(exchange: Exchange, block: BlockInput, executes: Executes) -> Iterator[Pause]:
     """The pauses that stop the last action of a failing block, the least harmful first."""
-    last = block.transactions[-1] if block.transactions else None
+    last = next(reversed(_transactions(block)), None)
     if not isinstance(last, Admitted) or not last.actions:
         return
     markets = [market_pause(exchange.context, book.market) for book in exchange.engine.books]
@@ -211,7 +221,7 @@ def _is_separate(kind: type[Feature]) -> bool:
 
 def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     """For each owner in the block: its actions, then its kinds of transactions and its requests."""
-    read = [item.admitted if isinstance(item, Void) else item for item in block.transactions]
+    read = [item.admitted if isinstance(item, Void) else item for item in _transactions(block)]
     admitted = [item for item in read if isinstance(item, Admitted)]
     reported = [entry for _, observation in block.observations for entry in observation.entries]
     names = [

@@ -29,6 +29,8 @@ MODULES = (
     "outcry.exchange.matching.tape",
     "outcry.exchange.money.accounts",
     "outcry.exchange.money.nonces",
+    "outcry.exchange.work.allowance",
+    "outcry.exchange.work.meter",
     "outcry.features.perpetuals.rules.alarms",
     "outcry.features.perpetuals.rules.margin",
     "outcry.features.perpetuals.rules.requirements",

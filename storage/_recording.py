@@ -66,7 +66,7 @@ ON CONFLICT(day_ms, account, token) DO UPDATE SET
 # The statements for fields of `ChainRecord` whose rows are written as they are,
 _WHOLE_ROWS: Final = {
     "trades": "INSERT OR FAIL INTO trades {rows}",
-    "statuses": """UPDATE transactions SET status = column2, ended = column3
+    "statuses": """UPDATE transactions SET status = column2, ended = column3, code = column4
         FROM ({rows}) WHERE source = column1""",
     "rejections": "INSERT OR IGNORE INTO rejections {rows}",
     "keys": "INSERT INTO keys(account, key, time_ms, scope, expires_ms, height) {rows}",

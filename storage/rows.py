@@ -151,6 +151,7 @@ class TransactionStatus(NamedTuple):
     source: bytes
     status: str
     ended: int
+    code: str = ""
 
 
 class RejectionRow(NamedTuple):

@@ -8,7 +8,6 @@ from outcry.exchange.admission import ENVELOPE_BYTES_MAX, SINCE
 from outcry.exchange.exchange import LIFETIME_HEIGHTS_MAX
 from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
-from outcry.exchange.matching.pools import ENVELOPE_STEPS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
 from outcry.exchange.orders.commitments import (
@@ -21,6 +20,7 @@ from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX, PLACES_PER_MAR
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.network import NODE_RECORD_BYTES_MAX
+from outcry.exchange.work.meter import ENVELOPE_STEPS_MAX
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.credentials.types.actions import ShowCredential
 from outcry.features.leases.rules import LEASES_ITEMS_MAX, LEASES_PER_OWNER_ITEMS_MAX

@@ -36,7 +36,7 @@ REASONS = {
     "other": "cancelled: the order paired with it traded",
     "over": "its time ran out",
     "band": "cancelled: too far from the last trades",
-    "steps": "cancelled: it crossed too many bounds of the liquidity pool",
+    "steps": "cancelled: it met too many orders, or bounds of the liquidity pool",
     "unfilled": "the rest was not filled",
     "margin": "cancelled: too little margin was free",
     "position": "ended with its position",

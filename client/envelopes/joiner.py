@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 import trio
 
 from outcry.client.envelopes.joining import Call, JoinQueue
-from outcry.client.envelopes.submission import NO_BOND, Submission
+from outcry.client.envelopes.submission import ONLY_UNSEALED, Submission
 from outcry.client.faults import NotSent, OutcomeUnknown, RefusedByNode, Unanswered
 from outcry.exchange.admission import check_actions
 from outcry.exchange.types.actions import Action, Fence
@@ -108,8 +108,8 @@ class Joiner:
                 call.finish(part)
 
     async def _fail(self, calls: list[_Caller], error: Exception) -> None:
-        """Give all callers an error. But what needs no seal needs no bond, and is sent again."""
-        if isinstance(error, RefusedByNode) and error.code == NO_BOND and not error.repeated:
+        """Give all callers an error. But what needs no seal may be taken open, and is sent again."""
+        if isinstance(error, RefusedByNode) and error.code in ONLY_UNSEALED and not error.repeated:
             exits = [call for call in calls if not any(map(self._needs_seal, call.actions))]
             if 0 < len(exits) < len(calls):
                 await self._send(exits)

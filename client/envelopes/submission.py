@@ -27,7 +27,7 @@ from outcry.client.genesis import check_receivers
 from outcry.client.transport.http import BUSY, Nodes
 from outcry.client.views import AccountView, EnvelopeView, Status
 from outcry.client.wallet import Wallet
-from outcry.exchange.admission import check_actions, version_of
+from outcry.exchange.admission import are_exits, check_actions, version_of
 from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action, Fence, Place, Reduce, Replace
 from outcry.exchange.types.faults import MalformedEnvelope
@@ -57,6 +57,8 @@ EXECUTED = frozenset({"executed", "committed", "final"})  # an envelope's states
 
 NONCE_USED = "E104"
 NO_BOND = "E237"
+_OVERDRAWN = "E117"
+ONLY_UNSEALED = NO_BOND, _OVERDRAWN  # refusals after which an exit can still be sent open
 
 _EXPIRED, _NOT_FOUND = "E103", 404
 _BAD_SEAL = "E020"
@@ -158,16 +160,16 @@ class Submitter:
 
         An account that has not as much free as a seal may cost still has to get out of its orders:
         what places none, or only closes a position, is sent open then, but not on the word of one
-        node where there are others.
+        node where there are others. So are the cancellations and exits of an overdrawn owner.
         It takes the place of `instead_of`, which can have no effect any more. `on_signed` gets each
         envelope with its nonce and last valid height, before it is sent.
         Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable`, `OutcomeUnknown`,
             `ReceiptInvalid`.
         """
         attempt, seals, curable = 0, self._seals, {NONCE_USED, _EXPIRED, _BAD_SEAL}
-        bondless: set[str] = set()  # the nodes that refused it for want of a bond
+        refusing: set[str] = set()  # the nodes that would take it only without a seal
         if not any(map(self.needs_seal, actions)):
-            curable.add(NO_BOND)
+            curable |= {NO_BOND, _OVERDRAWN} if seals and are_exits(actions) else {NO_BOND}
         while True:
             attempt += 1
             nonce = await self._nonce(actions)
@@ -184,10 +186,11 @@ class Submitter:
                 is_final = fault.code not in curable or fault.repeated
                 if is_final or attempt >= SIGN_ATTEMPTS_MAX:
                     raise
-                if fault.code == NO_BOND:
-                    bondless.add(fault.endpoint)
-                    if len(bondless) > 1 or await self._is_bondless(fault.endpoint):
+                if fault.code in ONLY_UNSEALED:
+                    refusing.add(fault.endpoint)
+                    if len(refusing) > 1 or await self._is_confirmed(fault):
                         seals = None
+                        curable.discard(_OVERDRAWN)
                     else:
                         self._nodes.demote(fault.endpoint)
                 if fault.code == NONCE_USED:
@@ -421,6 +424,14 @@ class Submitter:
             return 0
         self.listed = account.key(self._key.public)
         return 0 if self.listed is None else self.listed.next_nonce
+
+    async def _is_confirmed(self, refusal: faults.RefusedByNode) -> bool:
+        """Whether one node's refusal of a sealed envelope is reason enough to send it open."""
+        if refusal.code == NO_BOND:
+            return await self._is_bondless(refusal.endpoint)
+        others = await self._nodes.get_each("/v1/status", Status)
+        # Without an endpoint, all nodes were asked in turn.
+        return not refusal.endpoint or others.keys() <= {refusal.endpoint}
 
     async def _is_bondless(self, refusing: str) -> bool:
         """Whether the account has no bond for a seal (see `exchange.money.void_bonds`), as the node

@@ -43,7 +43,7 @@ BUSY_S = 10.0  # default time for which a request to a busy network is retried
 BUSY_PAUSE_S = 1.0  # between two attempts, if the node does not say how long
 BUSY_JITTER = 0.5  # a part of the pause that is added at random: others wait, too
 
-BUSY = frozenset({"E497", "E498"})  # too much waits to be executed, and this was not taken
+BUSY = frozenset({"E117", "E118", "E497", "E498"})  # not taken now, because of other work
 
 _NOT_READY = "E494"  # the node's own word that it did nothing
 _DEADLINE_PASSED = 408  # the node gave up on it; what was sent may have had its effect

@@ -1,6 +1,6 @@
 """One market's resting orders, ordered by price and then by time.
 
-    book = Book(0, market)
+    book = Book(0, market, tiers, meter)
     book.bids.best, book.asks.best        # the best level of each side, or None
 
 Each side keeps a dict of levels by *key* and a sorted list of the keys. The key grows with
@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from outcry.exchange.matching.margined import MarginedOrders
     from outcry.exchange.matching.pools import LiquidityPool
     from outcry.exchange.money.accounts import Account, Wallet
+    from outcry.exchange.work.meter import WorkMeter
 
 ANY_PRICE_KEY: Final = -(2**62)  # below the key of every level, as its opposite is above: no limit
 EMPTY_LEVELS_MAX = 256  # beyond as many as were in use; then all empty ones are let go of
@@ -328,6 +329,7 @@ class Book:
         "maker_ppm",
         "market",
         "may_halt",
+        "meter",
         "notional_max",
         "order_entry",
         "passing",
@@ -343,8 +345,11 @@ class Book:
         "watched",
     )
 
-    def __init__(self, market: int, parameters: Market, tiers: Sequence[FeeTier]) -> None:
+    def __init__(
+        self, market: int, parameters: Market, tiers: Sequence[FeeTier], meter: WorkMeter
+    ) -> None:
         self.market: Final = market
+        self.meter: Final = meter
         self.symbol: Final = parameters.symbol
         self.base: Final = parameters.base
         self.quote: Final = parameters.quote

@@ -39,7 +39,7 @@ from outcry.exchange.matching.auctions import Clearing
 from outcry.exchange.matching.book import ANY_PRICE_KEY, Book, BookSide, Order
 from outcry.exchange.matching.fillability import RESTING, check_lifetime, too_large
 from outcry.exchange.matching.icebergs import go_on, leave, offered
-from outcry.exchange.matching.pools import POOL_ORDER, LiquidityPool, StepMeter
+from outcry.exchange.matching.pools import POOL_ORDER, LiquidityPool
 from outcry.exchange.matching.tape import Tape
 from outcry.exchange.money.money import Money
 from outcry.exchange.types.actions import (
@@ -62,6 +62,7 @@ from outcry.exchange.types.faults import (
     UnknownOrder,
 )
 from outcry.exchange.types.genesis import PPM, FeeTier, Market
+from outcry.exchange.work.meter import ORDER_EVENTS_MAX
 from outcry.primitives.liquidity.lots import NO_KEY
 
 if TYPE_CHECKING:
@@ -95,11 +96,13 @@ class Engine(Tape):
     ) -> None:
         super().__init__()
         self.money = Money(self.touched)
-        self.books = [Book(index, market, tiers) for index, market in enumerate(markets)]
+        self.books = [
+            Book(index, market, tiers, self.meter) for index, market in enumerate(markets)
+        ]
         self.placed = 0
         self.first_carry = _ROUND_UP
         self.taker_ppm_max = PPM
-        self.meter = StepMeter()
+        self._events_end = 0  # the length of the tape at which the newest order stops matching
         self.collected = [0] * len(fees.wallets)
         self._fees = fees
         self._with_auctions = [book for book in self.books if book.auction_ms]
@@ -107,7 +110,7 @@ class Engine(Tape):
 
     def open_book(self, market: Market) -> None:
         """Let orders meet in one more market."""
-        book = Book(len(self.books), market, self._tiers)
+        book = Book(len(self.books), market, self._tiers, self.meter)
         self.books.append(book)
         if book.auction_ms:
             self._with_auctions.append(book)
@@ -186,6 +189,7 @@ class Engine(Tape):
         if pool is not None or (keys and keys[-1] >= limit_key):
             if book.watched and not self.stirred:
                 self.stirred = len(self._events)
+            self._events_end = len(self._events) + ORDER_EVENTS_MAX
             if pool is None:
                 lots, carry, reason = self._match(account, action, against, limit_key, lots, carry)
             else:
@@ -241,6 +245,9 @@ class Engine(Tape):
         while left and keys:
             key = keys[-1]
             if key < limit_key:
+                break
+            if len(self._events) >= self._events_end and self.meter.is_enforced:
+                reason = "steps"
                 break
             level = levels[key]
             maker = level.head

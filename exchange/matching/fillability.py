@@ -16,6 +16,7 @@ from outcry.exchange.types.faults import (
     NotFillable,
     WouldMatch,
 )
+from outcry.exchange.work.meter import LOOKS_PER_UNIT
 
 if TYPE_CHECKING:
     from outcry.exchange.matching.book import Book, BookSide, Level
@@ -145,7 +146,7 @@ def plan(
     """How many of `size` lots would trade now, for at most `units` of quote; and their cost.
 
     Only offers within the band and with a key of at least `limit_key` count, and there the first
-    `FOK_MAKERS_MAX` orders: to look costs the sender nothing. The account's own are never traded
+    `FOK_MAKERS_MAX` orders. The account's own are never traded
     with: with CANCEL_RESTING they are stepped over, in the other modes nothing behind the first of
     them is reached, because meeting it cancels the incoming order.
     """
@@ -155,8 +156,9 @@ def plan(
         return 0, 0
     fills = _Fills(size, units, None if pool is None else pool.sweep(against))
     fills.take(account, against, limit_key, self_trade)
-    if pool is not None and fills.sweep is not None:
-        pool.meter.used += fills.sweep.steps
+    against.book.meter.look(fills.looks)
+    if fills.sweep is not None:
+        against.book.meter.used += fills.sweep.steps
     return size - fills.missing, fills.cost
 
 
@@ -166,6 +168,7 @@ class _Fills:
     def __init__(self, size: int, units: int | None, sweep: Sweep | None) -> None:
         self.missing = size
         self.cost = 0
+        self.looks = 0  # at resting orders
         self.sweep = sweep
         self._units = units
 
@@ -176,6 +179,7 @@ class _Fills:
         begun, before = self.missing, None
         for place, order in enumerate(against.orders()):
             level = order.level
+            self.looks += 1
             if level.key < limit_key:
                 break
             if not self._take_pool(level.key + 1) or place == FOK_MAKERS_MAX:
@@ -219,6 +223,8 @@ def _meets_own(level: Level, lots: int, account: Account, main: Account | None) 
     """Whether a taker of this many lots of a level meets an order of its own there: it does before
     it reaches what others hide, which stands behind all that is shown."""
     for place, order in enumerate(level.orders()):
+        if not place % LOOKS_PER_UNIT:
+            level.side.book.meter.add(1)
         if place == SHOWN_ORDERS_MAX or order.account is account or order.account.owner is main:
             return True
         lots -= order.remaining - (0 if order.hidden is None else order.hidden.lots)

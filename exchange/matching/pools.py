@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, Protocol
 
-from outcry.exchange.types.faults import TooManySteps
-
 if TYPE_CHECKING:
     from outcry.exchange.matching.auctions import Clearing
     from outcry.exchange.matching.book import BookSide
@@ -13,36 +11,6 @@ if TYPE_CHECKING:
     from outcry.primitives.liquidity.lots import Sweep
 
 POOL_ORDER: Final = 0  # in place of the maker's order in a trade with a pool
-ENVELOPE_STEPS_MAX: Final = 128  # then its later actions that reach a pool are refused with E670
-
-
-class StepMeter:
-    """Counts the steps that are planned in pools, and limits those of one envelope.
-
-    Only differences of `used` mean anything, so it is no part of the state.
-    """
-
-    def __init__(self) -> None:
-        self.used = 0
-        self._end = 0
-
-    def limit(self) -> None:
-        """Begin an envelope."""
-        self._end = self.used + ENVELOPE_STEPS_MAX
-
-    def lift(self) -> int:
-        """Refuse nothing from now on; the limit so far, for `resume`."""
-        end, self._end = self._end, 0
-        return end
-
-    def resume(self, end: int) -> None:
-        """Put a limit back in force."""
-        self._end = end
-
-    def check(self) -> None:
-        """Check that one more action may reach a pool. Errors: `TooManySteps`."""
-        if 0 < self._end <= self.used:
-            raise TooManySteps(f"the envelope has used its {ENVELOPE_STEPS_MAX} steps in pools")
 
 
 class LiquidityPool(Protocol):
@@ -52,7 +20,6 @@ class LiquidityPool(Protocol):
     """
 
     account: Account
-    meter: StepMeter
 
     def sweep(self, side: BookSide) -> Sweep:
         """Begin to plan an order against its bids or asks."""

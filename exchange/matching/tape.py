@@ -10,6 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from outcry.exchange.types.events import Event, Filled
+from outcry.exchange.work.meter import WorkMeter
 
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account
@@ -27,12 +28,14 @@ class Tape:
         self.touched: set[Account] = set()
         self.stirred = 0
         self._events: list[Event] = []
+        self.meter = WorkMeter(self._events)
         self.emit = self._events.append
 
     def drain(self) -> tuple[Event, ...]:
         """The events since the last call, in order; also forgets who was touched."""
         events = tuple(self._events)
         self._events.clear()
+        self.meter.add(len(events))  # so that its count never falls
         self.stirred = 0
         self.touched.clear()
         return events

@@ -3,7 +3,10 @@
 deposits.credit(entry)           # an entry of the inbox, consumed by two thirds of the power
 """
 
+from collections.abc import Callable
+
 from outcry.exchange.feature import Feature
+from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.types.block import Entry
 from outcry.exchange.types.events import Deposited
@@ -12,6 +15,9 @@ from outcry.primitives.codec import AMOUNT_MAX
 
 class Deposits(Feature):
     """The feature that opens accounts and credits deposits to them."""
+
+    on_credited: Callable[[Account, int, int], None] | None = None
+    """Hears of the account, token and units of each deposit; set by the allowances."""
 
     def credit(self, deposit: Entry) -> None:
         """Credit a consumed deposit.
@@ -29,5 +35,7 @@ class Deposits(Feature):
         context.money.give(account, token, units)
         supply[token] += units
         context.engine.emit(Deposited(deposit.index, deposit.account, token, units))
+        if self.on_credited is not None:
+            self.on_credited(account, token, units)
         if context.registry is not None:
             context.registry.credited(account, token, units)

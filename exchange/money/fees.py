@@ -18,7 +18,7 @@ leave it at the end of the block:
    too, which are no fees, and of which nobody else gets a share.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from outcry.exchange.context import ExchangeContext
@@ -91,6 +91,8 @@ class Fees(Feature):
         self._traders = [0] * tokens
         self._to_pool = [0] * tokens
         self._to_fund = [0] * tokens
+        self.on_collected: Callable[[int, int], None] | None = None
+        """Hears of the token and units of each fee outside trades; set by the allowances."""
         context.touched.update(
             item for item in (context.fee_collector, self._fund) if item is not None
         )
@@ -108,6 +110,8 @@ class Fees(Feature):
         wallet."""
         self.context.money.give(self.context.fee_collector, token, units)
         self.context.engine.collected[token] += units
+        if self.on_collected is not None:
+            self.on_collected(token, units)
 
     # ---- who brought whom ---------------------------------------------------------------------
 

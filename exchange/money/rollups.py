@@ -129,6 +129,8 @@ class Rollups(Feature):
         """The funds' shares that it names behind them, each with its supply."""
         self.count_shares: Callable[[], list[tuple[LaterToken, int]]] = list
         """Gives those of the next one; set by their feature."""
+        self.on_published: Callable[[list[Account]], None] | None = None
+        """Hears of the accounts that a rollup block has valued anew; set by the allowances."""
         self.number = 0
 
     def add_token(self) -> None:
@@ -247,15 +249,17 @@ class Rollups(Feature):
         """Bring the leaves and their tree up to date; the bytes that say what has changed."""
         waiting = self.context.the(WithdrawalQueue).by_account()
         changed: list[tuple[int, Leaf, Leaf]] = []
-        for index in sorted(self._outdated()):
-            account = self.context.accounts.by_index[index]
+        outdated = [self.context.accounts.by_index[index] for index in sorted(self._outdated())]
+        for account in outdated:
             before, now = account.published, self._leaf(account, waiting)
             if now != before:
                 account.published = now
-                changed.append((index, before, now))
+                changed.append((account.index, before, now))
                 for token, (old, new) in enumerate(zip_longest(before[1], now[1], fillvalue=0)):
                     self._owed[token] += new - old
         self._changed.clear()
+        if self.on_published is not None:
+            self.on_published(outdated)
         self._tree.update({index: balance_leaf(index, *now) for index, _, now in changed})
         return encode_changes(changed, len(self.context.genesis.tokens))
 

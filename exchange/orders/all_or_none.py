@@ -63,7 +63,7 @@ class _Queue:
 
     @property
     def _steps(self) -> int:
-        return 0 if self.book.pool is None else self.book.pool.meter.used
+        return 0 if self.book.pool is None else self.book.meter.used
 
     @property
     def has_changed(self) -> bool:
@@ -79,9 +79,10 @@ class _Queue:
             first = bisect_left(self.orders, self.rest, key=_rank)
         found = self.orders[first : first + tries + 1]
         self.rest = _rank(found.pop()) if len(found) > tries else None
-        end = self._steps + tries
+        end, meter, work = self._steps + tries, self.book.meter, self.book.meter.work
         for place, parent in enumerate(found):
-            if self._steps + place >= end:  # each step in the pool counts as a try
+            # Each step in the pool counts as a try.
+            if self._steps + place >= end or meter.turns_since(work) >= tries:
                 self.rest = _rank(parent)
                 return
             if not parent.finds_offers:

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from outcry.exchange.matching.book import Book
     from outcry.exchange.money.accounts import Account
     from outcry.exchange.orders.parents import Parent
+    from outcry.exchange.work.meter import WorkMeter
 
 CHILD_ORDERS_PER_BLOCK_MAX = 500  # markets in which any wait share them; the next block goes on
 
@@ -30,8 +31,8 @@ class AtMarkets:
     They are by market and side, in the order in which they came.
     """
 
-    def __init__(self, books: Sequence[Book]) -> None:
-        self._books = books
+    def __init__(self, books: Sequence[Book], meter: WorkMeter) -> None:
+        self._books, self._meter = books, meter
         self._queues: list[dict[Side, dict[int, Parent]]] = [
             {side: {} for side in Side} for _ in books
         ]
@@ -83,7 +84,7 @@ class AtMarkets:
         """Place those that find offers in these markets; pauses after each."""
         queues = [queue for market in markets for queue in self._queues[market].values() if queue]
         for queue in queues:
-            for _ in range(max(least, CHILD_ORDERS_PER_BLOCK_MAX // len(queues))):
+            for _ in self._meter.turns(max(least, CHILD_ORDERS_PER_BLOCK_MAX // len(queues))):
                 parent = next(iter(queue.values()), None)
                 if parent is None or not parent.finds_offers:
                     break  # nor do those behind it

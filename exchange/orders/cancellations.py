@@ -27,6 +27,13 @@ from outcry.exchange.types.faults import UnknownOrder
 Acting = tuple[Account, Admitted]  # who is to act, and the envelope that says what to do
 Done = set[tuple[bytes, int]]  # actions that were carried out: the envelope's id, its position
 
+_CANCELLATIONS = frozenset({Cancel, CancelClient, CancelAll, Fence})
+
+
+def has_cancellations(item: Admitted) -> bool:
+    """Whether any action of an envelope could come first."""
+    return not _CANCELLATIONS.isdisjoint(map(type, item.actions))
+
 
 def cancel_first(engine: Engine, markets: Sequence[int], batch: Iterable[Acting]) -> Done:
     """Carry out the cancellations in a block's `batch` that come first in `markets`."""
@@ -36,10 +43,12 @@ def cancel_first(engine: Engine, markets: Sequence[int], batch: Iterable[Acting]
             continue
         for position, action in enumerate(item.actions):
             if isinstance(action, CancelAll | Fence):
+                engine.meter.add(action.weight)
                 for market in account.markets:
                     if market in markets and action.market in (None, market):
                         engine.cancel_all(account, CancelAll(market))
             elif isinstance(action, Cancel | CancelClient) and action.market in markets:
+                engine.meter.add(action.weight)
                 try:
                     engine.cancel(account, action)
                 except UnknownOrder:

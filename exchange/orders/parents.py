@@ -17,7 +17,7 @@ halted, they wait until that is over.
 """
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from typing import TypeAlias
 
@@ -178,6 +178,11 @@ class Parent:
             )
         return best is not None and best >= self.limit_key and against.has_in_band(best)
 
+    @property
+    def has_allowance(self) -> bool:
+        """Whether its owner can pay for the work of a child."""
+        return not self.parents.is_overdrawn(self.account)
+
     def place(self, lots: int) -> None:
         """Place a child of this many lots. If it is refused, the parent ends."""
         self.parents.place(self, lots)
@@ -201,11 +206,13 @@ class Parents(Feature):
         super().__init__(context)
         engine = context.engine
         self.books = engine.books
+        self.is_overdrawn: Callable[[Account], bool] = lambda _: False
+        """Says whether an account's owner has used up its work; set by the allowances."""
         self._children: dict[int, Parent] = {}  # by the child's number, until it was seen to end
-        self._twaps = Twaps(engine.books)
-        self._participants = Participants(len(engine.books), context.accounts)
+        self._twaps = Twaps(engine.books, engine.meter)
+        self._participants = Participants(len(engine.books), context.accounts, engine.meter)
         self._all_or_nones = AllOrNones(engine.books)
-        self._at_markets = AtMarkets(engine.books)
+        self._at_markets = AtMarkets(engine.books, engine.meter)
 
     def open_market(self, number: int, _market: Market) -> None:
         self._twaps.open_market()

@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Account, Accounts
     from outcry.exchange.orders.parents import Parent
     from outcry.exchange.types.events import Filled
+    from outcry.exchange.work.meter import WorkMeter
 
 CHILD_ORDERS_PER_BLOCK_MAX = 500  # markets in which any are due share them; the next block goes on
 
@@ -73,10 +74,10 @@ class Participants:
     It has each market's volume in lots, and the volume at which each order's turn comes.
     """
 
-    def __init__(self, markets: int, accounts: Accounts) -> None:
+    def __init__(self, markets: int, accounts: Accounts, meter: WorkMeter) -> None:
         self.ignores_owners = False
         self.uses_newest_volume = False
-        self._accounts = accounts
+        self._accounts, self._meter = accounts, meter
         self._shares: defaultdict[tuple[int, Account], dict[int, Share]] = defaultdict(dict)
         """By market and main account, then by the order's number."""
         self._volumes = list[int]()  # counted while anybody waits in the market
@@ -135,13 +136,14 @@ class Participants:
         ]
         for turns, volume in due:
             children = max(least, CHILD_ORDERS_PER_BLOCK_MAX // len(due))
-            for account, number in turns.take(volume, children):
+            orders = turns.take(volume, children)
+            for _, (account, number) in zip(self._meter.turns(children), orders, strict=False):
                 parent = parent_of(account, number)
                 if parent.until_ms <= time_ms or parent.share is None:
                     continue  # it ends with one of the next blocks
                 traded = self._volumes[parent.market] if self.uses_newest_volume else volume
                 lots = min(parent.share.allow(traded), parent.left)
-                if lots and parent.finds_offers:
+                if lots and parent.finds_offers and parent.has_allowance:
                     parent.place(lots)
                     self._own = parent.child
                     yield

@@ -94,6 +94,7 @@ def are_possible(context: ExchangeContext, account: Account, item: Admitted) -> 
     for position in never[:1] or range(len(item.actions)):
         action = item.actions[position]
         try:
+            engine.meter.begin_action(action.weight)
             pauses.check(account, action)
             context.check_access(account, action)
             if groups and groups.covers(action):

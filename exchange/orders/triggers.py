@@ -164,12 +164,13 @@ class Triggers(Feature):
             if self.context.engine.books[waiting.market].is_calling:
                 self._held[waiting.market].append((account, number))
             else:
-                steps = self.context.engine.meter.used
+                meter = self.context.engine.meter
+                steps, work = meter.used, meter.work
                 if isinstance(waiting, Waiting):
                     self._place(waiting)
                 elif isinstance(waiting, Exit):
                     waiting.go_on()
-                self._placed += 1 + self.context.engine.meter.used - steps
+                self._placed += max(1 + meter.used - steps, meter.turns_since(work))
                 self.look()
 
     def cancel_all(self) -> None:

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
     from outcry.exchange.matching.book import Book
     from outcry.exchange.money.accounts import Account
     from outcry.exchange.orders.parents import Parent
+    from outcry.exchange.work.meter import WorkMeter
 
 SLICES_PER_BLOCK_MAX = 500  # markets in which any are due share them; the next block goes on
 CATCH_UP_SLICES_MAX = 3  # a child is no larger than so many even slices
@@ -48,8 +49,8 @@ class Twaps:
     `stood_ms` says for each market how far its clock is behind block time.
     """
 
-    def __init__(self, books: Sequence[Book]) -> None:
-        self._books = books
+    def __init__(self, books: Sequence[Book], meter: WorkMeter) -> None:
+        self._books, self._meter = books, meter
         self._markets = Timetables()
         self._time_ms = 0
         self.stood_ms: list[int] = []
@@ -87,10 +88,11 @@ class Twaps:
             yield from self._work(timetable, clock_ms, max(least, SLICES_PER_BLOCK_MAX // len(due)))
 
     def _work(self, timetable: Timetable, clock_ms: int, slices: int) -> Iterator[None]:
-        for account, number in timetable.take(clock_ms, slices):
+        orders = timetable.take(clock_ms, slices)
+        for _, (account, number) in zip(self._meter.turns(slices), orders, strict=False):
             parent = parent_of(account, number)
             lots, next_ms = due(parent, clock_ms)
-            if lots and parent.finds_offers:
+            if lots and parent.finds_offers and parent.has_allowance:
                 parent.place(lots)
                 yield
             if not parent.is_waiting:

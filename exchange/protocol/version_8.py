@@ -1,10 +1,12 @@
-"""Version 8, a fix: no price is cheap to move, and what earns a privilege has a real cost."""
+"""Version 8, a fix: work and privileges have a real cost, and no price is cheap to move."""
 
 from typing import Final
 
 from outcry.exchange.orders.together import CheckedPartners
 from outcry.exchange.pauses import PausesByCause
 from outcry.exchange.protocol.rules import Rules
+from outcry.exchange.work.allowances import Allowances
+from outcry.exchange.work.carry_over import CarryOver
 from outcry.features.amm.rules.safeguards import CoverBaselines, GuardedQuotes, PaidDisplacement
 from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
@@ -16,6 +18,8 @@ from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 
 RULES: Final = Rules(
     8,
+    "work is metered, with an allowance for each owner and a budget for each block; "
+    "sealed envelopes get the checks of open ones; the beacon is used within a block; "
     "a pool that would cross its book takes those orders first, "
     "and one that cannot be left does not quote; "
     "a recovery pauses the action at which its block fails, and exits last; "
@@ -30,6 +34,8 @@ RULES: Final = Rules(
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
     (
+        Allowances,
+        CarryOver,
         GuardedQuotes,
         PausesByCause,
         PauseVotes,

@@ -52,11 +52,13 @@ class Action(Record):
     """The base of all actions that an envelope can carry.
 
     scope      what a key needs to ask for it
+    weight     the units of work that it costs beside its events and loops; each kind has its own
     is_slow    whether there are signatures in it whose check takes milliseconds, see `prove`
     fits_seal  whether it fits into a sealed envelope
     """
 
     scope: ClassVar[Scope] = Scope.TRADE
+    weight: ClassVar[int] = 100  # for actions of other programs that were written without one
     is_slow: ClassVar[bool] = False
     fits_seal: ClassVar[bool] = True
 
@@ -106,6 +108,8 @@ class Place(Action, tag=1):
     `client_id` may be empty; otherwise no other open order of the account in this market has it.
     """
 
+    weight = 1
+
     market: MarketId
     side: Side
     price: Price
@@ -121,9 +125,13 @@ class Reduce(Place, tag=38):
     A purchase is refused. See `exchange.orders.reduction`.
     """
 
+    weight = 3
+
 
 class Cancel(Action, tag=2):
     """Cancel one order, open or waiting for a price, by the id that the exchange gave it."""
+
+    weight = 1
 
     market: MarketId
     order: Unsigned
@@ -132,6 +140,8 @@ class Cancel(Action, tag=2):
 class CancelClient(Action, tag=3):
     """Cancel one order, open or waiting for a price, by the client's own id."""
 
+    weight = 1
+
     market: MarketId
     client_id: ClientId
 
@@ -139,6 +149,8 @@ class CancelClient(Action, tag=3):
 class CancelAll(Action, tag=4):
     """Cancel all orders of the account, open or waiting for a price, in one market or (None) in
     all of them."""
+
+    weight = 3
 
     market: MarketId | None
 
@@ -151,6 +163,7 @@ class Withdraw(Action, tag=5):
     """
 
     scope = Scope.WITHDRAW
+    weight = 3
 
     token: TokenId
     units: Units
@@ -165,6 +178,8 @@ class Commit(Action, tag=11):
     reserved until the order enters the book, and lost if it does not.
     """
 
+    weight = 3
+
     market: MarketId
     hash: Bytes32
     bonds: tuple[Unsigned, Unsigned]
@@ -172,6 +187,8 @@ class Commit(Action, tag=11):
 
 class Reveal(Action, tag=12):
     """Reveal the order behind a commitment, and the salt that was hashed with it."""
+
+    weight = 3
 
     order: Place
     salt: Bytes32
@@ -184,6 +201,8 @@ class Replace(Action, tag=13):
     once. See `exchange.orders.replacement`.
     """
 
+    weight = 3
+
     market: MarketId
     order: Unsigned | ClientId
     price: PositivePrice
@@ -194,6 +213,8 @@ class Replace(Action, tag=13):
 
 class PlaceUntil(Action, tag=14):
     """Place an order that ends by itself when block time reaches `until_ms`."""
+
+    weight = 3
 
     order: Place | Reduce
     until_ms: Unsigned
@@ -208,6 +229,8 @@ class CancelAfter(Action, tag=15):
     """Cancel all orders of the account, as `CancelAll`, when `ms` of block time pass without this
     being asked again; 0 switches it off. See `exchange.orders.switches`."""
 
+    weight = 3
+
     ms: Annotated[int, msgspec.Meta(ge=0, le=SWITCH_MS_MAX)]
 
 
@@ -217,6 +240,8 @@ class Fence(Action, tag=16):
     No other envelope of the key with a lower nonce than this one's is ever executed after it.
     """
 
+    weight = 3
+
     market: ClassVar[None] = None  # as of a `CancelAll` everywhere
 
 
@@ -224,11 +249,14 @@ class Together(Action, tag=17):
     """Carry out all actions of this envelope, or none. See `exchange.orders.together` for which
     ones."""
 
+    weight = 1
+
 
 class Refer(Action, tag=28):
     """Name the owner of `account` as the referrer, once and before the first trade."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 3
 
     account: Bytes20
 
@@ -249,6 +277,8 @@ class Conditional(Action, tag=20):
     there, by its number or client id: this one takes its place. See `exchange.orders.triggers`.
     """
 
+    weight = 3
+
     order: Place | Reduce
     when: Trigger
     price: PositivePrice
@@ -268,6 +298,8 @@ class Bracket(Action, tag=39):
     See `exchange.orders.brackets`.
     """
 
+    weight = 3
+
     entry: Place | Reduce | PlaceUntil
     exits: Exits
 
@@ -279,6 +311,7 @@ class Offer(Action, tag=40):
     """
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
+    weight = 3
 
     order: Place
     to: Bytes20
@@ -289,6 +322,7 @@ class Accept(Action, tag=41):
     """Trade `size` lots of a private offer, named by its number, at its price."""
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
+    weight = 3
 
     market: MarketId
     offer: Unsigned
@@ -298,6 +332,8 @@ class Accept(Action, tag=41):
 class Iceberg(Action, tag=31):
     """Place `order`, and show no more than `visible` lots of it at a time. See
     `exchange.matching.icebergs`."""
+
+    weight = 3
 
     order: Place | Reduce | PlaceUntil
     visible: Size
@@ -311,6 +347,8 @@ class Iceberg(Action, tag=31):
 class Twap(Action, tag=32):
     """Trade `order` in even slices over `span_ms` of block time. See `exchange.orders.twaps`."""
 
+    weight = 3
+
     order: Place
     slices: Annotated[int, msgspec.Meta(ge=2, le=SLICES_MAX)]
     span_ms: SpanMs
@@ -320,6 +358,8 @@ class Participate(Action, tag=33):
     """Trade `order` as a part, `rate_ppm`, of what others trade, for `span_ms` of block time at
     most. See `exchange.orders.percentage_of_volume`."""
 
+    weight = 3
+
     order: Place
     rate_ppm: Annotated[int, msgspec.Meta(ge=1, le=RATE_PPM_MAX)]
     span_ms: SpanMs
@@ -328,6 +368,8 @@ class Participate(Action, tag=33):
 class AllOrNone(Action, tag=34):
     """Trade `order` whole, as soon as the book offers all of it. See
     `exchange.orders.all_or_none`."""
+
+    weight = 3
 
     order: Place
 
@@ -350,6 +392,7 @@ class Transfer(Action, tag=21):
     main one. The first transfer to a number opens the account."""
 
     scope = Scope.TRANSFER
+    weight = 3
 
     token: TokenId
     units: Units
@@ -360,6 +403,7 @@ class Pay(Action, tag=22):
     """Move free `units` of `token` to somebody's account, by its address."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 3
 
     token: TokenId
     units: Units
@@ -370,6 +414,7 @@ class CloseAccount(Action, tag=23):
     """Cancel all orders, send all money home and revoke the keys. See `exchange.closing`."""
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
+    weight = 3
 
 
 def market_of(action: Action) -> int | None:

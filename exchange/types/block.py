@@ -155,6 +155,7 @@ class BlockInput:
     proofs        verdicts that were made beforehand, by name; see `features.notes.rules.proofs`
     pauses        that begin with it, because it fails without them; see `exchange.recovery`
     reports       (validator index, its report to a feature) in the order of the links
+    carried       only in a trial of the recovery: the part of the carry-over that is kept
     """
 
     height: int
@@ -167,6 +168,7 @@ class BlockInput:
     proofs: Mapping[bytes, bool] = field(default_factory=dict, compare=False)
     pauses: tuple[Pause, ...] = ()
     reports: tuple[tuple[int, ValidatorReport], ...] = ()
+    carried: tuple[Admitted, ...] | None = None
 
 
 class Withdrawal(Record):
@@ -211,8 +213,9 @@ class OpeningBalance(NamedTuple):
 class BlockResult:
     """A block's result: its events in order, the state root after it, a rollup if one was cut.
 
-    `waiting` are the transactions of which an action waits until an auction is held, `resumed`
-    those that waited before this block, and of which nothing does any more. `opening_balances` are
+    `waiting` are the transactions of which an action waits for an auction or for a later block's
+    budget, `resumed` those that waited before this block, and of which nothing does any more.
+    `carried` are those of earlier blocks that had their turn in this one. `opening_balances` are
     those that this block was the first of its day to change. `told` name what owners had carried
     out through the vault, as if it were transactions. `askers` are the owners who asked for the
     withdrawals of the rollup, in their order.
@@ -227,3 +230,4 @@ class BlockResult:
     opening_balances: tuple[OpeningBalance, ...] = ()
     told: tuple[bytes, ...] = ()
     askers: tuple[bytes, ...] = ()
+    carried: tuple[Admitted, ...] = ()

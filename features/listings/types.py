@@ -35,6 +35,7 @@ class OpenMarket(Action, tag=48):
     """
 
     scope = Scope.TRANSFER
+    weight = 10
 
     symbol: Symbol
     base: TokenId
@@ -49,6 +50,7 @@ class CloseMarket(Action, tag=49):
     """Close a market in which nobody trades any more."""
 
     scope = Scope.TRANSFER
+    weight = 10
 
     market: MarketId
 

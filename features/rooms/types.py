@@ -75,6 +75,7 @@ class SetRoom(Action, tag=46):
     """
 
     scope = Scope.TRANSFER | Scope.CHAT
+    weight = 10
 
     name: RoomName
     about: About
@@ -87,6 +88,7 @@ class CloseRoom(Action, tag=47):
     """End a community room of one's own."""
 
     scope = Scope.TRANSFER | Scope.CHAT
+    weight = 10
 
     name: RoomName
 

@@ -283,7 +283,7 @@ class Execution:
             record = recorder.add_state(record, result.events, self.exchange)
             signed = signed or recorder.wants_checkpoint(record, self.exchange)
         next_set = self.next_set if given.epoch is not None else None
-        refused = refused_whole(transactions, record)
+        refused = refused_whole((*result.carried, *transactions), record)
         return ExecutedBlock(result, record, signed, next_set, refused, self.due_ms)
 
     def begin(self, block: Block) -> EpochInput | None:

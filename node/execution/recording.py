@@ -54,6 +54,7 @@ def refused_whole(
 ) -> dict[bytes, bytes]:
     """The account of each transaction that a block refused, by id, unless it could not be read."""
     names = {row.source for row in record.transactions if row.code}
+    names.update(row.source for row in record.statuses if row.code)
     if not names:
         return {}
     read = (item.admitted if isinstance(item, Void) else item for item in transactions)
@@ -108,7 +109,10 @@ def chain_record(
             )
         ],
         statuses=[
-            storage.TransactionStatus(name, EXECUTED, height) for name in sorted(result.resumed)
+            storage.TransactionStatus(name, outcome, height, code)
+            for name, outcome, code in (
+                outcomes(sorted(result.resumed), result) if result.resumed else ()
+            )
         ],
         rejections=[
             storage.RejectionRow(event.source, event.position, event.code, event.client_id)

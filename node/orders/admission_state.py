@@ -13,6 +13,7 @@ import trio
 from outcry.exchange import Admitted, Exchange, Refused, SealedEnvelope, claimed
 from outcry.exchange.money.void_bonds import VoidBonds, check_covered
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
+from outcry.exchange.work.scheduler import check_under_way
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 
@@ -110,6 +111,7 @@ class Prechecked:
     def __init__(self) -> None:
         self._faults: dict[bytes, RemoteFault] = {}
         self._bonds: dict[bytes, int | None] = {}  # by account
+        self._sealed_max: dict[bytes, int | None] = {}
 
     @classmethod
     async def of(cls, exchange: Exchange, domain: Domain, wires: Iterable[bytes]) -> Self:
@@ -141,11 +143,13 @@ class Prechecked:
         if isinstance(claim.transaction, SealedEnvelope) and address not in self._bonds:
             account = exchange.accounts.known(address)
             self._bonds[address] = exchange.context.the(VoidBonds).covered(account)
+            self._sealed_max[address] = exchange.scheduler.sealed_max(account)
 
     def check(self, admitted: Admitted, _height: int, under_way: int = 0) -> None:
         if admitted.id in self._faults:
             raise self._faults[admitted.id]
         if isinstance(admitted.transaction, SealedEnvelope):
             check_covered(self._bonds[admitted.transaction.account], under_way)
+            check_under_way(self._sealed_max[admitted.transaction.account], under_way)
 
     check_registering = check

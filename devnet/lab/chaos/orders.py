@@ -36,7 +36,9 @@ RETRY_MS: Final = 500  # from an unknown outcome to the next attempt
 LIFETIME_HEIGHTS: Final = 15_000  # the exchange takes at most 20,000
 SETTLE_S_MAX: Final = 60.0
 # Refusals that are about the node and the moment: the order may be sent again.
-PASSING_CODES: Final = frozenset({"E408", "E429", "E490", "E491", "E494", "E497", "E498"})
+PASSING_CODES: Final = frozenset(
+    {"E117", "E118", "E408", "E429", "E490", "E491", "E494", "E497", "E498"}
+)
 
 
 class OrderStatistics(msgspec.Struct, frozen=True):

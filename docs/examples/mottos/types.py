@@ -17,6 +17,7 @@ class SetMotto(Action, tag=200):
     """Replace the account's motto; an empty `text` removes it."""
 
     scope = Scope.CHAT
+    weight = 2
 
     text: Annotated[str, msgspec.Meta(max_length=MOTTO_CHARS_MAX, pattern=r"^[ -~]*\Z")]
 

@@ -53,7 +53,7 @@ class Closed(Event, tag=7, gc=False):
 
     `reason`: filled, cancelled, unfilled, self (it would have met its own account's), replaced,
     expired, band (it would have traded too far from the last trades), steps (it has crossed too
-    many bounds of a liquidity pool). In a perpetual market also:
+    many bounds of a liquidity pool, or met too many orders). In a perpetual market also:
     margin (the account could not afford it), position (it was to reduce one that has ended),
     liquidation (of its account), withdrawn (it was that of a liquidation).
     """

@@ -73,5 +73,7 @@ from outcry.exchange.types.faults.orders import UnknownOrder as UnknownOrder
 from outcry.exchange.types.faults.orders import WouldMatch as WouldMatch
 from outcry.exchange.types.faults.orders import WrongExit as WrongExit
 from outcry.exchange.types.faults.pools import TooManySteps as TooManySteps
+from outcry.exchange.types.faults.work import EnvelopesWait as EnvelopesWait
+from outcry.exchange.types.faults.work import Overdrawn as Overdrawn
 
 keep_released_names(__name__)

@@ -25,6 +25,8 @@ class AddLiquidity(Action, tag=80):
     order holds one token, and ends when that is sold.
     """
 
+    weight = 10
+
     market: MarketId
     lower: PoolTick
     upper: PoolTick
@@ -39,11 +41,15 @@ class AddLiquidity(Action, tag=80):
 class RemoveLiquidity(Action, tag=81):
     """End a position, and get its tokens and earnings."""
 
+    weight = 10
+
     position: Unsigned
 
 
 class Collect(Action, tag=82):
     """Get the earnings of a position that is a minute old."""
+
+    weight = 10
 
     position: Unsigned
 
@@ -52,6 +58,7 @@ class FundReward(Action, tag=83):
     """Let `units` of a token flow evenly to a pool's liquidity in range, for so many days."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     market: MarketId
     token: TokenId
@@ -63,6 +70,7 @@ class SetCover(Action, tag=84):
     """Offer `units` of the quote token as cover for new positions; 0 takes back what is free."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     market: MarketId
     units: Unsigned
@@ -73,6 +81,8 @@ class Convert(Action, tag=85):
 
     If it `is_exact_output`, it gives as little as it can. Otherwise it gets as much as it can.
     """
+
+    weight = 10
 
     token: TokenId
     markets: Route
@@ -85,12 +95,15 @@ class ConvertAndPay(Convert, tag=86):
     """Convert, and pay the account `to` the exact output, or else all of it."""
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     to: Bytes20
 
 
 class FlashLoan(Action, tag=87):
     """Borrow `units` of a token until the end of an envelope that has `Together`."""
+
+    weight = 10
 
     token: TokenId
     units: Units
@@ -100,6 +113,7 @@ class OpenMarketWithPoolFee(Action, tag=88):
     """Open a spot market whose pool takes a fee of 100, 500, 3,000 or 10,000 millionths."""
 
     scope = OpenMarket.scope
+    weight = 10
 
     listing: OpenMarket
     fee_ppm: FeePpm

@@ -59,6 +59,7 @@ class AdmitIssuer(Motion, tag=120):
     """Accept the credentials of an issuer."""
 
     kind = "issuer"
+    weight = 10
     fits_seal = False
 
     issuer: Issuer
@@ -72,6 +73,7 @@ class RemoveIssuer(Motion, tag=121):
     """End an issuer's admission, and all claims from its credentials."""
 
     kind = "issuer_removal"
+    weight = 10
 
     issuer: Unsigned
 
@@ -117,6 +119,7 @@ class ShowCredential(Action, tag=122):
     """Pay up to `fee_max` units of the stake token to have validators check the file `proof`."""
 
     scope = Scope.TRANSFER | Scope.CHAT
+    weight = 10
 
     claim: Claim
     proof: BinaryCid
@@ -127,6 +130,7 @@ class OpenRestrictedMarket(Action, tag=123):
     """Open a spot market in which only owners with a claim can trade."""
 
     scope = OpenMarket.scope
+    weight = 10
 
     opening: OpenMarket | OpenMarketWithPoolFee
     requirement: ClaimRequirement
@@ -136,6 +140,7 @@ class OpenRestrictedRoom(Action, tag=124):
     """Open a community room in which only owners with a claim can write."""
 
     scope = SetRoom.scope
+    weight = 10
 
     opening: SetRoom
     requirement: ClaimRequirement

@@ -17,6 +17,7 @@ class SetSolverBond(Action, tag=150):
     """Be a solver with this `bond` in the stake token. Below the least bond, a solver retires."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     bond: Unsigned
 
@@ -25,6 +26,7 @@ class PublishQuotes(Action, tag=151):
     """Replace the solver's quotes."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     sheet: QuoteSheet
 
@@ -36,6 +38,7 @@ class OpenLock(Action, tag=152):
     """
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     request: LockRequest
     share: ProvenShare
@@ -51,6 +54,8 @@ class StepLock(Action, tag=153):
     close    the holder of the joint key has swept the payment
     """
 
+    weight = 10
+
     lock: Bytes32
     step: LockStep
     signature: Bytes64
@@ -58,6 +63,8 @@ class StepLock(Action, tag=153):
 
 class TakeLock(Action, tag=154):
     """Publish a key `share`, and so give the lock to its side. Any account can send it."""
+
+    weight = 10
 
     lock: Bytes32
     share: Bytes32

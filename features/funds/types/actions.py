@@ -31,6 +31,7 @@ class OpenFund(Motion, tag=140):
     """
 
     kind = "fund"
+    weight = 10
 
     fund: FundId
     market: MarketId
@@ -46,6 +47,7 @@ class AppointTreasury(Motion, tag=141):
     """Make an `account` the treasury, which alone can allocate money to queues."""
 
     kind = "treasury"
+    weight = 10
 
     account: Bytes20
 
@@ -61,6 +63,7 @@ class BuyShares(Action, tag=142):
     """
 
     scope = Spend.scope
+    weight = 10
 
     fund: FundId
     shares: Units
@@ -98,6 +101,8 @@ class RedeemShares(Spend, tag=143):
     The blank gets both tokens of the fund, less the `fee` in the one that is `fee_token`.
     """
 
+    weight = 10
+
     token: FundId
     fee_token: GenesisTokenId
 
@@ -115,6 +120,7 @@ class JoinQueue(Action, tag=144):
     """
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     fund: FundId
     shares: Units
@@ -129,6 +135,7 @@ class CancelTicket(Action, tag=145):
     """Leave a queue, at no cost."""
 
     scope = Scope.TRANSFER
+    weight = 10
 
     ticket: Unsigned
 
@@ -140,6 +147,7 @@ class Allocate(Action, tag=146):
     """
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     fund: FundId
     shares: Units

@@ -51,6 +51,8 @@ class Deal(Spend, tag=65):
     `fee` comes out of the money that they bring.
     """
 
+    weight = 10
+
     token: Annotated[int, msgspec.Meta(ge=0, le=TOKENS_ITEMS_MAX)]
     deed: LoanOperation
 
@@ -82,6 +84,7 @@ class Liquidate(Action, tag=66):
     """
 
     scope = Scope.TRANSFER
+    weight = 10
 
     root: Bytes32
     quote: Quote
@@ -113,6 +116,8 @@ class Bid(Action, tag=67):
     to the index or cheaper. It replaces the account's bid for that token; with 0 units there is
     none."""
 
+    weight = 10
+
     token: GenesisTokenId
     discount_ppm: Annotated[int, msgspec.Meta(ge=0, le=DISCOUNT_PPM_MAX)]
     units: Unsigned
@@ -122,6 +127,7 @@ class Enlist(Action, tag=68):
     """A validator's node names the X25519 key to which watch keys are sealed for it."""
 
     scope = Scope.TRANSFER
+    weight = 10
 
     mailbox: Bytes32
 
@@ -133,6 +139,7 @@ class HandKey(Action, tag=69):
     """
 
     scope = Scope.TRANSFER
+    weight = 10
 
     public: Bytes32
     older: Sealed
@@ -147,6 +154,7 @@ class Vouch(Action, tag=70):
     """A validator's node can read the watch keys and the new positions with these `names`."""
 
     scope = Scope.TRANSFER
+    weight = 10
 
     names: _Names
 
@@ -155,6 +163,7 @@ class Expose(Action, tag=71):
     """A validator's node publishes the `secrets` of positions that stay weak for too long."""
 
     scope = Scope.TRANSFER
+    weight = 10
 
     secrets: _Names
 

@@ -83,6 +83,8 @@ class SetListing(ShopAction, tag=100):
     meanwhile. Storage and premium cost at most `fee_max` units of the stake token.
     """
 
+    weight = 10
+
     listing: Unsigned
     changes: Unsigned
     terms: ListingTerms
@@ -107,6 +109,8 @@ class SetListing(ShopAction, tag=100):
 class CloseListing(ShopAction, tag=101):
     """Stop selling. The bond is free when the listing's last purchase has ended."""
 
+    weight = 10
+
     listing: Unsigned
 
 
@@ -114,12 +118,15 @@ class Delist(ShopAction, tag=102):
     """An operator's vote to take a listing off the network; a third of the power does that."""
 
     scope = Scope.STAKE
+    weight = 10
 
     listing: Unsigned
 
 
 class SetProfile(ShopAction, tag=103):
     """Publish a profile for the bond of a listing, or with None remove it."""
+
+    weight = 10
 
     bundle: FileToLease | None
 
@@ -128,6 +135,7 @@ class SetArbiter(ShopAction, tag=104):
     """Take disputes, with `bond` units of the stake token. A bond can only grow."""
 
     scope = _PAYING  # the parties get a part of the bond if a ruling is late
+    weight = 10
 
     bond: Units
     fee_ppm: Annotated[int, Meta(ge=0, le=ARBITER_FEE_PPM_MAX)]
@@ -136,6 +144,8 @@ class SetArbiter(ShopAction, tag=104):
 
 class RetireArbiter(ShopAction, tag=105):
     """Take no more disputes. The bond is free 30 days after the last one has ended."""
+
+    weight = 10
 
 
 # ---- purchases --------------------------------------------------------------------------------
@@ -157,6 +167,7 @@ class BuyItem(ShopAction, tag=106):
     """
 
     scope = Scope.TRADE | _PAYING
+    weight = 10
 
     listing: Unsigned
     revision: Unsigned
@@ -190,12 +201,14 @@ class AcceptPurchase(PurchaseStep, tag=107):
     """Promise to ship. The buyer can no longer cancel."""
 
     verb, roles, states = "accept", ("seller",), ("paid",)
+    weight = 10
 
 
 class CancelPurchase(PurchaseStep, tag=108):
     """Give all money back to the buyer."""
 
     verb, roles, states = "cancel", SIDES, ("paid",)
+    weight = 10
 
 
 class ShipPurchase(PurchaseStep, tag=109):
@@ -203,6 +216,7 @@ class ShipPurchase(PurchaseStep, tag=109):
     buyer; if it is larger than a note, it costs at most `fee_max` units of the stake token."""
 
     verb, roles, states = "ship", ("seller",), ("accepted",)
+    weight = 10
 
     delivery: FileToLease | None
     fee_max: Unsigned
@@ -212,6 +226,7 @@ class ConfirmPurchase(PurchaseStep, tag=110):
     """Release the money to the seller. From version 8 on, the item must have been shipped."""
 
     scope = _PAYING
+    weight = 10
     verb, roles, states = "confirm", ("buyer",), OPEN
 
 
@@ -219,6 +234,7 @@ class RefundPurchase(PurchaseStep, tag=111):
     """Give back a part, or with the total all."""
 
     scope = _PAYING
+    weight = 10
     verb, roles, states = "refund", ("seller",), OPEN
 
     refund: Units
@@ -230,6 +246,7 @@ class ProposeSplit(PurchaseStep, tag=112):
     must have been shipped."""
 
     scope = _PAYING
+    weight = 10
     verb, roles, states = "split", SIDES, OPEN
 
     refund: Unsigned | None
@@ -239,12 +256,14 @@ class DisputePurchase(PurchaseStep, tag=113):
     """Ask the arbiter for a ruling."""
 
     verb, roles, states = "dispute", SIDES, ("shipped",)
+    weight = 10
 
 
 class RuleDispute(PurchaseStep, tag=114):
     """Decide what the buyer gets back. The ruling of a second arbiter is final."""
 
     scope = _PAYING
+    weight = 10
     verb, roles, states = "rule", ("arbiter",), ("disputed",)
 
     refund: Unsigned
@@ -254,6 +273,7 @@ class AppealRuling(PurchaseStep, tag=115):
     """Ask a drawn arbiter, for a deposit that pays this arbiter if the appeal fails."""
 
     scope = _PAYING
+    weight = 10
     verb, roles, states = "appeal", SIDES, ("ruled",)
 
 
@@ -278,6 +298,8 @@ class SealReview(ShopAction, tag=116):
     Each of the `boxes` has that key for one validator, which publishes it when it is due.
     """
 
+    weight = 10
+
     purchase: Unsigned
     commitment: Bytes32
     text: FileToLease | None
@@ -287,12 +309,16 @@ class SealReview(ShopAction, tag=116):
 class OpenReview(ShopAction, tag=117):
     """Publish the key of a review that is due, if its validators have not."""
 
+    weight = 10
+
     purchase: Unsigned
     key: Bytes32
 
 
 class AnswerReview(ShopAction, tag=118):
     """Answer a buyer's published review, once."""
+
+    weight = 10
 
     purchase: Unsigned
     text: FileToLease

@@ -23,6 +23,8 @@ class BidForPlacement(ShopAction, tag=126):
     It reserves their worth in the stake token, which is at most `fee_max` units.
     """
 
+    weight = 10
+
     listing: Unsigned
     bid: Unsigned
     fee_max: Unsigned
@@ -30,6 +32,8 @@ class BidForPlacement(ShopAction, tag=126):
 
 class CancelPlacementBid(ShopAction, tag=127):
     """Take back a bid that still waits."""
+
+    weight = 10
 
     listing: Unsigned
 

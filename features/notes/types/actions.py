@@ -16,6 +16,7 @@ class Shield(Action, tag=60):
     """Turn free `units` of `token` into a note at `address`. The network's fee comes on top."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
+    weight = 10
 
     token: GenesisTokenId
     units: Units
@@ -31,6 +32,7 @@ class Spend(Action, tag=61):
     """
 
     scope = Scope.TRANSFER
+    weight = 10
 
     root: Bytes32
     token: GenesisTokenId

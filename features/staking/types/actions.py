@@ -10,6 +10,7 @@ class Join(Action, tag=6):
     """Register a validator with these keys, and bond `stake` free units of the stake token."""
 
     scope = Scope.STAKE
+    weight = 10
     is_slow = True
 
     keys: ValidatorKeys
@@ -27,6 +28,7 @@ class TopUp(Action, tag=7):
     """Bond `units` more."""
 
     scope = Scope.STAKE
+    weight = 10
 
     units: Units
 
@@ -35,18 +37,21 @@ class Leave(Action, tag=8):
     """End the registration: the stake is free some epochs after the validator is in no set."""
 
     scope = Scope.STAKE
+    weight = 10
 
 
 class Unjail(Action, tag=9):
     """Ask to be released from jail; granted at the end of an epoch, once the time is served."""
 
     scope = Scope.STAKE
+    weight = 10
 
 
 class RotateKeys(Action, tag=10):
     """Replace the validator's keys, name and address; in force with the next set."""
 
     scope = Scope.STAKE
+    weight = 10
     is_slow = True
 
     keys: ValidatorKeys

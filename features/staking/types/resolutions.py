@@ -51,6 +51,7 @@ class OpenPool(Motion, tag=62):
     """Let the pool of private notes open on these terms, whose keys a ceremony has made."""
 
     kind = "pool"
+    weight = 10
     fits_seal = False
 
     terms: PoolTerms
@@ -61,6 +62,7 @@ class Move(Motion, tag=63):
     for `notice_days` at least."""
 
     kind = "move"
+    weight = 10
 
     network: Bytes32
     vault: Bytes20
@@ -72,6 +74,7 @@ class Resume(Motion, tag=79):
     """Let the pauses that began with the block at `height` end when the next epoch begins."""
 
     kind = "resume"
+    weight = 10
 
     height: Unsigned
 
@@ -81,6 +84,7 @@ class Suspend(Motion, tag=78):
     first epoch that begins after `hours`."""
 
     kind = "pause"
+    weight = 10
 
     part: Literal["action", "market", "feature"]
     target: Annotated[str, msgspec.Meta(max_length=PAUSE_NAME_CHARS_MAX)]
@@ -97,6 +101,7 @@ class Abstain(Action, tag=64):
     """Take back all votes of the operator for what is not resolved yet."""
 
     scope = Scope.STAKE
+    weight = 10
 
 
 class Voted(AccountEvent, tag=120):

@@ -47,6 +47,7 @@ from outcry.exchange.types.actions import (
     Twap,
     Withdraw,
 )
+from outcry.exchange.types.faults import EnvelopesWait, Overdrawn
 from outcry.exchange.types.receipt import Receipt
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.reasons import in_decimals, reason_of
@@ -109,6 +110,9 @@ def explained(node: NodeInterface, status: EnvelopeStatus) -> EnvelopeStatus:
     return msgspec.structs.replace(status, message=reason.message, next=reason.next)
 
 
+_BUSY: Final = (NetworkBusy, ShareWaits, Overdrawn, EnvelopesWait)
+
+
 async def submit(call: Call[Nothing, Submission | list[bytes]]) -> ReceiptView | Results:
     """Take envelopes of any kind.
 
@@ -116,7 +120,8 @@ async def submit(call: Call[Nothing, Submission | list[bytes]]) -> ReceiptView |
     Checks: size, number, allowance; then all that admission checks, for each envelope.
     Effects: those that pass are spread; the node signs a receipt for each.
     Errors: for a single envelope its fault; for several each result tells its own, unless the
-        network is too busy for all of them: `NetworkBusy`, `ShareWaits`.
+        network is too busy for all of them: `NetworkBusy`, `ShareWaits`, `Overdrawn`,
+        `EnvelopesWait`.
     """
     body = call.body
     if isinstance(body, list):
@@ -137,7 +142,7 @@ async def submit_many(services: Services, client: str, wires: list[bytes]) -> Re
 async def _submit_many(call: Call[Nothing, Any], wires: list[bytes]) -> Results:
     """`submit_many`; a client that has to wait learns for how long from the answer's headers."""
     answers = await _answers(call.services, call.client, wires)
-    busy = [answer for answer in answers if isinstance(answer, NetworkBusy | ShareWaits)]
+    busy = [answer for answer in answers if isinstance(answer, _BUSY)]
     if len(busy) == len(wires):
         raise busy[-1]
     return results_of(call.node, wires, answers)

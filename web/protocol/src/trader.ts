@@ -51,7 +51,7 @@ const HEIGHT_AGE_MS_MAX = 10_000; // an older height is asked for again
 const ATTEMPTS_MAX = 4; // envelopes that are signed for one `submit`
 const GRANT_DAYS = 30;
 const DAY_MS = 86_400_000;
-const [BAD_SEAL, EXPIRED, NONCE_USED, TOO_LONG, NO_BOND] = ["E020", "E103", "E104", "E110", "E237"];
+const [BAD_SEAL, EXPIRED, NONCE_USED, TOO_LONG] = ["E020", "E103", "E104", "E110"];
 const NOT_FOUND = 404;
 
 export class Trader {
@@ -185,15 +185,15 @@ export class Trader {
         return await this.#courier.deliver(wire, signed.slice(0, -1));
       } catch (error) {
         const curable = [BAD_SEAL, EXPIRED, NONCE_USED, TOO_LONG];
-        // An account without a bond for a seal still has to get out of its orders and positions.
-        if (!needSeal(actions, this.#network)) curable.push(NO_BOND);
+        // An account that cannot pay for a seal still has to get out of its orders and positions.
+        if (!isOpen && !needSeal(actions, this.#network)) curable.push(...ONLY_UNSEALED);
         if (!isRefused(error, ...curable) || signed.length >= ATTEMPTS_MAX) throw error;
         if (error.code === BAD_SEAL) this.#seals.forget(group);
-        if (error.code !== NONCE_USED && error.code !== NO_BOND) continue;
+        if (error.code !== NONCE_USED && !ONLY_UNSEALED.includes(error.code)) continue;
         const taken = (await this.#courier.appeal(wire)) ?? (await this.#survivor(signed));
         if (taken && taken.envelope !== id) onSigned(taken.envelope);
         if (taken) return taken;
-        if (error.code === NO_BOND) isOpen = true;
+        if (ONLY_UNSEALED.includes(error.code)) isOpen = true;
         else nonce = await this.#nonceAfter(nonce, error, actions);
       }
     }

@@ -6,8 +6,8 @@ import pytest
 
 from outcry.exchange.matching.book import ANY_PRICE_KEY
 from outcry.exchange.matching.fillability import cost_to_fill
-from outcry.exchange.matching.pools import ENVELOPE_STEPS_MAX
 from outcry.exchange.types.actions import Iceberg, Lifetime, SelfTrade, Side, Together, Transfer
+from outcry.exchange.work.meter import ENVELOPE_STEPS_MAX
 from outcry.features.amm.types.actions import Convert, FlashLoan, RemoveLiquidity
 from outcry.primitives.liquidity.curve import Curve
 from outcry.primitives.liquidity.lots import FINE_LEVELS_MAX

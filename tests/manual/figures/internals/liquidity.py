@@ -1,6 +1,6 @@
 """Limits in docs/internals/liquidity.md."""
 
-from outcry.exchange.matching.pools import ENVELOPE_STEPS_MAX
+from outcry.exchange.work.meter import ENVELOPE_STEPS_MAX
 from outcry.features.amm.rules.mean import HOURS
 from outcry.features.amm.types import terms
 from outcry.primitives.liquidity.curve import SPACINGS_PER_STEP, STEPS_MAX

@@ -14,7 +14,8 @@ const JOIN_MS_MAX = 1_000;
 const WAITING_CALLS_MAX = 4_096; // more: E866; for cancels only at twice as many
 const WAIT_MS_MAX = 10_000; // a call that has waited longer for its envelope is stale: E866
 const JOINED_BYTES_MAX = 4_000; // of actions; a seal holds little more
-const NO_BOND = "E237";
+/** Refusals after which an exit can still be sent open: no bond, and no allowance of work. */
+export const ONLY_UNSEALED = ["E237", "E117"];
 const CANCELS: unknown[] = [KIND.cancel, KIND.cancelClient, KIND.cancelAll, KIND.cancelAfter];
 const JOINABLE: readonly unknown[] = [
   ...[KIND.place, KIND.reduce, KIND.placeUntil, KIND.iceberg, KIND.replace],
@@ -128,8 +129,8 @@ export class Joiner {
       const receipt = await this.#sender.send({ account, actions, onSigned });
       for (const [call, part] of partsOf(calls)) call.resolve({ ...receipt, part });
     } catch (error) {
-      if (isRefused(error, NO_BOND) && !error.isInDoubt) {
-        // What needs no seal needs no bond. These calls are settled before the others are rejected.
+      if (isRefused(error, ...ONLY_UNSEALED) && !error.isInDoubt) {
+        // Calls that need no seal are settled before the others are rejected.
         const exits = calls.filter((call) => !this.#sender.needSeal(call.actions));
         if (exits.length && exits.length < calls.length) await this.#send(exits);
       }

@@ -1,0 +1,31 @@
+"""The errors that refuse an envelope because of its owner's other work. Both pass with time."""
+
+from typing import Final
+
+from outcry.exchange.types.faults.envelopes import EnvelopeFault
+
+RETRY_S_MAX: Final = 3_600  # a client is never asked to wait longer
+
+
+class Overdrawn(EnvelopeFault, code="E117"):
+    """The owner has used up its allowance of work, which time, deposits and fees refill."""
+
+    advice = "wait, or deposit more; cancellations and withdrawals can be sent unsealed"
+
+    def __init__(self, debt: int, wait_ms: int | None) -> None:
+        wait_s = RETRY_S_MAX if wait_ms is None else -(-wait_ms // 1_000)
+        self.retry_after_s = min(wait_s, RETRY_S_MAX)
+        step = f"send this again in {wait_s} s, or deposit more for a faster refill"
+        super().__init__(
+            f"your accounts have overdrawn their allowance of work by {debt}; "
+            + ("deposit some money, without which it does not refill" if wait_ms is None else step)
+        )
+
+
+class EnvelopesWait(EnvelopeFault, code="E118"):
+    """Earlier envelopes wait to be executed, and may use up the owner's allowance of work."""
+
+    advice = "send this again in a second"
+
+    def __init__(self, count: int) -> None:
+        super().__init__(f"earlier envelopes wait to be executed, {count} of them yours")

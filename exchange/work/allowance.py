@@ -1,0 +1,144 @@
+"""One owner's allowance of work: a token bucket that is refilled by money and by fees.
+
+    allowance.available(now_ms)              # not above 0: the owner is overdrawn
+    allowance.charge(work, now_ms)
+
+Every owner begins with `ALLOWANCE_WORK_MIN`, but nothing refills for an owner as such, so spreading
+money over many owners raises no rate. Only an overdrawn owner's exits have a rate of their own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final
+
+from outcry.exchange.types.actions import Side
+from outcry.exchange.types.events import Event, Filled
+
+if TYPE_CHECKING:
+    from outcry.exchange.matching.book import Book
+    from outcry.exchange.money.accounts import Account, Accounts
+
+SCALE: Final = 1_000  # work and cents are stored in thousandths
+REFILL_WORK_PER_S: Final = 100_000  # which all owners share in proportion to their money
+SHARING_CENTS_MAX: Final = 10**9  # with more money in the exchange, a cent's share shrinks no more
+WORK_PER_FEE_CENT: Final = 2_000
+ALLOWANCE_MS: Final = 60_000  # an allowance holds the refill of this time, beyond its least size
+ALLOWANCE_WORK_MIN: Final = 1_000  # the size of an allowance without any money
+ALLOWANCE_WORK_MAX: Final = 40_000  # more money only refills it faster; fees save up as much again
+EXIT_MS_PER_UNIT: Final = 100  # the rate at which an overdrawn owner can cancel and exit
+EXIT_WORK_MAX: Final = 1_000  # that such an owner can do at once; more is refused with E117
+
+_BUY: Final = Side.BUY
+
+
+class Allowance:
+    """The work that an owner may ask for.
+
+    funds       its money in the exchange, in thousandths of a cent
+    spent       thousandths of units that were not refilled at `updated_ms`; negative after fees
+    exits_ms    the block time at which the work of its exits while overdrawn is refilled
+    """
+
+    def __init__(self, table: AllowanceTable) -> None:
+        self._table = table
+        self.funds = 0
+        self.spent = 0
+        self.updated_ms = 0
+        self.exits_ms = 0
+
+    def refill(self, span_ms: int) -> int:
+        """The thousandths of units that its money brings in a time, rounded down."""
+        return self.funds * REFILL_WORK_PER_S * span_ms // self._table.sharing
+
+    @property
+    def size(self) -> int:
+        """The units up to which time refills it, and the debt at which blocks refuse envelopes."""
+        return min(ALLOWANCE_WORK_MIN + self.refill(ALLOWANCE_MS) // SCALE, ALLOWANCE_WORK_MAX)
+
+    def available(self, now_ms: int) -> int:
+        """The units that are left; the debt of an overdrawn owner is negative."""
+        return self.size - self._spent_at(now_ms) // SCALE
+
+    def available_for_exits(self, now_ms: int) -> int:
+        """The units that are left for cancellations and exits while the owner is overdrawn."""
+        return EXIT_WORK_MAX - max(0, self.exits_ms - now_ms) // EXIT_MS_PER_UNIT
+
+    def wait_ms(self, now_ms: int) -> int | None:
+        """The time until an overdrawn owner has a unit again; None if it has no money."""
+        if not self.funds:
+            return None
+        missing = (1 - self.available(now_ms)) * SCALE
+        return -(-missing * self._table.sharing // (self.funds * REFILL_WORK_PER_S))
+
+    def charge(self, work: int, now_ms: int) -> None:
+        """Take units of work that was done."""
+        self.spent, self.updated_ms = self._spent_at(now_ms) + work * SCALE, now_ms
+
+    def charge_exit(self, work: int, now_ms: int) -> None:
+        """Take the units of an overdrawn owner's exit, which add nothing to its debt."""
+        self.exits_ms = max(self.exits_ms, now_ms) + work * EXIT_MS_PER_UNIT
+
+    def credit_fee(self, token: int, units: int, now_ms: int) -> None:
+        """Add the work that a fee has paid for, rounded down."""
+        paid = units * WORK_PER_FEE_CENT * SCALE // self._table.cent_units[token]
+        self.spent = max(self._spent_at(now_ms) - paid, -ALLOWANCE_WORK_MAX * SCALE)
+        self.updated_ms = now_ms
+
+    def set_funds(self, funds: int, now_ms: int) -> None:
+        """Refill at another rate from now on."""
+        self.charge(0, now_ms)
+        self._table.funds += funds - self.funds
+        self.funds = funds
+
+    def _spent_at(self, now_ms: int) -> int:
+        if self.spent <= 0 or now_ms == self.updated_ms:
+            return self.spent
+        return max(0, self.spent - self.refill(now_ms - self.updated_ms))
+
+
+class AllowanceTable:
+    """All allowances by the index of the owner's main account, and the sum of their `funds`.
+
+    `cent_units` has the units of each token that count as a cent. They are fixed when the token is
+    admitted, so no trade can move them.
+    """
+
+    def __init__(self) -> None:
+        self.by_owner: dict[int, Allowance] = {}
+        self.cent_units: dict[int, int] = {}
+        self.funds = 0
+
+    @property
+    def sharing(self) -> int:
+        """The funds among which the refill is shared."""
+        return max(1, min(self.funds, SHARING_CENTS_MAX * SCALE))
+
+    def of(self, account: Account) -> Allowance:
+        """The allowance of an account's owner."""
+        index = account.owner.index
+        found = self.by_owner.get(index)
+        if found is None:
+            found = self.by_owner[index] = Allowance(self)
+        return found
+
+    def value(self, token: int, units: int) -> int:
+        """An amount in thousandths of a cent, rounded down."""
+        return units * SCALE // self.cent_units[token] if token in self.cent_units else 0
+
+    def credit_trades(
+        self, events: Sequence[Event], accounts: Accounts, books: list[Book], now_ms: int
+    ) -> None:
+        """Credit the fees of a block's trades to those who have paid them."""
+        for event in events:
+            if type(event) is Filled:
+                book = books[event.market]
+                is_purchase = event.side is _BUY
+                if event.taker_fee > 0:
+                    taker = self.of(accounts.known(event.taker_account))
+                    token = book.base if is_purchase else book.quote
+                    taker.credit_fee(token, event.taker_fee, now_ms)
+                if event.maker_fee > 0:
+                    maker = self.of(accounts.known(event.maker_account))
+                    token = book.quote if is_purchase else book.base
+                    maker.credit_fee(token, event.maker_fee, now_ms)

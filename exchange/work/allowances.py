@@ -1,0 +1,129 @@
+"""The rule that work is charged to its owner's allowance, and what refills the allowances.
+
+An owner's money is what the last rollup block has published, and its deposits since. A rollup block
+values all accounts at one instant, with stakes, margins and liquidity, so money that is passed from
+owner to owner never counts twice.
+"""
+
+from collections.abc import Iterable, Sequence
+from typing import Final
+
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER
+from outcry.exchange.feature import Feature
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.deposits import Deposits
+from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.rollups import Rollups
+from outcry.exchange.orders.parents import Parents
+from outcry.exchange.pauses import Pauses
+from outcry.exchange.types.events import Event
+from outcry.exchange.work.allowance import Allowance, AllowanceTable
+from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
+from outcry.primitives.sections import Form
+
+AWAKE_MS_MAX: Final = 20_000  # a debt that lasts longer does not keep the network from resting
+AWAKE_BLOCK_MS: Final = 500  # between empty blocks, by whose time nodes see that a debt is paid
+
+
+class AllowancesRecord(Record):
+    """The stored state of `Allowances`: the owner's index and the fields of each `Allowance`."""
+
+    owners: list[tuple[Unsigned, Unsigned, int, Unsigned, Unsigned]]
+    awake_until_ms: Unsigned
+
+
+class Allowances(Feature):
+    """The feature that keeps all allowances. While it is paused, no work is limited.
+
+    `payer` is the allowance to which the present work is going to be charged.
+    """
+
+    is_shared = True
+    form = Form("allowances", 1, AllowancesRecord)
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        self.table = AllowanceTable()
+        self.payer: Allowance | None = None
+        self._awake_until_ms = 0
+        self.add_token()
+        self.hear_pauses()
+        self._count_published(context.accounts.by_index)
+        context.the(Rollups).on_published = self._count_published
+        context.the(Deposits).on_credited = self._count_deposit
+        context.the(Fees).on_collected = self._credit_fee
+        context.the(Parents).is_overdrawn = self.is_overdrawn
+
+    def add_token(self) -> None:
+        self.table.cent_units = {one: self.context.size_units(one) for one in self.context.tokens}
+
+    def hear_pauses(self) -> None:
+        self.context.engine.meter.is_enforced = self not in self.context.the(Pauses).features
+
+    def is_overdrawn(self, account: Account) -> bool:
+        """Whether an account's owner has to wait before it causes more work."""
+        context = self.context
+        available = self.table.of(account).available(context.time_ms)
+        return context.engine.meter.is_enforced and available <= 0
+
+    def note_debt(self, allowance: Allowance) -> None:
+        """Let block time go on until an allowance that was just overdrawn has refilled."""
+        now_ms = self.context.time_ms
+        wait_ms = allowance.wait_ms(now_ms)
+        if wait_ms is not None and wait_ms <= AWAKE_MS_MAX:
+            self._awake_until_ms = max(self._awake_until_ms, now_ms + wait_ms)
+
+    def due_ms(self) -> int:
+        now_ms = self.context.time_ms
+        return now_ms + AWAKE_BLOCK_MS if now_ms < self._awake_until_ms else NEVER
+
+    # ---- refills ------------------------------------------------------------------------------
+
+    def _count_published(self, accounts: Iterable[Account]) -> None:
+        """Take the money of these accounts' owners from the last rollup block."""
+        for owner in dict.fromkeys(account.owner for account in accounts):
+            leaves = (one.published for one in (owner, *owner.subaccounts.values()))
+            funds = sum(
+                self.table.value(token, units)
+                for payee, balances in leaves
+                if payee == owner.address  # else it is an account of the system
+                for token, units in enumerate(balances)
+            )
+            self._set_funds(owner, funds)
+
+    def _count_deposit(self, account: Account, token: int, units: int) -> None:
+        self._set_funds(account, self.table.of(account).funds + self.table.value(token, units))
+
+    def _set_funds(self, account: Account, funds: int) -> None:
+        allowance = self.table.of(account)
+        if funds != allowance.funds:
+            allowance.set_funds(min(funds, AMOUNT_MAX), self.context.time_ms)
+
+    def _credit_fee(self, token: int, units: int) -> None:
+        if self.payer is not None:
+            self.payer.credit_fee(token, units, self.context.time_ms)
+
+    def look_back(self, events: Sequence[Event]) -> None:
+        context = self.context
+        self.table.credit_trades(events, context.accounts, context.engine.books, context.time_ms)
+
+    # ---- stored state -------------------------------------------------------------------------
+
+    def record(self) -> AllowancesRecord:
+        rows = (
+            (index, one.funds, one.spent, one.updated_ms, one.exits_ms)
+            for index, one in self.table.by_owner.items()
+        )
+        # A query on one node may have added an allowance that was never used.
+        return AllowancesRecord(sorted(row for row in rows if any(row[1:])), self._awake_until_ms)
+
+    def restore(self, record: AllowancesRecord) -> None:
+        table, self._awake_until_ms = self.table, record.awake_until_ms
+        table.by_owner.clear()
+        for index, *fields in record.owners:
+            one = table.of(self.context.accounts.by_index[index])
+            one.funds, one.spent, one.updated_ms, one.exits_ms = fields
+        table.funds = sum(one.funds for one in table.by_owner.values())
+        self.add_token()
+        self.hear_pauses()

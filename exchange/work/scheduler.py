@@ -1,0 +1,272 @@
+"""Executes accepted envelopes in their order, within allowances and the budget of a block.
+
+    scheduler.begin_block(block)
+    scheduler.cancel_first(envelopes)        # where a market asks for that
+    scheduler.execute(envelopes)             # behind those that earlier blocks have left
+    outcome = scheduler.end_block()
+
+An envelope is accepted, and its nonce is used, in the block that gives it its place. Only its
+actions may have to wait. No envelope waits because of who sent it, so nobody can choose a later
+place. An owner who runs into a limit has its envelope refused, and loses a bond if that was sealed.
+"""
+
+from collections.abc import Iterable, Sequence
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
+
+from outcry.exchange.admission import are_exits, decode_actions, version_of
+from outcry.exchange.context import ExchangeContext
+from outcry.exchange.dispatch import Dispatcher
+from outcry.exchange.envelope import Admitted, SealedEnvelope
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.owners import Owners
+from outcry.exchange.money.void_bonds import VoidBonds
+from outcry.exchange.orders.cancellations import Acting, Done, cancel_first, has_cancellations
+from outcry.exchange.orders.commitments import Commitments
+from outcry.exchange.pauses import Pauses
+from outcry.exchange.types.actions import Reveal
+from outcry.exchange.types.block import BlockInput
+from outcry.exchange.types.events import Rejected
+from outcry.exchange.types.faults import EnvelopeFault, EnvelopesWait, KeyNotAuthorized, Overdrawn
+from outcry.exchange.types.pauses import TransactionPaused
+from outcry.exchange.work.allowance import EXIT_MS_PER_UNIT
+from outcry.exchange.work.allowances import Allowances
+from outcry.exchange.work.carry_over import Carried, CarryOver
+from outcry.primitives import codec
+
+BLOCK_WORK_MAX: Final = 20_000  # of envelopes; those that have not begun wait for the next block
+ENVELOPE_WORK: Final = 6  # for the key, the nonce and the account's leaf
+SEALED_WORK: Final = 150  # that nodes expect of a sealed envelope: about that of 64 resting orders
+
+
+class Progress(NamedTuple):
+    """The fields of a `BlockResult` that say which transactions wait, and which did."""
+
+    waiting: frozenset[bytes]
+    resumed: frozenset[bytes]
+    carried: tuple[Admitted, ...] = ()
+
+
+def check_under_way(room: int | None, under_way: int) -> None:
+    """Raise `EnvelopesWait` unless an owner's allowance has `room` for one more sealed envelope."""
+    if room is not None and room <= under_way:
+        raise EnvelopesWait(under_way)
+
+
+class Scheduler:
+    """The scheduler before version 8: a block executes all its envelopes, whatever they cost."""
+
+    def __init__(self, context: ExchangeContext, dispatcher: Dispatcher) -> None:
+        self._context, self._dispatcher = context, dispatcher
+        self._commitments, self._pauses = context.the(Commitments), context.the(Pauses)
+        self._done: Done = set()
+
+    def check(self, account: Account, item: Admitted) -> None:
+        """Check that a node may take a transaction. Errors: `Overdrawn`, `EnvelopesWait`."""
+
+    def sealed_max(self, _account: Account) -> int | None:
+        """How many sealed envelopes an account may have under way; None for any number."""
+        return None
+
+    def carried(self) -> list[Admitted]:
+        """The transactions that earlier blocks have left, in their order."""
+        return []
+
+    def begin_block(self, _block: BlockInput) -> None:
+        """Begin the transactions of a block."""
+        self._done = set()
+
+    def charge_authorization(self, account: Account) -> None:
+        """Count the work of an authorization, which is never refused for it."""
+
+    def cancel_first(self, envelopes: Sequence[Acting]) -> None:
+        """Carry out the cancellations that precede all other actions of their block."""
+        # Where the book has closed, nobody leaves before the auction.
+        closed = self._commitments.closed
+        markets = [market for market in self._context.cancels_first if market not in closed]
+        if self._pauses.in_force:
+            envelopes = [one for one in envelopes if not self._pauses.concern(*one)]
+        self._done |= cancel_first(self._context.engine, markets, envelopes)
+
+    def execute(self, envelopes: Iterable[Acting]) -> None:
+        """Carry out the actions of a block's envelopes."""
+        for account, item in envelopes:
+            self._dispatcher.act_all(account, item, self._done)
+
+    def forget_revoked(self) -> None:
+        """Forget the keys that this block has revoked, once no accepted envelope can use them."""
+        self._context.the(Owners).revoked.clear()
+
+    def end_block(self) -> Progress:
+        """Say which transactions wait after the block."""
+        return Progress(*self._commitments.note_waiting())
+
+
+class MeteredScheduler(Scheduler):
+    """The scheduler that charges each envelope to its owner, and gives each block a budget."""
+
+    def __init__(self, context: ExchangeContext, dispatcher: Dispatcher) -> None:
+        super().__init__(context, dispatcher)
+        self._meter, self._allowances = context.engine.meter, context.the(Allowances)
+        self._table, self._carry_over = self._allowances.table, context.the(CarryOver)
+        self._budget = BLOCK_WORK_MAX
+        self._resumed: list[Admitted] = []
+
+    # ---- admission ----------------------------------------------------------------------------
+
+    def check(self, account: Account, item: Admitted) -> None:
+        is_exit = not isinstance(item.transaction, SealedEnvelope) and are_exits(item.actions)
+        if self._allowances.is_overdrawn(account):
+            for_exits = self._table.of(account).available_for_exits(self._context.time_ms)
+            if not is_exit or for_exits <= 0:
+                raise self._overdrawn(account, is_exit=is_exit)
+        waiting = self._carry_over.count(account)
+        if (waiting and not is_exit) or not self._carry_over.has_room(account):
+            raise EnvelopesWait(waiting)
+
+    def sealed_max(self, account: Account) -> int | None:
+        if not self._meter.is_enforced:
+            return None
+        allowance = self._table.of(account)
+        return (allowance.available(self._context.time_ms) + allowance.size) // SEALED_WORK
+
+    def _overdrawn(self, account: Account, *, is_exit: bool) -> Overdrawn:
+        allowance, now_ms = self._table.of(account), self._context.time_ms
+        wait_ms = allowance.wait_ms(now_ms)
+        if is_exit:
+            exit_ms = (1 - allowance.available_for_exits(now_ms)) * EXIT_MS_PER_UNIT
+            wait_ms = min(exit_ms, wait_ms or exit_ms)
+        return Overdrawn(-allowance.available(now_ms), wait_ms)
+
+    # ---- the budget of a block ----------------------------------------------------------------
+
+    def carried(self) -> list[Admitted]:
+        return [_admitted(one) for one in self._carry_over.queue if not one.cancels_first]
+
+    def begin_block(self, block: BlockInput) -> None:
+        carry_over = self._carry_over
+        self._budget, self._done, self._resumed = BLOCK_WORK_MAX, carry_over.done, []
+        if block.carried is not None:
+            kept = {item.id: codec.encode(item.actions) for item in block.carried if item.actions}
+            carry_over.replace(
+                replace(one, actions=kept[one.id]) for one in carry_over.queue if one.id in kept
+            )
+
+    def cancel_first(self, envelopes: Sequence[Acting]) -> None:
+        for account, item in envelopes:
+            if not has_cancellations(item):
+                continue
+            if self._budget > 0 and not self._carry_over.queue:
+                self._take_turn(account, item, cancels_first=True)
+            elif self._carry_over.has_room(account):
+                self._carry_over.add(_carried(item, cancels_first=True))
+
+    def execute(self, envelopes: Iterable[Acting]) -> None:
+        carry_over = self._carry_over
+        for _ in range(len(carry_over.queue)):
+            if self._budget <= 0:
+                break
+            self._resume(carry_over.take())
+        for account, item in envelopes:
+            # A reveal has the place of its commitment, and would lose its bond if it came late.
+            if self._budget > 0 or all(type(action) is Reveal for action in item.actions):
+                self._take_turn(account, item)
+            elif carry_over.has_room(account):
+                carry_over.add(_carried(item, cancels_first=False))
+            else:
+                self._refuse(item, EnvelopesWait(carry_over.count(account)))
+                if carry_over.count(account):
+                    self._take_bond(account, item)
+
+    def _resume(self, carried: Carried) -> None:
+        """Give an envelope of an earlier block its turn, unless it is paused by now."""
+        account, item = self._carry_over.account_of(carried), _admitted(carried)
+        self._context.touched.add(account)
+        if not carried.cancels_first:
+            self._resumed.append(item)
+        try:
+            self._pauses.check_transaction(account, item.transaction)
+        except TransactionPaused as fault:
+            if not carried.cancels_first:
+                self._refuse(item, fault)
+        else:
+            self._take_turn(account, item, cancels_first=carried.cancels_first)
+
+    def forget_revoked(self) -> None:
+        carry_over, revoked = self._carry_over, self._context.the(Owners).revoked
+        for _ in range(len(carry_over.queue) if revoked else 0):
+            carried = carry_over.take()
+            if (
+                carry_over.account_of(carried).owner.keys.get(carried.transaction.key)
+                not in revoked
+            ):
+                carry_over.add(carried)
+            elif not carried.cancels_first:
+                self._resumed.append(_admitted(carried))
+                self._context.engine.emit(Rejected(carried.id, KeyNotAuthorized.code))
+        super().forget_revoked()
+
+    def end_block(self) -> Progress:
+        auctions = super().end_block()
+        queued, left = self._carry_over.note_waiting()
+        waiting = auctions.waiting | queued
+        carried = tuple(item for item in self._resumed if item.id in left)
+        return Progress(waiting, (auctions.resumed | left) - waiting, carried)
+
+    # ---- allowances ---------------------------------------------------------------------------
+
+    def charge_authorization(self, account: Account) -> None:
+        allowance, now_ms = self._table.of(account), self._context.time_ms
+        if allowance.available(now_ms) > 0:
+            allowance.charge(ENVELOPE_WORK, now_ms)
+        elif allowance.available_for_exits(now_ms) > 0:
+            allowance.charge_exit(ENVELOPE_WORK, now_ms)
+
+    def _take_turn(self, account: Account, item: Admitted, *, cancels_first: bool = False) -> None:
+        """Carry out an envelope or its first cancellations, as far as its owner can pay."""
+        meter, allowance, now_ms = self._meter, self._table.of(account), self._context.time_ms
+        available = allowance.available(now_ms) if meter.is_enforced else BLOCK_WORK_MAX
+        room, charge = available + allowance.size, allowance.charge
+        is_exit = available <= 0 and are_exits(item.actions)
+        if is_exit and (for_exits := allowance.available_for_exits(now_ms)) > 0:
+            room, charge = for_exits, allowance.charge_exit
+        before = meter.work
+        meter.add(ENVELOPE_WORK)
+        if room > 0:
+            self._allowances.payer = allowance
+            if cancels_first:
+                super().cancel_first([(account, item)])
+            else:
+                self._dispatcher.carry_out(account, item, self._done, room)
+                if meter.has_refused:
+                    self._take_bond(account, item)
+            self._allowances.payer = None
+            work = meter.work - before if meter.is_enforced else 0
+            charge(work, now_ms)
+            if work >= available:
+                self._allowances.note_debt(allowance)
+        elif not cancels_first:
+            self._refuse(item, self._overdrawn(account, is_exit=is_exit))
+            self._take_bond(account, item)
+        if not cancels_first:
+            self._dispatcher.follow()
+        self._budget -= meter.work - before
+
+    def _refuse(self, item: Admitted, fault: EnvelopeFault) -> None:
+        self._context.engine.emit(Rejected(item.id, fault.code))
+        self._context.reasons.note(item.id, None, fault)
+
+    def _take_bond(self, account: Account, item: Admitted) -> None:
+        """Charge for a sealed envelope that its owner's other work has kept from being executed."""
+        if isinstance(item.transaction, SealedEnvelope):
+            self._context.the(VoidBonds).charge(account, item.id, 0, "void")
+
+
+def _carried(item: Admitted, *, cancels_first: bool) -> Carried:
+    return Carried(item.id, item.transaction, codec.encode(item.actions), cancels_first)
+
+
+def _admitted(carried: Carried) -> Admitted:
+    actions = decode_actions(carried.actions)
+    return Admitted(carried.id, carried.transaction, tuple(actions), version_of(actions))

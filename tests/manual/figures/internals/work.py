@@ -1,0 +1,26 @@
+"""The figures of the page about the price of work."""
+
+from outcry.exchange.dispatch import REFUSAL_WORK, RESUMPTION_WORK
+from outcry.exchange.work import allowance, carry_over, meter, scheduler
+
+FIGURES = [
+    f"| an envelope | {scheduler.ENVELOPE_WORK} |",
+    f"| the refusal of an action | {REFUSAL_WORK} |",
+    f"| a step in a liquidity pool | {meter.STEP_WORK} |",
+    f"| {meter.LOOKS_PER_UNIT} items that a loop only reads",
+    f"for an auction | {RESUMPTION_WORK} |",
+    f"share {allowance.REFILL_WORK_PER_S:,} units a second",
+    f"holds {allowance.SHARING_CENTS_MAX // 100:,} USD",
+    f"by {allowance.WORK_PER_FEE_CENT:,} units for each cent",
+    f"save up {allowance.ALLOWANCE_WORK_MAX:,} units",
+    f"is {allowance.ALLOWANCE_WORK_MIN:,} units plus",
+    f"refill of {allowance.ALLOWANCE_MS // 1_000} seconds, and {allowance.ALLOWANCE_WORK_MAX:,}",
+    f"for each {scheduler.SEALED_WORK} units",
+    f"has {1_000 // allowance.EXIT_MS_PER_UNIT} units a second",
+    f"and {allowance.EXIT_WORK_MAX:,} at once",
+    f"they have done {scheduler.BLOCK_WORK_MAX:,} units",
+    f"it has done {meter.ENVELOPE_WORK_MAX:,} units",
+    f"after {meter.ORDER_EVENTS_MAX:,} events",
+    f"holds {carry_over.CARRIED_ITEMS_MAX:,} envelopes",
+    f"Each {meter.TURN_WORK} units count as a turn",
+]
