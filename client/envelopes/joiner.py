@@ -108,7 +108,7 @@ class Joiner:
                 call.finish(part)
 
     async def _fail(self, calls: list[_Caller], error: Exception) -> None:
-        """Give all callers an error. But what needs no seal may be taken open, and is sent again."""
+        """Give all callers an error. But calls that could be taken unsealed are sent again."""
         if isinstance(error, RefusedByNode) and error.code in ONLY_UNSEALED and not error.repeated:
             exits = [call for call in calls if not any(map(self._needs_seal, call.actions))]
             if 0 < len(exits) < len(calls):

@@ -12,7 +12,7 @@ import { checkActions, hasFence, needSeal } from "./checks.ts";
 import { hex } from "./codec.ts";
 import { Courier } from "./courier.ts";
 import { publicKey, type Signer, sealEnvelope, signEnvelope } from "./envelope.ts";
-import { type Call, JOIN_MS, Joiner, ownStatus } from "./joining/joiner.ts";
+import { type Call, JOIN_MS, Joiner, ONLY_UNSEALED, ownStatus } from "./joining/joiner.ts";
 import { Pipeline } from "./joining/pipeline.ts";
 import type { Network } from "./network.ts";
 import { Nonces } from "./nonces.ts";

@@ -1,4 +1,4 @@
-"""The figures of the page about the price of work."""
+"""Figures in docs/internals/work.md."""
 
 from outcry.exchange.dispatch import REFUSAL_WORK, RESUMPTION_WORK
 from outcry.exchange.work import allowance, carry_over, meter, scheduler
