@@ -28,6 +28,10 @@ ALLOWANCE_WORK_MIN: Final = 1_000  # the size of an allowance without any money
 ALLOWANCE_WORK_MAX: Final = 40_000  # more money only refills it faster; fees save up as much again
 EXIT_MS_PER_UNIT: Final = 100  # the rate at which an overdrawn owner can cancel and exit
 EXIT_WORK_MAX: Final = 1_000  # that such an owner can do at once; more is refused with E117
+STEADY_WORK: Final = 100  # an owner that has spent more than this
+STEADY_MS: Final = 5_000  # and the refill of this time is in a burst
+BURST_WORK_PER_MS: Final = 5  # for the bursts of all owners together
+BURST_WORK_MAX: Final = 40_000  # that they can do at once; then nodes refuse bursts with E117
 
 _BUY: Final = Side.BUY
 
@@ -64,6 +68,11 @@ class Allowance:
         """The units that are left for cancellations and exits while the owner is overdrawn."""
         return EXIT_WORK_MAX - max(0, self.exits_ms - now_ms) // EXIT_MS_PER_UNIT
 
+    def is_bursting(self, now_ms: int) -> bool:
+        """Whether the owner is further ahead of its refill than steady trading takes it."""
+        ahead = self._spent_at(now_ms) - STEADY_WORK * SCALE
+        return ahead > 0 and ahead > self.refill(STEADY_MS)
+
     def wait_ms(self, now_ms: int) -> int | None:
         """The time until an overdrawn owner has a unit again; None if it has no money."""
         if not self.funds:
@@ -74,14 +83,17 @@ class Allowance:
     def charge(self, work: int, now_ms: int) -> None:
         """Take units of work that was done."""
         self.spent, self.updated_ms = self._spent_at(now_ms) + work * SCALE, now_ms
+        if self.is_bursting(now_ms):
+            self._table.count_burst(work, now_ms)
 
     def charge_exit(self, work: int, now_ms: int) -> None:
         """Take the units of an overdrawn owner's exit, which add nothing to its debt."""
         self.exits_ms = max(self.exits_ms, now_ms) + work * EXIT_MS_PER_UNIT
+        self._table.count_burst(work, now_ms)
 
     def credit_fee(self, token: int, units: int, now_ms: int) -> None:
         """Add the work that a fee has paid for, rounded down."""
-        paid = units * WORK_PER_FEE_CENT * SCALE // self._table.cent_units[token]
+        paid = self._table.value(token, units * WORK_PER_FEE_CENT)
         self.spent = max(self._spent_at(now_ms) - paid, -ALLOWANCE_WORK_MAX * SCALE)
         self.updated_ms = now_ms
 
@@ -100,14 +112,16 @@ class Allowance:
 class AllowanceTable:
     """All allowances by the index of the owner's main account, and the sum of their `funds`.
 
-    `cent_units` has the units of each token that count as a cent. They are fixed when the token is
-    admitted, so no trade can move them.
+    `cent_units` has the units that count as a cent, for each token of the genesis. Later tokens
+    count for nothing, because their issuers may be able to mint any amount. `bursts_ms` is the
+    block time at which the work of all bursts so far is refilled.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, cent_units: list[int]) -> None:
         self.by_owner: dict[int, Allowance] = {}
-        self.cent_units: dict[int, int] = {}
+        self.cent_units = cent_units
         self.funds = 0
+        self.bursts_ms = 0
 
     @property
     def sharing(self) -> int:
@@ -122,9 +136,18 @@ class AllowanceTable:
             found = self.by_owner[index] = Allowance(self)
         return found
 
+    def count_burst(self, work: int, now_ms: int) -> None:
+        """Take work from the bucket that all bursts share, whose debt is bounded by its size."""
+        refilled_ms = max(self.bursts_ms, now_ms) + work // BURST_WORK_PER_MS
+        self.bursts_ms = min(refilled_ms, now_ms + 2 * BURST_WORK_MAX // BURST_WORK_PER_MS)
+
+    def burst_wait_ms(self, now_ms: int) -> int:
+        """The time until nodes take bursts again; 0 if they do now."""
+        return max(0, self.bursts_ms - now_ms - BURST_WORK_MAX // BURST_WORK_PER_MS)
+
     def value(self, token: int, units: int) -> int:
         """An amount in thousandths of a cent, rounded down."""
-        return units * SCALE // self.cent_units[token] if token in self.cent_units else 0
+        return units * SCALE // self.cent_units[token] if token < len(self.cent_units) else 0
 
     def credit_trades(
         self, events: Sequence[Event], accounts: Accounts, books: list[Book], now_ms: int

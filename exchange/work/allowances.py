@@ -30,6 +30,7 @@ class AllowancesRecord(Record):
     """The stored state of `Allowances`: the owner's index and the fields of each `Allowance`."""
 
     owners: list[tuple[Unsigned, Unsigned, int, Unsigned, Unsigned]]
+    bursts_ms: Unsigned
     awake_until_ms: Unsigned
 
 
@@ -44,19 +45,16 @@ class Allowances(Feature):
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
-        self.table = AllowanceTable()
+        tokens = range(len(context.genesis.tokens))
+        self.table = AllowanceTable([context.size_units(token) for token in tokens])
         self.payer: Allowance | None = None
         self._awake_until_ms = 0
-        self.add_token()
         self.hear_pauses()
         self._count_published(context.accounts.by_index)
         context.the(Rollups).on_published = self._count_published
         context.the(Deposits).on_credited = self._count_deposit
         context.the(Fees).on_collected = self._credit_fee
         context.the(Parents).is_overdrawn = self.is_overdrawn
-
-    def add_token(self) -> None:
-        self.table.cent_units = {one: self.context.size_units(one) for one in self.context.tokens}
 
     def hear_pauses(self) -> None:
         self.context.engine.meter.is_enforced = self not in self.context.the(Pauses).features
@@ -76,7 +74,8 @@ class Allowances(Feature):
 
     def due_ms(self) -> int:
         now_ms = self.context.time_ms
-        return now_ms + AWAKE_BLOCK_MS if now_ms < self._awake_until_ms else NEVER
+        is_awaited = now_ms < self._awake_until_ms or self.table.burst_wait_ms(now_ms)
+        return now_ms + AWAKE_BLOCK_MS if is_awaited else NEVER
 
     # ---- refills ------------------------------------------------------------------------------
 
@@ -116,14 +115,14 @@ class Allowances(Feature):
             for index, one in self.table.by_owner.items()
         )
         # A query on one node may have added an allowance that was never used.
-        return AllowancesRecord(sorted(row for row in rows if any(row[1:])), self._awake_until_ms)
+        used = sorted(row for row in rows if any(row[1:]))
+        return AllowancesRecord(used, self.table.bursts_ms, self._awake_until_ms)
 
     def restore(self, record: AllowancesRecord) -> None:
         table, self._awake_until_ms = self.table, record.awake_until_ms
-        table.by_owner.clear()
+        table.by_owner, table.bursts_ms = {}, record.bursts_ms
         for index, *fields in record.owners:
             one = table.of(self.context.accounts.by_index[index])
             one.funds, one.spent, one.updated_ms, one.exits_ms = fields
         table.funds = sum(one.funds for one in table.by_owner.values())
-        self.add_token()
         self.hear_pauses()

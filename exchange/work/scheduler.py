@@ -38,6 +38,7 @@ from outcry.primitives import codec
 BLOCK_WORK_MAX: Final = 20_000  # of envelopes; those that have not begun wait for the next block
 ENVELOPE_WORK: Final = 6  # for the key, the nonce and the account's leaf
 SEALED_WORK: Final = 150  # that nodes expect of a sealed envelope: about that of 64 resting orders
+SMALL_EXIT_ACTIONS_MAX: Final = 2  # an exit with more actions waits like any other burst
 
 
 class Progress(NamedTuple):
@@ -117,13 +118,22 @@ class MeteredScheduler(Scheduler):
 
     def check(self, account: Account, item: Admitted) -> None:
         is_exit = not isinstance(item.transaction, SealedEnvelope) and are_exits(item.actions)
-        if self._allowances.is_overdrawn(account):
-            for_exits = self._table.of(account).available_for_exits(self._context.time_ms)
-            if not is_exit or for_exits <= 0:
-                raise self._overdrawn(account, is_exit=is_exit)
+        if self._meter.is_enforced:
+            self._check_allowance(account, len(item.actions), is_exit=is_exit)
         waiting = self._carry_over.count(account)
         if (waiting and not is_exit) or not self._carry_over.has_room(account):
             raise EnvelopesWait(waiting)
+
+    def _check_allowance(self, account: Account, actions: int, *, is_exit: bool) -> None:
+        """Errors: `Overdrawn`."""
+        allowance, now_ms = self._table.of(account), self._context.time_ms
+        may_exit = is_exit and allowance.available_for_exits(now_ms) > 0
+        if allowance.available(now_ms) <= 0 and not may_exit:
+            raise self._overdrawn(account, is_exit=is_exit)
+        wait_ms = self._table.burst_wait_ms(now_ms)
+        is_small_exit = is_exit and actions <= SMALL_EXIT_ACTIONS_MAX
+        if wait_ms and allowance.is_bursting(now_ms) and not is_small_exit:
+            raise Overdrawn("worked faster than their allowance refills, as many do now", wait_ms)
 
     def sealed_max(self, account: Account) -> int | None:
         if not self._meter.is_enforced:
@@ -137,7 +147,7 @@ class MeteredScheduler(Scheduler):
         if is_exit:
             exit_ms = (1 - allowance.available_for_exits(now_ms)) * EXIT_MS_PER_UNIT
             wait_ms = min(exit_ms, wait_ms or exit_ms)
-        return Overdrawn(-allowance.available(now_ms), wait_ms)
+        return Overdrawn("used up their allowance of work", wait_ms)
 
     # ---- the budget of a block ----------------------------------------------------------------
 
@@ -230,7 +240,7 @@ class MeteredScheduler(Scheduler):
         room, charge = available + allowance.size, allowance.charge
         is_exit = available <= 0 and are_exits(item.actions)
         if is_exit and (for_exits := allowance.available_for_exits(now_ms)) > 0:
-            room, charge = for_exits, allowance.charge_exit
+            room, charge = max(room, for_exits), allowance.charge_exit
         before = meter.work
         meter.add(ENVELOPE_WORK)
         if room > 0:

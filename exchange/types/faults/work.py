@@ -12,14 +12,13 @@ class Overdrawn(EnvelopeFault, code="E117"):
 
     advice = "wait, or deposit more; cancellations and withdrawals can be sent unsealed"
 
-    def __init__(self, debt: int, wait_ms: int | None) -> None:
+    def __init__(self, what: str, wait_ms: int | None) -> None:
         wait_s = RETRY_S_MAX if wait_ms is None else -(-wait_ms // 1_000)
         self.retry_after_s = min(wait_s, RETRY_S_MAX)
         step = f"send this again in {wait_s} s, or deposit more for a faster refill"
-        super().__init__(
-            f"your accounts have overdrawn their allowance of work by {debt}; "
-            + ("deposit some money, without which it does not refill" if wait_ms is None else step)
-        )
+        if wait_ms is None:
+            step = "deposit some money, without which it does not refill"
+        super().__init__(f"your accounts have {what}; {step}")
 
 
 class EnvelopesWait(EnvelopeFault, code="E118"):

@@ -178,6 +178,17 @@ async def test_nobody_lacks_a_bond_where_seals_need_none(
     assert set(sent(node)) == {SealedEnvelope}
 
 
+async def test_one_node_of_several_cannot_claim_an_overdraft_to_see_a_cancellation(
+    serve_node: Serve, connect: Connect
+) -> None:
+    liar, honest = await serve_node(), await serve_node()
+    liar.script = ["E117"] * 10
+    async with connect(liar, honest) as trader:
+        trader._nodes.busy_s = 0
+        await trader.cancel_all()
+    assert sent(liar) == sent(honest) == [SealedEnvelope]
+
+
 async def test_an_order_is_never_sent_open_for_want_of_a_bond(
     serve_node: Serve, connect: Connect
 ) -> None:

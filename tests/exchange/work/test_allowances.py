@@ -23,6 +23,7 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import ChildPlaced, Closed, Filled, Forfeited, Placed, Withdrawn
 from outcry.exchange.types.faults import EnvelopesWait, MalformedEnvelope, Overdrawn
+from outcry.exchange.work import allowance
 from outcry.exchange.work.allowances import Allowances
 from outcry.primitives import codec
 from tests.exchange.work.world import BURN, BURN_WORK, CENT, DOLLAR, WorkWorld, of, sealed
@@ -93,6 +94,11 @@ def test_each_side_of_a_trade_gets_work_for_its_own_fee(world):
     assert world.available(taker) == 1_060 - 11 + 4_000
 
 
+def test_a_token_beyond_the_genesis_brings_no_work():
+    table = allowance.AllowanceTable([CENT, CENT])
+    assert [table.value(token, CENT) for token in range(3)] == [1_000, 1_000, 0]
+
+
 def test_a_node_tells_an_overdrawn_owner_when_to_come_back(world):
     who = world.person(100)
     world.burn(who, 5)
@@ -104,6 +110,20 @@ def test_a_node_tells_an_overdrawn_owner_when_to_come_back(world):
         world.check(order)
     world.wait(2_000)
     world.check(order)
+
+
+def test_the_bursts_of_many_owners_wait_while_steady_traders_go_on(world, monkeypatch):
+    monkeypatch.setattr(allowance, "BURST_WORK_MAX", 3 * BURN_WORK)
+    steady, *many = (world.person(10) for _ in range(5))
+    world.run(*(who.envelope(*BURN) for who in (world.whale, *many)), steady.envelope(buy(1, 1)))
+    for actions in BURN, ORDERS[:1]:
+        with pytest.raises(Overdrawn):
+            world.check(many[0].envelope(*actions))
+    world.check(many[0].envelope(CancelAll(None)))
+    for who in steady, world.whale:
+        world.check(who.envelope(*ORDERS))
+    world.run(time_ms=world.exchange.due_ms())
+    world.check(many[0].envelope(*ORDERS))
 
 
 def test_a_short_debt_keeps_the_network_from_resting(world):
@@ -185,7 +205,7 @@ def test_children_are_charged_and_skipped_while_their_owner_is_overdrawn(world):
 def test_a_stop_order_is_placed_and_charged_although_its_owner_is_overdrawn(world):
     who, seller = world.person(2), world.person(100)
     world.run(world.whale.envelope(buy(50, 100)))
-    world.run(who.envelope(Conditional(sell(50, 1, lifetime=IOC), Trigger.FALLS, 50, 0, 0)))
+    world.run(who.envelope(Conditional(sell(50, 1, lifetime=IOC), Trigger.FALLS, 50, 0, "")))
     overdraw(world, who)
     before = world.available(who)
     fills = of(world.run(seller.envelope(sell(50, 1))), Filled)
