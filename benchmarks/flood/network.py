@@ -1,0 +1,155 @@
+"""Validators on real processes take sealed orders of honest traders, while others flood them.
+
+The flood is unsealed, because nodes take more of such envelopes at once, and pays no fees. It goes
+to all nodes, and ignores their requests to wait.
+"""
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import cycle, islice
+from statistics import median
+from time import process_time
+
+import httpx
+import trio
+
+from benchmarks.flood.plain import PlainOrders
+from benchmarks.rows import Row
+from outcry.devnet import traders
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.funding import Account, authorize_credited, fund, load_accounts
+from outcry.devnet.load import LIFETIME_HEIGHTS, LoadPlan, LoadReport, run_load
+from outcry.devnet.packs import post_pack
+from outcry.devnet.replay import new_execution
+from outcry.exchange import BlockInput, BlockResult
+from outcry.exchange.envelope import sign_envelope
+from outcry.exchange.types.actions import (
+    ACTIONS_ITEMS_MAX,
+    Action,
+    Cancel,
+    Lifetime,
+    Place,
+    SelfTrade,
+    Side,
+)
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.genesis.document import load_genesis
+from outcry.primitives.runtime.collector import quiet_collector
+from outcry.storage import Index
+
+FLOOD_UNITS = 100_000 * 10**6  # of each token, for all flooding owners together: about 100,000 USD
+PACKS_PER_S = 10
+AIM_MS = 2_500
+ENVELOPES: list[list[Action]] = [
+    # Each of these orders is written to the index twice.
+    [Place(0, Side.BUY, 1, 1, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")] * ACTIONS_ITEMS_MAX,
+    # These are refused, but count as exits, which an overdrawn owner may still send.
+    [Cancel(0, 2**40)] * ACTIONS_ITEMS_MAX,
+]
+
+
+@dataclass(frozen=True)
+class Flood:
+    """`rate` full envelopes a second from `owners`, for as long as the `honest` load lasts."""
+
+    owners: int
+    rate: int
+    honest: LoadPlan
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The honest load's report, the nodes' answers to the flood by code, and the slowest block."""
+
+    honest: LoadReport
+    answers: Counter[str]
+    slowest_s: float
+
+    def rows(self, name: str) -> list[Row]:
+        """The figures, beside a full block of plain orders and the aim."""
+        plain, honest = PlainOrders(), self.honest
+        full_ms = 1_000 * median(plain.block_s() for _ in range(9))
+        figures = (
+            ("slowest block", 1_000 * self.slowest_s, "500 plain orders", full_ms, "ms"),
+            ("honest orders, p99", honest.latency_ms.p99, "aim", AIM_MS, "ms"),
+            ("honest orders executed", honest.executed, "sent", honest.sent, "orders"),
+            ("envelopes taken", self.answers["taken"], "sent", self.answers.total(), "envelopes"),
+        )
+        return [
+            Row(f"{name}: {what}", ours, peer, theirs, ours / theirs, unit, [ours])
+            for what, ours, peer, theirs, unit in figures
+        ]
+
+
+def measure(cluster: Cluster, flood: Flood) -> Outcome:
+    """Flood a new network, stop its nodes, and execute its blocks again to time them."""
+    genesis = load_genesis(cluster.layout.genesis)
+    honest, answers = trio.run(_run, cluster, genesis, flood)
+    cluster.kill_at_once([node.name for node in cluster.state.nodes])
+    return Outcome(honest, answers, _slowest_block_s(cluster, genesis))
+
+
+async def _run(
+    cluster: Cluster, genesis: NetworkGenesis, flood: Flood
+) -> tuple[LoadReport, Counter[str]]:
+    state, market, answers = cluster.state, genesis.exchange.markets[0], Counter[str]()
+    everybody = load_accounts(genesis, flood.honest.accounts + flood.owners)
+    honest, owners = everybody[: -flood.owners], everybody[-flood.owners :]
+    deposits = [(one.wallet.account, FLOOD_UNITS // flood.owners) for one in owners]
+    began = trio.Event()
+
+    def progress(message: str) -> None:
+        print(message, flush=True)
+        if message.startswith("sending"):
+            began.set()
+
+    async def post(api: str, wires: list[bytes]) -> None:
+        for result in await post_pack(http, api, wires):
+            error = result.get("error")
+            answers[error["code"] if isinstance(error, dict) else "taken"] += 1
+
+    async def send(wires: Iterator[bytes]) -> None:
+        await began.wait()
+        start = trio.current_time()
+        for beat, node in enumerate(islice(cycle(state.nodes), flood.honest.seconds * PACKS_PER_S)):
+            await trio.sleep_until(start + beat / PACKS_PER_S)
+            nursery.start_soon(post, node.api, list(islice(wires, flood.rate // PACKS_PER_S)))
+
+    async with httpx.AsyncClient(timeout=60, trust_env=False) as http:
+        await fund(http, state, genesis, honest, progress)
+        progress(f"funding {flood.owners} flooding owners on chain")
+        for token in market.base, market.quote:
+            await trio.to_thread.run_sync(traders.fund, state.evm, genesis, token, deposits)
+        await authorize_credited(http, state.nodes[0].api, genesis, owners)
+        last_valid = cluster.height(state.nodes[0].name) + 3 * LIFETIME_HEIGHTS
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(send, _envelopes(genesis.network_id(), owners, last_valid))
+            report = await run_load(state, genesis, flood.honest, progress)
+    return report, answers
+
+
+def _envelopes(network: bytes, owners: list[Account], last_valid: int) -> Iterator[bytes]:
+    for nonce, actions in enumerate(cycle(ENVELOPES)):
+        for wallet in (owner.wallet for owner in owners):
+            yield sign_envelope(wallet.trading, network, wallet.account, nonce, last_valid, actions)
+
+
+def _slowest_block_s(cluster: Cluster, genesis: NetworkGenesis) -> float:
+    """The most processor time that the exchange needs for a stored block without a rollup block."""
+    execution, times = new_execution(genesis), []
+    apply = execution.exchange.apply
+
+    def timed(block: BlockInput) -> BlockResult:
+        with quiet_collector():
+            began = process_time()
+            result = apply(block)
+            if result.rollup is None:
+                times.append(process_time() - began)
+        return result
+
+    execution.exchange.apply = timed  # type: ignore[method-assign]
+    path = cluster.layout.node(cluster.state.nodes[0].name) / "data" / "index.db"
+    with Index.open(path, genesis.network_id()) as index:
+        execution.replay(index)
+    return max(times)

@@ -1,0 +1,24 @@
+"""The benchmark of floods, in a small size."""
+
+import pytest
+
+from benchmarks.flood.network import Flood, measure
+from benchmarks.flood.plain import SHAPES, overhead_rows
+from outcry.devnet.load import LoadPlan
+
+
+@pytest.mark.long
+def test_plain_orders_are_executed_whole_with_and_without_the_meter():
+    assert [row.ratio > 0 for row in overhead_rows(1)] == [True] * len(SHAPES)
+
+
+@pytest.mark.cluster
+def test_validators_refuse_a_flood_and_lose_no_honest_order(outcry_clusters, monkeypatch):
+    monkeypatch.setattr("benchmarks.flood.network.FLOOD_UNITS", 10**6)
+    cluster = outcry_clusters(validators=4, traders=0)
+    outcome = measure(cluster, Flood(1, 10, LoadPlan(rate=5, seconds=15, accounts=2, sealed=True)))
+    assert outcome.answers["taken"] > 0
+    assert outcome.answers["E117"] > 0
+    assert outcome.honest.executed > 0
+    assert outcome.honest.lost == 0
+    assert not {"E117", "E118"} & outcome.honest.refused.keys()
