@@ -10,20 +10,37 @@ share could make all later shares consist of money that earns nothing.
 from contextlib import suppress
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
 from outcry.exchange.money.transfers import Transfers
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.faults import ActionFault, StateCorrupt
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.rules.claims import Position
 from outcry.features.amm.rules.custody import NO_SOURCE
 from outcry.features.amm.rules.deposits import check_addition, check_size
+from outcry.features.funds.types.actions import RedeemShares
 from outcry.features.funds.types.assets import FundAssets, Pair
 from outcry.features.funds.types.errors import CostAboveBound, FundUnavailable, SharesNotStandard
 from outcry.features.funds.types.events import SharesTraded
 from outcry.features.funds.types.terms import REINVESTMENT_TICKS_MAX, fund_address, is_standard
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.liquidity.arithmetic import BASE, QUOTE, amounts_of, ceil_div, liquidity_for
+from outcry.primitives.liquidity.arithmetic import (
+    BASE,
+    QUOTE,
+    amounts_of,
+    ceil_div,
+    liquidity_for,
+    tick_at,
+)
 from outcry.primitives.liquidity.lots import FINE
 from outcry.primitives.notes.entries import FundOpening
+
+
+class RedeemableShares(Feature):
+    """The rule that funds issue no shares while redemptions are paused for everybody.
+
+    A buyer could not leave, and the first share of a fund would stop its pool from quoting.
+    """
 
 
 class Fund:
@@ -67,13 +84,16 @@ class Fund:
             those of `check_addition`.
         """
         check_standard(shares)
+        context = self._context
+        if context.get(RedeemableShares) and context.the(Pauses).of(RedeemShares.__name__):
+            raise FundUnavailable("redemptions are paused; buy shares after the pause has ended")
         pool, assets = self._amm.pool(self.opening.market), self.assets()
         if not pool.positions:
             raise FundUnavailable(f"the pool of {pool.book.symbol} is empty, so it has no price")
         cost = assets.cost(shares)
         if max(self.shares + shares * buyers, *cost) > AMOUNT_MAX:
             raise FundUnavailable(f"fund {self.id} cannot have so many shares; buy fewer")
-        check_size(self._context, *zip(self.tokens, cost, strict=True))
+        check_size(context, *zip(self.tokens, cost, strict=True))
         check_addition(pool, *self._range, assets.bought(shares * buyers).liquidity)
         return cost
 
@@ -110,13 +130,14 @@ class Fund:
         return base, quote
 
     def reinvest(self) -> None:
-        """Add the earnings that fit its ratio to the position, if the price is near its mean."""
+        """Add the earnings that fit its ratio, if the pool is near its reference price."""
         assets, position = self._collect(NO_SOURCE), self.position
         if position is None or position.pool.book.is_closed:
             return
         pool, (base, quote) = position.pool, (idle // FINE * FINE for idle in assets.idle)
         liquidity = liquidity_for(assets.root, *self._range, base, quote)
-        if liquidity and abs(pool.curve.point.tick - pool.mean_tick) <= REINVESTMENT_TICKS_MAX:
+        distance = abs(pool.curve.point.tick - tick_at(pool.reference_root))
+        if liquidity and distance <= REINVESTMENT_TICKS_MAX:
             with suppress(ActionFault):
                 check_addition(pool, *self._range, liquidity)
                 used = amounts_of(assets.root, *self._range, liquidity, True)

@@ -29,9 +29,9 @@ class FundRefused(ActionFault, code="E966"):
 
 
 class FundUnavailable(ActionFault, code="E967"):
-    """The fund cannot issue these shares: its pool has no price, or there would be too many."""
+    """The fund's pool has no price, there would be too many shares, or redemptions are paused."""
 
-    advice = "choose another fund, or buy after somebody has added liquidity in public"
+    advice = "choose another fund, or buy once the pool has public liquidity and no pause applies"
 
 
 class SharesNotStandard(ActionFault, code="E968"):

@@ -1,0 +1,73 @@
+"""From version 8 on, a fund trusts the oracle, and sells no shares that cannot be redeemed."""
+
+import pytest
+
+from outcry.exchange import BlockInput
+from outcry.exchange.money.conservation import DAY_MS
+from outcry.exchange.types.block import Price, Reported
+from outcry.exchange.types.genesis import Token
+from outcry.exchange.types.pauses import Pause
+from outcry.features.funds.types.errors import FundUnavailable
+from outcry.primitives.liquidity.lots import FINE
+from tests.exchange.world import codes
+from tests.features.funds.rules.world import SHARES, FundWorld
+
+
+class OracleWorld(FundWorld):
+    """A world whose base token is ETH, for which validators can report an index."""
+
+    def __init__(self, version, exponent=None):
+        self.version = version
+        super().__init__(exponent)
+
+    def make_exchange(self, **changes):
+        self._founded["tokens"][0] = Token("ETH", 6, 100)
+        return super().make_exchange(**changes)
+
+    def report_index(self, cents):
+        market = [one.symbol for one in self.exchange.markets].index("ETH-PERP")
+        height, time_ms = self.exchange.height + 1, self.exchange.time_ms + 1_000
+        prices = (Reported(place, time_ms, [Price(market, cents, 0, 3)]) for place in range(4))
+        self.carry_out(BlockInput(height, time_ms, (), prices=tuple(prices)))
+
+
+def pause_redemptions(world):
+    """Pause them for everybody, until the next epoch."""
+    height, pause = world.exchange.height + 1, Pause("action", "RedeemShares")
+    world.carry_out(BlockInput(height, world.exchange.time_ms, (), pauses=(pause,)))
+    world.exchange.pauses.end_with_epoch(height)
+
+
+@pytest.mark.parametrize(
+    ("version", "index_cents", "is_reinvested"), [(7, 50, True), (8, 50, False), (8, 100, True)]
+)
+def test_a_fund_does_not_reinvest_at_a_mean_that_the_oracle_contradicts(
+    version, index_cents, is_reinvested
+):
+    world = OracleWorld(version)
+    world.buy()
+    world.trade(10_000)
+    world.trade(-10_000)
+    world.wait(DAY_MS)
+    world.report_index(index_cents)
+    world.begin(after_ms=1_000)
+    assert (world.fund.position.liquidity > SHARES * FINE) == is_reinvested
+
+
+@pytest.mark.parametrize(("version", "refusals"), [(7, []), (8, [FundUnavailable.code])])
+def test_no_shares_are_sold_while_redemptions_are_paused(version, refusals):
+    world = OracleWorld(version)
+    pause_redemptions(world)
+    assert codes(world.ask(world.bob, world.purchase())) == refusals
+    assert codes(world.ask(world.bob, world.ticket())) == refusals
+
+
+def test_a_batch_waits_until_shares_can_be_redeemed_again():
+    world = FundWorld()
+    world.join(world.providers(10))
+    pause_redemptions(world)
+    world.batch()
+    assert world.fund.shares == 0
+    world.begin(after_ms=1_000)
+    world.batch()
+    assert world.fund.shares == 10 * SHARES
