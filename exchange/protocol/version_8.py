@@ -10,6 +10,7 @@ from outcry.exchange.work.carry_over import CarryOver
 from outcry.features.amm.rules.safeguards import CoverBaselines, GuardedQuotes, PaidDisplacement
 from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.funds.rules.fund import RedeemableShares
+from outcry.features.loans.rules.deals import WaitAfterPauses
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
@@ -31,6 +32,7 @@ RULES: Final = Rules(
     "an arbiter's bond is older than its cases and unbonds slowly, each review is paid for, "
     "and no purchase is released before it is shipped; "
     "funds reinvest near the index, and sell no shares while redemptions are paused; "
+    "lenders wait after a pause of loans; "
     "locks ask for no rollup blocks; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
@@ -47,6 +49,7 @@ RULES: Final = Rules(
         PaidDisplacement,
         ShopSafeguards,
         RedeemableShares,
+        WaitAfterPauses,
         LocksAwaitRollups,
         CheckedPartners,
         SlowTakeovers,

@@ -21,7 +21,7 @@ from outcry.features.loans.rules.lenders import BoundedDebts, Lenders
 from outcry.features.loans.rules.quotes import Quotes
 from outcry.features.loans.rules.sale import Sale
 from outcry.features.loans.rules.spare import DEAL_LEAVES_MAX, SPARE_LEAVES, SpareForExits
-from outcry.features.loans.rules.terms import LoanTerms
+from outcry.features.loans.rules.terms import LoanFeature, LoanTerms
 from outcry.features.loans.rules.watch import Watch
 from outcry.features.loans.types.actions import Deal
 from outcry.features.loans.types.errors import DeedMalformed, LendersShort, LendersWait, PricesMoved
@@ -38,6 +38,10 @@ SLACK_PARTS: Final = 10_000  # an owner may give up 1/N of a loan's money; more:
 SPARE_ENTRIES: Final = 10_000  # beyond a full backlog, for reliefs; more: E130
 RELIEFS_SECOND_ITEMS_MAX: Final = 50  # beyond the proofs that all share; more: E130
 CALM_MS: Final = 15_000  # after a sale, or a price that was not good, lenders wait so long: E137
+
+
+class WaitAfterPauses(LoanFeature):
+    """The rule that lenders wait for `CALM_MS` after a pause, in which nobody was liquidated."""
 
 
 class Deals:
@@ -77,6 +81,12 @@ class Deals:
         """Once a block, before a sale can end in it."""
         if self._is_value_in_doubt():
             self.calm_ms = self._notes.context.time_ms + CALM_MS
+
+    def resume(self) -> None:
+        """Give rounds the time to show the losses of a pause that has just ended."""
+        context = self._notes.context
+        if self._lenders.owed and context.get(WaitAfterPauses):
+            self.calm_ms = context.time_ms + CALM_MS
 
     def _is_value_in_doubt(self) -> bool:
         """Positions are hidden: they may hold all that the pool has of a token without a price."""

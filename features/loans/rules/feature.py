@@ -17,6 +17,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.loans.rules.deals import Deals
@@ -69,6 +70,7 @@ class Loans(LoanFeature):
         self._notes = context.the(Notes)
         self._notes.publisher.lending = self
         self._counted = [0] * len(context.genesis.tokens)  # `owned` at the last check
+        self._was_paused = False
         self._assemble(Lenders())
         context.the(Perpetuals).mark_users.append(self._needs_prices)
 
@@ -80,6 +82,15 @@ class Loans(LoanFeature):
         self.deals, self.rounds = Deals(*parts), Rounds(*parts)
 
     # ---- a block ------------------------------------------------------------------------------
+
+    @property
+    def _is_paused(self) -> bool:
+        return self in self.context.the(Pauses).features
+
+    def hear_pauses(self) -> None:
+        if self._was_paused and not self._is_paused:
+            self.deals.resume()
+        self._was_paused = self._is_paused
 
     def begin_epoch(self, _epoch: EpochInput) -> None:
         self.watch.begin_epoch()
@@ -184,3 +195,4 @@ class Loans(LoanFeature):
             self.rounds.rates[account] = Rate(used_ms, VALIDATOR_SECOND_ITEMS_MAX)
         self.deals.reliefs.used_ms, self.deals.calm_ms = record.reliefs_ms, record.calm_ms
         self._counted = self.owned()
+        self._was_paused = self._is_paused

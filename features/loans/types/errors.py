@@ -43,7 +43,7 @@ class LendersShort(ActionFault, code="E136"):
 
 
 class LendersWait(ActionFault, code="E137"):
-    """Nobody lends or redeems during a sale, while debts have no good price, or just after."""
+    """Nobody lends or redeems during or just after a sale, a pause, or a missing price."""
 
     advice = "repeat it once outcry lend status no longer says that lenders wait"
 

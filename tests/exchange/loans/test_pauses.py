@@ -2,14 +2,18 @@
 
 import pytest
 
+from outcry.exchange import BlockInput
+from outcry.exchange.types.pauses import Pause
 from outcry.features.loans.rules import Loans
+from outcry.features.loans.rules.deals import CALM_MS
+from outcry.features.loans.types.errors import LendersWait
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.types.actions import Shield
 from tests.exchange import loan_world
-from tests.exchange.loan_world import LoanWorld, lent
+from tests.exchange.loan_world import VALIDATORS, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH, USD, USD_TOKEN
 from tests.exchange.recovering import Recovering, plant
-from tests.exchange.world import codes
+from tests.exchange.world import codes, restored
 
 
 class Network(LoanWorld, Recovering):
@@ -40,3 +44,25 @@ def test_nobody_is_liquidated_while_nobody_can_shield_money_to_repay(monkeypatch
     plant(monkeypatch, Notes, "act")
     network.act(network.carrier, Shield(USD_TOKEN, 10 * USD, (1).to_bytes(32, "big"), bytes(64)))
     assert network.loans in network.exchange.pauses.features
+
+
+@pytest.mark.parametrize(
+    ("paused", "first_version", "version"),
+    [("loans", 8, 8), ("loans", 7, 7), ("notes", 8, 8), ("loans", 7, 8)],
+)
+@pytest.mark.exhaustive
+def test_lenders_wait_for_rounds_after_a_pause_from_version_8_on(paused, first_version, version):
+    world = lent(10_000, version=first_version)
+    world.borrower(2_000, ETH=1)
+    redemption = world.people[0].redeeming(1_000 * USD)
+    height, pause = world.exchange.height + 1, Pause("feature", paused)
+    world.carry_out(BlockInput(height, world.exchange.time_ms, (), pauses=(pause,)))
+    world.set_price(100_000, ETH)
+    world.exchange, world.version = restored(world.exchange), version
+    world.exchange.pauses.end_with_epoch(height)
+    world.begin_epoch(*range(VALIDATORS))
+    for _ in range(CALM_MS // 1_000 if version == 8 else 0):
+        assert world.refusal(redemption) == LendersWait.code
+        world.tick()
+    world.begin_epoch(*range(VALIDATORS))  # an epoch that ends no pause causes no wait
+    world.carry(redemption)
