@@ -11,6 +11,7 @@ from outcry.features.amm.rules.safeguards import CoverBaselines, GuardedQuotes, 
 from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.funds.rules.fund import RedeemableShares
 from outcry.features.loans.rules.deals import WaitAfterPauses
+from outcry.features.loans.rules.sale import FirmBids
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
@@ -33,6 +34,7 @@ RULES: Final = Rules(
     "and no purchase is released before it is shipped; "
     "funds reinvest near the index, and sell no shares while redemptions are paused; "
     "lenders wait after a pause of loans; "
+    "no bid for seized collateral displaces another; "
     "locks ask for no rollup blocks; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
@@ -50,6 +52,7 @@ RULES: Final = Rules(
         ShopSafeguards,
         RedeemableShares,
         WaitAfterPauses,
+        FirmBids,
         LocksAwaitRollups,
         CheckedPartners,
         SlowTakeovers,

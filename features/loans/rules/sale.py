@@ -10,6 +10,7 @@ without a good price keeps nobody waiting: it is sold later, with the next sale 
 
 from collections import Counter
 from collections.abc import Sequence
+from operator import countOf
 from typing import Final
 
 from msgspec.structs import replace
@@ -35,6 +36,7 @@ FIRST_DISCOUNT_PPM: Final = 100_000  # the first auction sells no further below 
 LOWER_PERCENT: Final = 1  # and each later one so much lower than the one before
 BID_DOLLARS_MIN: Final = 10  # a smaller bid is refused with E144
 BIDS_ITEMS_MAX: Final = 256  # of a token and size class; one more displaces the worst, or is E144
+FIRM_BIDS_ITEMS_MAX: Final = 64  # of a token, size class and discount class; one more is E144
 
 
 class BidSizeClasses(LoanFeature):
@@ -42,6 +44,14 @@ class BidSizeClasses(LoanFeature):
 
     Within a class the largest discount loses. So large bids at a deep discount displace no better
     price, and small bids no large one. Each further class takes twice the money to fill.
+    """
+
+
+class FirmBids(LoanFeature):
+    """The rule that no bid displaces another, since it could be withdrawn at once for nothing.
+
+    Instead each size class has separate room for discounts below 1%, from 1%, from 2%, from 4%,
+    and so on. To keep a bid out, others have to keep standing at a similar size and price.
     """
 
 
@@ -119,7 +129,7 @@ class Sale:
         self._context.money.check_free(account, terms.token, bid.units - before, "this bid")
         displaced = self._displaced(account, slot, bid) if bid.units else None
         if displaced is account:
-            raise BidRefused(f"there are many bids, and none is worse; {BidRefused.advice}")
+            raise BidRefused(f"there are too many bids like this one; {BidRefused.advice}")
         if displaced is not None:
             self._end(displaced, slot, request.source)
         self._set(account, slot, bid, request.source)
@@ -132,6 +142,9 @@ class Sale:
             above = least << (bid.units // least).bit_length()
             sizes, merit = range(above // 2 if above > least else 0, above), _merit_in_class
             rivals = {other: one for other, one in rivals.items() if one.units in sizes}
+        if self._context.get(FirmBids) is not None:
+            others = (_discount_class(one) for other, one in rivals.items() if other is not account)
+            return None if countOf(others, _discount_class(bid)) < FIRM_BIDS_ITEMS_MAX else account
         if len(rivals) - (account in rivals) < BIDS_ITEMS_MAX:
             return None
         rivals = rivals | {account: bid}
@@ -254,6 +267,11 @@ class Sale:
         for index, bid in record.bids:
             slot = self._terms.collateral.index(bid.token)
             self.bids[slot][self._context.accounts.by_index[index]] = bid
+
+
+def _discount_class(bid: Bid) -> int:
+    """The class of a bid's discount with `FirmBids`: 0 below 1%, and one more for each doubling."""
+    return (100 * bid.discount_ppm // PPM).bit_length()
 
 
 def _merit_in_class(bid: Bid) -> tuple[int, int]:

@@ -67,6 +67,6 @@ class RoundMalformed(ActionFault, code="E143"):
 
 
 class BidRefused(ActionFault, code="E144"):
-    """A bid is below ten dollars, is for no collateral token, or is the worst of very many."""
+    """A bid is below ten dollars, is for no collateral token, or finds its class full."""
 
-    advice = "bid more or at a smaller discount, for a token that outcry lend status lists"
+    advice = "bid more or at another discount, for a token that outcry lend status lists"

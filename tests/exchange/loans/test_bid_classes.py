@@ -13,6 +13,7 @@ from tests.exchange.world import codes
 @pytest.fixture(autouse=True)
 def _two_places(monkeypatch):
     monkeypatch.setattr(sale, "BIDS_ITEMS_MAX", 2)
+    monkeypatch.setattr(sale, "FIRM_BIDS_ITEMS_MAX", 2)
 
 
 def standing(world):
@@ -68,3 +69,21 @@ def test_the_rest_of_a_partly_filled_bid_competes_in_its_new_class():
     world.liquidate()
     world.sell_out()
     assert standing(world) == [(99, 0), (100, 5)]
+
+
+@pytest.mark.parametrize(("version", "left"), [(7, []), (8, [(100, 1)])])
+def test_bids_that_are_withdrawn_at_once_remove_no_other_from_version_8_on(version, left):
+    world = lent(version=version)
+    _, *others = bidding(world, (100, 1), (80, 0), (80, 0))
+    for other in others:
+        world.must(other, Bid(ETH_TOKEN, 0, 0))
+    assert standing(world) == left
+
+
+def test_a_full_class_refuses_only_new_bids_of_its_size_and_discount_from_version_8_on():
+    world = lent(version=8)
+    first, _ = bidding(world, (80, 3.9), (80, 3.9))
+    assert codes(world.act(world.trader(), Bid(ETH_TOKEN, 20_000, 159 * USD))) == [BidRefused.code]
+    bidding(world, (80, 1.9), (80, 4), (160, 3))
+    world.must(first, Bid(ETH_TOKEN, 20_000, 90 * USD))
+    assert standing(world) == [(80, 1), (90, 2), (160, 3), (80, 3), (80, 4)]
