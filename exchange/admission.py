@@ -212,7 +212,7 @@ def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
         actions = decode_actions(plain or b"")
     except MalformedEnvelope:
         return Void(admitted.id, SealedWrongly.code, admitted)
-    kinds = list(map(type, actions))
+    kinds = [type(action) for action in actions]
     if any(kind.is_slow for kind in set(kinds)):
         return Void(admitted.id, SealedWrongly.code, admitted)
     opened = Admitted(admitted.id, admitted.transaction, tuple(actions), version_of(actions))

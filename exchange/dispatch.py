@@ -109,14 +109,14 @@ class Dispatcher:
         if allowances is None or allowances.payer is not None or not meter.is_enforced:
             self._resume(request)
             return
-        before = meter.work
+        before = meter.work - meter.prepaid
         allowances.payer = payer = allowances.table.of(request.account)
         try:
             meter.add(RESUMPTION_WORK)
             self._resume(request)
         finally:
             allowances.payer = None
-            payer.charge(meter.work - before, self._context.time_ms)
+            payer.charge(meter.work - meter.prepaid - before, self._context.time_ms)
 
     def _resume(self, request: ActionContext) -> None:
         self._engine.touched.add(request.account)

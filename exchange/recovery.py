@@ -221,7 +221,7 @@ def _is_separate(kind: type[Feature]) -> bool:
 
 def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     """For each owner in the block: its actions, then its kinds of transactions and its requests."""
-    read = [item.admitted if isinstance(item, Void) else item for item in _transactions(block)]
+    read = [_read(item, block.version) for item in _transactions(block)]
     admitted = [item for item in read if isinstance(item, Admitted)]
     reported = [entry for _, observation in block.observations for entry in observation.entries]
     names = [
@@ -236,6 +236,13 @@ def _of_owners(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     ]
     for name, address in names:
         yield Pause("action", name, owner=_owner_of(exchange, address))
+
+
+def _read(item: Admitted | Refused, version: int) -> Admitted | Refused:
+    """As much as is known of a transaction under a version, even if it is void."""
+    if not isinstance(item, Void):
+        return item
+    return item.opened if item.opened is not None and version < item.version else item.admitted
 
 
 def _owner_of(exchange: Exchange, address: bytes) -> bytes:

@@ -24,7 +24,7 @@ from outcry.client.envelopes.refusals import order_of
 from outcry.client.envelopes.sealing import Seals
 from outcry.client.envelopes.sent import Sent, SentLately
 from outcry.client.genesis import check_receivers
-from outcry.client.transport.http import BUSY, Nodes
+from outcry.client.transport.http import BUSY, NO_ALLOWANCE, Nodes
 from outcry.client.views import AccountView, EnvelopeView, Status
 from outcry.client.wallet import Wallet
 from outcry.exchange.admission import are_exits, check_actions, version_of
@@ -57,8 +57,7 @@ EXECUTED = frozenset({"executed", "committed", "final"})  # an envelope's states
 
 NONCE_USED = "E104"
 NO_BOND = "E237"
-_OVERDRAWN = "E117"
-ONLY_UNSEALED = NO_BOND, _OVERDRAWN  # refusals after which an exit can still be sent open
+ONLY_UNSEALED = NO_ALLOWANCE | {NO_BOND}  # refusals after which an exit can still be sent open
 
 _EXPIRED, _NOT_FOUND = "E103", 404
 _BAD_SEAL = "E020"
@@ -169,17 +168,20 @@ class Submitter:
         attempt, seals, curable = 0, self._seals, {NONCE_USED, _EXPIRED, _BAD_SEAL}
         refusing: set[str] = set()  # the nodes that would take it only without a seal
         if not any(map(self.needs_seal, actions)):
-            curable |= {NO_BOND, _OVERDRAWN} if seals and are_exits(actions) else {NO_BOND}
+            curable |= ONLY_UNSEALED if are_exits(actions) else {NO_BOND}
         while True:
             attempt += 1
             nonce = await self._nonce(actions)
             last_valid = await self.height() + lifetime_blocks
             group = await self._group(actions, seals)
+            if group is None:
+                curable -= NO_ALLOWANCE
             wire = self._sign(nonce, last_valid, actions, group)
             self._note(wire, actions, lifetime_blocks, nonce, instead_of)
             on_signed(wire, nonce, last_valid)
             try:
-                return replace(await self.deliver(wire, last_valid), actions=len(actions))
+                sent = await self.deliver(wire, last_valid, BUSY - curable)
+                return replace(sent, actions=len(actions))
             except faults.RefusedByNode as fault:
                 if fault.code == _BAD_SEAL and seals is not None and group is not None:
                     seals.forget(group)
@@ -190,7 +192,6 @@ class Submitter:
                     refusing.add(fault.endpoint)
                     if len(refusing) > 1 or await self._is_confirmed(fault):
                         seals = None
-                        curable.discard(_OVERDRAWN)
                     else:
                         self._nodes.demote(fault.endpoint)
                 if fault.code == NONCE_USED:
@@ -284,15 +285,17 @@ class Submitter:
             return self.nonces.fence()
         return self.nonces.take()
 
-    async def deliver(self, wire: bytes, last_valid: int) -> Submission:
+    async def deliver(
+        self, wire: bytes, last_valid: int, waits_for: frozenset[str] = BUSY
+    ) -> Submission:
         """Send one envelope or authorization until a node answers for it; errors as `submit`."""
         identity = envelope_id(wire, self._network)
         try:
             found = await self.pipeline.submit(wire, identity) if self.pipeline else None
         except faults.Unanswered:
-            return await self._post(wire, identity, last_valid, repeated=True)
+            return await self._post(wire, identity, last_valid, BUSY, repeated=True)
         if found is None:
-            return await self._post(wire, identity, last_valid, repeated=False)
+            return await self._post(wire, identity, last_valid, waits_for, repeated=False)
         receipt = self._checked(found, identity, self._nodes.endpoints[0])
         if trio.current_time() - self._version_at < VERSION_AGE_S_MAX:
             self._height, self._height_at = receipt.height, trio.current_time()
@@ -300,12 +303,20 @@ class Submitter:
         return Submission(identity, last_valid, receipt)
 
     async def _post(
-        self, wire: bytes, identity: bytes, last_valid: int, *, repeated: bool
+        self,
+        wire: bytes,
+        identity: bytes,
+        last_valid: int,
+        waits_for: frozenset[str],
+        *,
+        repeated: bool,
     ) -> Submission:
         """`deliver` by HTTP; `repeated` if a stream may have brought it to a node."""
         request = {"envelope": "0x" + wire.hex()}
         try:
-            answer = await self._nodes.post("/v1/envelopes", request, repeated=repeated)
+            answer = await self._nodes.post(
+                "/v1/envelopes", request, repeated=repeated, waits_for=waits_for
+            )
         except faults.Unanswered as fault:
             return await self._find(identity, last_valid, fault.reason)
         except faults.RefusedByNode as fault:

@@ -43,7 +43,8 @@ BUSY_S = 10.0  # default time for which a request to a busy network is retried
 BUSY_PAUSE_S = 1.0  # between two attempts, if the node does not say how long
 BUSY_JITTER = 0.5  # a part of the pause that is added at random: others wait, too
 
-BUSY = frozenset({"E117", "E118", "E497", "E498"})  # not taken now, because of other work
+NO_ALLOWANCE = frozenset({"E117", "E118"})  # the owner's other work comes first
+BUSY = NO_ALLOWANCE | {"E497", "E498"}  # too much waits to be executed, and this was not taken
 
 _NOT_READY = "E494"  # the node's own word that it did nothing
 _DEADLINE_PASSED = 408  # the node gave up on it; what was sent may have had its effect
@@ -212,7 +213,13 @@ class Nodes:
         return trio.current_time() + self.busy_s
 
     async def post(
-        self, path: str, body: Any, *, busy_until: float | None = None, repeated: bool = False
+        self,
+        path: str,
+        body: Any,
+        *,
+        busy_until: float | None = None,
+        repeated: bool = False,
+        waits_for: frozenset[str] = BUSY,
     ) -> Answer:
         """Send `body` as JSON; it is `repeated` if it may have arrived in another way before.
 
@@ -229,7 +236,7 @@ class Nodes:
                 raise
             except RefusedByNode as fault:
                 repeated = fault.repeated = fault.repeated or repeated
-                if fault.code not in BUSY or not await self.wait_busy(fault, until):
+                if fault.code not in waits_for or not await self.wait_busy(fault, until):
                     raise
 
     async def wait_busy(self, refused: RefusedByNode, until: float) -> bool:

@@ -102,7 +102,7 @@ class Engine(Tape):
         self.placed = 0
         self.first_carry = _ROUND_UP
         self.taker_ppm_max = PPM
-        self._events_end = 0  # the length of the tape at which the newest order stops matching
+        self._events_end = 0  # the length of the tape at which the newest order stops; 0 for none
         self.collected = [0] * len(fees.wallets)
         self._fees = fees
         self._with_auctions = [book for book in self.books if book.auction_ms]
@@ -189,7 +189,8 @@ class Engine(Tape):
         if pool is not None or (keys and keys[-1] >= limit_key):
             if book.watched and not self.stirred:
                 self.stirred = len(self._events)
-            self._events_end = len(self._events) + ORDER_EVENTS_MAX
+            is_limited = self.meter.is_enforced and lifetime is not _FOK  # its plan has a limit
+            self._events_end = len(self._events) + ORDER_EVENTS_MAX if is_limited else 0
             if pool is None:
                 lots, carry, reason = self._match(account, action, against, limit_key, lots, carry)
             else:
@@ -246,7 +247,7 @@ class Engine(Tape):
             key = keys[-1]
             if key < limit_key:
                 break
-            if len(self._events) >= self._events_end and self.meter.is_enforced:
+            if 0 < self._events_end <= len(self._events):
                 reason = "steps"
                 break
             level = levels[key]
@@ -543,6 +544,7 @@ class Engine(Tape):
         if order.client_id:
             del account.clients[market, order.client_id]
         self._events.append(Closed(number, account.address, market, 0, "filled"))
+        self.meter.prepaid += 2  # this event and the trade; else dust could overdraw any taker
 
     def remove(self, order: Order, reason: str) -> None:
         """Take an open order out of the book and release what it reserved."""

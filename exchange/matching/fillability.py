@@ -196,9 +196,9 @@ class _Fills:
             is_last = lots < order.remaining or lots == self.missing
             if level.key > against.high_key or (
                 is_last
-                and stops_at_own
                 and level.hidden
-                and _meets_own(level, begun - self.missing + lots, account, main)
+                and (stops_at_own or against.book.meter.is_enforced)
+                and _is_stopped(level, begun - self.missing + lots, account, mode)
             ):
                 return
             self.cost += lots * level.quote_per_lot
@@ -219,15 +219,18 @@ class _Fills:
         return self.missing > 0 and sweep.key < limit_key
 
 
-def _meets_own(level: Level, lots: int, account: Account, main: Account | None) -> bool:
-    """Whether a taker of this many lots of a level meets an order of its own there: it does before
-    it reaches what others hide, which stands behind all that is shown."""
+def _is_stopped(level: Level, lots: int, account: Account, mode: SelfTrade) -> bool:
+    """Whether a taker of this many lots of a level meets too many orders there, or is ended by one
+    of its own. What others hide stands behind all that is shown."""
+    main = account.owner if mode is SelfTrade.CANCEL_INCOMING_OWNER else None
     for place, order in enumerate(level.orders()):
         if not place % LOOKS_PER_UNIT:
             level.side.book.meter.add(1)
-        if place == SHOWN_ORDERS_MAX or order.account is account or order.account.owner is main:
+        is_own = order.account is account or order.account.owner is main
+        if place == SHOWN_ORDERS_MAX or (is_own and mode is not SelfTrade.CANCEL_RESTING):
             return True
-        lots -= order.remaining - (0 if order.hidden is None else order.hidden.lots)
+        if not is_own:
+            lots -= order.remaining - (0 if order.hidden is None else order.hidden.lots)
         if lots <= 0:
             return False
     return False

@@ -370,7 +370,21 @@ class Commitments(Feature):
         Effects: those of the order, when the auction is held; then its own errors cost the bonds.
         Errors: `UnknownCommitment`, `BondTooSmall`; then nothing changed.
         """
-        account, order = request.account, action.order
+        hidden = self._commitment_to(request.account, action)
+        yielding = msgspec.structs.replace(action.order, self_trade=SelfTrade.CANCEL_INCOMING)
+        hidden.order = replace(request, action=yielding)
+
+    def awaits(self, account: Account, action: Reveal) -> bool:
+        """Whether a reveal would succeed now."""
+        try:
+            self._commitment_to(account, action)
+        except ActionFault:
+            return False
+        return True
+
+    def _commitment_to(self, account: Account, action: Reveal) -> _Hidden:
+        """The commitment that a reveal opens. Errors: `UnknownCommitment`, `BondTooSmall`."""
+        order = action.order
         name = account, commitment(self.context.network, account.address, order, action.salt)
         auction = self.closed.get(order.market)
         hidden = None if auction is None else auction.hidden.get(name)
@@ -383,8 +397,7 @@ class Commitments(Feature):
                 f"the order needs bonds of {least[0]} units of token {market.quote} and "
                 f"{least[1]} units of token {market.base}"
             )
-        yielding = msgspec.structs.replace(order, self_trade=SelfTrade.CANCEL_INCOMING)
-        hidden.order = replace(request, action=yielding)
+        return hidden
 
     def delay(self, request: ActionContext) -> bool:
         """Let an action wait if its market's book has closed; whether it is done with for now.

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Event, Filled
+from outcry.exchange.work.bucket import Bucket
 
 if TYPE_CHECKING:
     from outcry.exchange.matching.book import Book
@@ -26,11 +27,11 @@ WORK_PER_FEE_CENT: Final = 2_000
 ALLOWANCE_MS: Final = 60_000  # an allowance holds the refill of this time, beyond its least size
 ALLOWANCE_WORK_MIN: Final = 1_000  # the size of an allowance without any money
 ALLOWANCE_WORK_MAX: Final = 40_000  # more money only refills it faster; fees save up as much again
-EXIT_MS_PER_UNIT: Final = 100  # the rate at which an overdrawn owner can cancel and exit
+EXIT_WORK_PER_S: Final = 10  # the rate at which an overdrawn owner can cancel and exit
 EXIT_WORK_MAX: Final = 1_000  # that such an owner can do at once; more is refused with E117
 STEADY_WORK: Final = 100  # an owner that has spent more than this
 STEADY_MS: Final = 5_000  # and the refill of this time is in a burst
-BURST_WORK_PER_MS: Final = 5  # for the bursts of all owners together
+BURST_WORK_PER_S: Final = 5_000  # for the bursts of all owners together
 BURST_WORK_MAX: Final = 40_000  # that they can do at once; then nodes refuse bursts with E117
 
 _BUY: Final = Side.BUY
@@ -41,7 +42,8 @@ class Allowance:
 
     funds       its money in the exchange, in thousandths of a cent
     spent       thousandths of units that were not refilled at `updated_ms`; negative after fees
-    exits_ms    the block time at which the work of its exits while overdrawn is refilled
+    exits       pays for its exits while it is overdrawn
+    signed      likewise for what its wallet signs, so that no key can prevent its own revocation
     """
 
     def __init__(self, table: AllowanceTable) -> None:
@@ -49,7 +51,14 @@ class Allowance:
         self.funds = 0
         self.spent = 0
         self.updated_ms = 0
-        self.exits_ms = 0
+        self.exits = Bucket(EXIT_WORK_MAX, EXIT_WORK_PER_S)
+        self.signed = Bucket(EXIT_WORK_MAX, EXIT_WORK_PER_S)
+
+    @property
+    def is_used(self) -> bool:
+        """Whether it differs from that of a new owner."""
+        buckets_us = self.exits.missing_us + self.signed.missing_us
+        return bool(self.funds or self.spent or self.updated_ms or buckets_us)
 
     def refill(self, span_ms: int) -> int:
         """The thousandths of units that its money brings in a time, rounded down."""
@@ -63,10 +72,6 @@ class Allowance:
     def available(self, now_ms: int) -> int:
         """The units that are left; the debt of an overdrawn owner is negative."""
         return self.size - self._spent_at(now_ms) // SCALE
-
-    def available_for_exits(self, now_ms: int) -> int:
-        """The units that are left for cancellations and exits while the owner is overdrawn."""
-        return EXIT_WORK_MAX - max(0, self.exits_ms - now_ms) // EXIT_MS_PER_UNIT
 
     def is_bursting(self, now_ms: int) -> bool:
         """Whether the owner is further ahead of its refill than steady trading takes it."""
@@ -84,12 +89,7 @@ class Allowance:
         """Take units of work that was done."""
         self.spent, self.updated_ms = self._spent_at(now_ms) + work * SCALE, now_ms
         if self.is_bursting(now_ms):
-            self._table.count_burst(work, now_ms)
-
-    def charge_exit(self, work: int, now_ms: int) -> None:
-        """Take the units of an overdrawn owner's exit, which add nothing to its debt."""
-        self.exits_ms = max(self.exits_ms, now_ms) + work * EXIT_MS_PER_UNIT
-        self._table.count_burst(work, now_ms)
+            self._table.bursts.charge(work, now_ms)
 
     def credit_fee(self, token: int, units: int, now_ms: int) -> None:
         """Add the work that a fee has paid for, rounded down."""
@@ -113,15 +113,16 @@ class AllowanceTable:
     """All allowances by the index of the owner's main account, and the sum of their `funds`.
 
     `cent_units` has the units that count as a cent, for each token of the genesis. Later tokens
-    count for nothing, because their issuers may be able to mint any amount. `bursts_ms` is the
-    block time at which the work of all bursts so far is refilled.
+    count for nothing, because their issuers may be able to mint any amount. All owners share the
+    bucket `bursts`, and the overdrawn ones the bucket `exits`.
     """
 
     def __init__(self, cent_units: list[int]) -> None:
         self.by_owner: dict[int, Allowance] = {}
         self.cent_units = cent_units
         self.funds = 0
-        self.bursts_ms = 0
+        self.bursts = Bucket(BURST_WORK_MAX, BURST_WORK_PER_S)
+        self.exits = Bucket(BURST_WORK_MAX, BURST_WORK_PER_S)
 
     @property
     def sharing(self) -> int:
@@ -135,15 +136,6 @@ class AllowanceTable:
         if found is None:
             found = self.by_owner[index] = Allowance(self)
         return found
-
-    def count_burst(self, work: int, now_ms: int) -> None:
-        """Take work from the bucket that all bursts share, whose debt is bounded by its size."""
-        refilled_ms = max(self.bursts_ms, now_ms) + work // BURST_WORK_PER_MS
-        self.bursts_ms = min(refilled_ms, now_ms + 2 * BURST_WORK_MAX // BURST_WORK_PER_MS)
-
-    def burst_wait_ms(self, now_ms: int) -> int:
-        """The time until nodes take bursts again; 0 if they do now."""
-        return max(0, self.bursts_ms - now_ms - BURST_WORK_MAX // BURST_WORK_PER_MS)
 
     def value(self, token: int, units: int) -> int:
         """An amount in thousandths of a cent, rounded down."""

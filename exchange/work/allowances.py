@@ -19,6 +19,7 @@ from outcry.exchange.orders.parents import Parents
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.events import Event
 from outcry.exchange.work.allowance import Allowance, AllowanceTable
+from outcry.exchange.work.bucket import Bucket
 from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
 from outcry.primitives.sections import Form
 
@@ -26,11 +27,25 @@ AWAKE_MS_MAX: Final = 20_000  # a debt that lasts longer does not keep the netwo
 AWAKE_BLOCK_MS: Final = 500  # between empty blocks, by whose time nodes see that a debt is paid
 
 
-class AllowancesRecord(Record):
-    """The stored state of `Allowances`: the owner's index and the fields of each `Allowance`."""
+Levels = list[tuple[Unsigned, Unsigned]]
+"""The stored fields of some buckets."""
 
-    owners: list[tuple[Unsigned, Unsigned, int, Unsigned, Unsigned]]
-    bursts_ms: Unsigned
+
+class AllowanceRecord(Record):
+    """The stored form of an `Allowance`; `owner` is the index of the main account."""
+
+    owner: Unsigned
+    funds: Unsigned
+    spent: int
+    updated_ms: Unsigned
+    buckets: Levels
+
+
+class AllowancesRecord(Record):
+    """The stored state of `Allowances`, with the buckets that all owners share."""
+
+    owners: list[AllowanceRecord]
+    buckets: Levels
     awake_until_ms: Unsigned
 
 
@@ -73,8 +88,8 @@ class Allowances(Feature):
             self._awake_until_ms = max(self._awake_until_ms, now_ms + wait_ms)
 
     def due_ms(self) -> int:
-        now_ms = self.context.time_ms
-        is_awaited = now_ms < self._awake_until_ms or self.table.burst_wait_ms(now_ms)
+        now_ms, shared = self.context.time_ms, (self.table.bursts, self.table.exits)
+        is_awaited = now_ms < self._awake_until_ms or any(one.wait_ms(now_ms) for one in shared)
         return now_ms + AWAKE_BLOCK_MS if is_awaited else NEVER
 
     # ---- refills ------------------------------------------------------------------------------
@@ -90,6 +105,10 @@ class Allowances(Feature):
                 for token, units in enumerate(balances)
             )
             self._set_funds(owner, funds)
+            for one in owner.subaccounts.values():
+                # A deposit that came before the subaccount was opened has counted on its own.
+                if (former := self.table.by_owner.pop(one.index, None)) is not None:
+                    self.table.funds -= former.funds
 
     def _count_deposit(self, account: Account, token: int, units: int) -> None:
         self._set_funds(account, self.table.of(account).funds + self.table.value(token, units))
@@ -110,19 +129,32 @@ class Allowances(Feature):
     # ---- stored state -------------------------------------------------------------------------
 
     def record(self) -> AllowancesRecord:
-        rows = (
-            (index, one.funds, one.spent, one.updated_ms, one.exits_ms)
-            for index, one in self.table.by_owner.items()
-        )
-        # A query on one node may have added an allowance that was never used.
-        used = sorted(row for row in rows if any(row[1:]))
-        return AllowancesRecord(used, self.table.bursts_ms, self._awake_until_ms)
+        table = self.table
+        owners = [
+            AllowanceRecord(
+                index, one.funds, one.spent, one.updated_ms, _levels(one.exits, one.signed)
+            )
+            for index, one in sorted(table.by_owner.items())
+            if one.is_used  # a query on one node alone may have added the others
+        ]
+        return AllowancesRecord(owners, _levels(table.bursts, table.exits), self._awake_until_ms)
 
     def restore(self, record: AllowancesRecord) -> None:
         table, self._awake_until_ms = self.table, record.awake_until_ms
-        table.by_owner, table.bursts_ms = {}, record.bursts_ms
-        for index, *fields in record.owners:
-            one = table.of(self.context.accounts.by_index[index])
-            one.funds, one.spent, one.updated_ms, one.exits_ms = fields
-        table.funds = sum(one.funds for one in table.by_owner.values())
+        table.by_owner.clear()
+        for kept in record.owners:
+            one = table.by_owner[kept.owner] = Allowance(table)
+            one.funds, one.spent, one.updated_ms = kept.funds, kept.spent, kept.updated_ms
+            _fill(kept.buckets, one.exits, one.signed)
+        _fill(record.buckets, table.bursts, table.exits)
+        table.funds = sum(kept.funds for kept in record.owners)
         self.hear_pauses()
+
+
+def _levels(*buckets: Bucket) -> Levels:
+    return [(bucket.missing_us, bucket.updated_ms) for bucket in buckets]
+
+
+def _fill(levels: Levels, *buckets: Bucket) -> None:
+    for level, bucket in zip(levels, buckets, strict=True):
+        bucket.missing_us, bucket.updated_ms = level

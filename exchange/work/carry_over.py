@@ -10,14 +10,16 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
-from outcry.exchange.envelope import Transaction
+from outcry.exchange.envelope import Envelope, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.cancellations import Done
+from outcry.exchange.work.allowances import Allowances
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.sections import Form
 
 CARRIED_ITEMS_MAX: Final = 5_000  # an owner may have as many as are still free; more: E118
+PLACE_WORK: Final = 20  # and one for so many units of the size of its allowance
 
 
 class Carried(Record):
@@ -27,7 +29,7 @@ class Carried(Record):
     """
 
     id: Bytes32
-    transaction: Transaction
+    transaction: Envelope | SealedEnvelope | SignedWithdrawal
     actions: bytes
     cancels_first: bool
 
@@ -66,7 +68,8 @@ class CarryOver(Feature):
 
     def has_room(self, account: Account) -> bool:
         """Whether one more envelope of an account's owner may wait."""
-        return self.count(account) < CARRIED_ITEMS_MAX - len(self.queue)
+        share = self.context.the(Allowances).table.of(account).size // PLACE_WORK
+        return self.count(account) < min(share, CARRIED_ITEMS_MAX - len(self.queue))
 
     def add(self, carried: Carried) -> None:
         """Put an envelope behind all others."""

@@ -33,11 +33,13 @@ class WorkMeter:
 
     Only differences of the counts mean anything, so it is no part of the state. It counts under
     every version of the protocol, but limits more than steps only while it `is_enforced`.
-    `has_refused` says whether the last envelope has run into its limit of work.
+    `has_refused` says whether the last envelope has run into its limit of work. `prepaid`
+    counts the units that nobody is charged for, because placing an order pays for its last trade.
     """
 
     def __init__(self, events: list[Event]) -> None:
         self.used = 0
+        self.prepaid = 0
         self.is_enforced = False
         self.has_refused = False
         self._events = events

@@ -10,7 +10,7 @@ actions may have to wait. No envelope waits because of who sent it, so nobody ca
 place. An owner who runs into a limit has its envelope refused, and loses a bond if that was sealed.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -18,7 +18,7 @@ from msgspec.structs import replace
 from outcry.exchange.admission import are_exits, decode_actions, version_of
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.dispatch import Dispatcher
-from outcry.exchange.envelope import Admitted, SealedEnvelope
+from outcry.exchange.envelope import Admitted, Authorization, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.owners import Owners
 from outcry.exchange.money.void_bonds import VoidBonds
@@ -28,16 +28,24 @@ from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import Reveal
 from outcry.exchange.types.block import BlockInput
 from outcry.exchange.types.events import Rejected
-from outcry.exchange.types.faults import EnvelopeFault, EnvelopesWait, KeyNotAuthorized, Overdrawn
+from outcry.exchange.types.faults import (
+    EnvelopeFault,
+    EnvelopesWait,
+    Expired,
+    KeyNotAuthorized,
+    Overdrawn,
+)
 from outcry.exchange.types.pauses import TransactionPaused
-from outcry.exchange.work.allowance import EXIT_MS_PER_UNIT
+from outcry.exchange.work.allowance import Allowance
 from outcry.exchange.work.allowances import Allowances
+from outcry.exchange.work.bucket import Bucket
 from outcry.exchange.work.carry_over import Carried, CarryOver
 from outcry.primitives import codec
 
 BLOCK_WORK_MAX: Final = 20_000  # of envelopes; those that have not begun wait for the next block
 ENVELOPE_WORK: Final = 6  # for the key, the nonce and the account's leaf
 SEALED_WORK: Final = 150  # that nodes expect of a sealed envelope: about that of 64 resting orders
+VERDICTS_ITEMS_MAX: Final = 2_000  # kept for the carry-over; a block checks further proofs itself
 SMALL_EXIT_ACTIONS_MAX: Final = 2  # an exit with more actions waits like any other burst
 
 
@@ -69,6 +77,10 @@ class Scheduler:
     def sealed_max(self, _account: Account) -> int | None:
         """How many sealed envelopes an account may have under way; None for any number."""
         return None
+
+    def count_carried(self, _account: Account) -> int:
+        """How many envelopes of an account's owner earlier blocks have left."""
+        return 0
 
     def carried(self) -> list[Admitted]:
         """The transactions that earlier blocks have left, in their order."""
@@ -113,25 +125,38 @@ class MeteredScheduler(Scheduler):
         self._table, self._carry_over = self._allowances.table, context.the(CarryOver)
         self._budget = BLOCK_WORK_MAX
         self._resumed: list[Admitted] = []
+        self._verdicts: Mapping[bytes, bool] = {}
 
     # ---- admission ----------------------------------------------------------------------------
 
     def check(self, account: Account, item: Admitted) -> None:
+        allowance, now_ms = self._table.of(account), self._context.time_ms
+        if isinstance(item.transaction, Authorization):
+            if wait_ms := allowance.signed.wait_ms(now_ms):
+                raise Overdrawn("authorized too many keys in a short time", wait_ms)
+            return
         is_exit = not isinstance(item.transaction, SealedEnvelope) and are_exits(item.actions)
+        if is_exit and self._is_awaited_reveal(account, item):
+            return
         if self._meter.is_enforced:
-            self._check_allowance(account, len(item.actions), is_exit=is_exit)
+            self._check_allowance(
+                allowance, item, _exit_bucket(allowance, item) if is_exit else None
+            )
         waiting = self._carry_over.count(account)
-        if (waiting and not is_exit) or not self._carry_over.has_room(account):
+        if self._carry_over.queue and (
+            (waiting and not is_exit) or not self._carry_over.has_room(account)
+        ):
             raise EnvelopesWait(waiting)
 
-    def _check_allowance(self, account: Account, actions: int, *, is_exit: bool) -> None:
-        """Errors: `Overdrawn`."""
-        allowance, now_ms = self._table.of(account), self._context.time_ms
-        may_exit = is_exit and allowance.available_for_exits(now_ms) > 0
-        if allowance.available(now_ms) <= 0 and not may_exit:
-            raise self._overdrawn(account, is_exit=is_exit)
-        wait_ms = self._table.burst_wait_ms(now_ms)
-        is_small_exit = is_exit and actions <= SMALL_EXIT_ACTIONS_MAX
+    def _check_allowance(self, allowance: Allowance, item: Admitted, exits: Bucket | None) -> None:
+        """`exits` is the owner's bucket for it, if it is an exit. Errors: `Overdrawn`."""
+        now_ms, shared = self._context.time_ms, self._table.bursts
+        if allowance.available(now_ms) <= 0:
+            if exits is None or exits.wait_ms(now_ms):
+                raise _overdrawn(allowance, exits, now_ms)
+            shared = self._table.exits
+        is_small_exit = exits is not None and len(item.actions) <= SMALL_EXIT_ACTIONS_MAX
+        wait_ms = shared.wait_ms(now_ms)
         if wait_ms and allowance.is_bursting(now_ms) and not is_small_exit:
             raise Overdrawn("worked faster than their allowance refills, as many do now", wait_ms)
 
@@ -141,15 +166,10 @@ class MeteredScheduler(Scheduler):
         allowance = self._table.of(account)
         return (allowance.available(self._context.time_ms) + allowance.size) // SEALED_WORK
 
-    def _overdrawn(self, account: Account, *, is_exit: bool) -> Overdrawn:
-        allowance, now_ms = self._table.of(account), self._context.time_ms
-        wait_ms = allowance.wait_ms(now_ms)
-        if is_exit:
-            exit_ms = (1 - allowance.available_for_exits(now_ms)) * EXIT_MS_PER_UNIT
-            wait_ms = min(exit_ms, wait_ms or exit_ms)
-        return Overdrawn("used up their allowance of work", wait_ms)
-
     # ---- the budget of a block ----------------------------------------------------------------
+
+    def count_carried(self, account: Account) -> int:
+        return self._carry_over.count(account)
 
     def carried(self) -> list[Admitted]:
         return [_admitted(one) for one in self._carry_over.queue if not one.cancels_first]
@@ -157,6 +177,9 @@ class MeteredScheduler(Scheduler):
     def begin_block(self, block: BlockInput) -> None:
         carry_over = self._carry_over
         self._budget, self._done, self._resumed = BLOCK_WORK_MAX, carry_over.done, []
+        earlier = list(self._verdicts.items())[-VERDICTS_ITEMS_MAX:] if carry_over.queue else []
+        self._verdicts = {**dict(earlier), **block.proofs} if earlier else block.proofs
+        self._context.verdicts = self._verdicts
         if block.carried is not None:
             kept = {item.id: codec.encode(item.actions) for item in block.carried if item.actions}
             carry_over.replace(
@@ -179,8 +202,9 @@ class MeteredScheduler(Scheduler):
                 break
             self._resume(carry_over.take())
         for account, item in envelopes:
-            # A reveal has the place of its commitment, and would lose its bond if it came late.
-            if self._budget > 0 or all(type(action) is Reveal for action in item.actions):
+            if self._commitments.closed and self._is_awaited_reveal(account, item):
+                self._dispatcher.act_all(account, item, self._done)
+            elif self._budget > 0:
                 self._take_turn(account, item)
             elif carry_over.has_room(account):
                 carry_over.add(_carried(item, cancels_first=False))
@@ -189,19 +213,36 @@ class MeteredScheduler(Scheduler):
                 if carry_over.count(account):
                     self._take_bond(account, item)
 
+    def _is_awaited_reveal(self, account: Account, item: Admitted) -> bool:
+        """Whether an envelope only reveals an order, whose commitment has paid for it."""
+        match item.actions:
+            case [Reveal() as reveal]:
+                return self._commitments.awaits(account, reveal)
+        return False
+
     def _resume(self, carried: Carried) -> None:
-        """Give an envelope of an earlier block its turn, unless it is paused by now."""
+        """Give an envelope of an earlier block its turn, unless it is paused or has expired."""
         account, item = self._carry_over.account_of(carried), _admitted(carried)
         self._context.touched.add(account)
-        if not carried.cancels_first:
-            self._resumed.append(item)
-        try:
-            self._pauses.check_transaction(account, item.transaction)
-        except TransactionPaused as fault:
-            if not carried.cancels_first:
-                self._refuse(item, fault)
-        else:
+        fault = self._obstacle(account, carried)
+        if fault is None:
             self._take_turn(account, item, cancels_first=carried.cancels_first)
+        if carried.cancels_first:
+            return
+        self._resumed.append(item)
+        if fault is not None:
+            self._budget -= ENVELOPE_WORK + len(item.actions)
+            self._refuse(item, fault)
+        if isinstance(fault, Expired):
+            self._take_bond(account, item)
+
+    def _obstacle(self, account: Account, carried: Carried) -> EnvelopeFault | None:
+        try:
+            self._pauses.check_transaction(account, carried.transaction)
+        except TransactionPaused as fault:
+            return fault
+        last_valid, height = carried.transaction.last_valid, self._context.height
+        return Expired(last_valid, height) if last_valid < height else None
 
     def forget_revoked(self) -> None:
         carry_over, revoked = self._carry_over, self._context.the(Owners).revoked
@@ -227,21 +268,17 @@ class MeteredScheduler(Scheduler):
     # ---- allowances ---------------------------------------------------------------------------
 
     def charge_authorization(self, account: Account) -> None:
-        allowance, now_ms = self._table.of(account), self._context.time_ms
-        if allowance.available(now_ms) > 0:
-            allowance.charge(ENVELOPE_WORK, now_ms)
-        elif allowance.available_for_exits(now_ms) > 0:
-            allowance.charge_exit(ENVELOPE_WORK, now_ms)
+        self._table.of(account).signed.charge(ENVELOPE_WORK, self._context.time_ms)
 
     def _take_turn(self, account: Account, item: Admitted, *, cancels_first: bool = False) -> None:
         """Carry out an envelope or its first cancellations, as far as its owner can pay."""
         meter, allowance, now_ms = self._meter, self._table.of(account), self._context.time_ms
         available = allowance.available(now_ms) if meter.is_enforced else BLOCK_WORK_MAX
-        room, charge = available + allowance.size, allowance.charge
-        is_exit = available <= 0 and are_exits(item.actions)
-        if is_exit and (for_exits := allowance.available_for_exits(now_ms)) > 0:
-            room, charge = max(room, for_exits), allowance.charge_exit
-        before = meter.work
+        room, exits = available + allowance.size, None
+        if available <= 0 and are_exits(item.actions):
+            exits = _exit_bucket(allowance, item)
+            room = max(room, exits.available(now_ms))
+        before, prepaid = meter.work, meter.prepaid
         meter.add(ENVELOPE_WORK)
         if room > 0:
             self._allowances.payer = allowance
@@ -252,12 +289,16 @@ class MeteredScheduler(Scheduler):
                 if meter.has_refused:
                     self._take_bond(account, item)
             self._allowances.payer = None
-            work = meter.work - before if meter.is_enforced else 0
-            charge(work, now_ms)
-            if work >= available:
-                self._allowances.note_debt(allowance)
+            work = meter.work - before - (meter.prepaid - prepaid)
+            if exits is not None and exits.available(now_ms) > 0:
+                exits.charge(work, now_ms)
+                self._table.exits.charge(work, now_ms)
+            elif meter.is_enforced:
+                allowance.charge(work, now_ms)
+                if work >= available:
+                    self._allowances.note_debt(allowance)
         elif not cancels_first:
-            self._refuse(item, self._overdrawn(account, is_exit=is_exit))
+            self._refuse(item, _overdrawn(allowance, exits, now_ms))
             self._take_bond(account, item)
         if not cancels_first:
             self._dispatcher.follow()
@@ -268,12 +309,22 @@ class MeteredScheduler(Scheduler):
         self._context.reasons.note(item.id, None, fault)
 
     def _take_bond(self, account: Account, item: Admitted) -> None:
-        """Charge for a sealed envelope that its owner's other work has kept from being executed."""
+        """Charge for a sealed envelope that its owner could have kept from being executed."""
         if isinstance(item.transaction, SealedEnvelope):
             self._context.the(VoidBonds).charge(account, item.id, 0, "void")
 
 
+def _exit_bucket(allowance: Allowance, item: Admitted) -> Bucket:
+    return allowance.signed if isinstance(item.transaction, SignedWithdrawal) else allowance.exits
+
+
+def _overdrawn(allowance: Allowance, exits: Bucket | None, now_ms: int) -> Overdrawn:
+    waits = allowance.wait_ms(now_ms), None if exits is None else exits.wait_ms(now_ms)
+    return Overdrawn("used up their allowance of work", min(filter(None, waits), default=None))
+
+
 def _carried(item: Admitted, *, cancels_first: bool) -> Carried:
+    assert not isinstance(item.transaction, Authorization), "it has no actions"
     return Carried(item.id, item.transaction, codec.encode(item.actions), cancels_first)
 
 

@@ -10,7 +10,7 @@ RETRY_S_MAX: Final = 3_600  # a client is never asked to wait longer
 class Overdrawn(EnvelopeFault, code="E117"):
     """The owner has used up its allowance of work, which time, deposits and fees refill."""
 
-    advice = "wait, or deposit more; cancellations and withdrawals can be sent unsealed"
+    advice = "wait or deposit more, and send cancellations and withdrawals unsealed"
 
     def __init__(self, what: str, wait_ms: int | None) -> None:
         wait_s = RETRY_S_MAX if wait_ms is None else -(-wait_ms // 1_000)

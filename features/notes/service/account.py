@@ -143,9 +143,12 @@ class CarryingAccount:
 
     def is_over(self, sent: Sent) -> bool:
         """Whether an envelope was executed, or never will be."""
-        key = self._standing()
-        is_used = key is not None and not key.nonces.is_free(sent.nonce)
-        return is_used or self._exchange.height >= sent.last_valid
+        exchange, key = self._exchange, self._standing()
+        if exchange.height >= sent.last_valid:
+            return True
+        if key is None or key.nonces.is_free(sent.nonce):
+            return False
+        return not exchange.scheduler.count_carried(exchange.accounts.known(self.address))
 
     def _standing(self) -> TradingKey | None:
         """What the exchange knows of the key."""

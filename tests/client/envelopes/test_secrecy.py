@@ -184,7 +184,6 @@ async def test_one_node_of_several_cannot_claim_an_overdraft_to_see_a_cancellati
     liar, honest = await serve_node(), await serve_node()
     liar.script = ["E117"] * 10
     async with connect(liar, honest) as trader:
-        trader._nodes.busy_s = 0
         await trader.cancel_all()
     assert sent(liar) == sent(honest) == [SealedEnvelope]
 

@@ -6,13 +6,14 @@ import pytest
 
 from outcry.exchange import BlockInput, unsealed
 from outcry.exchange.admission import check_actions
-from outcry.exchange.matching import engine
+from outcry.exchange.matching import engine, fillability
 from outcry.exchange.pauses import feature_pause
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import (
     CancelAll,
     CloseAccount,
     Conditional,
+    Iceberg,
     Lifetime,
     Pay,
     Together,
@@ -91,7 +92,7 @@ def test_each_side_of_a_trade_gets_work_for_its_own_fee(world):
     world.wait(10**6)
     world.run(maker.envelope(sell(10_000, 1_000)), taker.envelope(buy(10_000, 1_000)))
     assert world.available(maker) == 1_060 - 8 + 2_000
-    assert world.available(taker) == 1_060 - 11 + 4_000
+    assert world.available(taker) == 1_060 - 9 + 4_000
 
 
 def test_a_token_beyond_the_genesis_brings_no_work():
@@ -112,8 +113,9 @@ def test_a_node_tells_an_overdrawn_owner_when_to_come_back(world):
     world.check(order)
 
 
-def test_the_bursts_of_many_owners_wait_while_steady_traders_go_on(world, monkeypatch):
+def test_the_bursts_of_many_owners_wait_while_steady_traders_go_on(monkeypatch):
     monkeypatch.setattr(allowance, "BURST_WORK_MAX", 3 * BURN_WORK)
+    world = WorkWorld()
     steady, *many = (world.person(10) for _ in range(5))
     world.run(*(who.envelope(*BURN) for who in (world.whale, *many)), steady.envelope(buy(1, 1)))
     for actions in BURN, ORDERS[:1]:
@@ -230,6 +232,41 @@ def test_a_sealed_envelope_closes_its_account_only_once(monkeypatch, version, re
     assert codes(world.run(unsealed(item, codec.encode(twice)))) == refusals
     with pytest.raises(MalformedEnvelope):
         check_actions(twice)
+
+
+@pytest.mark.parametrize(("shown_max", "refusals"), [(100, []), (50, ["E206"])])
+def test_fill_or_kill_behind_an_iceberg_is_never_cut(world, monkeypatch, shown_max, refusals):
+    monkeypatch.setattr(engine, "ORDER_EVENTS_MAX", 20)
+    monkeypatch.setattr(fillability, "SHOWN_ORDERS_MAX", shown_max)
+    world.run(world.whale.envelope(Iceberg(buy(100, 100), 1), *ORDERS[1:]))
+    result = world.run(world.person(10).envelope(sell(100, 90, lifetime=Lifetime.FOK)))
+    assert codes(result) == refusals
+    assert sum(one.size for one in of(result, Filled)) == (0 if refusals else 90)
+
+
+def test_tiny_orders_of_others_do_not_overdraw_a_taker(world):
+    who = world.person(2)
+    world.run(world.whale.envelope(*[buy(1, 1)] * 64))
+    before = world.available(who)
+    assert len(of(world.run(who.envelope(sell(1, 64))), Filled)) == 64
+    assert before - world.available(who) <= 9
+
+
+def test_no_key_can_prevent_its_revocation(world):
+    who = world.person(1)
+    world.burn(who, 20)
+    with pytest.raises(Overdrawn):
+        world.check(who.envelope(CancelAll(None)))
+    world.check(who.authorize(0))
+
+
+def test_a_deposit_to_an_unopened_subaccount_counts_once(world):
+    who, table = world.person(2), world.exchange.context.the(Allowances).table
+    world.run(report=[world.chain.add(who.at(1), QUOTE, 100 * DOLLAR)])
+    world.run(who.envelope(Transfer(QUOTE, CENT, 1)))
+    assert take(restored(world.exchange)) == take(world.exchange)
+    publish(world)
+    assert table.funds - world.allowance(world.whale).funds == table.value(QUOTE, 102 * DOLLAR)
 
 
 def test_nobody_is_refused_while_the_allowances_are_paused(world):

@@ -4,9 +4,10 @@ from random import Random
 
 import pytest
 
-from outcry.exchange import EntryKind
+from outcry.exchange import EntryKind, unsealed
 from outcry.exchange.due import NOW
 from outcry.exchange.money.transfers import Transfers
+from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.commitments import commitment
 from outcry.exchange.orders.offers import Offers
 from outcry.exchange.types.actions import (
@@ -17,11 +18,13 @@ from outcry.exchange.types.actions import (
     Pay,
     Reveal,
     Transfer,
+    Withdraw,
 )
 from outcry.exchange.types.events import Closed, Filled, Forfeited, Placed, Revealed
 from outcry.exchange.types.faults import EnvelopesWait
 from outcry.exchange.types.genesis import MarketRules
 from outcry.exchange.work import carry_over, scheduler
+from outcry.primitives import codec
 from tests.exchange.recovering import Recovering, plant
 from tests.exchange.work.world import CENT, DOLLAR, WorkWorld, of, sealed
 from tests.exchange.world import NETWORK, QUOTE, buy, codes, restored, sell
@@ -72,15 +75,25 @@ def test_the_budget_changes_when_orders_trade_and_never_how(monkeypatch, seed, c
     assert {Filled, Closed} <= set(map(type, carried))
 
 
-def test_an_envelope_with_a_place_uses_its_nonce_and_outlives_its_last_valid_height():
+def test_an_envelope_with_a_place_uses_its_nonce_at_once():
     world = WorkWorld()
     who = world.person(10)
-    order = who.envelope(sell(500, 1), last_valid=world.exchange.height + 1)
+    order = who.envelope(sell(500, 1))
     assert order.id in world.run(*fillers(world, 2), order).waiting
     assert codes(world.run(who.envelope(sell(600, 1), nonce=0))) == ["E104"]
     (result,) = drain(world)
     assert (result.resumed, result.carried) == ({order.id}, (order,))
     assert [one.price for one in of(result, Placed)] == [500]
+
+
+def test_an_envelope_is_never_executed_after_its_last_valid_height():
+    world = WorkWorld()
+    who = world.person(10)
+    order = sealed(who.envelope(sell(500, 1), last_valid=world.exchange.height + 1))
+    world.run(*fillers(world), order)
+    (result,) = drain(world)
+    assert (codes(result), result.resumed) == (["E103"], {order.id})
+    assert [one.units for one in of(result, Forfeited)] == [CENT]
 
 
 def test_a_node_takes_only_exits_from_an_owner_whose_envelopes_wait():
@@ -126,7 +139,20 @@ def test_a_flood_does_not_cost_a_committed_order_its_bond():
     who, order, salt = world.person(10), buy(100, 1), bytes(32)
     world.run(who.envelope(Commit(0, commitment(NETWORK, who.address, order, salt), (DOLLAR, 0))))
     world.wait(4_000)
-    assert of(world.run(*fillers(world, 9), who.envelope(Reveal(order, salt))), Revealed)
+    bogus, valid = (who.envelope(Reveal(one, salt)) for one in (buy(1, 1), order))
+    result = world.run(*fillers(world, 9), bogus, valid)
+    assert of(result, Revealed)
+    assert bogus.id in result.waiting
+
+
+def test_a_recovery_of_version_7_sees_what_later_versions_take_for_void(monkeypatch):
+    monkeypatch.setattr(RecoveringWorld, "version", 7)
+    world = RecoveringWorld()
+    who = world.person(10)
+    plant(monkeypatch, WithdrawalQueue, "act", lambda _, request: request.position == 0)
+    actions = [Withdraw(QUOTE, DOLLAR, who.address), CloseAccount(), CloseAccount()]
+    world.run(unsealed(sealed(who.envelope(buy(1, 1))), codec.encode(actions)))
+    assert [one.pause.name for one in world.exchange.pauses.in_force] == ["Withdraw"]
 
 
 def test_a_recovery_finds_the_failing_action_in_the_carry_over(monkeypatch):

@@ -15,7 +15,7 @@ const WAITING_CALLS_MAX = 4_096; // more: E866; for cancels only at twice as man
 const WAIT_MS_MAX = 10_000; // a call that has waited longer for its envelope is stale: E866
 const JOINED_BYTES_MAX = 4_000; // of actions; a seal holds little more
 /** Refusals after which an exit can still be sent open: no bond, and no allowance of work. */
-export const ONLY_UNSEALED = ["E237", "E117"];
+export const ONLY_UNSEALED = ["E237", "E117", "E118"];
 const CANCELS: unknown[] = [KIND.cancel, KIND.cancelClient, KIND.cancelAll, KIND.cancelAfter];
 const JOINABLE: readonly unknown[] = [
   ...[KIND.place, KIND.reduce, KIND.placeUntil, KIND.iceberg, KIND.replace],
