@@ -47,7 +47,8 @@ class ClosedView(msgspec.Struct, frozen=True, tag_field="type", tag="closed"):
     same account), band (it would have traded too far from the last prices), steps (it has
     crossed too many bounds of a liquidity pool). In a perpetual market also margin (the account
     could not afford it), position (it was reduce-only, and the position is gone), liquidation
-    (cancelled by one), withdrawn (that of a liquidation was taken back).
+    (cancelled by one), withdrawn (that of a liquidation was taken back), cap (the open interest
+    would have exceeded its cap).
     """
 
     order: Number

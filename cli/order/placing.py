@@ -39,6 +39,7 @@ REASONS = {
     "steps": "cancelled: it met too many orders, or bounds of the liquidity pool",
     "unfilled": "the rest was not filled",
     "margin": "cancelled: too little margin was free",
+    "cap": "cancelled: the open interest would have exceeded its cap",
     "position": "ended with its position",
     "liquidation": "cancelled by a liquidation",
     "withdrawn": "a liquidation's order, taken back",

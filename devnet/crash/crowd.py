@@ -40,6 +40,7 @@ LEVERAGES = (50, 20, 10, 5, 3, 2)  # of the losers, in turn; no more than the ma
 WINNERS = (15, 2)  # likewise
 POSITION_DOLLARS = 20_000  # of each loser
 BACKSTOP_DOLLARS = 20_000
+OTHERS_DOLLARS = 10_000  # of open interest below the threshold, left to other traders
 SPARE_PPM = 5_000  # of a position, beside its initial margin: for the fee, and a price that moves
 OPENING_S_MAX = 90.0  # then `PriceNotGood`
 LEAVING_S_MAX = 20.0  # what is still open then is closed before the next crash
@@ -72,6 +73,22 @@ def holders(size: int, lots: int, leverage_max: int) -> list[Holder]:
     return [
         Holder(name, held, min(leverage, leverage_max))
         for name, held, leverage in zip(crowd_names(size), sizes, leverages, strict=False)
+    ]
+
+
+def within_limits(wanted: Sequence[Holder], room: int, leverage: int) -> list[Holder]:
+    """Let the first holders keep more than this `leverage`, as long as their lots fit the `room`.
+
+    The winners complete their positions last, so they keep it only if the whole crowd fits.
+    """
+    losers, winners = wanted[: -len(WINNERS)], wanted[-len(WINNERS) :]
+    if sum(abs(holder.lots) for holder in losers) <= room:
+        return list(wanted)
+    leveraged = [holder for holder in losers if holder.leverage > leverage]
+    kept = leveraged[: max(0, room) // abs(losers[0].lots)]
+    return [
+        holder if holder in kept else holder._replace(leverage=min(holder.leverage, leverage))
+        for holder in (*losers, *winners)
     ]
 
 
@@ -125,12 +142,19 @@ class _Crowd:
         await self._close()
         sign = 1 if self._losing is Side.BUY else -1
         wanted = holders(size, sign * self._lots(POSITION_DOLLARS), self._view.leverage_max)
+        stages = [wanted]
+        if (limits := self._view.limits) is not None:
+            room = limits.threshold - self._view.open_interest - self._lots(OTHERS_DOLLARS)
+            wanted = within_limits(wanted, room, limits.leverage)
+            leveraged = [holder for holder in wanted[:size] if holder.leverage > limits.leverage]
+            stages = [[*leveraged, *wanted[size:]], wanted]  # the first is below the threshold
         steps = [partial(self._prepare, holder) for holder in wanted]
         steps += [partial(fill_margin, self._members[one], self._view) for one in (MAKER, BACKSTOP)]
         await _each(lambda step: step(), steps)
         with trio.move_on_after(OPENING_S_MAX):
-            while not await self._trade(wanted):
-                await trio.sleep(AGAIN_S)
+            for stage in stages:
+                while not await self._trade(stage):
+                    await trio.sleep(AGAIN_S)
             while not await self._offer():
                 await trio.sleep(AGAIN_S)
             return

@@ -13,6 +13,7 @@ from outcry.features.funds.rules.fund import RedeemableShares
 from outcry.features.loans.rules.deals import WaitAfterPauses
 from outcry.features.loans.rules.sale import FirmBids
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
+from outcry.features.perpetuals.rules.safeguards import OpenInterestLimits
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.features.staking.rules.admission import ValidatorAdmission
@@ -35,6 +36,7 @@ RULES: Final = Rules(
     "funds reinvest near the index, and sell no shares while redemptions are paused; "
     "lenders wait after a pause of loans; "
     "no bid for seized collateral displaces another; "
+    "initial margin and a cap on open interest follow the insurance fund; "
     "locks ask for no rollup blocks; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
@@ -53,6 +55,7 @@ RULES: Final = Rules(
         RedeemableShares,
         WaitAfterPauses,
         FirmBids,
+        OpenInterestLimits,
         LocksAwaitRollups,
         CheckedPartners,
         SlowTakeovers,

@@ -139,6 +139,7 @@ class Leverage:
             "margin": text(found.needed, grid.quote),
             "fee": text(found.fee, grid.quote),
             "free": text(after.free, grid.quote),
+            "note": found.note,
             "position": held[0] if held else None,
             "refusal": refusal
             and {"code": refusal.code, "message": refusal.message, "next": refusal.next},
@@ -155,9 +156,10 @@ def preview_lines(preview: dict[str, Any]) -> list[str]:
         price = held["liquidation_price"]
         ends = f"liquidation at {price}" if price else "no liquidation price"
         after = f"{held['side']} {held['size']}, {ends}"
-    needs = "{side} {size} {market} at {price} takes {margin} {token} of margin at {leverage}x"
+    needs = "{side} {size} {market} at {price} takes {margin} {token} of margin"
+    needs += " ({note})" if preview["note"] else " at {leverage}x"
     return [
-        f"{needs.format(**preview)}, and a fee of up to {preview['fee']}",
+        harmless(f"{needs.format(**preview)}, and a fee of up to {preview['fee']}"),
         f"if it is filled: {after}, free margin {preview['free']} {preview['token']}",
     ]
 

@@ -45,10 +45,11 @@ def price_or_none(grid: "Grid", ticks: int | None) -> str | None:
 
 @app.command("perpetuals", epilog="Example: outcry market perpetuals")
 def perpetuals(options: QueryOptions) -> None:
-    """List the perpetual markets with their prices, funding, open interest and terms.
+    """List the perpetual markets with their prices, funding, open interest, terms and limits.
 
     Funding is a percentage for eight hours, paid in instalments. If it is above 0, long positions
-    pay short ones.
+    pay short ones. The limits on open interest follow the insurance fund: above the threshold
+    you can open positions only with less leverage, and no trade goes above the cap.
     """
 
     async def work(viewer: "Viewer") -> list[dict[str, Any]]:
@@ -70,6 +71,9 @@ def perpetuals(options: QueryOptions) -> None:
     terms = {"market": "market", "price_step": "price step>", "size_step": "size step>"}
     terms |= {"maker_percent": "maker %>", "taker_percent": "taker %>"}
     print_rows("terms", terms | {"leverage_max": "leverage up to>"}, rows)
+    if limited := [row | row["limits"] for row in rows if row["limits"]]:
+        limits = {"market": "market", "threshold": "threshold>", "leverage": "leverage above it>"}
+        print_rows("limits on open interest", limits | {"cap": "cap>"}, limited)
     for row in rows:
         if row["note"]:
             typer.echo(harmless(f"{row['market']}: {row['note']}"))
@@ -83,6 +87,11 @@ def _clock(moment: str | None) -> str | None:
 
 def _market_row(viewer: "Viewer", found: "PerpetualView") -> dict[str, Any]:
     grid, rate = viewer.grid(found.symbol), viewer.rates(found.symbol)[0]
+    limits = found.limits and {
+        "threshold": grid.size_text(found.limits.threshold),
+        "leverage": found.limits.leverage,
+        "cap": grid.size_text(found.limits.cap),
+    }
     return {
         "market": grid.symbol,
         "state": found.state,
@@ -100,6 +109,7 @@ def _market_row(viewer: "Viewer", found: "PerpetualView") -> dict[str, Any]:
         "maker_percent": ppm_percent(rate.maker_ppm),
         "taker_percent": ppm_percent(rate.taker_ppm),
         "leverage_max": viewer.perpetuals.terms(found.symbol).leverage_max,
+        "limits": limits,
     }
 
 

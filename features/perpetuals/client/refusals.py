@@ -122,7 +122,7 @@ def short_text(
 ) -> Explanation:
     """The margin that an order needs, and what is missing; `isolated` units come with it."""
     after = preview.after
-    leverage = after.leverage.get(grid.symbol)
+    leverage = None if preview.note else after.leverage.get(grid.symbol)
     message = (
         f"it needs {grid.money_text(preview.needed)} of margin{f' at {leverage}x' * bool(leverage)}"
         f" and {grid.money_text(preview.fee)} for the fee"
@@ -136,12 +136,16 @@ def short_text(
     if missing <= 0:
         return message, f"cancel other orders, which need margin too, or repeat this; {_see(whose)}"
     message += f": {grid.money_text(missing)} are missing"
+    if preview.note:
+        message += f", because {preview.note}"
     spare = preview.needed // _SPARE_MARGIN_PARTS
     spare += _value(grid, preview.price, order.size) // _SPARE_VALUE_PARTS
     amount = text(int(_ROUNDED_UP.create_decimal(isolated + missing + spare)), grid.quote)
     if isolated:
         return message, f"make the order smaller, or repeat it with --isolated {amount} or more"
     add = f"add that with some to spare: outcry margin add {grid.quote.symbol} {amount}{whose}"
+    if preview.note:
+        return message, f"make the order smaller, or {add}"
     return message, f"make the order smaller, raise its --leverage, or {add}"
 
 

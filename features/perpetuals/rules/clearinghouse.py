@@ -44,6 +44,7 @@ class Clearinghouse:
     `changed` collects the margins that are different from when their alarms were set.
     `is_safeguarded` says whether the rules of `features.perpetuals.rules.safeguards` hold. If so,
     all margins with open orders are among the `reviewed`, the one whose turn is next first.
+    `has_risk_limits` says whether those of `features.perpetuals.rules.risk_limits` hold.
     """
 
     def __init__(self, context: ExchangeContext, token: int, insurance: Account) -> None:
@@ -55,6 +56,7 @@ class Clearinghouse:
         self.changed: set[Margin] = set()
         self.held = 0
         self.is_safeguarded = False
+        self.has_risk_limits = False
         self.reviewed: OrderedDict[Margin, None] = OrderedDict()
         self.gains = Gains()
         self._uncounted: set[Margin] = set()

@@ -10,7 +10,7 @@ A *price update* is what the first block of a new second does, before its inbox 
 
 Withdrawals come after it, so money never leaves while somebody's loss is unpaid. To read on: what
 an account has is in `margin`, what it needs in `requirements`, and all changes go through
-`clearinghouse`. `order_entry` takes the orders. `safeguards` lists what version 6 changes.
+`clearinghouse`. `order_entry` takes the orders. `safeguards` lists what later versions change.
 """
 
 from collections import Counter
@@ -127,7 +127,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         if not market.is_perpetual:
             return
         clearing, book = self.clearing, self.context.engine.books[number]
-        contract = clearing.contracts[number] = Contract(self._terms[market], book)
+        contract = clearing.contracts[number] = Contract(self._terms[market], book, clearing)
         book.order_entry = self._order_entries[contract] = order_entry = OrderEntry(
             clearing, contract
         )

@@ -17,12 +17,13 @@ the sum of all values, which no price changes, is always enough.
 
 from collections import Counter
 from collections.abc import Callable, Iterable
-from typing import Final, NamedTuple, TypeAlias
+from typing import NamedTuple, TypeAlias
 
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, clamped, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
+from outcry.features.perpetuals.rules.risk_limits import DAILY_DOLLARS_MIN, DAILY_PARTS
 from outcry.features.perpetuals.rules.shares import spread
 from outcry.features.perpetuals.rules.steps import DISCOUNT_PPM_MAX, next_step
 from outcry.features.perpetuals.types.events import (
@@ -31,9 +32,6 @@ from outcry.features.perpetuals.types.events import (
     InsurancePaid,
     LossShared,
 )
-
-DAILY_PARTS: Final = 10  # the insurance pays 1/N in a day, for each market,
-DAILY_DOLLARS_MIN: Final = 1_000  # or so much if that is more
 
 _Side: TypeAlias = tuple[Contract, bool]  # and whether it is the long one
 

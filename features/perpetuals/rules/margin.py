@@ -13,10 +13,12 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from outcry.exchange.types.genesis import PPM
+from outcry.features.perpetuals.rules.risk_limits import RiskLimits, limits_for
 
 if TYPE_CHECKING:
     from outcry.exchange.matching.book import Book
     from outcry.exchange.money.accounts import Account
+    from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
     from outcry.features.perpetuals.rules.terms import Terms
 
 INSTALMENTS: Final = 480  # in which the funding of eight hours is paid
@@ -45,6 +47,7 @@ class Contract:
     """
 
     __slots__ = (
+        "_clearing",
         "book",
         "drift",
         "dust",
@@ -64,7 +67,8 @@ class Contract:
         "tick_units",
     )
 
-    def __init__(self, terms: Terms, book: Book) -> None:
+    def __init__(self, terms: Terms, book: Book, clearing: Clearinghouse) -> None:
+        self._clearing: Final = clearing
         self.terms: Final = terms
         self.book: Final = book
         self.number: Final[int] = book.market
@@ -76,6 +80,14 @@ class Contract:
         self.funding = self.drift = self.pot = self.dust = 0
         self.open_lots = self.posted = 0
         self.holders: Final[dict[Margin, Position]] = {}
+
+    def limits(self) -> RiskLimits | None:
+        """Return the present limits on its open interest; None before version 8 or a first mark."""
+        clearing = self._clearing
+        if not clearing.has_risk_limits or not self.lot_worth:
+            return None
+        markets = len(clearing.contracts)
+        return limits_for(clearing.insured, markets, self.terms.dollar, self.lot_worth)
 
     def tiered(self, notional: int) -> int:
         """The initial margin of a position of this value, in millionths of a unit.

@@ -24,6 +24,7 @@ from outcry.features.perpetuals.rules.clearinghouse import NO_SOURCE, Clearingho
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.features.perpetuals.rules.plan import (
+    CAP,
     FOK_ORDERS_MAX,
     Party,
     Plan,
@@ -35,8 +36,10 @@ from outcry.features.perpetuals.rules.requirements import (
     Exposure,
     band,
     direction,
+    expected_open_lots,
     exposures,
     free,
+    gap_margin_note,
     is_too_large,
     room_lots,
     without_price,
@@ -112,8 +115,8 @@ class OrderEntry:
     def trade_privately(self, offer: Place, owner: Account, taker: Account) -> tuple[int, int]:
         """Let two accounts trade the lots of an offer outside the book; their fees.
 
-        Errors: `PriceUncertain`, `IsolationRefused`, `FarFromMark`, `MarginShort`; then nothing
-            changed.
+        Errors: `PriceUncertain`, `IsolationRefused`, `FarFromMark`, `MarginShort`,
+            `PositionTooLarge`; then nothing changed.
         """
         clearing, contract, side = self._clearing, self.contract, direction(offer.side)
         parties = (
@@ -126,6 +129,8 @@ class OrderEntry:
             self._check_band(party.direction, offer.price)
         fees = [party.fee(offer.size * offer.price * contract.tick_units) for party in parties]
         of_owner, of_taker = Plan(clearing, contract).trade(*parties, offer.size, offer.price)
+        if of_taker == CAP:
+            raise self._cap_refusal()
         if of_owner or of_taker:
             who = "the account that made the offer" if of_owner else "this account"
             raise MarginShort(f"{who} cannot afford the trade at this mark; {MarginShort.advice}")
@@ -213,6 +218,8 @@ class OrderEntry:
         check_lifetime(account, action, against, last_key, 0)
         if is_taking:
             plan.match(taker_of(margin, action), action)
+        if plan.reason == CAP and (not plan.steps or action.lifetime is Lifetime.FOK):
+            raise self._cap_refusal()
         if plan.left and action.lifetime is Lifetime.FOK:
             raise NotFillable(
                 f"only {action.size - plan.left} lots of market {action.market} can be filled at "
@@ -263,11 +270,24 @@ class OrderEntry:
             raise PositionTooLarge(
                 f"{self._book.symbol} has room for only {room} lots of market {action.market} more"
             )
-        missing = -free(margin, orders, {})
+        open_lots = expected_open_lots(margin, contract, action)
+        missing = -free(margin, orders, open_lots)
         if missing > 0:
-            raise MarginShort(
-                f"this needs {missing} units of token {self._clearing.token} more margin"
-            )
+            message = f"this needs {missing} units of token {self._clearing.token} more margin"
+            if note := gap_margin_note(margin, orders, open_lots):
+                message += f": {note}; add margin with outcry margin add, or make the order smaller"
+            raise MarginShort(message)
+
+    def _cap_refusal(self) -> PositionTooLarge:
+        """Return the error for a trade that would take the open interest above its cap."""
+        limits, market = self.contract.limits(), self._book.market
+        assert limits is not None, "only a market with limits has a cap"
+        room = max(0, limits.cap - self.contract.open_lots)
+        return PositionTooLarge(
+            f"the insurance fund caps the open interest of {self._book.symbol} at {limits.cap} "
+            f"lots of market {market}, which leaves room for {room} lots of market {market}; "
+            f"{PositionTooLarge.advice}"
+        )
 
     def _check_order(
         self, margin: Margin, action: Place, leaving: Collection[int], coming: Sequence[Place]

@@ -28,6 +28,7 @@ from outcry.features.perpetuals.rules.terms import MAKER_PPM, TAKER_PPM
 
 FOK_ORDERS_MAX: Final = 20  # that a fill-or-kill order may meet, as failing costs it nothing: E206
 ROUND_UP: Final = PPM - 1  # the first carry of an order: its fees are rounded up, once
+CAP: Final = "cap"  # why an order ends that would take the open interest above its cap
 
 
 @dataclass(slots=True)
@@ -172,6 +173,9 @@ class Plan:
         for party, before, after, fee in tried:
             if reason := self._objection(party, before, after, fee, price, open_lots):
                 return (reason, "") if party is first else ("", reason)
+        limits = contract.limits()
+        if limits is not None and open_lots > max(limits.cap, self._open_lots):
+            return "", CAP  # the resting order stays, for those who close their positions
         for party, _, after, fee in tried:
             self._tried[party.margin] = after
             self._held -= fee

@@ -20,7 +20,14 @@ from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX, Oracle
 from outcry.features.perpetuals.rules.plan import limit_key, taker_of
-from outcry.features.perpetuals.rules.requirements import after_trade, direction, exposures, initial
+from outcry.features.perpetuals.rules.requirements import (
+    after_trade,
+    direction,
+    expected_open_lots,
+    exposures,
+    gap_margin_note,
+    initial,
+)
 from outcry.features.perpetuals.rules.steps import next_step
 from outcry.features.perpetuals.rules.views import (
     BackstopView,
@@ -78,6 +85,7 @@ class PerpetualQueries:
             contract.open_lots,
             sum(equity < needed for equity, needed in near),
             contract.posted,
+            contract.limits(),
         )
 
     def price_reports(self, number: int) -> list[ReportView]:
@@ -122,8 +130,10 @@ class PerpetualQueries:
         price = self._likely_price(contract, order)
         fee = taker_of(before, order).fee(order.size * price * contract.tick_units)
         after = after_trade(before, contract, direction(order.side) * order.size, price, fee)
-        needed = max(0, initial(after, {}, {}) - initial(before, {}, {}))
-        return PreviewView(price, fee, needed, self._view(after), refusal)
+        open_lots = expected_open_lots(before, contract, order)
+        needed = max(0, initial(after, {}, open_lots) - initial(before, {}, {}))
+        note = gap_margin_note(after, exposures(after, self.clearing.contracts.values()), open_lots)
+        return PreviewView(price, fee, needed, self._view(after, open_lots), refusal, note)
 
     def funds(self) -> FundsView:
         """All money, counted account by account."""
@@ -167,10 +177,10 @@ class PerpetualQueries:
         total += left * (order.price or contract.mark)
         return (2 * total + order.size) // (2 * order.size)
 
-    def _view(self, margin: Margin) -> MarginView:
+    def _view(self, margin: Margin, open_lots: dict[Contract, int] | None = None) -> MarginView:
         contracts, funds = self.clearing.contracts.values(), self._funds
         (equity, needed), value = margin.health(), margin.value()
-        required = initial(margin, exposures(margin, contracts), {})
+        required = initial(margin, exposures(margin, contracts), open_lots or {})
         offers = [
             item for item in margin.account.waiting_orders() if isinstance(item, BackstopOffer)
         ]

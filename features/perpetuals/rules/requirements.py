@@ -2,7 +2,8 @@
 
     initial    Σ by market: for the larger of |size + buys| and |size - sells|, by the tiers and the
                owner's leverage, and more where the market is crowded; with what its orders would
-               lose at once against the mark, and their fees
+               lose at once against the mark, and their fees; at least the gap margin, if one of
+               these markets is above the threshold of its `risk_limits`
     free       cash + open losses + collateral - initial
     may leave  what keeps `free`, a tenth of the positions' value, and cash at 0 or above
 
@@ -15,9 +16,10 @@ from dataclasses import dataclass
 from typing import Final, TypeAlias
 
 from outcry.exchange.matching.book import Order
-from outcry.exchange.types.actions import SIZE_LOTS_MAX, Side
+from outcry.exchange.types.actions import SIZE_LOTS_MAX, Place, Side
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
+from outcry.features.perpetuals.rules.risk_limits import GAP_PPM
 from outcry.features.perpetuals.rules.terms import TAKER_PPM
 
 BAND_PPM: Final = 50_000  # no trade is further from the mark; before version 6, none that closes
@@ -120,20 +122,55 @@ def initial(margin: Margin, orders: Exposures, open_lots: dict[Contract, int] | 
     """The initial margin of positions and orders.
 
     `open_lots` say where the open interest is another than the contract's; with None no market
-    counts as crowded.
+    counts as crowded, or as above its threshold.
     """
-    total = 0
+    total = costs = notional = 0
+    needs_gap_margin = False
     for contract in margin.positions.keys() | orders.keys():
         size, exposure = margin.size(contract), orders.get(contract, _NO_ORDERS)
         lots = max(abs(size + exposure.buys), abs(size - exposure.sells))
         needed = need(margin, contract, lots)
-        total += needed + exposure.cost
+        total += needed
+        costs += exposure.cost
+        notional += lots * contract.lot_worth
         if open_lots is not None:
             low, high = contract.terms.crowded
             interest = open_lots.get(contract, contract.open_lots) * contract.lot_worth
             beyond = min(high, max(low, interest)) - low
             total += up((lots * contract.lot_worth - needed) * beyond, high - low)
-    return total
+            needs_gap_margin = needs_gap_margin or is_above_threshold(contract, open_lots)
+    if needs_gap_margin:  # in all markets: else a poor price in another one could move it away
+        total = max(total, up(notional * GAP_PPM, PPM))
+    return total + costs
+
+
+def is_above_threshold(contract: Contract, open_lots: dict[Contract, int]) -> bool:
+    """Whether the traders of a market need the gap margin; see `initial` for `open_lots`."""
+    limits = contract.limits()
+    return limits is not None and open_lots.get(contract, contract.open_lots) > limits.threshold
+
+
+def expected_open_lots(margin: Margin, contract: Contract, order: Place) -> dict[Contract, int]:
+    """Return the `open_lots` by which a new order is judged.
+
+    With risk limits, the lots that it opens count as new open interest.
+    """
+    if contract.limits() is None:
+        return {}
+    opened = max(0, order.size - margin.closable(contract, direction(order.side)))
+    return {contract: contract.open_lots + opened}
+
+
+def gap_margin_note(margin: Margin, orders: Exposures, open_lots: dict[Contract, int]) -> str:
+    """Say why an account needs the gap margin; empty if it needs no more than usual."""
+    contracts = margin.positions.keys() | orders.keys()
+    symbols = sorted(item.book.symbol for item in contracts if is_above_threshold(item, open_lots))
+    if not symbols or initial(margin, orders, open_lots) == initial(margin, orders, None):
+        return ""
+    return (
+        f"at this open interest in {symbols[0]}, the insurance fund allows the account a leverage "
+        f"of at most {PPM // GAP_PPM}"
+    )
 
 
 def free(margin: Margin, orders: Exposures, open_lots: dict[Contract, int] | None) -> int:

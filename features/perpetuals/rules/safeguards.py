@@ -1,4 +1,6 @@
-"""The rules that version 6 of the protocol adds to perpetual futures.
+"""The rules that versions 6 and 8 of the protocol add to perpetual futures.
+
+Version 8 adds the `risk_limits`, and version 6 these safeguards:
 
 - No trade is beyond the band, and no order rests that could trade only there: `plan`,
   `order_entry`.
@@ -67,3 +69,15 @@ class PerpetualSafeguards(Feature):
         clearing.reviewed.update((clearing.of(accounts[index]), None) for index in record.reviewed)
         for index in record.leaving:
             self._leaving.move_to_end(clearing.of(accounts[index]))
+
+
+class OpenInterestLimits(Feature):
+    """The rule that initial margin and a cap on open interest follow the insurance fund."""
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.the(Perpetuals).clearing.has_risk_limits = True
+
+    @classmethod
+    def is_in(cls, genesis: ExchangeGenesis) -> bool:
+        return Perpetuals.is_in(genesis)

@@ -6,6 +6,7 @@ Prices are in ticks, sizes in lots, and amounts in units of the margin's token.
 from dataclasses import dataclass
 
 from outcry.exchange.types.actions import Place
+from outcry.features.perpetuals.rules.risk_limits import RiskLimits
 from outcry.features.perpetuals.rules.terms import Terms
 
 
@@ -21,6 +22,7 @@ class PerpetualView:
     open_lots       of all long positions together
     waiting         accounts with a position here that lack maintenance margin
     posted          lots of its collateral in all margins
+    limits          on the open interest; None before version 8 or a first mark
     """
 
     market: int
@@ -36,6 +38,7 @@ class PerpetualView:
     open_lots: int
     waiting: int
     posted: int
+    limits: RiskLimits | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,7 +131,8 @@ class PreviewView:
     """An account's margin `after` an order was filled whole at `price`, for a taker's `fee`.
 
     `needed` is how much more initial margin that takes, 0 if it takes less. `refusal` is the fault
-    with which the order would be refused now, as (code, sentence), or None.
+    with which the order would be refused now, as (code, sentence), or None. `note` says why the
+    account needs the gap margin, if it does.
     """
 
     price: int
@@ -136,6 +140,7 @@ class PreviewView:
     needed: int
     after: MarginView
     refusal: tuple[str, str] | None
+    note: str = ""
 
 
 @dataclass(frozen=True, slots=True)

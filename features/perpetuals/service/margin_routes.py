@@ -175,7 +175,9 @@ async def read_preview(call: Call[PreviewQuery, Nothing]) -> responses.PreviewVi
     _check_figures(found.after)
     refusal = in_decimals(call.node, action_refusal(*found.refusal)) if found.refusal else None
     after = _margin(exchange, found.after, address)
-    return responses.PreviewView(query.market, found.price, found.fee, found.needed, after, refusal)
+    return responses.PreviewView(
+        query.market, found.price, found.fee, found.needed, after, refusal, found.note
+    )
 
 
 ROUTES = [

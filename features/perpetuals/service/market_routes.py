@@ -5,8 +5,9 @@ from functools import partial
 
 from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
-from outcry.exchange.types.genesis import DOLLARS, margin_token
+from outcry.exchange.types.genesis import DOLLARS, PPM, margin_token
 from outcry.features.perpetuals.rules.feature import Perpetuals as Feature
+from outcry.features.perpetuals.rules.risk_limits import GAP_PPM
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.price_notes import price_note
 from outcry.features.perpetuals.service.service import PerpetualsService
@@ -55,6 +56,9 @@ def _view(exchange: Exchange, found: Perpetual) -> responses.PerpetualView:
         token, lot_units, haircut_ppm = terms.collateral
         symbol = tokens[token].symbol
         collateral = responses.CollateralView(token, symbol, lot_units, haircut_ppm, found.posted)
+    limits = None
+    if found.limits is not None:
+        limits = responses.RiskLimitsView(found.limits.threshold, PPM // GAP_PPM, found.limits.cap)
     return responses.PerpetualView(
         id=found.market,
         symbol=market.symbol,
@@ -78,6 +82,7 @@ def _view(exchange: Exchange, found: Perpetual) -> responses.PerpetualView:
         next_rate_ppm=found.next_rate_ppm,
         open_interest=found.open_lots,
         waiting_liquidations=found.waiting,
+        limits=limits,
     )
 
 

@@ -40,6 +40,18 @@ class CollateralView(msgspec.Struct, frozen=True):
     posted: Number
 
 
+class RiskLimitsView(msgspec.Struct, frozen=True):
+    """The limits on a market's open interest, in lots. They follow the insurance fund and the mark.
+
+    Above the `threshold`, an account that increases a position can have at most this `leverage`.
+    No trade takes the open interest above the `cap`.
+    """
+
+    threshold: Number
+    leverage: Number
+    cap: Number
+
+
 class PerpetualView(msgspec.Struct, frozen=True):
     """A perpetual market. A lot is `lot` of the `asset`, as a decimal number, and a tick is
     `tick_units` of the `quote` token for one lot.
@@ -51,7 +63,8 @@ class PerpetualView(msgspec.Struct, frozen=True):
     `rate_ppm` is the funding for eight hours that longs pay shorts, in one instalment each minute
     up to block time `rate_until_ms`. `next_rate_ppm` follows then, if the premium stays as it was.
     `open_interest` are the lots of all long positions. `waiting_liquidations` counts the accounts
-    with a position here that lack maintenance margin.
+    with a position here that lack maintenance margin. `limits` is null before version 8 of the
+    protocol, and before the first mark.
     """
 
     id: Number
@@ -76,6 +89,7 @@ class PerpetualView(msgspec.Struct, frozen=True):
     next_rate_ppm: int
     open_interest: Number
     waiting_liquidations: Number
+    limits: RiskLimitsView | None = None
 
 
 class Perpetuals(msgspec.Struct, frozen=True):
@@ -284,7 +298,7 @@ class PreviewView(msgspec.Struct, frozen=True):
     """An order preview: the margin `after` it was filled whole at `price`, for a taker's `fee`.
 
     It takes `needed` more initial margin. `refusal` says why the order would be refused now, or is
-    null.
+    null. If the open interest of a market limits the account's leverage, `note` says so.
     """
 
     market: str
@@ -293,6 +307,7 @@ class PreviewView(msgspec.Struct, frozen=True):
     needed: Number
     after: MarginView
     refusal: Refusal | None
+    note: str = ""
 
 
 class MarginEntryView(msgspec.Struct, frozen=True):

@@ -79,32 +79,32 @@ class Stage:
 
 async def bankruptcy(stage):
     dave, erin, frank, grace = stage("dave erin frank grace")
-    await stage.begin(insurance=100)
-    await together(enter(dave, 800), enter(erin, 500), enter(frank, 9_000), enter(grace, 4_000))
-    await trade(dave, 400, erin)
-    await trade(dave, 600, frank)
-    await trade(grace, 500, frank)
+    await stage.begin(insurance=10)
+    await together(enter(dave, 80), enter(erin, 50), enter(frank, 900), enter(grace, 400))
+    await trade(dave, 40, erin)
+    await trade(dave, 60, frank)
+    await trade(grace, 50, frank)
     await stage.shows(
-        "118",
-        "162",
-        dave=("710", "710", 1_000),
-        erin=("488", "488", -400),
-        frank=("8,967", "8,967", -1_100),
-        grace=("3,955", "3,955", 500),
+        "11.8",
+        "16.2",
+        dave=("71", "71", 100),
+        erin=("48.8", "48.8", -40),
+        frank=("896.7", "896.7", -110),
+        grace=("395.5", "395.5", 50),
     )
     await stage.move("58800")
     await stage.shows(
         "0",
-        "162",
+        "16.2",
         dave=("0", "0", 0),
-        erin=("868.8", "868.8", 0),
-        frank=("9,414.2", "10,014.2", -500),
-        grace=("3,955", "3,355", 500),
+        erin=("86.88", "86.88", 0),
+        frank=("941.42", "1,001.42", -50),
+        grace=("395.5", "335.5", 50),
     )
     funds = await count_now(stage.viewer)
-    assert (funds.paid, funds.shared) == (units("118"), units("372"))
-    await trade(frank, 500, grace)
-    await stage.take_out("dave erin frank grace", "5.88", "214.92")
+    assert (funds.paid, funds.shared) == (units("11.8"), units("37.2"))
+    await trade(frank, 50, grace)
+    await stage.take_out("dave erin frank grace", "0.588", "21.492")
 
 
 async def profit_and_partial_closing(stage):
@@ -125,15 +125,15 @@ async def profit_and_partial_closing(stage):
 
 async def partial_liquidation(stage):
     alice, bob, carol = stage("alice bob carol")
-    await stage.begin()
+    await stage.begin(insurance=100_000)
     await together(enter(alice, 900), enter(bob, 9_000), enter(carol, 9_000))
     await done(carol, lambda: carol.backstop(BTC, "buy", "0.185"))
     await trade(alice, 1_000, bob)
-    await stage.shows("12", "108", alice=("810", "810", 1_000), bob=("8,970", "8,970", -1_000))
+    await stage.shows("100,012", "108", alice=("810", "810", 1_000), bob=("8,970", "8,970", -1_000))
     await stage.move("59500")
     await until(lambda: carol.position(BTC))
     await stage.shows(
-        "12.548071",
+        "100,012.548071",
         "112.932647",
         alice=("671.435", "263.935", 815),
         bob=("8,970", "9,470", -1_000),
@@ -144,7 +144,7 @@ async def partial_liquidation(stage):
     await stage.move("61000")
     await trade(alice, -815, bob)
     await trade(carol, -185, bob)
-    await stage.take_out("alice bob carol", "24.748071", "222.732647")
+    await stage.take_out("alice bob carol", "100,024.748071", "222.732647")
 
 
 async def a_wrong_source_moves_nothing(stage):

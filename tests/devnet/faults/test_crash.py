@@ -10,7 +10,7 @@ from typer.testing import CliRunner
 from outcry.cli.devnet.commands import app
 from outcry.client import Viewer
 from outcry.devnet.crash.audit import agreed, covered
-from outcry.devnet.crash.crowd import crowd_names, holders
+from outcry.devnet.crash.crowd import crowd_names, holders, within_limits
 from outcry.devnet.crash.sizes import CROWD_TRADERS_MAX
 from outcry.devnet.faults import MoneyMissing, PriceNotGood
 from outcry.devnet.traders import running_nodes, wallet_of
@@ -40,6 +40,14 @@ def test_two_roots_fail_the_check_and_a_silent_node_is_named():
     assert not agreed({"v0": ""}, 7).holds
     found = agreed({"v0": "0xaa", "v1": "", "v2": "0xaa"}, 7)
     assert (found.holds, found.seen) == (True, "v0 v2: 0xaa, v1: no answer")
+
+
+@pytest.mark.parametrize(
+    ("room", "leverages"),
+    [(30, [50, 20, 10, 15, 2]), (19, [50, 10, 10, 10, 2]), (-1, [10, 10, 10, 10, 2])],
+)
+def test_a_crowd_has_high_leverages_only_below_the_threshold(room, leverages):
+    assert [one.leverage for one in within_limits(holders(3, -10, 100), room, 10)] == leverages
 
 
 def test_a_note_with_a_semicolon_does_not_replace_the_next_step():

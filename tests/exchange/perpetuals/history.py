@@ -57,12 +57,12 @@ class BookedWorld(PerpetualWorld):
         return result
 
 
-def play(seed, steps=STEPS, upgrade=None):
-    """One history, with version 6 from the step `upgrade` on; how often which events were seen."""
+def play(seed, steps=STEPS, upgrade=None, version=6):
+    """One history, with `version` from the step `upgrade` on; how often which events were seen."""
     history = History(Random(seed))
     for step in range(steps):
         if upgrade is not None:
-            history.world.version = 5 if step < upgrade else 6
+            history.world.version = version - 1 if step < upgrade else version
         history.step()
     return history.world.books.seen
 

@@ -77,7 +77,7 @@ def funding():
 
 
 def partial_liquidation():
-    world = BookedWorld()
+    world = BookedWorld(100_000 * USD)
     alice, bob, carol = (world.trader(units * USD) for units in (900, 9_000, 9_000))
     world.trade(alice, bob, 1_000, 600_000)
     yield row(world, alice, bob, carol)
@@ -93,15 +93,15 @@ def partial_liquidation():
 
 
 def bankruptcy():
-    world = BookedWorld(100 * USD)
-    people = dave, erin, frank, grace = [world.trader(n * USD) for n in (800, 500, 9_000, 4_000)]
-    for buyer, seller, lots in ((dave, erin, 400), (dave, frank, 600), (grace, frank, 500)):
+    world = BookedWorld(10 * USD)
+    people = dave, erin, frank, grace = [world.trader(n * USD) for n in (80, 50, 900, 400)]
+    for buyer, seller, lots in ((dave, erin, 40), (dave, frank, 60), (grace, frank, 50)):
         world.trade(buyer, seller, lots, 600_000)
     yield row(world, *people)
     world.set_price(588_000)
-    assert [world.size(one) for one in people] == [0, 0, -500, 500]
+    assert [world.size(one) for one in people] == [0, 0, -50, 50]
     yield row(world, *people)
-    world.trade(frank, grace, 500, 588_000)
+    world.trade(frank, grace, 50, 588_000)
     yield row(world, *people)
 
 
@@ -129,7 +129,7 @@ def the_end_of_the_network():
     "example",
     [profit_and_partial_closing, funding, partial_liquidation, bankruptcy, the_end_of_the_network],
 )
-@pytest.mark.parametrize("version", [3, 6])
+@pytest.mark.parametrize("version", [3, 6, 8])
 def test_the_exchange_computes_what_the_page_says(monkeypatch, example, version):
     monkeypatch.setattr(BookedWorld, "version", version)
     assert list(example()) == table(example.__name__.replace("_", " ").capitalize())

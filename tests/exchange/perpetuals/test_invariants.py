@@ -41,6 +41,12 @@ def test_they_hold_across_the_upgrade_to_version_6_and_after_it():
     assert sum(map(upgraded, SEEDS), Counter()).keys() >= RARE
 
 
+@pytest.mark.long
+def test_they_hold_across_the_upgrade_to_version_8_and_after_it():
+    seen = sum((play(seed, upgrade=seed % 5 * 8, version=8) for seed in SEEDS), Counter())
+    assert seen.keys() >= {"PositionChanged deleveraging", "PositionChanged liquidation"}
+
+
 @pytest.fixture(scope="module")
 def house():
     return PerpetualWorld().perpetuals.clearing

@@ -6,9 +6,9 @@ from outcry.exchange.types.genesis import DOLLARS
 from outcry.features.perpetuals.rules import (
     funding,
     guards,
-    losses,
     oracle,
     requirements,
+    risk_limits,
     steps,
     terms,
 )
@@ -37,7 +37,17 @@ def _tiers(market):
     return " | ".join(_percent(ppm) for _, ppm in market.tiers)
 
 
+def _bounds(fund):
+    limits = risk_limits.limits_for(fund, 3, 1, 1)
+    row = fund, *limits, *(limit * 8 // 100 for limit in limits)
+    return " | ".join(f"{dollars:,}" for dollars in row)
+
+
 FIGURES = [
+    _bounds(0),
+    _bounds(100_000),
+    f"*gap margin*: {_percent(risk_limits.GAP_PPM)} of",
+    f"{risk_limits.CAP_BUDGETS} budgets, and at least {risk_limits.CAP_DOLLARS_MIN:,} USD",
     *(
         f"| {it.leverage_max} | {it.asset}, {_percent(it.collateral.haircut_ppm)} |"
         for it in (_BTC, _ETH, _XOM)
@@ -72,6 +82,6 @@ FIGURES = [
     f"about {REVIEWED_ORDERS_PER_UPDATE_MAX:,} orders, and",
     f"worth less than {DUST_DOLLARS} USD",
     f"more than {DEPARTURES_PER_UPDATE_MAX} accounts are leaving",
-    f"a {_TENTH[losses.DAILY_PARTS]} of what it would have",
-    f"or {losses.DAILY_DOLLARS_MIN:,} USD if that is more",
+    f"a {_TENTH[risk_limits.DAILY_PARTS]} of what it would have",
+    f"or {risk_limits.DAILY_DOLLARS_MIN:,} USD if that is more",
 ]
