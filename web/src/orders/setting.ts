@@ -96,6 +96,7 @@ export function stakeIn({ symbol, view }: PerpetualMarket, margin: MarginView | 
   return {
     ...{ terms: view, open, leverage },
     mark: perpetual.value?.mark ?? 0,
+    interest: perpetual.value,
     free: BigInt(margin?.free ?? 0),
     position: margin?.positions.find((held) => held.market === symbol)?.size ?? 0,
     chosen: chosenLeverage.value[leverageKey.value] ?? leverage,

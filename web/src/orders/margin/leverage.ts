@@ -20,6 +20,8 @@ export interface Stake {
   /** The leverage in force, and the one that the order is to have. */
   leverage: number;
   chosen: number;
+  /** The market's open interest and its limits, once they are known. */
+  interest?: Pick<PerpetualView, "open_interest" | "limits"> | null;
 }
 
 export function roundedUp(over: bigint, under: bigint): bigint {
@@ -54,7 +56,15 @@ export function closable({ position }: Stake, side: Side): number {
 export function addedMargin(stake: Stake, side: Side, lots: number): bigint | null {
   const open = { ...stake.open, [side]: stake.open[side] + lots };
   if (open[side] <= closable(stake, side)) return null;
-  return initial(stake, open, stake.chosen) - initial(stake, stake.open, stake.leverage);
+  const chosen = allowed(stake, stake.chosen, Math.max(0, lots - closable(stake, side)));
+  return initial(stake, open, chosen) - initial(stake, stake.open, stake.leverage);
+}
+
+/** A leverage, or less if `opened` more lots leave the open interest above its threshold. */
+function allowed({ interest }: Stake, leverage: number, opened = 0): number {
+  if (!interest?.limits || interest.open_interest + opened <= interest.limits.threshold)
+    return leverage;
+  return Math.min(leverage, interest.limits.leverage);
 }
 
 /** An order that is filled whole: its lots, below 0 for a sale, and what it adds to the cash. */
@@ -99,7 +109,7 @@ export function initial(stake: Stake, open: Stake["open"], leverage: number): bi
   const lots = Math.max(Math.abs(position + open.buy), Math.abs(position - open.sell));
   const value = BigInt(lots) * BigInt(mark) * BigInt(terms.tick_units);
   const byTiers = roundedUp(tiered(terms, value), PPM);
-  const byLeverage = roundedUp(value, BigInt(leverage));
+  const byLeverage = roundedUp(value, BigInt(allowed(stake, leverage)));
   return byLeverage + positive(byTiers - byLeverage);
 }
 
