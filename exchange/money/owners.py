@@ -33,6 +33,8 @@ from outcry.exchange.types.events import AccountClosed, Authorized
 from outcry.exchange.types.faults import AccountBound, StateCorrupt
 from outcry.exchange.types.scopes import NOBODY
 
+SUBACCOUNT_WORK = 10  # for asking all features about one subaccount of an account that closes
+
 
 class Owners(Feature):
     """The feature that closes accounts and serves owners' requests through the vault.
@@ -69,6 +71,8 @@ class Owners(Feature):
         account, withdrawals = request.account, self.context.the(WithdrawalQueue)
         others = list(account.subaccounts.values())
         wallets = [wallet for one in (account, *others) for wallet in enumerate(one.wallets)]
+        self.context.engine.meter.add(SUBACCOUNT_WORK * len(others))
+        self.context.engine.meter.look((1 + len(others)) * len(self.context.tokens))
         held = {token for token, wallet in wallets if wallet.free or wallet.reserved}
         self._check_unbound(account)
         for custodian in custodians(self.context):

@@ -24,6 +24,8 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.actions import Cancel, CancelAll, CancelClient, Fence, Together
 from outcry.exchange.types.faults import UnknownOrder
 
+MARKETS_PER_UNIT = 64  # of work, for finding the markets in which an account has orders
+
 Acting = tuple[Account, Admitted]  # who is to act, and the envelope that says what to do
 Done = set[tuple[bytes, int]]  # actions that were carried out: the envelope's id, its position
 
@@ -35,6 +37,16 @@ def has_cancellations(item: Admitted) -> bool:
     return not _CANCELLATIONS.isdisjoint(map(type, item.actions))
 
 
+def count_search(engine: Engine, account: Account, market: int | None) -> None:
+    """Count the work of finding an account's orders in one market, or in all for None.
+
+    All markets count, because only a cache says in which of them the account has ever had orders.
+    """
+    engine.meter.look(len(account.waiting))
+    if market is None:
+        engine.meter.add(len(engine.books) // MARKETS_PER_UNIT)
+
+
 def cancel_first(engine: Engine, markets: Sequence[int], batch: Iterable[Acting]) -> Done:
     """Carry out the cancellations in a block's `batch` that come first in `markets`."""
     done: Done = set()
@@ -44,6 +56,7 @@ def cancel_first(engine: Engine, markets: Sequence[int], batch: Iterable[Acting]
         for position, action in enumerate(item.actions):
             if isinstance(action, CancelAll | Fence):
                 engine.meter.add(action.weight)
+                count_search(engine, account, None)
                 for market in account.markets:
                     if market in markets and action.market in (None, market):
                         engine.cancel_all(account, CancelAll(market))

@@ -36,6 +36,7 @@ from outcry.exchange.due import NOW
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
+from outcry.exchange.orders.cancellations import count_search
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     Cancel,
@@ -420,6 +421,7 @@ class Commitments(Feature):
     def cancel_everywhere(self, request: ActionContext) -> None:
         """Cancel all orders of an account: now, or after the auction where the book has closed."""
         account = request.account
+        count_search(self.context.engine, account, None)
         bound = [market for market, auction in self.closed.items() if auction.concerns(account)]
         for market in sorted({*account.markets, *bound}):
             leaving = CancelAll(market)

@@ -10,6 +10,7 @@ from outcry.exchange.matching.fillability import RESTING
 from outcry.exchange.matching.icebergs import hide
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.brackets import Brackets
+from outcry.exchange.orders.cancellations import count_search
 from outcry.exchange.orders.expiry import Expiries
 from outcry.exchange.orders.reduction import cut_to_free
 from outcry.exchange.orders.replacement import replace
@@ -63,6 +64,7 @@ class OpenOrders(Feature):
         elif isinstance(action, Replace):
             self._replace(request, action)
         elif isinstance(action, CancelAll | Fence):
+            count_search(engine, account, action.market)
             engine.cancel_all(account, CancelAll(action.market))
             if action.market is None:
                 for cancel in self.context.cancel_elsewhere:

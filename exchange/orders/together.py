@@ -52,6 +52,8 @@ from outcry.exchange.types.faults import (
 )
 from outcry.primitives.liquidity.lots import NO_KEY
 
+TRIAL_ORDER_WORK = 2  # for following one new order through a trial
+
 _POSSIBLE = (Cancel, CancelClient, CancelAll, Place, Replace, Conditional, Together)
 
 
@@ -233,6 +235,7 @@ class Trial:
         return order
 
     def _leave(self, order: Order) -> None:
+        self._engine.meter.add(1)
         self._gone.add(order.number)
         self._open_count -= 1
         self._free[order.level.side.token] += order.remaining * order.level.reserved_per_lot
@@ -243,6 +246,7 @@ class Trial:
                 "this would also cancel new orders of the envelope; put it before them"
             )
         self._book(market)
+        self._engine.meter.look(len(self.account.waiting))
         for order in filter(is_cancellable, self.account.open_orders(market)):
             self._leave(self._find(market, order.number))
         for item in self.account.waiting_orders(market):
@@ -266,6 +270,7 @@ class Trial:
             self._place(new if order_entry is None else order_entry.successor(old, new))
 
     def _place(self, action: Place) -> None:
+        self._engine.meter.add(TRIAL_ORDER_WORK)
         book, price, size = self._book(action.market), action.price, action.size
         if book.order_entry is not None:
             size = (action := book.order_entry.cut(self.account, action)).size

@@ -178,7 +178,7 @@ class Commit(Action, tag=11):
     reserved until the order enters the book, and lost if it does not.
     """
 
-    weight = 3
+    weight = 4
 
     market: MarketId
     hash: Bytes32
@@ -188,7 +188,7 @@ class Commit(Action, tag=11):
 class Reveal(Action, tag=12):
     """Reveal the order behind a commitment, and the salt that was hashed with it."""
 
-    weight = 3
+    weight = 4
 
     order: Place
     salt: Bytes32
@@ -214,7 +214,7 @@ class Replace(Action, tag=13):
 class PlaceUntil(Action, tag=14):
     """Place an order that ends by itself when block time reaches `until_ms`."""
 
-    weight = 3
+    weight = 4
 
     order: Place | Reduce
     until_ms: Unsigned
@@ -229,7 +229,7 @@ class CancelAfter(Action, tag=15):
     """Cancel all orders of the account, as `CancelAll`, when `ms` of block time pass without this
     being asked again; 0 switches it off. See `exchange.orders.switches`."""
 
-    weight = 3
+    weight = 1
 
     ms: Annotated[int, msgspec.Meta(ge=0, le=SWITCH_MS_MAX)]
 
@@ -249,14 +249,14 @@ class Together(Action, tag=17):
     """Carry out all actions of this envelope, or none. See `exchange.orders.together` for which
     ones."""
 
-    weight = 1
+    weight = 4
 
 
 class Refer(Action, tag=28):
     """Name the owner of `account` as the referrer, once and before the first trade."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 3
+    weight = 2
 
     account: Bytes20
 
@@ -277,7 +277,7 @@ class Conditional(Action, tag=20):
     there, by its number or client id: this one takes its place. See `exchange.orders.triggers`.
     """
 
-    weight = 3
+    weight = 6
 
     order: Place | Reduce
     when: Trigger
@@ -298,7 +298,7 @@ class Bracket(Action, tag=39):
     See `exchange.orders.brackets`.
     """
 
-    weight = 3
+    weight = 12
 
     entry: Place | Reduce | PlaceUntil
     exits: Exits
@@ -311,7 +311,7 @@ class Offer(Action, tag=40):
     """
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
-    weight = 3
+    weight = 4
 
     order: Place
     to: Bytes20
@@ -322,7 +322,7 @@ class Accept(Action, tag=41):
     """Trade `size` lots of a private offer, named by its number, at its price."""
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
-    weight = 3
+    weight = 4
 
     market: MarketId
     offer: Unsigned
@@ -333,7 +333,7 @@ class Iceberg(Action, tag=31):
     """Place `order`, and show no more than `visible` lots of it at a time. See
     `exchange.matching.icebergs`."""
 
-    weight = 3
+    weight = 5
 
     order: Place | Reduce | PlaceUntil
     visible: Size
@@ -347,7 +347,7 @@ class Iceberg(Action, tag=31):
 class Twap(Action, tag=32):
     """Trade `order` in even slices over `span_ms` of block time. See `exchange.orders.twaps`."""
 
-    weight = 3
+    weight = 5
 
     order: Place
     slices: Annotated[int, msgspec.Meta(ge=2, le=SLICES_MAX)]
@@ -358,7 +358,7 @@ class Participate(Action, tag=33):
     """Trade `order` as a part, `rate_ppm`, of what others trade, for `span_ms` of block time at
     most. See `exchange.orders.percentage_of_volume`."""
 
-    weight = 3
+    weight = 5
 
     order: Place
     rate_ppm: Annotated[int, msgspec.Meta(ge=1, le=RATE_PPM_MAX)]
@@ -369,7 +369,7 @@ class AllOrNone(Action, tag=34):
     """Trade `order` whole, as soon as the book offers all of it. See
     `exchange.orders.all_or_none`."""
 
-    weight = 3
+    weight = 5
 
     order: Place
 
@@ -403,7 +403,7 @@ class Pay(Action, tag=22):
     """Move free `units` of `token` to somebody's account, by its address."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 3
+    weight = 6
 
     token: TokenId
     units: Units
@@ -414,7 +414,7 @@ class CloseAccount(Action, tag=23):
     """Cancel all orders, send all money home and revoke the keys. See `exchange.closing`."""
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
-    weight = 3
+    weight = 60
 
 
 def market_of(action: Action) -> int | None:

@@ -336,6 +336,7 @@ class Leases(StakedFeature):
         """
         self._check_room(account, size)
         rules, mine = self.rules, self._by_owner.get(account.owner.address, {})
+        self.context.engine.meter.look(len(mine))
         used = sum(item.size for item in mine.values() if item.is_free)
         free = min(rules.free_bytes - used, rules.bytes_max // 2 - self._free_bytes)
         held = sum(item.is_free for item in mine.values())
@@ -401,6 +402,7 @@ class Leases(StakedFeature):
 
     def leave(self, account: Account, _source: bytes) -> None:
         """Have nothing kept any more for an account, with a main account nothing for its owner."""
+        self.context.engine.meter.look(len(self._by_owner.get(account.owner.address, ())))
         for lease in self.of_owner(account.owner.address):
             if account.number == 0 or lease.account == account.address:
                 self._forget_end(lease)

@@ -77,7 +77,7 @@ class Lease(Action, tag=42):
     current one. `pieces` is the root of the tree over its pieces. See `features.leases.rules`."""
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 10
+    weight = 5
 
     cid: BinaryCid
     size: LeaseSize
@@ -89,7 +89,7 @@ class EndLease(Action, tag=43):
     """Have the file `cid` kept no more."""
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 10
+    weight = 3
 
     cid: BinaryCid
 

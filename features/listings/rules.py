@@ -241,6 +241,7 @@ class Listings(StakedFeature):
     def leave(self, account: Account, _source: bytes) -> None:
         """Let the bonds of an account that is closed be free as late as a stake would be: else one
         bond could open a market after the other. The markets stay for others."""
+        self.context.engine.meter.look(len(self._open))
         for listing in self._open.values():
             if listing.opener is account:
                 listing.left = listing.left or self._staking.epoch

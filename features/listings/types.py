@@ -35,7 +35,7 @@ class OpenMarket(Action, tag=48):
     """
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 25
 
     symbol: Symbol
     base: TokenId
@@ -50,7 +50,7 @@ class CloseMarket(Action, tag=49):
     """Close a market in which nobody trades any more."""
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 3
 
     market: MarketId
 

@@ -38,7 +38,7 @@ class ReportListing(Action, tag=130):
     """Put a listing into the operators' queue. The report is public, and so is its sender."""
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 10
+    weight = 3
 
     listing: Unsigned
     reason: ReportReason
@@ -49,7 +49,7 @@ class DismissReports(Action, tag=131):
     """Take a listing out of this operator's queue, until it is reported again."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 3
 
     listing: Unsigned
 
@@ -58,7 +58,7 @@ class SetShopTerms(Motion, tag=132):
     """Replace the terms of the marketplace by this plain text."""
 
     kind = "terms"
-    weight = 10
+    weight = 3
     fits_seal = False
 
     terms: Annotated[str, Meta(min_length=1, max_length=TERMS_BYTES_MAX)]

@@ -53,7 +53,7 @@ class TakeName(Action, tag=45):
     """Call the owner `name` from now on, or nothing if it is empty. See `features.names.rules`."""
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 10
+    weight = 2
 
     name: PersonName
 

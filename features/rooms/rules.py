@@ -151,6 +151,7 @@ class Rooms(Feature):
 
     def leave(self, account: Account, source: bytes) -> None:
         """Let all rooms of an account end. Effects: `RoomClosed` for each."""
+        self.context.engine.meter.look(len(self._open))
         for room in self.all():
             if room.account is account:
                 self._close(room, source)

@@ -75,7 +75,7 @@ class SetRoom(Action, tag=46):
     """
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 10
+    weight = 2
 
     name: RoomName
     about: About
@@ -88,7 +88,7 @@ class CloseRoom(Action, tag=47):
     """End a community room of one's own."""
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 10
+    weight = 2
 
     name: RoomName
 

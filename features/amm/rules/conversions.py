@@ -22,6 +22,8 @@ from outcry.features.amm.types.events import Converted
 from outcry.features.amm.types.terms import CONVERSION_PPM_MAX
 from outcry.primitives.liquidity.arithmetic import PPM, ceil_div
 
+SIZING_STEP_WORK: Final = 12  # more for a step in a pool that finds the lots for an amount
+
 _MODE: Final = SelfTrade.CANCEL_INCOMING  # a conversion never takes away the sender's orders
 
 
@@ -83,7 +85,10 @@ class _Hop:
         raise self._unfilled()
 
     def _lots_for(self, units: int) -> int:
-        return plan(self._account, self.against, ANY_PRICE_KEY, self._lots_max, _MODE, units)[0]
+        meter, steps = self._book.meter, self._book.meter.used
+        lots = plan(self._account, self.against, ANY_PRICE_KEY, self._lots_max, _MODE, units)[0]
+        meter.add(SIZING_STEP_WORK * (meter.used - steps))
+        return lots
 
     def _leg(self, lots: int) -> Leg:
         if 0 < lots <= self._lots_max:

@@ -19,6 +19,8 @@ from outcry.features.amm.types.events import PoolTransfer
 from outcry.features.amm.types.terms import DISPLACEMENT_PPM, pools_address
 from outcry.primitives.liquidity.arithmetic import PPM
 
+CLAIM_WORK: Final = 2  # for valuing a position or a reward, beside a unit for each counter
+
 NO_SOURCE: Final = bytes(32)  # the source of what happens by itself
 
 
@@ -140,6 +142,11 @@ class Custody:
         if self._stale or self._visited or self._valued_ms != self.context.time_ms:
             return self._value(account)
         return self._values.get(account, {})
+
+    def count_valuation(self, account: Account) -> None:
+        """Count the work of valuing an account's claims, whether or not the values are cached."""
+        claims = self._claims.get(account, ())
+        self.context.engine.meter.add(sum(CLAIM_WORK + len(one.pool.tokens) for one in claims))
 
     def _value(self, account: Account) -> dict[int, int]:
         found = dict(+self._cover[account]) if account in self._cover else {}

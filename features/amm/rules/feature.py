@@ -163,6 +163,7 @@ class Amm(Custodian):
 
     def check_unbound(self, account: Account) -> None:
         """Nothing binds an account: what a sponsor has promised returns to it later."""
+        self.custody.count_valuation(account)  # closing asks for its `holdings` next
 
     def leave(self, account: Account, source: bytes) -> None:
         for one in (account, *(other for _, other in sorted(account.subaccounts.items()))):
@@ -187,6 +188,7 @@ class Amm(Custodian):
 
     def _covered_by(self, sponsor: Account) -> list[Pool]:
         markets = sorted(self.pools) if self.custody.has_cover(sponsor) else ()
+        self.context.engine.meter.look(len(markets))
         return [self.pools[market] for market in markets if sponsor in self.pools[market].cover]
 
     def forfeitable(self, _account: Account, _token: int) -> int:

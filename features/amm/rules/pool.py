@@ -15,6 +15,7 @@ from outcry.primitives.liquidity.arithmetic import BASE, Q96, QUOTE, moved, root
 from outcry.primitives.liquidity.curve import STEPS_MAX, Curve, Point, Walk
 from outcry.primitives.liquidity.lots import FINE, NO_KEY, Quoter, Sweep, depth
 
+TRADE_WORK: Final = 6  # for the new quotes after a trade
 FEE_COUNTERS: Final = 2  # those of rewards follow
 CACHED_DEPTHS_MAX: Final = 16  # then the cache begins anew
 
@@ -80,6 +81,7 @@ class Pool:
     def commit(self, sweep: Sweep, price: int = 0) -> None:
         self.meter.used += sweep.steps
         if sweep.lots:
+            self.meter.add(TRADE_WORK + sweep.steps * len(self.tokens) // FEE_COUNTERS)
             tick = self.curve.point.tick
             self.accrue()
             sweep.commit(price)
@@ -213,6 +215,7 @@ class Pool:
         """The counter for rewards in a token, which begins now if there was none."""
         if token not in self.tokens[FEE_COUNTERS:]:
             self.tokens.append(token)
+            self.meter.look(len(self.curve.bounds) + len(self.positions))
             self.curve.add_counter()
             for position in self.positions.values():
                 position.inside.append(0)

@@ -168,6 +168,7 @@ class Positions:
         Other providers do not get a forfeit: one of them could be the same person.
         """
         position.pool.accrue()
+        position.pool.meter.add(len(position.pool.tokens))
         for counter, units in enumerate(position.earned()):
             position.collected[counter] += units
             if self.is_young(position):

@@ -25,7 +25,7 @@ class AddLiquidity(Action, tag=80):
     order holds one token, and ends when that is sold.
     """
 
-    weight = 10
+    weight = 45
 
     market: MarketId
     lower: PoolTick
@@ -41,7 +41,7 @@ class AddLiquidity(Action, tag=80):
 class RemoveLiquidity(Action, tag=81):
     """End a position, and get its tokens and earnings."""
 
-    weight = 10
+    weight = 35
 
     position: Unsigned
 
@@ -49,7 +49,7 @@ class RemoveLiquidity(Action, tag=81):
 class Collect(Action, tag=82):
     """Get the earnings of a position that is a minute old."""
 
-    weight = 10
+    weight = 15
 
     position: Unsigned
 
@@ -58,7 +58,7 @@ class FundReward(Action, tag=83):
     """Let `units` of a token flow evenly to a pool's liquidity in range, for so many days."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 15
 
     market: MarketId
     token: TokenId
@@ -70,7 +70,7 @@ class SetCover(Action, tag=84):
     """Offer `units` of the quote token as cover for new positions; 0 takes back what is free."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 5
 
     market: MarketId
     units: Unsigned
@@ -82,7 +82,7 @@ class Convert(Action, tag=85):
     If it `is_exact_output`, it gives as little as it can. Otherwise it gets as much as it can.
     """
 
-    weight = 10
+    weight = 25
 
     token: TokenId
     markets: Route
@@ -95,7 +95,7 @@ class ConvertAndPay(Convert, tag=86):
     """Convert, and pay the account `to` the exact output, or else all of it."""
 
     scope = Scope.TRADE | Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 30
 
     to: Bytes20
 
@@ -113,7 +113,7 @@ class OpenMarketWithPoolFee(Action, tag=88):
     """Open a spot market whose pool takes a fee of 100, 500, 3,000 or 10,000 millionths."""
 
     scope = OpenMarket.scope
-    weight = 10
+    weight = 25
 
     listing: OpenMarket
     fee_ppm: FeePpm

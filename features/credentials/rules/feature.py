@@ -156,6 +156,7 @@ class Credentials(StakedFeature):
         context, owner = self.context, request.account.owner.address
         self._check_claim(action.claim)
         others = {number: one for number, one in self.waiting().items() if one.owner != owner}
+        context.engine.meter.look(2 * len(others))
         if len(others) >= SHOWINGS_ITEMS_MAX:
             raise ShowingsFull(f"{len(others)} showings wait; {ShowingsFull.advice}")
         pricing = context.the(Pricing)

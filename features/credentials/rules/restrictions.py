@@ -68,6 +68,7 @@ class Restrictions(StakedFeature):
 
     def _restrict_rooms(self, required: dict[str, ClaimRequirement]) -> None:
         rooms = {room.request.name: room for room in self._open_rooms.all()}
+        self.context.engine.meter.look(2 * len(rooms))
         self._rooms = {rooms[name]: requirement for name, requirement in required.items()}
 
     def _restrict_market(self, market: int, required: ClaimRequirement) -> None:

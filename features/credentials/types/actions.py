@@ -59,7 +59,7 @@ class AdmitIssuer(Motion, tag=120):
     """Accept the credentials of an issuer."""
 
     kind = "issuer"
-    weight = 10
+    weight = 5
     fits_seal = False
 
     issuer: Issuer
@@ -73,7 +73,7 @@ class RemoveIssuer(Motion, tag=121):
     """End an issuer's admission, and all claims from its credentials."""
 
     kind = "issuer_removal"
-    weight = 10
+    weight = 5
 
     issuer: Unsigned
 
@@ -119,7 +119,7 @@ class ShowCredential(Action, tag=122):
     """Pay up to `fee_max` units of the stake token to have validators check the file `proof`."""
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 10
+    weight = 8
 
     claim: Claim
     proof: BinaryCid
@@ -130,7 +130,7 @@ class OpenRestrictedMarket(Action, tag=123):
     """Open a spot market in which only owners with a claim can trade."""
 
     scope = OpenMarket.scope
-    weight = 10
+    weight = 25
 
     opening: OpenMarket | OpenMarketWithPoolFee
     requirement: ClaimRequirement
@@ -140,7 +140,7 @@ class OpenRestrictedRoom(Action, tag=124):
     """Open a community room in which only owners with a claim can write."""
 
     scope = SetRoom.scope
-    weight = 10
+    weight = 8
 
     opening: SetRoom
     requirement: ClaimRequirement

@@ -17,7 +17,7 @@ class SetSolverBond(Action, tag=150):
     """Be a solver with this `bond` in the stake token. Below the least bond, a solver retires."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 3
 
     bond: Unsigned
 
@@ -26,7 +26,7 @@ class PublishQuotes(Action, tag=151):
     """Replace the solver's quotes."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 3
 
     sheet: QuoteSheet
 
@@ -38,7 +38,7 @@ class OpenLock(Action, tag=152):
     """
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 170
 
     request: LockRequest
     share: ProvenShare
@@ -54,7 +54,7 @@ class StepLock(Action, tag=153):
     close    the holder of the joint key has swept the payment
     """
 
-    weight = 10
+    weight = 80
 
     lock: Bytes32
     step: LockStep
@@ -64,7 +64,7 @@ class StepLock(Action, tag=153):
 class TakeLock(Action, tag=154):
     """Publish a key `share`, and so give the lock to its side. Any account can send it."""
 
-    weight = 10
+    weight = 35
 
     lock: Bytes32
     share: Bytes32

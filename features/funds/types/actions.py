@@ -31,7 +31,7 @@ class OpenFund(Motion, tag=140):
     """
 
     kind = "fund"
-    weight = 10
+    weight = 15
 
     fund: FundId
     market: MarketId
@@ -47,7 +47,7 @@ class AppointTreasury(Motion, tag=141):
     """Make an `account` the treasury, which alone can allocate money to queues."""
 
     kind = "treasury"
-    weight = 10
+    weight = 8
 
     account: Bytes20
 
@@ -63,7 +63,7 @@ class BuyShares(Action, tag=142):
     """
 
     scope = Spend.scope
-    weight = 10
+    weight = 250
 
     fund: FundId
     shares: Units
@@ -101,7 +101,7 @@ class RedeemShares(Spend, tag=143):
     The blank gets both tokens of the fund, less the `fee` in the one that is `fee_token`.
     """
 
-    weight = 10
+    weight = 170
 
     token: FundId
     fee_token: GenesisTokenId
@@ -120,7 +120,7 @@ class JoinQueue(Action, tag=144):
     """
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 35
 
     fund: FundId
     shares: Units
@@ -135,7 +135,7 @@ class CancelTicket(Action, tag=145):
     """Leave a queue, at no cost."""
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 5
 
     ticket: Unsigned
 

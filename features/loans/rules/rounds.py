@@ -30,6 +30,7 @@ from outcry.primitives.bn254.field import from_word
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import Round
 
+POSITION_WORK: Final = 40  # for the claim, the nullifier and the leaf of one position
 VALIDATOR_SECOND_ITEMS_MAX: Final = 50  # proofs in the rounds of one validator; more: E130
 
 
@@ -67,6 +68,7 @@ class Rounds:
         Errors: those of the checks, and then nothing changed; `ProofWrong`, behind `Forfeited`.
         """
         notes, context, liquidator = self._notes, self._notes.context, request.account.address
+        context.engine.meter.add(POSITION_WORK * len(round_.takings))
         case = notes.verifier.check(round_, liquidator, context.height)
         if case.rate is not notes.verifier.rate:
             self.rates[liquidator] = case.rate

@@ -127,6 +127,7 @@ class Sale:
         bids = self.bids[slot]
         before = bids[account].units if account in bids else 0
         self._context.money.check_free(account, terms.token, bid.units - before, "this bid")
+        self._context.engine.meter.look(2 * len(bids) if bid.units else 0)
         displaced = self._displaced(account, slot, bid) if bid.units else None
         if displaced is account:
             raise BidRefused(f"there are too many bids like this one; {BidRefused.advice}")

@@ -28,6 +28,7 @@ from outcry.primitives.notes.entries import Exposed, Opened
 from outcry.primitives.notes.formulas import position_of
 from outcry.primitives.notes.operations import NO_COLLATERAL, Opening, Sealed
 
+SECRET_WORK: Final = 20  # for hashing one exposed secret
 VOUCHING_MS_MAX: Final = 30_000  # of block time; a position that lacks vouchers then is forgotten
 
 
@@ -161,6 +162,7 @@ class Watch:
         Errors: `NoWatcher`; then nothing changed.
         """
         members, key = self.members(), self.key
+        self._context.engine.meter.look(len(members))
         if isinstance(action, HandKey) and key is not None and action.public == key.public:
             self._pass_on(sender, key, action, members)
         elif sender not in members:
@@ -170,9 +172,11 @@ class Watch:
         elif isinstance(action, HandKey):
             self._propose(sender, action, members)
         elif isinstance(action, Vouch):
+            self._context.engine.meter.add(len(action.names) * (1 + len(self.proposed)))
             for name in action.names:
                 self._vouch(sender, name, members)
         else:
+            self._context.engine.meter.add(SECRET_WORK * len(action.secrets))
             for secret in action.secrets:
                 self._expose(secret)
 

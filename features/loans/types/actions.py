@@ -51,7 +51,7 @@ class Deal(Spend, tag=65):
     `fee` comes out of the money that they bring.
     """
 
-    weight = 10
+    weight = 120
 
     token: Annotated[int, msgspec.Meta(ge=0, le=TOKENS_ITEMS_MAX)]
     deed: LoanOperation
@@ -84,7 +84,7 @@ class Liquidate(Action, tag=66):
     """
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 80
 
     root: Bytes32
     quote: Quote
@@ -116,7 +116,7 @@ class Bid(Action, tag=67):
     to the index or cheaper. It replaces the account's bid for that token; with 0 units there is
     none."""
 
-    weight = 10
+    weight = 3
 
     token: GenesisTokenId
     discount_ppm: Annotated[int, msgspec.Meta(ge=0, le=DISCOUNT_PPM_MAX)]
@@ -127,7 +127,7 @@ class Enlist(Action, tag=68):
     """A validator's node names the X25519 key to which watch keys are sealed for it."""
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 3
 
     mailbox: Bytes32
 
@@ -154,7 +154,7 @@ class Vouch(Action, tag=70):
     """A validator's node can read the watch keys and the new positions with these `names`."""
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 5
 
     names: _Names
 

@@ -114,6 +114,7 @@ class Placements(StakedFeature):
         units = pricing.units(action.bid)
         until_ms = min(self.context.time_ms + BID_MS, listing.expires_ms - WEEK_MS + 1)
         earlier = self.bids.get(listing.number)
+        self.context.engine.meter.look(len(self.bids))
         rivals = [one for one in self.ranked(self.bids.values(), category) if one is not earlier]
         outbid = rivals[BIDS_ITEMS_MAX - 1 :]
         self._check(action.bid, listing, outbid)
@@ -191,6 +192,7 @@ class Placements(StakedFeature):
                 self._due_ms = NOW
 
     def leave(self, account: Account, source: bytes) -> None:
+        self.context.engine.meter.look(len(self.bids))
         for bid in [one for one in self.bids.values() if one.seller == account.address]:
             self._end_bid(bid, "returned", source)
 

@@ -120,6 +120,7 @@ class ShopListings:
         self._context.check_token(terms.token)
         check_size(terms.bundle, limits.PREMIUM_BUNDLE_BYTES_MAX, "the listing with its files")
         action.check_limits()
+        self._context.engine.meter.look(len(terms.variants))
         least = self.price_min(terms.token)
         if min(variant.price for variant in terms.variants) < least:
             raise ListingRefused(f"a price is too low; ask {least} units of token {terms.token}")

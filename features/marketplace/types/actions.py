@@ -83,7 +83,7 @@ class SetListing(ShopAction, tag=100):
     meanwhile. Storage and premium cost at most `fee_max` units of the stake token.
     """
 
-    weight = 10
+    weight = 20
 
     listing: Unsigned
     changes: Unsigned
@@ -109,7 +109,7 @@ class SetListing(ShopAction, tag=100):
 class CloseListing(ShopAction, tag=101):
     """Stop selling. The bond is free when the listing's last purchase has ended."""
 
-    weight = 10
+    weight = 3
 
     listing: Unsigned
 
@@ -118,7 +118,7 @@ class Delist(ShopAction, tag=102):
     """An operator's vote to take a listing off the network; a third of the power does that."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 25
 
     listing: Unsigned
 
@@ -126,7 +126,7 @@ class Delist(ShopAction, tag=102):
 class SetProfile(ShopAction, tag=103):
     """Publish a profile for the bond of a listing, or with None remove it."""
 
-    weight = 10
+    weight = 5
 
     bundle: FileToLease | None
 
@@ -135,7 +135,7 @@ class SetArbiter(ShopAction, tag=104):
     """Take disputes, with `bond` units of the stake token. A bond can only grow."""
 
     scope = _PAYING  # the parties get a part of the bond if a ruling is late
-    weight = 10
+    weight = 3
 
     bond: Units
     fee_ppm: Annotated[int, Meta(ge=0, le=ARBITER_FEE_PPM_MAX)]
@@ -145,7 +145,7 @@ class SetArbiter(ShopAction, tag=104):
 class RetireArbiter(ShopAction, tag=105):
     """Take no more disputes. The bond is free 30 days after the last one has ended."""
 
-    weight = 10
+    weight = 2
 
 
 # ---- purchases --------------------------------------------------------------------------------
@@ -167,7 +167,7 @@ class BuyItem(ShopAction, tag=106):
     """
 
     scope = Scope.TRADE | _PAYING
-    weight = 10
+    weight = 30
 
     listing: Unsigned
     revision: Unsigned
@@ -201,14 +201,14 @@ class AcceptPurchase(PurchaseStep, tag=107):
     """Promise to ship. The buyer can no longer cancel."""
 
     verb, roles, states = "accept", ("seller",), ("paid",)
-    weight = 10
+    weight = 30
 
 
 class CancelPurchase(PurchaseStep, tag=108):
     """Give all money back to the buyer."""
 
     verb, roles, states = "cancel", SIDES, ("paid",)
-    weight = 10
+    weight = 30
 
 
 class ShipPurchase(PurchaseStep, tag=109):
@@ -216,7 +216,7 @@ class ShipPurchase(PurchaseStep, tag=109):
     buyer; if it is larger than a note, it costs at most `fee_max` units of the stake token."""
 
     verb, roles, states = "ship", ("seller",), ("accepted",)
-    weight = 10
+    weight = 30
 
     delivery: FileToLease | None
     fee_max: Unsigned
@@ -226,7 +226,7 @@ class ConfirmPurchase(PurchaseStep, tag=110):
     """Release the money to the seller. From version 8 on, the item must have been shipped."""
 
     scope = _PAYING
-    weight = 10
+    weight = 30
     verb, roles, states = "confirm", ("buyer",), OPEN
 
 
@@ -234,7 +234,7 @@ class RefundPurchase(PurchaseStep, tag=111):
     """Give back a part, or with the total all."""
 
     scope = _PAYING
-    weight = 10
+    weight = 30
     verb, roles, states = "refund", ("seller",), OPEN
 
     refund: Units
@@ -246,7 +246,7 @@ class ProposeSplit(PurchaseStep, tag=112):
     must have been shipped."""
 
     scope = _PAYING
-    weight = 10
+    weight = 30
     verb, roles, states = "split", SIDES, OPEN
 
     refund: Unsigned | None
@@ -256,14 +256,14 @@ class DisputePurchase(PurchaseStep, tag=113):
     """Ask the arbiter for a ruling."""
 
     verb, roles, states = "dispute", SIDES, ("shipped",)
-    weight = 10
+    weight = 30
 
 
 class RuleDispute(PurchaseStep, tag=114):
     """Decide what the buyer gets back. The ruling of a second arbiter is final."""
 
     scope = _PAYING
-    weight = 10
+    weight = 30
     verb, roles, states = "rule", ("arbiter",), ("disputed",)
 
     refund: Unsigned
@@ -273,7 +273,7 @@ class AppealRuling(PurchaseStep, tag=115):
     """Ask a drawn arbiter, for a deposit that pays this arbiter if the appeal fails."""
 
     scope = _PAYING
-    weight = 10
+    weight = 30
     verb, roles, states = "appeal", SIDES, ("ruled",)
 
 
@@ -298,7 +298,7 @@ class SealReview(ShopAction, tag=116):
     Each of the `boxes` has that key for one validator, which publishes it when it is due.
     """
 
-    weight = 10
+    weight = 30
 
     purchase: Unsigned
     commitment: Bytes32
@@ -309,7 +309,7 @@ class SealReview(ShopAction, tag=116):
 class OpenReview(ShopAction, tag=117):
     """Publish the key of a review that is due, if its validators have not."""
 
-    weight = 10
+    weight = 30
 
     purchase: Unsigned
     key: Bytes32
@@ -318,7 +318,7 @@ class OpenReview(ShopAction, tag=117):
 class AnswerReview(ShopAction, tag=118):
     """Answer a buyer's published review, once."""
 
-    weight = 10
+    weight = 30
 
     purchase: Unsigned
     text: FileToLease

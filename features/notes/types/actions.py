@@ -16,7 +16,7 @@ class Shield(Action, tag=60):
     """Turn free `units` of `token` into a note at `address`. The network's fee comes on top."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 30
 
     token: GenesisTokenId
     units: Units
@@ -32,7 +32,7 @@ class Spend(Action, tag=61):
     """
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 70
 
     root: Bytes32
     token: GenesisTokenId

@@ -283,6 +283,7 @@ class Perpetuals(PerpetualQueries, Custodian):
     ) -> dict[Contract, int]:
         """A margin's leverages with a new one. Errors: `LeverageTooHigh`, `MarginShort`."""
         check_leverage(contract, times)
+        self.clearing.count_orders(margin)
         orders, trial = exposures(margin, self.clearing.contracts.values()), margin.copy()
         trial.leverage = margin.leverage | {contract: times}
         left = free(trial, orders, {})

@@ -61,6 +61,7 @@ class Funds:
                 f"no margin leaves while {unsure.book.symbol} has no good price; wait for one, or "
                 "close your positions"
             )
+        self._clearing.count_orders(margin)
         most = self.withdrawable(margin, token)
         if not most or units > most:
             raise MarginBound(f"{most} units of token {token} may leave; {MarginBound.advice}")

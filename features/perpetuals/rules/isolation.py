@@ -102,6 +102,7 @@ class Isolation:
 
         Errors: `IsolationRefused`.
         """
+        self._context.engine.meter.add(len(owner.subaccounts))
         keyed = {key.subaccount for key in owner.keys.values() if key.scope}
         for number in range(SUBACCOUNTS_PER_OWNER_MAX, 0, -1):
             address = subaccount_address(self._context.network, owner.address, number)

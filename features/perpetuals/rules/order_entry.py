@@ -250,9 +250,12 @@ class OrderEntry:
             `PositionTooLarge`, `MarginShort`.
         """
         contract, contracts = self.contract, self._clearing.contracts
+        self._clearing.count_valuation(margin)
         self._check_order(margin, action, leaving, coming)
         if isinstance(action, Reduce):
             return
+        self._clearing.count_orders(margin)
+        self._engine.meter.look(2 * len(coming))
         orders = exposures(margin, contracts.values(), leaving)
         for other in coming:
             if not isinstance(other, Reduce):
@@ -449,6 +452,7 @@ class OrderEntry:
         if action.lifetime is Lifetime.IOC:
             book.passing[number] = order
         if isinstance(action, Reduce):
+            self._clearing.count_orders(margin, passes=3)
             margin.reducing = {number, *reducing_orders(margin, self._clearing.contracts)}
 
 

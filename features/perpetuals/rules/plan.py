@@ -131,6 +131,7 @@ class Plan:
             return 0
         price = within_band(contract, party.direction, order.level.price)
         fee = party.fee(lots * price * contract.tick_units)
+        self._clearing.count_valuation(before)
         after = after_trade(before, contract, party.direction * lots, price, fee)
         open_lots = self._open_lots + max(0, lots - closable)
         if reason := self._objection(party, before, after, fee, price, open_lots):
@@ -167,6 +168,7 @@ class Plan:
         for party in (first, second):
             before = self._tried.get(party.margin, party.margin)
             change, fee = party.direction * lots, party.fee(notional)
+            self._clearing.count_valuation(before)
             after = after_trade(before, contract, change, price, fee)
             open_lots += max(0, after.size(contract)) - max(0, before.size(contract))
             tried.append((party, before, after, fee))

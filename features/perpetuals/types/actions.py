@@ -31,7 +31,7 @@ OrderAction = Place | Reduce | PlaceUntil | Iceberg | Bracket | Conditional | Pa
 class AddMargin(Action, tag=50):
     """Move free `units` of `token` into the account's margin; of collateral in whole lots."""
 
-    weight = 10
+    weight = 3
 
     token: GenesisTokenId
     units: Units
@@ -40,7 +40,7 @@ class AddMargin(Action, tag=50):
 class RemoveMargin(Action, tag=51):
     """Move `units` of `token` from the margin to the free balance; with 0 all that may leave."""
 
-    weight = 10
+    weight = 5
 
     token: GenesisTokenId
     units: Unsigned
@@ -49,7 +49,7 @@ class RemoveMargin(Action, tag=51):
 class SetLeverage(Action, tag=52):
     """Let new risk in a market need a `leverage`-th of its value as margin, at least."""
 
-    weight = 10
+    weight = 5
 
     market: MarketId
     leverage: Leverage
@@ -60,7 +60,7 @@ class Isolate(Action, tag=53):
     more. See `features.perpetuals.rules.isolation`."""
 
     scope = Scope.TRADE | Scope.TRANSFER
-    weight = 10
+    weight = 20
 
     order: Place
     units: Units
@@ -71,7 +71,7 @@ class Backstop(Action, tag=54):
     """Offer to take over what the book leaves of liquidations, up to the size of `order` and at its
     price or better; at any price if that is 0. See `features.perpetuals.rules.backstops`."""
 
-    weight = 10
+    weight = 5
 
     order: Place
 
@@ -80,7 +80,7 @@ class Leveraged(Action, tag=55):
     """Add `units` of free dollars to the margin, set the `leverage` and place `order`, all or
     nothing. See `features.perpetuals.rules.atomic_orders`."""
 
-    weight = 10
+    weight = 15
 
     order: OrderAction
     units: Unsigned
@@ -90,6 +90,6 @@ class Leveraged(Action, tag=55):
 class IsolateBracket(Isolate, tag=56):
     """An `Isolate` whose order has the `exits` of a `Bracket`."""
 
-    weight = 10
+    weight = 30
 
     exits: Exits

@@ -50,7 +50,7 @@ class OperateState(Motion, tag=160):
     """Vote for operating a proven state. New terms for it cancel all its open orders."""
 
     kind = "proven"
-    weight = 10
+    weight = 50
     fits_seal = False
 
     terms: ProvenTerms
@@ -65,7 +65,7 @@ class OperateState(Motion, tag=160):
 class PlaceProven(Action, tag=161):
     """Place an order in a proven market, for an account that the sender owns in the state."""
 
-    weight = 10
+    weight = 120
 
     consent: ProvenConsent
     lifetime: Lifetime
@@ -74,7 +74,7 @@ class PlaceProven(Action, tag=161):
 class CancelProven(Action, tag=162):
     """Take the order with the rank `order` out of its book; without one, all of the account's."""
 
-    weight = 10
+    weight = 2
 
     state_account: StateAccountNumber
     order: Unsigned | None
@@ -87,7 +87,7 @@ class PayProven(Action, tag=163):
     """
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 120
 
     consent: ProvenConsent
 

@@ -58,6 +58,7 @@ class PauseVotes(StakedFeature):
 
     def _find(self, motion: Suspend) -> Pause:
         """The pause that a motion names. Errors: `MotionRefused`."""
+        self.context.engine.meter.add(len(self.context.markets) // 2)
         allowed = {one.name: one for one in self.allowed() if one.kind == motion.part}
         if motion.target not in allowed:
             names = "outcry market list" if motion.part == "market" else ", ".join(sorted(allowed))

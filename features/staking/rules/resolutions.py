@@ -97,6 +97,7 @@ class Resolutions(StakedFeature):
             self.vote(request, motion, self._check, self._carry_out)
             return
         self.check_operator(operator)
+        self.context.engine.meter.look(len(self._votes))
         self._votes = {key: vote for key, vote in self._votes.items() if key[0] != operator}
         self.context.engine.emit(Abstained(request.source, operator))
 
@@ -110,6 +111,7 @@ class Resolutions(StakedFeature):
         """Count a vote for any feature's motion. Errors: `NoVote`, those of `check`."""
         operator = request.account.address
         self.check_operator(operator)
+        self.context.engine.meter.look(len(self._votes))
         check(motion)
         self._votes[operator, motion.topic()] = motion
         ppm = self._support(motion).ppm

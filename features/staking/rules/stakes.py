@@ -128,6 +128,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         Errors: the `ActionFault` of the action's own handler; then nothing changed.
         """
         account, action, source = request.account, request.action, request.source
+        self.context.engine.meter.look(len(self._registry))
         if isinstance(action, Join):
             self._join(account, action, source)
         elif isinstance(action, RotateKeys):

@@ -10,7 +10,7 @@ class Join(Action, tag=6):
     """Register a validator with these keys, and bond `stake` free units of the stake token."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 5
     is_slow = True
 
     keys: ValidatorKeys
@@ -28,7 +28,7 @@ class TopUp(Action, tag=7):
     """Bond `units` more."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 3
 
     units: Units
 
@@ -37,21 +37,21 @@ class Leave(Action, tag=8):
     """End the registration: the stake is free some epochs after the validator is in no set."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 2
 
 
 class Unjail(Action, tag=9):
     """Ask to be released from jail; granted at the end of an epoch, once the time is served."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 2
 
 
 class RotateKeys(Action, tag=10):
     """Replace the validator's keys, name and address; in force with the next set."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 5
     is_slow = True
 
     keys: ValidatorKeys

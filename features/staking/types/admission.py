@@ -12,7 +12,7 @@ class AdmitValidator(Motion, tag=170):
     """Let the validator that `operator` has registered be elected."""
 
     kind = "validator"
-    weight = 10
+    weight = 5
     majority_ppm = ADMISSION_MAJORITY_PPM
 
     operator: Bytes20
@@ -28,7 +28,7 @@ class SetAdmission(Motion, tag=171):
     """Require from now on that each candidate is admitted, or end that requirement."""
 
     kind = "admission"
-    weight = 10
+    weight = 5
 
     is_required: bool
 

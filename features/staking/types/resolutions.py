@@ -74,7 +74,7 @@ class Resume(Motion, tag=79):
     """Let the pauses that began with the block at `height` end when the next epoch begins."""
 
     kind = "resume"
-    weight = 10
+    weight = 5
 
     height: Unsigned
 
@@ -84,7 +84,7 @@ class Suspend(Motion, tag=78):
     first epoch that begins after `hours`."""
 
     kind = "pause"
-    weight = 10
+    weight = 100
 
     part: Literal["action", "market", "feature"]
     target: Annotated[str, msgspec.Meta(max_length=PAUSE_NAME_CHARS_MAX)]
@@ -101,7 +101,7 @@ class Abstain(Action, tag=64):
     """Take back all votes of the operator for what is not resolved yet."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 2
 
 
 class Voted(AccountEvent, tag=120):

@@ -27,7 +27,7 @@ from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.tokens.rules.proposals import Outcome, Proposal
-from outcry.features.tokens.rules.symbols import check_symbol
+from outcry.features.tokens.rules.symbols import check_symbol, comparison_work
 from outcry.features.tokens.types.actions import AdmitToken, ProposeToken, proposal_fee
 from outcry.features.tokens.types.errors import TokenRefused, TrialNotPassed, UnknownProposal
 from outcry.features.tokens.types.events import TokenAdmitted, TokenProposed, TokenTried
@@ -148,6 +148,7 @@ class Tokens(StakedFeature):
             raise TokenRefused("all ids for tokens are used; trade the tokens that there are")
         if not any(terms.contract) or terms.contract == context.vault:
             raise TokenRefused("this address is no token; give that of an ERC-20 contract")
+        context.engine.meter.add(comparison_work(terms.symbol, len(context.tokens)))
         for other in context.later_tokens.values():
             if other.contract == terms.contract:
                 raise TokenRefused(f"this is the contract of {other.token.symbol}; use that token")

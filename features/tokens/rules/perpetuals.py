@@ -15,7 +15,7 @@ from outcry.features.perpetuals.rules.terms import Terms, listed_terms, terms_of
 from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.types.resolutions import MotionRefused
-from outcry.features.tokens.rules.symbols import check_symbol
+from outcry.features.tokens.rules.symbols import check_symbol, comparison_work
 from outcry.features.tokens.types.actions import ListPerpetual
 from outcry.features.tokens.types.events import PerpetualListed
 from outcry.primitives.codec import Bytes20, Record
@@ -64,6 +64,8 @@ class PerpetualListings(StakedFeature):
         markets = [*context.markets, *(terms.market for terms in terms_of(context.genesis))]
         assets = [it.symbol.removesuffix("-PERP") for it in markets if it.symbol.endswith("-PERP")]
         tokens = [token.symbol for token in context.tokens.values() if token.symbol != motion.asset]
+        context.engine.meter.look(len(markets))
+        context.engine.meter.add(comparison_work(motion.asset, len(assets) + len(tokens)))
         check_symbol(motion.asset, [*assets, *tokens])
 
     def _open(self, request: ActionContext, motion: ListPerpetual) -> None:

@@ -21,6 +21,12 @@ def check_symbol(symbol: str, taken: Iterable[str]) -> None:
             raise SymbolTaken(f"{symbol} could be mistaken for {other}; choose another symbol")
 
 
+def comparison_work(symbol: str, others: int) -> int:
+    """The units of work for checking a symbol against a number of others."""
+    digits = len(symbol) - len(symbol.rstrip("0123456789"))
+    return others * (3 + digits) // 2
+
+
 def _poses_as(symbol: str, other: str) -> bool:
     """Whether it looks like `other`, alone or before a number: XOM-USD2 is a market for USD."""
     ends = range(len(symbol.rstrip("0123456789")), len(symbol) + 1)

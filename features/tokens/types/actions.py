@@ -29,7 +29,7 @@ class ProposeToken(Action, tag=90):
     """Burn a fee, and have validators try an ERC-20 contract. A token is 10**`decimals` units."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 10
+    weight = 20
 
     symbol: AssetSymbol
     contract: Bytes20
@@ -44,7 +44,7 @@ class AdmitToken(Motion, tag=91):
     """
 
     kind = "token"
-    weight = 10
+    weight = 20
 
     proposal: Unsigned
     symbol: AssetSymbol
@@ -63,7 +63,7 @@ class ListPerpetual(Motion, tag=92):
     `tick_units` of the margin token for one lot."""
 
     kind = "perpetual"
-    weight = 10
+    weight = 70
 
     asset: AssetSymbol
     lot_exponent: Annotated[int, msgspec.Meta(ge=-DECIMALS_MAX, le=DECIMALS_MAX)]
