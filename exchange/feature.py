@@ -135,6 +135,11 @@ class Feature:
         """
         return NEVER
 
+    def other_funds(self) -> Iterable[tuple[bytes, int, int]]:
+        """Money that refills an account's allowance of work although no rollup block lists it as
+        that account's: (address, token, units). Balances that have become empty are included."""
+        return ()
+
     def open_market(self, number: int, market: Market) -> None:
         """There is one more market, behind all others; its book is there."""
 

@@ -16,6 +16,7 @@ from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.perpetuals.rules.safeguards import OpenInterestLimits
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
+from outcry.features.proven.rules.allowances import ProvenAllowances
 from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.pause_votes import PauseVotes
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
@@ -44,6 +45,7 @@ RULES: Final = Rules(
     (
         Allowances,
         CarryOver,
+        ProvenAllowances,
         GuardedQuotes,
         PausesByCause,
         PauseVotes,

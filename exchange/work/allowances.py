@@ -5,6 +5,7 @@ values all accounts at one instant, with stakes, margins and liquidity, so money
 owner to owner never counts twice.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from typing import Final
 
@@ -67,7 +68,7 @@ class Allowances(Feature):
         self.hear_pauses()
         self._count_published(context.accounts.by_index)
         context.the(Rollups).on_published = self._count_published
-        context.the(Deposits).on_credited = self._count_deposit
+        context.the(Deposits).on_credited = self.count_deposit
         context.the(Fees).on_collected = self._credit_fee
         context.the(Parents).is_overdrawn = self.is_overdrawn
 
@@ -96,7 +97,8 @@ class Allowances(Feature):
 
     def _count_published(self, accounts: Iterable[Account]) -> None:
         """Take the money of these accounts' owners from the last rollup block."""
-        for owner in dict.fromkeys(account.owner for account in accounts):
+        others = self._other_funds()
+        for owner in dict.fromkeys(account.owner for account in (*accounts, *others)):
             leaves = (one.published for one in (owner, *owner.subaccounts.values()))
             funds = sum(
                 self.table.value(token, units)
@@ -104,13 +106,24 @@ class Allowances(Feature):
                 if payee == owner.address  # else it is an account of the system
                 for token, units in enumerate(balances)
             )
-            self._set_funds(owner, funds)
+            self._set_funds(owner, funds + others[owner])
             for one in owner.subaccounts.values():
                 # A deposit that came before the subaccount was opened has counted on its own.
                 if (former := self.table.by_owner.pop(one.index, None)) is not None:
                     self.table.funds -= former.funds
 
-    def _count_deposit(self, account: Account, token: int, units: int) -> None:
+    def _other_funds(self) -> Counter[Account]:
+        """The value of the `other_funds` of all features that run, by owner."""
+        context, found = self.context, Counter[Account]()
+        paused = context.the(Pauses).features
+        for feature in (one for one in context.features.values() if one not in paused):
+            for address, token, units in feature.other_funds():
+                if (account := context.accounts.get(address)) is not None:
+                    found[account.owner] += self.table.value(token, units)
+        return found
+
+    def count_deposit(self, account: Account, token: int, units: int) -> None:
+        """Let money that has just come in count before the next rollup block."""
         self._set_funds(account, self.table.of(account).funds + self.table.value(token, units))
 
     def _set_funds(self, account: Account, funds: int) -> None:

@@ -34,7 +34,7 @@ class WorkMeter:
     Only differences of the counts mean anything, so it is no part of the state. It counts under
     every version of the protocol, but limits more than steps only while it `is_enforced`.
     `has_refused` says whether the last envelope has run into its limit of work. `prepaid`
-    counts the units that nobody is charged for, because placing an order pays for its last trade.
+    counts the units that are paid for in another way, and charged to no allowance.
     """
 
     def __init__(self, events: list[Event]) -> None:

@@ -73,6 +73,8 @@ class Rounds:
         if case.rate is not notes.verifier.rate:
             self.rates[liquidator] = case.rate
         notes.verifier.verify(request, case)
+        # The borrowers' penalties pay for it: no allowance may hold up liquidations in a crash.
+        context.engine.meter.prepaid += round_.weight + POSITION_WORK * len(round_.takings)
         positions = [(one.nullifier, one.leaf) for one in round_.takings]
         sums = self._terms.collateral, round_.taken, round_.debt, round_.health_percent
         entry = notes.log.append(Round(context.time_ms, liquidator, round_.quote, positions, *sums))

@@ -27,6 +27,7 @@ from outcry.features.perpetuals.rules.requirements import (
 from outcry.features.perpetuals.rules.terms import MAKER_PPM, TAKER_PPM
 
 FOK_ORDERS_MAX: Final = 20  # that a fill-or-kill order may meet, as failing costs it nothing: E206
+MAKERS_MAX: Final = 500  # that any order may meet from version 8 on; its rest is cancelled
 ROUND_UP: Final = PPM - 1  # the first carry of an order: its fees are rounded up, once
 CAP: Final = "cap"  # why an order ends that would take the open interest above its cap
 
@@ -97,6 +98,9 @@ class Plan:
         makers: dict[Order, Party | None] = {}  # None: it has ended
         taker = replace(taker)  # its carry goes on here, and again when the plan is carried out
         for order, offered in offers:
+            if len(self.steps) >= MAKERS_MAX and book.meter.is_enforced:
+                self.reason = "steps"
+                return
             maker = makers.setdefault(order, Party.resting(self._clearing.of(order.account), order))
             if maker is None:
                 continue

@@ -120,6 +120,10 @@ class Staking(StakedFeature, ValidatorRegistry):
             self._registry.add(registrant)
             context.touched.add(account)
 
+    def other_funds(self) -> list[tuple[bytes, int, int]]:
+        """A stake also counts for the account with which its node sends its duties."""
+        return [(one.node.evm, self.token, one.account.bonded) for one in self._registry.all()]
+
     # ---- what operators ask for ---------------------------------------------------------------
 
     def act(self, request: ActionContext) -> None:

@@ -2,6 +2,7 @@
 
 from outcry.exchange.dispatch import REFUSAL_WORK, RESUMPTION_WORK
 from outcry.exchange.work import allowance, carry_over, meter, scheduler
+from outcry.features.perpetuals.rules.plan import MAKERS_MAX
 
 FIGURES = [
     f"| an envelope | {scheduler.ENVELOPE_WORK} |",
@@ -23,7 +24,7 @@ FIGURES = [
     f"and {allowance.BURST_WORK_MAX:,} at once",
     f"they have done {scheduler.BLOCK_WORK_MAX:,} units",
     f"it has done {meter.ENVELOPE_WORK_MAX:,} units",
-    f"after {meter.ORDER_EVENTS_MAX:,} events",
+    f"after {meter.ORDER_EVENTS_MAX:,} events, or {MAKERS_MAX} makers",
     f"holds {carry_over.CARRIED_ITEMS_MAX:,} envelopes",
     f"one for each {carry_over.PLACE_WORK} units",
     f"Each {meter.TURN_WORK} units count as a turn",
