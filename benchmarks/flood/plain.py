@@ -10,7 +10,8 @@ from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.devnet.creation import TOKENS
 from outcry.devnet.load import make_actions
 from outcry.devnet.markets import FEES, STANDARD
-from outcry.exchange import Admitted, BlockInput, Entry, EntryKind, Envelope, Exchange
+from outcry.exchange import Admitted, BlockInput, Entry, EntryKind, Exchange
+from outcry.exchange.envelope import Envelope
 from outcry.exchange.money.accounts import TradingKey
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.protocol import NEWEST
