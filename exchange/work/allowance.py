@@ -34,6 +34,7 @@ STEADY_MS: Final = 5_000  # and the refill of this time is in a burst
 BURST_WORK_PER_S: Final = 5_000  # for the bursts of all owners together
 BURST_WORK_MAX: Final = 40_000  # that they can do at once; then nodes refuse bursts with E117
 
+_FINE: Final = 1_000_000
 _BUY: Final = Side.BUY
 
 
@@ -53,6 +54,16 @@ class Allowance:
         self.updated_ms = 0
         self.exits = Bucket(EXIT_WORK_MAX, EXIT_WORK_PER_S)
         self.signed = Bucket(EXIT_WORK_MAX, EXIT_WORK_PER_S)
+        self._known_rate = self._known_for = 0
+
+    @property
+    def _rate(self) -> int:
+        """Its refill in millionths of a unit a second, cached because this needs long integers."""
+        sharing = self._table.sharing
+        if self._known_for != sharing:
+            self._known_rate = self.funds * REFILL_WORK_PER_S * _FINE // sharing
+            self._known_for = sharing
+        return self._known_rate
 
     @property
     def is_used(self) -> bool:
@@ -62,7 +73,7 @@ class Allowance:
 
     def refill(self, span_ms: int) -> int:
         """The thousandths of units that its money brings in a time, rounded down."""
-        return self.funds * REFILL_WORK_PER_S * span_ms // self._table.sharing
+        return self._rate * span_ms // _FINE
 
     @property
     def size(self) -> int:
@@ -80,10 +91,10 @@ class Allowance:
 
     def wait_ms(self, now_ms: int) -> int | None:
         """The time until an overdrawn owner has a unit again; None if it has no money."""
-        if not self.funds:
+        if not self._rate:
             return None
         missing = (1 - self.available(now_ms)) * SCALE
-        return -(-missing * self._table.sharing // (self.funds * REFILL_WORK_PER_S))
+        return -(-missing * _FINE // self._rate)
 
     def charge(self, work: int, now_ms: int) -> None:
         """Take units of work that was done."""
@@ -101,7 +112,7 @@ class Allowance:
         """Refill at another rate from now on."""
         self.charge(0, now_ms)
         self._table.funds += funds - self.funds
-        self.funds = funds
+        self.funds, self._known_for = funds, 0
 
     def _spent_at(self, now_ms: int) -> int:
         if self.spent <= 0 or now_ms == self.updated_ms:
