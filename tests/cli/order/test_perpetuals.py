@@ -198,18 +198,3 @@ def test_markets_oracle_and_insurance_are_shown(network: SingleNode, trade: Outc
     assert "sources of this node" in trade("oracle", "status").out
     assert "all margin is there" in trade("market", "insurance").out
     assert "choose one of BTC-PERP" in trade("market", "funding", "BTC-USD", code=2).err
-
-
-@pytest.mark.long
-def test_the_limits_on_open_interest_are_shown_and_explain_a_refusal(
-    trade: Outcry, traders: tuple[Outcry, Outcry]
-) -> None:
-    maker, trader = traders
-    limits = trade("market", "perpetuals", "--json")["markets"][0]["limits"]
-    assert 0 < float(limits["threshold"]) < 2 < float(limits["cap"])
-    assert "limits on open interest" in trade("market", "perpetuals").out
-    refused = trader("order place BTC-PERP buy 2 59000", code=1).err
-    assert "needs 12000 USD of margin and" in refused
-    assert f"a leverage of at most {limits['leverage']}" in refused
-    assert "--leverage" not in refused
-    assert "a leverage of at most 10" in maker("order place BTC-PERP buy 2 59000 --preview").out

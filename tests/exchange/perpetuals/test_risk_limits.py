@@ -178,6 +178,11 @@ class Attack:
         self.threshold = max(fund, 10_000)
         self.hedge = world.trader(10**7 * USD)
         accounts = [world.trader() for _ in range(draw.randint(1, 8))]
+        for market in (BTC, ETH):  # first a part of the threshold, at almost the highest leverage
+            dollars = self.threshold // draw.choice((1, 1, 2))
+            trader, lots = world.trader(dollars * USD // 60), dollars // LOT_DOLLARS[market]
+            pair = (trader, self.hedge) if self.side is Side.BUY else (self.hedge, trader)
+            world.trade(*pair, lots, FIRST[market], market)
         for _ in range(40):
             step = draw.choices((self.open, self.hand_over, self.withdraw), (5, 2, 1))[0]
             step(draw.choice(accounts), draw.choice((BTC, ETH)))
@@ -230,7 +235,7 @@ def test_a_gap_leaves_no_more_debt_than_its_part_of_the_threshold(seed):
     permille, is_funded = attack.draw.choice((80, 100)), attack.world.insured >= 1_000 * USD
     bound = len(markets) * 10 * attack.budget * permille // 1_000
     result = attack.move(markets, permille)
-    assert debts(result) <= bound
+    assert 0 < debts(result) <= bound
     if is_funded and len(markets) == 1:
         assert not of(result, LossShared)
 

@@ -44,6 +44,9 @@ def _bounds(fund):
 
 
 FIGURES = [
+    f"fund, and at least {risk_limits.DAILY_DOLLARS_MIN:,} USD",
+    f"more than {risk_limits.DAILY_PARTS} perpetual markets",
+    f"*g* is at most {_percent(risk_limits.GAP_PPM)}",
     _bounds(0),
     _bounds(100_000),
     f"*gap margin*: {_percent(risk_limits.GAP_PPM)} of",

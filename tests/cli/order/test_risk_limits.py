@@ -1,0 +1,33 @@
+"""The commands show the limits on open interest of a new network, and explain its refusals."""
+
+import pytest
+
+from tests.cli.order.test_perpetuals import traders  # noqa: F401
+from tests.client.single_node import local_network
+
+
+@pytest.fixture
+def network(tmp_path_factory):
+    with local_network(tmp_path_factory.mktemp("network"), version=8) as network:
+        yield network
+
+
+@pytest.mark.long
+def test_the_limits_are_shown_and_explain_refusals(trade, traders):  # noqa: F811
+    maker, trader = traders
+    limits = trade("market", "perpetuals", "--json")["markets"][0]["limits"]
+    assert limits == {"threshold": "0.166", "leverage": 10, "cap": "4.166"}
+    assert "limits on open interest" in trade("market", "perpetuals").out
+
+    assert "a leverage of at most 10" in maker("order place BTC-PERP sell 5 60000 --preview").out
+    maker("order place BTC-PERP sell 5 60000")
+    refused = trader("order place BTC-PERP buy 2", code=1).err
+    assert "needs 12000 USD of margin and" in refused
+    assert "a leverage of at most 10" in refused
+    assert "--leverage" not in refused
+
+    trader("margin add USD 40000")
+    refused = trader("order place BTC-PERP buy 5", code=1).err
+    assert "E248" in refused
+    assert "room for 4.166 BTC" in refused
+    assert "4.166 filled" in trader("order place BTC-PERP buy 4.166").out
