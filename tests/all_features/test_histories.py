@@ -2,6 +2,7 @@
 
 import os
 from collections import Counter
+from itertools import count
 from typing import get_args
 
 import pytest
@@ -13,13 +14,15 @@ from outcry.exchange.protocol import NEWEST
 from outcry.features.perpetuals.rules.atomic_orders import AtomicOrders
 from tests.all_features.actions import ACTIONS
 from tests.all_features.known_seeds import as_when_found
-from tests.all_features.scenario import LIMITS, TOPICS, scenario_of
+from tests.all_features.scenario import HISTORY_BLOCKS, LIMITS, TOPICS, scenario_of
 from tests.all_features.search import run_seed, search
 from tests.all_features.traffic import ENTRIES, TRANSACTIONS
 from tests.all_features.work import exchange_modules
 from tests.devnet.lab.simulation.time_to_search import seconds_of_a_search
 
-HISTORIES_MAX = 6 * len(TOPICS)  # the normal run has one for each topic, more if it lacks something
+# Histories for each topic. The rarest thing succeeds in about a quarter of those of its topic, so
+# other rules, which give other histories, make the search longer or shorter but do not fail it.
+ROUNDS_MAX = 60
 LONG_FIRST_SEED = 1_000
 KINDS_OF_TRANSACTIONS = {*get_args(Transaction), Refused, Void}
 PROVEN = ("proven trades", "proven reverts", "provers' pay", "event ProvenConditionChanged")
@@ -46,11 +49,20 @@ def test_the_tables_have_every_action_transaction_and_entry():
     assert {row.topic for row in ACTIONS.values()} == set(TOPICS)
 
 
+def test_no_check_fails_in_a_history_with_all_topics_and_an_upgrade():
+    scenarios = (one for one in map(scenario_of, count()) if set(one.topics) == set(TOPICS))
+    outcome = run_seed(next(one.seed for one in scenarios if one.versions[1] == NEWEST - 1))
+    assert outcome.finding is None, outcome.finding.line
+    assert (outcome.blocks, outcome.seen["upgrade"]) == (HISTORY_BLOCKS, 1)
+
+
+@pytest.mark.long
+@pytest.mark.essential
 def test_everything_succeeds_in_some_history_and_no_check_fails():
     seen, topics = Counter(), {kind.__name__: row.topic for kind, row in ACTIONS.items()}
     topics |= dict.fromkeys(("event TicketFilled", "event TicketSponsored"), "funds")
     topics |= dict.fromkeys(PROVEN, "proven")
-    for seed in range(HISTORIES_MAX):
+    for seed in range(ROUNDS_MAX * len(TOPICS)):
         main = TOPICS[seed % len(TOPICS)]
         is_promising = any(topics.get(name, main) == main for name in WANTED - seen.keys())
         if seed >= len(TOPICS) and not is_promising:

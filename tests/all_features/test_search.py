@@ -7,6 +7,7 @@ import pytest
 
 from outcry.node.api.channels import account_events
 from tests.all_features.__main__ import main
+from tests.all_features.findings import Outcome
 from tests.all_features.search import run_seed, search
 from tests.devnet.lab.simulation.test_dask import DaskCluster
 
@@ -34,7 +35,7 @@ def test_an_interrupted_search_reports_what_it_has_done():
     def interrupt(_outcome):
         raise KeyboardInterrupt
 
-    assert search(range(3, 9), progress=interrupt).histories == 1
+    assert search(range(3, 9), run=Outcome, progress=interrupt).histories == 1
 
 
 @pytest.mark.parametrize(
