@@ -26,10 +26,11 @@ from tests.all_features.findings import require
 
 
 def check_atomicity(exchange: Exchange, block: BlockInput, result: BlockResult) -> None:
-    """Errors: `Violation`."""
-    for given in block.transactions:
+    """An envelope that is carried over is checked in its turn. Errors: `Violation`."""
+    waiting = {item.id for item in exchange.scheduler.carried()}
+    for given in (*result.carried, *block.transactions):
         item = by_rules_of(block.version, given)
-        actions = item.actions if isinstance(item, Admitted) else ()
+        actions = item.actions if isinstance(item, Admitted) and item.id not in waiting else ()
         if any(isinstance(action, Together | Convert | BuyItem) for action in actions):
             _check_envelope(exchange, item, result.events)
 

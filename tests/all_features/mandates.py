@@ -19,8 +19,8 @@ from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
 from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.types import actions as core
-from outcry.exchange.types.events import Authorized, Rejected
-from outcry.exchange.types.faults import SealedWrongly
+from outcry.exchange.types.events import ActionRejected, Authorized, Rejected
+from outcry.exchange.types.faults import EnvelopesWait, Overdrawn, SealedWrongly, TooManySteps
 from outcry.exchange.types.genesis import ExchangeGenesis, Token, margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.amm.types import actions as amm
@@ -43,6 +43,7 @@ from tests.all_features.findings import Violation, require
 
 ANY = None  # in place of the side or the price of a trade, or the token of a payment
 ALL = 1 << 128  # in place of an amount
+TOO_MUCH_WORK = Overdrawn.code, EnvelopesWait.code, TooManySteps.code
 
 Purpose = tuple[object, ...]
 Allowances = Iterable[tuple[Purpose, int]]
@@ -66,6 +67,7 @@ class Mandates:
         self._all: dict[bytes, Mandate] = {}
         self._owners: dict[bytes, bytes] = {}
         self._keys: dict[tuple[bytes, bytes], Authorization] = {}
+        self._sealed: dict[bytes, bytes] = {}  # the accounts of sealed envelopes
         self.entries: dict[int, Entry] = {}
         self.locks: dict[bytes, LockTerms] = {}  # that traders have consented to
         self.stakes: Counter[bytes] = Counter()  # by operator, because their events name no source
@@ -100,9 +102,19 @@ class Mandates:
                 self._grant(item.id, [item.admitted.transaction.account], self._bond("void"))
             elif isinstance(item, Admitted) and item.id not in refused:
                 self._read_transaction(item, block.time_ms)
+            if isinstance(item, Admitted) and isinstance(item.transaction, SealedEnvelope):
+                self._sealed[item.id] = item.transaction.account
         for event in result.events:
+            if type(event) in (Rejected, ActionRejected) and event.code in TOO_MUCH_WORK:
+                self._allow_void_bond(event.source)
             if type(event) is Authorized and event.scope:
                 self.use(event.source, event.account, 1, ("key", event.key, event.scope))
+
+    def _allow_void_bond(self, source: bytes) -> None:
+        """Rule: a sealed envelope that is refused for its work costs one void bond."""
+        if (account := self._sealed.pop(source, None)) is not None:
+            mandate = self._all.setdefault(source, Mandate([account], Counter()))
+            mandate.left.update(dict(self._bond("void")))
 
     def _read_transaction(self, item: Admitted, time_ms: int) -> None:
         """Errors: `Violation` if a key has signed it that its owner has not authorized for that."""

@@ -10,6 +10,7 @@ from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.volumes import Volumes
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.types.block import Reported
+from outcry.exchange.work.carry_over import CarryOver
 from outcry.features.perpetuals.types.events import Funded
 from outcry.primitives.prices import Price
 from tests.all_features.findings import require
@@ -66,5 +67,7 @@ def _switch_off(exchange: Exchange, feature: Feature) -> None:
     for name in SCHEDULED:
         methods = getattr(exchange._hooks, name)
         methods[:] = [method for method in methods if method.__self__ is not feature]
+    if isinstance(feature, CarryOver):
+        feature.replace([])
     if type(feature) in CALLED_BY_OTHERS:
         setattr(feature, CALLED_BY_OTHERS[type(feature)], lambda *_: ())

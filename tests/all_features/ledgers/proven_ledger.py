@@ -226,12 +226,16 @@ class ProvenAccounting:
             require(is_covered, f"account {account} does not reserve what its orders need")
 
     def _compare_without_revert(self, block: BlockInput) -> None:
-        """All records but the feature's own and that of the root are as without the revert."""
+        """All records but the feature's own and that of the root are as without the revert.
+
+        Allowances may differ, because the block's actions do other work in the reverted ledger.
+        """
         twin = restored(self._exchange, self._snapshot)
         others = tuple(one for one in block.reports if not self._is_revert(one[1]))
         twin.apply(replace(block, reports=others))
         pairs = zip(sections_of(twin), sections_of(self._exchange), strict=True)
-        changed = {one.name for one, other in pairs if one != other} - {"proven", "time"}
+        changed = {one.name for one, other in pairs if one != other}
+        changed -= {"proven", "time", "allowances"}
         require(not changed, f"a revert has changed {sorted(changed)}")
 
 
