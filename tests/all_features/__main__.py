@@ -3,6 +3,7 @@
     python -m tests.all_features --minutes 10 --workers 2
     python -m tests.all_features --seeds 5000: --blocks 1000000 --json report.json
     python -m tests.all_features --seeds 4711       one history, with the details of its finding
+    python -m tests.all_features --profit --protocol 7      the tricks that pay under version 7
 
 Each finding is one line: the command that replays it. Exits with 1 if there is a finding, and with
 3 if the Dask cluster fails.
@@ -12,6 +13,7 @@ import argparse
 import os
 import re
 import sys
+from functools import partial
 from math import inf
 from pathlib import Path
 
@@ -20,10 +22,12 @@ from rich.console import Console
 from rich.progress import Progress, TimeElapsedColumn
 
 import tests.pure  # noqa: F401  # before anything of the exchange
+from outcry.exchange.protocol import NEWEST
 from outcry.primitives.faults import Fault
 from tests.all_features.findings import Outcome
+from tests.all_features.profit.history import FIRST_VERSION
 from tests.all_features.scenario import TOPICS, seeds_of
-from tests.all_features.search import Report, run_seed, run_with_circuit, search
+from tests.all_features.search import Report, run_profit_seed, run_seed, run_with_circuit, search
 
 USUAL_BLOCKS = 25_000  # if neither the seeds, nor --blocks, nor --minutes end the search
 NO_END = sys.maxsize
@@ -70,7 +74,11 @@ def parser() -> argparse.ArgumentParser:
     add("--blocks", type=positive, default=inf, metavar="N", help="stop after so many blocks")
     add("--minutes", type=positive, default=inf, metavar="N", help="stop after so many minutes")
     add("--topic", choices=TOPICS, metavar="NAME", help="only the seeds with this main topic")
-    add("--circuit", action="store_true", help="check proven blocks with the real circuit")
+    either = made.add_mutually_exclusive_group().add_argument
+    either("--circuit", action="store_true", help="check proven blocks with the real circuit")
+    either("--profit", action="store_true", help="look for gains at fixed outside prices")
+    versions = range(FIRST_VERSION, NEWEST + 1)
+    add("--protocol", type=int, choices=versions, help="for --profit; by default the newest")
     add("--workers", type=count, default=1, metavar="N", help="the number of processes")
     add("--dask", metavar="ADDRESS", help="a scheduler whose workers have this checkout")
     add("--json", type=writable, metavar="FILE", help="write the report to this file")
@@ -99,12 +107,16 @@ def run(options: argparse.Namespace) -> Report:
 
         spread = {"workers": options.workers, "dask": options.dask}
         each = run_with_circuit if options.circuit else run_seed
+        if options.profit:
+            each = partial(run_profit_seed, version=options.protocol or NEWEST)
         return search(seeds, run=each, blocks=blocks, seconds=seconds, progress=show, **spread)
 
 
 def main(arguments: list[str]) -> int:
     """The exit code."""
     options = parser().parse_args(arguments)
+    if options.protocol and not options.profit:
+        parser().error("other histories pass through several versions; add --profit to --protocol")
     try:
         report = run(options)
     except Fault as fault:

@@ -71,7 +71,7 @@ class Blocks:
         time_ms = max(scenario.first_ms, exchange.time_ms + self._pause_ms())
         transactions = tuple(self._transactions(height))
         has_epochs = height > 1 and exchange.staking is not None
-        begins = has_epochs and (version > exchange.version or draw.chance(scenario.rates.epoch))
+        begins = has_epochs and (version > exchange.version or self._begins_epoch(time_ms))
         epoch = self._epoch() if begins else None
         powers = exchange.inbox.powers if epoch is None else epoch.powers
         places = [place for place, power in enumerate(powers) if power and draw.chance(0.97)]
@@ -113,6 +113,9 @@ class Blocks:
         return self.traffic.next_batch()
 
     # ---- validators ---------------------------------------------------------------------------
+
+    def _begins_epoch(self, _time_ms: int) -> bool:
+        return self._draw.chance(self._scenario.rates.epoch)
 
     def _epoch(self) -> EpochInput:
         """Some validators are slashed, jailed or released, and those who may are elected."""

@@ -5,8 +5,8 @@ assert outcome.finding is None, outcome.finding.line
 """
 
 import traceback
-from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from random import Random
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, EntryKind, Exchange
@@ -40,7 +40,7 @@ Plant = Callable[[], AbstractContextManager[object]]
 
 
 def execute(exchange: Exchange, block: BlockInput) -> tuple[BlockResult, int]:
-    """The result of a block and its steps. The driver executes blocks nowhere else."""
+    """The result of a block and its steps."""
     return measured(exchange.apply, block)
 
 
@@ -48,23 +48,20 @@ def run_history(
     seed: int, plant: Plant = nullcontext, proven: type[RestatedBlocks] = RestatedBlocks
 ) -> Outcome:
     """Run the history of a seed up to its first finding; `plant` may put a mistake in the code."""
-    scenario = scenario_of(seed)
-    with (
-        counting_steps(),
-        scenario.limits(),
-        plant(),
-        negative_sizes() as negative,
-        recording(NETWORK) as recorder,
-    ):
-        history = History(scenario, recorder, proven)
-        outcome = history.outcome
-        while outcome.blocks < HISTORY_BLOCKS and not outcome.finding and not outcome.known:
-            negative.clear()
-            finding = history.step()
-            failed = "" if finding is None else finding.check
-            outcome.known = known_fault(history.block.version, failed, negative)
-            outcome.finding = None if outcome.known else finding
-    return outcome
+    with started(History, scenario_of(seed), plant, proven) as history:
+        return history.run()
+
+
+@contextmanager
+def started(
+    kind: "type[History]",
+    scenario: Scenario,
+    plant: Plant = nullcontext,
+    proven: type[RestatedBlocks] = RestatedBlocks,
+) -> "Iterator[History]":
+    """A history before its first block, with the changes to the exchange's code that it needs."""
+    with counting_steps(), scenario.limits(), plant(), recording(NETWORK) as recorder:
+        yield kind(scenario, recorder, proven)
 
 
 class History:
@@ -76,7 +73,7 @@ class History:
         self.outcome = Outcome(scenario.seed)
         self.block = BlockInput(0, 0, ())
         self._exchange = exchange = scenario.first_state()
-        self._blocks = Blocks(Draw(scenario, exchange))
+        self._blocks = self._make_blocks(scenario, exchange)
         self._ledger = Ledger(exchange)
         chain = self._blocks.state_chain
         self._proven = ProvenAccounting(exchange, chain, proven, self.outcome.seen)
@@ -87,6 +84,21 @@ class History:
         self._twin: Exchange | None = None
         self._twin_until = 0
         self._check = ""
+
+    def _make_blocks(self, scenario: Scenario, exchange: Exchange) -> Blocks:
+        return Blocks(Draw(scenario, exchange))
+
+    def run(self, blocks: int = HISTORY_BLOCKS) -> Outcome:
+        """Go on until so many blocks are executed, or until a finding or a known fault."""
+        outcome = self.outcome
+        with negative_sizes() as negative:
+            while outcome.blocks < blocks and not outcome.finding and not outcome.known:
+                negative.clear()
+                finding = self.step()
+                failed = "" if finding is None else finding.check
+                outcome.known = known_fault(self.block.version, failed, negative)
+                outcome.finding = None if outcome.known else finding
+        return outcome
 
     def step(self) -> Finding | None:
         """Draw, execute and check the next block. Every exception is a finding."""
@@ -105,7 +117,7 @@ class History:
         self.block = block = self._blocks.next()
         self._proven.prepare(block)
         version, consumed, self._check = exchange.version, exchange.inbox.next_index, "execution"
-        result, steps = execute(exchange, block)
+        result, steps = self._execute(block)
         self._check = "ledger"
         self._ledger.check(block, result)
         self._check = "conservation"
@@ -130,10 +142,17 @@ class History:
             self._recorder.flush()
         self._check = "streams"
         self._streams.publish(block, result, record)
+        self._check_more(block, result)
         self._follow_with_twin(block, result)
         self.outcome.blocks, self.outcome.root = block.height, result.root
         self.outcome.seen["upgrade"] += block.height > 1 and block.version > version
         self._count(block, result, consumed)
+
+    def _execute(self, block: BlockInput) -> tuple[BlockResult, int]:
+        return execute(self._exchange, block)
+
+    def _check_more(self, block: BlockInput, result: BlockResult) -> None:
+        """Run the checks that another kind of history adds."""
 
     def _resolve_pauses(self) -> None:
         """End old pauses as a resolution does: random votes seldom reach four fifths."""

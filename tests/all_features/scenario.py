@@ -99,11 +99,19 @@ class Scenario:
         with ExitStack() as stack:
             stack.enter_context(patch.dict(tickets.OWNERS_MIN, {10: 2, 50: 3, 100: 4}))
             stack.enter_context(patch.object(terms, "secp256k1", UnsignedWallet))
-            for module in exchange_modules() if self.has_small_limits else ():
-                for name in filter(LIMITS.fullmatch, list(vars(module))):
-                    value = Random(f"{name} {self.seed}").choice([1, 2, 3])
-                    stack.enter_context(patch.object(module, name, value))
+            stack.enter_context(small_limits(self, LIMITS, [1, 2, 3]))
             yield
+
+
+@contextmanager
+def small_limits(scenario: Scenario, names: re.Pattern[str], values: list[int]) -> Iterator[None]:
+    """Give each of these constants one of the `values`, if the scenario has small limits."""
+    with ExitStack() as stack:
+        for module in exchange_modules() if scenario.has_small_limits else ():
+            for name in filter(names.fullmatch, list(vars(module))):
+                value = Random(f"{name} {scenario.seed}").choice(values)
+                stack.enter_context(patch.object(module, name, value))
+        yield
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,7 @@ Histories are independent, so the same seeds give the same outcomes however they
 """
 
 import multiprocessing
+import pickle
 import signal
 import threading
 import time
@@ -21,6 +22,7 @@ from math import inf
 import tests.pure  # noqa: F401  # compiled modules count no steps, and keep their limits
 from tests.all_features.findings import Finding, Outcome
 from tests.all_features.history import run_history
+from tests.all_features.profit.history import run_for_profit
 from tests.all_features.proven_blocks import CircuitBlocks
 
 SEEDS_AHEAD_MAX = 2  # for each process; further ones are not handed out yet
@@ -64,6 +66,12 @@ def run_with_circuit(seed: int) -> Outcome:
         outcome = run_history(seed, proven=CircuitBlocks)
     outcome.finding = outcome.finding and replace(outcome.finding, options=" --circuit")
     return outcome
+
+
+def run_profit_seed(seed: int, version: int) -> Outcome:
+    """`run_seed` for a history that looks for profit under one version of the protocol."""
+    with _alone:
+        return run_for_profit(seed, version)
 
 
 def search(
@@ -114,13 +122,11 @@ def _on_dask(run: Run, seeds: Iterable[int], address: str) -> Outcomes:
     """As `outcry devnet simulate --dask`; the workers need this checkout on their path."""
     from outcry.devnet.lab.simulation import dask_cluster  # slow to import
 
-    unfit, module, name = dask_cluster.UNFIT, run.__module__, run.__name__
+    unfit, pickled = dask_cluster.UNFIT, pickle.dumps(run)
 
     def over_there(chunk: tuple[int, ...]) -> list[Outcome]:  # sent as code, with what it encloses
-        from importlib import import_module
-
         try:
-            run = getattr(import_module(module), name)
+            run = pickle.loads(pickled)  # noqa: S301  # made above
         except ImportError as error:
             raise RuntimeError(f"{unfit}{error}; put this checkout on its PYTHONPATH") from None
         return [run(seed) for seed in chunk]

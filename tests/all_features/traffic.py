@@ -73,7 +73,7 @@ class Traffic:
             self._fund(owner)
         self.inbox.add(insurance_address(NETWORK), USD, draw.one(1, 10**3, 10**11, 10**11))
         self.inbox.add(reserve_address(NETWORK), XOM, draw.one(1, 10**9))
-        return [self._main_key(owner, 0) for owner in OWNERS]
+        return [self.main_key(owner, 0) for owner in OWNERS]
 
     def next_batch(self) -> list[Transaction]:
         """The transactions of a block in which traders are active."""
@@ -98,14 +98,13 @@ class Traffic:
         draw.market = draw.any_market()
         far = draw.order(side=Side.BUY, price=1, size=1, lifetime=Lifetime.GTC, client_id="")
         action = draw.one(far, far, self._action(self._row()))
-        count = min(ACTIONS_ITEMS_MAX, FLOOD_BYTES_MAX // len(codec.encode(action)))
         for owner, number in product(OWNERS, FLOOD_SUBACCOUNTS):
             main = draw.account = draw.exchange.accounts.known(owner)
             batch.append(self._fill_subaccount(number))
             draw.account = Account(0, subaccount_address(NETWORK, owner, number), 0)
             draw.account.owner = main  # it stands for the one that this block opens
             batch.append(self.envelope([AddMargin(USD, 1_000 * draw.scenario.dollar)]))
-            batch.append(self.envelope([action] * count))
+            batch.append(self.envelope(repeated(action)))
             batch.append(self.envelope([RemoveMargin(USD, 0)]))
         return batch
 
@@ -116,10 +115,10 @@ class Traffic:
         draw, exchange = self.draw, self.draw.exchange
         draw.account, draw.market = draw.trader(), draw.any_market()
         account, owner = draw.account, draw.account.owner
-        key = owner.keys.get(_key_of(owner.address))
+        key = owner.keys.get(key_of(owner.address))
         if key is None or key.scope != SCOPE_ALL or key.expires_ms < exchange.time_ms:
             self._fund(owner.address)
-            return [self._main_key(owner.address, min(owner.sequence + 1, AMOUNT_MAX))]
+            return [self.main_key(owner.address, min(owner.sequence + 1, AMOUNT_MAX))]
         for token in exchange.context.later_tokens:
             if not owner.wallets[token].free:
                 self.inbox.add(owner.address, token, draw.scenario.wealth[XOM])
@@ -230,19 +229,25 @@ class Traffic:
     def _head(self) -> tuple[bytes, bytes, bytes, int, int]:
         """Network, account, key, nonce and last valid height; now and then one does not fit."""
         draw = self.draw
-        key, nonce = _key_of(draw.account.owner.address), self.number()
+        key, nonce = key_of(draw.account.owner.address), self.number()
         last_valid = draw.exchange.height + 5
         if draw.chance(0.03):
-            key = _key_of(draw.account.owner.address, draw.one(0, 1, 2))
+            key = key_of(draw.account.owner.address, draw.one(0, 1, 2))
             nonce = draw.one(nonce, nonce, 0, max(0, nonce - 3), AMOUNT_MAX)
             last_valid = draw.one(last_valid, last_valid, 0, AMOUNT_MAX)
         return NETWORK, draw.account.address, key, nonce, last_valid
 
-    def _main_key(self, owner: bytes, sequence: int) -> Admitted:
-        powers = _key_of(owner), NOBODY, SCOPE_ALL, AMOUNT_MAX
+    def main_key(self, owner: bytes, sequence: int) -> Admitted:
+        """The authorization of the key that may do everything for an owner."""
+        powers = key_of(owner), NOBODY, SCOPE_ALL, AMOUNT_MAX
         return admitted(
             Authorization(NETWORK, owner, 0, *powers, sequence, self.draw.randbytes(65))
         )
+
+
+def repeated(action: Action) -> list[Action]:
+    """As many copies of an action as an envelope of a flood carries."""
+    return [action] * min(ACTIONS_ITEMS_MAX, FLOOD_BYTES_MAX // len(codec.encode(action)))
 
 
 def admitted(transaction: object) -> Admitted:
@@ -250,14 +255,15 @@ def admitted(transaction: object) -> Admitted:
     return claimed(codec.encode(transaction), DOMAIN)
 
 
-def _key_of(owner: bytes, number: int = 0) -> bytes:
+def key_of(owner: bytes, number: int = 0) -> bytes:
+    """A trading key of an owner; number 0 is its main key."""
     return owner + number.to_bytes(12, "big")
 
 
 def _authorization(traffic: Traffic) -> Transaction:
     draw, owner = traffic.draw, traffic.draw.account.owner
     number, broker = draw.one((0, NOBODY), (1, NOBODY), (1, NOBODY), (2, OWNERS[0]), (2, OWNERS[0]))
-    key = draw.one(*SUBACCOUNTS) if number else 0, _key_of(owner.address, number), broker
+    key = draw.one(*SUBACCOUNTS) if number else 0, key_of(owner.address, number), broker
     scope = int(draw.one(0, Scope.TRADE, Scope.TRADE, Scope.CHAT, SCOPE_ALL))
     terms = scope, draw.later_ms(), min(owner.sequence + 1, AMOUNT_MAX), draw.randbytes(65)
     request = Authorization(NETWORK, owner.address, *key, *terms)

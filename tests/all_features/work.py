@@ -12,14 +12,18 @@ import ast
 import inspect
 import re
 import sys
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import cache
 from math import inf
 from types import CodeType, FunctionType, ModuleType
+from unittest.mock import patch
 
 from outcry.exchange import BlockInput, BlockResult, Exchange
+from outcry.exchange.dispatch import Dispatcher
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.orders.action_context import ActionContext
 from tests.all_features.findings import require
 
 BLOCK_STEPS_MAX = 1_000_000  # a block that takes more counts as endless
@@ -30,7 +34,9 @@ ORDER_STEPS = 8  # and these for each order of one account, which limited work t
 COSTLY_BLOCKS_MAX = 6  # more among the last `RECENT_BLOCKS` are a finding: one may clean up
 RECENT_BLOCKS = 30
 
-_STATE_MACHINE = re.compile(r"outcry\.(exchange\.|features\.\w+\.(types|rules))")
+_STATE_MACHINE = re.compile(
+    r"outcry\.(exchange\.|features\.\w+\.(types|rules)|primitives\.liquidity\.(curve|lots))"
+)
 _STEP = "_count_step"
 _left = inf
 
@@ -57,6 +63,31 @@ def measured(
         return apply(block), int(BLOCK_STEPS_MAX - _left)
     finally:
         _left = inf
+
+
+@contextmanager
+def steps_by_owner() -> Iterator[Counter[bytes]]:
+    """Collect the steps of each owner's envelopes and waiting orders in a `measured` block."""
+    steps, is_nested = Counter[bytes](), False
+
+    def attributed(method: Callable[..., object]) -> Callable[..., object]:
+        def call(dispatcher: Dispatcher, first: Account | ActionContext, *rest: object) -> object:
+            nonlocal is_nested
+            if is_nested:
+                return method(dispatcher, first, *rest)
+            account = first if isinstance(first, Account) else first.account
+            before, is_nested = _left, True
+            try:
+                return method(dispatcher, first, *rest)
+            finally:
+                is_nested = False
+                steps[account.owner.address] += int(before - _left)
+
+        return call
+
+    methods = {name: attributed(getattr(Dispatcher, name)) for name in ("carry_out", "_resume")}
+    with patch.multiple(Dispatcher, **methods):
+        yield steps
 
 
 class Proportion:
