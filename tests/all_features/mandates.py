@@ -20,7 +20,13 @@ from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, Si
 from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.types import actions as core
 from outcry.exchange.types.events import ActionRejected, Authorized, Rejected
-from outcry.exchange.types.faults import EnvelopesWait, Overdrawn, SealedWrongly, TooManySteps
+from outcry.exchange.types.faults import (
+    EnvelopesWait,
+    Expired,
+    Overdrawn,
+    SealedWrongly,
+    TooManySteps,
+)
 from outcry.exchange.types.genesis import ExchangeGenesis, Token, margin_token
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
 from outcry.features.amm.types import actions as amm
@@ -96,6 +102,7 @@ class Mandates:
                 if entry.index not in self.entries:
                     self._read_entry(entry)
         refused = {event.source for event in result.events if type(event) is Rejected}
+        carried = {item.id for item in result.carried}
         for given in block.transactions:
             item = by_rules_of(block.version, given)
             if isinstance(item, Void) and item.code == SealedWrongly.code:
@@ -107,11 +114,13 @@ class Mandates:
         for event in result.events:
             if type(event) in (Rejected, ActionRejected) and event.code in TOO_MUCH_WORK:
                 self._allow_void_bond(event.source)
+            if type(event) is Rejected and event.code == Expired.code and event.source in carried:
+                self._allow_void_bond(event.source)
             if type(event) is Authorized and event.scope:
                 self.use(event.source, event.account, 1, ("key", event.key, event.scope))
 
     def _allow_void_bond(self, source: bytes) -> None:
-        """Rule: a sealed envelope that is refused for its work costs one void bond."""
+        """Rule: a sealed envelope costs a bond if it is refused for work or expires waiting."""
         if (account := self._sealed.pop(source, None)) is not None:
             mandate = self._all.setdefault(source, Mandate([account], Counter()))
             mandate.left.update(dict(self._bond("void")))

@@ -12,6 +12,7 @@ from outcry.exchange.orders.parents import Parents
 from outcry.exchange.types.block import Reported
 from outcry.exchange.work.carry_over import CarryOver
 from outcry.features.perpetuals.types.events import Funded
+from outcry.features.staking.rules.pause_votes import PauseVotes
 from outcry.primitives.prices import Price
 from tests.all_features.findings import require
 
@@ -69,5 +70,7 @@ def _switch_off(exchange: Exchange, feature: Feature) -> None:
         methods[:] = [method for method in methods if method.__self__ is not feature]
     if isinstance(feature, CarryOver):
         feature.replace([])
+    if isinstance(feature, PauseVotes):
+        exchange.pauses.scheduled = list
     if type(feature) in CALLED_BY_OTHERS:
         setattr(feature, CALLED_BY_OTHERS[type(feature)], lambda *_: ())

@@ -9,7 +9,7 @@ from collections import Counter
 
 from outcry.exchange import BlockResult
 from outcry.exchange.types import events
-from outcry.exchange.types.actions import Side
+from outcry.exchange.types.actions import Lifetime, Side
 from outcry.exchange.types.genesis import PPM
 from outcry.features.leases.types import Leased
 from outcry.features.marketplace.types.events import CommissionPaid
@@ -39,11 +39,12 @@ class Losses:
         for event in result.events:
             if type(event) is events.Deposited:
                 self._deposits[event.account, event.token] += event.units
+            elif type(event) is events.Placed and event.account in honest:
+                if event.lifetime is Lifetime.GTC:
+                    self._resting.add(event.order)
             elif type(event) is events.Closed and event.order in self._resting:
                 role = honest[event.account]
                 require(not event.remaining, f"others have ended an order of the {role}")
-        accounts = filter(None, map(self._exchange.accounts.get, honest))
-        self._resting = {order.number for one in accounts for order in one.open_orders()}
         in_pools = ledger.liquidity.claims()
         for owner, role in (*honest.items(), (ledger.insurance, "insurance fund")):
             taken = -self._owners.consent[owner]
