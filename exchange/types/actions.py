@@ -150,7 +150,7 @@ class CancelAll(Action, tag=4):
     """Cancel all orders of the account, open or waiting for a price, in one market or (None) in
     all of them."""
 
-    weight = 3
+    weight = 4
 
     market: MarketId | None
 
@@ -201,7 +201,7 @@ class Replace(Action, tag=13):
     once. See `exchange.orders.replacement`.
     """
 
-    weight = 3
+    weight = 4
 
     market: MarketId
     order: Unsigned | ClientId
@@ -240,7 +240,7 @@ class Fence(Action, tag=16):
     No other envelope of the key with a lower nonce than this one's is ever executed after it.
     """
 
-    weight = 3
+    weight = 4
 
     market: ClassVar[None] = None  # as of a `CancelAll` everywhere
 

@@ -15,7 +15,7 @@ from outcry.primitives.liquidity.arithmetic import BASE, Q96, QUOTE, moved, root
 from outcry.primitives.liquidity.curve import STEPS_MAX, Curve, Point, Walk
 from outcry.primitives.liquidity.lots import FINE, NO_KEY, Quoter, Sweep, depth
 
-TRADE_WORK: Final = 6  # for the new quotes after a trade
+TRADE_WORK: Final = 20  # for the new quotes after a trade
 FEE_COUNTERS: Final = 2  # those of rewards follow
 CACHED_DEPTHS_MAX: Final = 16  # then the cache begins anew
 

@@ -70,7 +70,7 @@ class SetCover(Action, tag=84):
     """Offer `units` of the quote token as cover for new positions; 0 takes back what is free."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 5
+    weight = 8
 
     market: MarketId
     units: Unsigned
@@ -113,7 +113,7 @@ class OpenMarketWithPoolFee(Action, tag=88):
     """Open a spot market whose pool takes a fee of 100, 500, 3,000 or 10,000 millionths."""
 
     scope = OpenMarket.scope
-    weight = 25
+    weight = 35
 
     listing: OpenMarket
     fee_ppm: FeePpm

@@ -22,6 +22,8 @@ from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Record
 from outcry.primitives.sections import Form
 
+ACCESS_WORK = 4  # for checking an account's claims in a restricted market
+
 
 class RestrictionsRecord(Record):
     """The stored `Restrictions`."""
@@ -80,6 +82,7 @@ class Restrictions(StakedFeature):
         match action:
             case Cancel() | CancelClient() | CancelAll() | CloseMarket() | SetCover(units=0):
                 return
+        self.context.engine.meter.add(ACCESS_WORK)
         self._credentials.check(account, required)
 
     def record(self) -> RestrictionsRecord:

@@ -130,7 +130,7 @@ class OpenRestrictedMarket(Action, tag=123):
     """Open a spot market in which only owners with a claim can trade."""
 
     scope = OpenMarket.scope
-    weight = 25
+    weight = 35
 
     opening: OpenMarket | OpenMarketWithPoolFee
     requirement: ClaimRequirement

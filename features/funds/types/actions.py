@@ -47,7 +47,7 @@ class AppointTreasury(Motion, tag=141):
     """Make an `account` the treasury, which alone can allocate money to queues."""
 
     kind = "treasury"
-    weight = 8
+    weight = 10
 
     account: Bytes20
 
@@ -101,7 +101,7 @@ class RedeemShares(Spend, tag=143):
     The blank gets both tokens of the fund, less the `fee` in the one that is `fee_token`.
     """
 
-    weight = 170
+    weight = 200
 
     token: FundId
     fee_token: GenesisTokenId
@@ -120,7 +120,7 @@ class JoinQueue(Action, tag=144):
     """
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 35
+    weight = 45
 
     fund: FundId
     shares: Units

@@ -18,6 +18,8 @@ from outcry.features.marketplace.types.terms import DAY_MS, UNSHIPPED, PurchaseS
 from outcry.primitives.hashing import digest
 from outcry.primitives.liquidity.arithmetic import PPM
 
+VOIDING_WORK: Final = 15  # for each open purchase of a listing that is delisted
+
 _DRAW: Final = "outcry/arbiter-draw/1"
 _RELEASES: Final = (actions.ConfirmPurchase, actions.ProposeSplit)  # they would lose the order note
 
@@ -217,6 +219,7 @@ class Escrows:
     def void(self, listing: int) -> None:
         """Let the next blocks refund the unshipped purchases of a delisted listing."""
         numbers = sorted(self._purchases.listings.open_purchases.get(listing, ()))
+        self._context.engine.meter.add(VOIDING_WORK * len(numbers))
         for purchase in filter(self._is_void, map(self._purchases.find, numbers)):
             with self._purchases.changing(purchase, NO_SOURCE):
                 purchase.deadline_ms = self._context.time_ms

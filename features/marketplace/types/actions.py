@@ -118,7 +118,7 @@ class Delist(ShopAction, tag=102):
     """An operator's vote to take a listing off the network; a third of the power does that."""
 
     scope = Scope.STAKE
-    weight = 25
+    weight = 15
 
     listing: Unsigned
 

@@ -32,7 +32,7 @@ class Spend(Action, tag=61):
     """
 
     scope = Scope.TRANSFER
-    weight = 70
+    weight = 80
 
     root: Bytes32
     token: GenesisTokenId

@@ -22,7 +22,8 @@ from outcry.features.perpetuals.rules.margin import SCALE, Contract, Margin
 from outcry.features.perpetuals.types.events import FundingSettled, PositionChanged
 from outcry.primitives.codec import AMOUNT_MAX
 
-MARGIN_WORK: Final = 6  # for valuing a margin, beside a unit for each of its positions
+MARGIN_WORK: Final = 10  # for valuing a margin
+POSITION_WORK: Final = 4  # for each of its positions
 ORDERS_PER_UNIT: Final = 12  # of work, for adding up the open orders of an account
 INSURANCE_SHARE_PPM: Final = 100_000  # of each fee, rounded down; the fee collector gets the rest
 NO_SOURCE: Final = bytes(32)  # the source of what the exchange does by itself
@@ -84,7 +85,7 @@ class Clearinghouse:
 
     def count_valuation(self, margin: Margin) -> None:
         """Count the work of valuing a margin and its positions."""
-        self.context.engine.meter.add(MARGIN_WORK + len(margin.positions))
+        self.context.engine.meter.add(MARGIN_WORK + POSITION_WORK * len(margin.positions))
 
     def count_orders(self, margin: Margin, passes: int = 1) -> None:
         """Count the work of going through its account's orders in all perpetual markets."""

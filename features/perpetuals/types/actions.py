@@ -31,7 +31,7 @@ OrderAction = Place | Reduce | PlaceUntil | Iceberg | Bracket | Conditional | Pa
 class AddMargin(Action, tag=50):
     """Move free `units` of `token` into the account's margin; of collateral in whole lots."""
 
-    weight = 3
+    weight = 5
 
     token: GenesisTokenId
     units: Units
@@ -49,7 +49,7 @@ class RemoveMargin(Action, tag=51):
 class SetLeverage(Action, tag=52):
     """Let new risk in a market need a `leverage`-th of its value as margin, at least."""
 
-    weight = 5
+    weight = 10
 
     market: MarketId
     leverage: Leverage

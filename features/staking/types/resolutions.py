@@ -51,7 +51,7 @@ class OpenPool(Motion, tag=62):
     """Let the pool of private notes open on these terms, whose keys a ceremony has made."""
 
     kind = "pool"
-    weight = 10
+    weight = 15
     fits_seal = False
 
     terms: PoolTerms

@@ -128,6 +128,9 @@ class Tokens(StakedFeature):
         """Forget the proposals that have ended, and one more if the list is still full."""
         self._proposals = self.proposals()
         if len(self._proposals) >= PROPOSALS_ITEMS_MAX:
+            self.context.engine.meter.add(
+                len(self._proposals) * len(self.context.the(Inbox).holders) // 2
+            )
             voted = {vote.proposal for _, vote in self._resolutions.votes_for(AdmitToken)}
             weakest = min(
                 self._proposals.values(),
