@@ -1,0 +1,1 @@
+"""Benchmarks of the work meter. Source: docs/internals/work.md."""

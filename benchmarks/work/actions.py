@@ -1,0 +1,72 @@
+"""The processor time for a unit of work, in the worst envelope of each kind of action.
+
+    python -m benchmarks.work.actions [ROWS.json]
+
+The envelopes come from random histories (`survey`) and from states that were built to make one
+loop long (`large_states`). docs/benchmarks.md describes the method.
+"""
+
+import sys
+from collections.abc import Iterable, Iterator, Sequence
+
+from benchmarks.rows import Row, report
+from benchmarks.work.large_states import STATES, resting_orders
+from benchmarks.work.survey import survey
+from benchmarks.work.timing import Sample
+from benchmarks.work.world import LargeWorld
+from outcry.exchange.admission import SINCE
+
+PASSES = 3  # over the same envelopes, because the speed of a shared processor changes
+SPREAD_MAX = 5
+SURVEY = "random history"
+UNIT = "µs a unit"
+
+Found = tuple[str, Sample]  # with the name of its state
+
+
+def in_large_states(share: float = 1) -> Iterator[Found]:
+    """The samples of all large states, which have this share of their full sizes."""
+    for name, build in STATES.items():
+        yield from ((name, sample) for sample in build(LargeWorld(share)))
+
+
+def rows_of(found: Iterable[Found], reference_us: float) -> list[Row]:
+    """A row for the worst envelope of each kind, the slowest first, and one for their spread."""
+    worst: dict[str, Row] = {}
+    for state, sample in sorted(found, key=lambda one: -one[1].unit_us):
+        name = f"{sample.kind}{', refused' if sample.is_refused else ''}: {state}"
+        compared = "resting orders", reference_us, sample.unit_us / reference_us
+        worst.setdefault(sample.kind, Row(name, sample.unit_us, *compared, UNIT, [sample.unit_us]))
+    rows = list(worst.values())
+    spread = rows[0].ours / rows[-1].ours
+    compared = "limit", SPREAD_MAX, spread / SPREAD_MAX
+    return [*rows, Row("work: slowest kind / fastest kind", spread, *compared, "times", [spread])]
+
+
+def gaps(found: Sequence[Found]) -> list[str]:
+    """The notes that name the kinds of action which were not measured in some way."""
+    covered = {
+        "with success": {sample.kind for _, sample in found if not sample.is_refused},
+        "with a refusal": {sample.kind for _, sample in found if sample.is_refused},
+        "in a large state": {sample.kind for state, sample in found if state != SURVEY},
+    }
+    kinds = {kind.__name__ for kind in SINCE}
+    return [
+        f"Not covered {how}: {', '.join(sorted(kinds - seen)) or 'none'}"
+        for how, seen in covered.items()
+    ]
+
+
+def main() -> None:
+    passes, references = [], []
+    for number in range(1, PASSES + 1):
+        print(f"work: pass {number} of {PASSES}", file=sys.stderr, flush=True)
+        references.append(resting_orders(LargeWorld(1)).unit_us)
+        passes.append([*in_large_states(), *((SURVEY, sample) for sample in survey())])
+    best = [min(same, key=lambda one: one[1].unit_us) for same in zip(*passes, strict=True)]
+    title = f"The worst of {len(best):,} envelopes for each kind of action"
+    report(rows_of(best, min(references)), title=title, notes=gaps(best))
+
+
+if __name__ == "__main__":
+    main()
