@@ -369,7 +369,7 @@ class AllOrNone(Action, tag=34):
     """Trade `order` whole, as soon as the book offers all of it. See
     `exchange.orders.all_or_none`."""
 
-    weight = 5
+    weight = 3
 
     order: Place
 

@@ -59,7 +59,7 @@ class AdmitIssuer(Motion, tag=120):
     """Accept the credentials of an issuer."""
 
     kind = "issuer"
-    weight = 5
+    weight = 8
     fits_seal = False
 
     issuer: Issuer
@@ -140,7 +140,7 @@ class OpenRestrictedRoom(Action, tag=124):
     """Open a community room in which only owners with a claim can write."""
 
     scope = SetRoom.scope
-    weight = 8
+    weight = 5
 
     opening: SetRoom
     requirement: ClaimRequirement

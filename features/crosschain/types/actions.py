@@ -64,7 +64,7 @@ class StepLock(Action, tag=153):
 class TakeLock(Action, tag=154):
     """Publish a key `share`, and so give the lock to its side. Any account can send it."""
 
-    weight = 35
+    weight = 45
 
     lock: Bytes32
     share: Bytes32

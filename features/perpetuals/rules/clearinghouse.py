@@ -83,9 +83,10 @@ class Clearinghouse:
         """Whether its account has any in the book of a perpetual market."""
         return any(map(margin.account.orders.get, self.contracts))
 
-    def count_valuation(self, margin: Margin) -> None:
-        """Count the work of valuing a margin and its positions."""
-        self.context.engine.meter.add(MARGIN_WORK + POSITION_WORK * len(margin.positions))
+    def count_valuation(self, *margins: Margin) -> None:
+        """Count the work of valuing a margin, or those of a trade by the larger one."""
+        positions = max(len(margin.positions) for margin in margins)
+        self.context.engine.meter.add(MARGIN_WORK + POSITION_WORK * positions)
 
     def count_orders(self, margin: Margin, passes: int = 1) -> None:
         """Count the work of going through its account's orders in all perpetual markets."""

@@ -169,10 +169,10 @@ class Plan:
         """Why the first may not trade, or else why the second; if both may, they have."""
         contract, notional = self._contract, lots * price * self._contract.tick_units
         open_lots, tried = self._open_lots, []
+        self._clearing.count_valuation(first.margin, second.margin)
         for party in (first, second):
             before = self._tried.get(party.margin, party.margin)
             change, fee = party.direction * lots, party.fee(notional)
-            self._clearing.count_valuation(before)
             after = after_trade(before, contract, change, price, fee)
             open_lots += max(0, after.size(contract)) - max(0, before.size(contract))
             tried.append((party, before, after, fee))

@@ -50,6 +50,7 @@ from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 from outcry.primitives.states.slots import Target
 
+CANCELLATION_WORK: Final = 5  # for taking one order out of the state's books
 SIGNATURES_PER_BLOCK_ITEMS_MAX: Final = 500  # then only each envelope's first is checked: E790
 PROVEN_ORDERS_MAX: Final = 20_000  # in all books, since one block may have to cancel them all
 ASSURED_ORDERS_MAX: Final = 32  # that an account can have even beyond that; more: refused with E208
@@ -238,11 +239,14 @@ class Proven(StakedFeature):
             orders = [taken]
         else:
             raise UnknownOrder(f"order {action.order} is not open; look at outcry proven orders")
+        self.context.engine.meter.add(CANCELLATION_WORK * len(orders))
         ledger.cancel(orders, "cancelled", request.source)
 
     def _cancel_all(self, request: ActionContext) -> None:
         if self.ledger is not None and self not in self.context.the(Pauses).features:
+            engine, before = self.context.engine, self.context.engine.emitted
             self.ledger.cancel_all(request.account.address, request.source)
+            engine.meter.add(CANCELLATION_WORK * (engine.emitted - before))
 
     def _owned(self, request: ActionContext, account: int) -> ProvenLedger:
         """The ledger, if the sender owns the account. Errors: `NoProvenState`, `NotProvenOwner`."""

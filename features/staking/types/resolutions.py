@@ -62,7 +62,7 @@ class Move(Motion, tag=63):
     for `notice_days` at least."""
 
     kind = "move"
-    weight = 10
+    weight = 5
 
     network: Bytes32
     vault: Bytes20
