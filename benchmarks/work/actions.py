@@ -8,6 +8,7 @@ loop long (`large_states`). docs/benchmarks.md describes the method.
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
+from concurrent.futures import ProcessPoolExecutor
 
 from benchmarks.rows import Row, report
 from benchmarks.work.large_states import STATES, resting_orders
@@ -57,12 +58,16 @@ def gaps(found: Sequence[Found]) -> list[str]:
     ]
 
 
+def _run_pass(number: int) -> tuple[float, list[Found]]:
+    """The microseconds for a unit of resting orders, and all samples."""
+    reference_us, found = resting_orders(LargeWorld(1)).unit_us, list(in_large_states())
+    print(f"work: pass {number + 1} of {PASSES} begins its histories", file=sys.stderr, flush=True)
+    return reference_us, [*found, *((SURVEY, sample) for sample in survey())]
+
+
 def main() -> None:
-    passes, references = [], []
-    for number in range(1, PASSES + 1):
-        print(f"work: pass {number} of {PASSES}", file=sys.stderr, flush=True)
-        references.append(resting_orders(LargeWorld(1)).unit_us)
-        passes.append([*in_large_states(), *((SURVEY, sample) for sample in survey())])
+    with ProcessPoolExecutor(PASSES) as pool:
+        references, passes = zip(*pool.map(_run_pass, range(PASSES)), strict=True)
     best = [min(same, key=lambda one: one[1].unit_us) for same in zip(*passes, strict=True)]
     title = f"The worst of {len(best):,} envelopes for each kind of action"
     report(rows_of(best, min(references)), title=title, notes=gaps(best))

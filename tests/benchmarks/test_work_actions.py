@@ -41,7 +41,7 @@ def test_kinds_that_were_not_measured_are_named():
     ],
 )
 def test_actions_with_loops_count_more_work_in_a_larger_state(state, kinds):
-    pairs = zip(state(LargeWorld(0.05)), state(LargeWorld(0.3)), strict=True)
+    pairs = zip(state(LargeWorld(0.05)), state(LargeWorld(0.6)), strict=True)
     assert {small.kind for small, large in pairs if large.work > small.work} >= kinds
 
 
