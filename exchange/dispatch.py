@@ -20,7 +20,7 @@ from outcry.exchange.types.events import Rejected, rejected
 from outcry.exchange.types.faults import ActionFault, KeyNotAuthorized
 from outcry.exchange.types.pauses import REQUEST, TransactionPaused
 from outcry.exchange.work.allowances import Allowances
-from outcry.exchange.work.meter import ENVELOPE_WORK_MAX
+from outcry.exchange.work.meter import ENVELOPE_UNITS_MAX
 from outcry.primitives.faults import RemoteFault
 
 REFUSAL_WORK: Final = 2  # for raising an action's error, and keeping its reason
@@ -62,7 +62,7 @@ class Dispatcher:
 
     def act_all(self, account: Account, item: Admitted, done: Done) -> None:
         """Carry out an envelope that no allowance pays for, and the orders that it triggers."""
-        if self.carry_out(account, item, done, ENVELOPE_WORK_MAX):
+        if self.carry_out(account, item, done, ENVELOPE_UNITS_MAX):
             self.follow()
 
     def carry_out(self, account: Account, item: Admitted, done: Done, work_max: int) -> bool:

@@ -3,7 +3,7 @@
     allowance.available(now_ms)              # not above 0: the owner is overdrawn
     allowance.charge(work, now_ms)
 
-Every owner begins with `ALLOWANCE_WORK_MIN`, but nothing refills for an owner as such, so spreading
+Every owner begins with `ALLOWANCE_UNITS_MIN`, but nothing refills for an owner as such, so spreading
 money over many owners raises no rate. Only an overdrawn owner's exits have a rate of their own.
 """
 
@@ -25,14 +25,14 @@ REFILL_WORK_PER_S: Final = 100_000  # which all owners share in proportion to th
 SHARING_CENTS_MAX: Final = 10**9  # with more money in the exchange, a cent's share shrinks no more
 WORK_PER_FEE_CENT: Final = 2_000
 ALLOWANCE_MS: Final = 60_000  # an allowance holds the refill of this time, beyond its least size
-ALLOWANCE_WORK_MIN: Final = 1_000  # the size of an allowance without any money
-ALLOWANCE_WORK_MAX: Final = 40_000  # more money only refills it faster; fees save up as much again
+ALLOWANCE_UNITS_MIN: Final = 1_000  # the size of an allowance without any money
+ALLOWANCE_UNITS_MAX: Final = 40_000  # more money only refills it faster; fees save up as much again
 EXIT_WORK_PER_S: Final = 10  # the rate at which an overdrawn owner can cancel and exit
-EXIT_WORK_MAX: Final = 1_000  # that such an owner can do at once; more is refused with E117
+EXIT_UNITS_MAX: Final = 1_000  # that such an owner can do at once; more is refused with E117
 STEADY_WORK: Final = 100  # an owner that has spent more than this
 STEADY_MS: Final = 5_000  # and the refill of this time is in a burst
 BURST_WORK_PER_S: Final = 5_000  # for the bursts of all owners together
-BURST_WORK_MAX: Final = 40_000  # that they can do at once; then nodes refuse bursts with E117
+BURST_UNITS_MAX: Final = 40_000  # that they can do at once; then nodes refuse bursts with E117
 
 _FINE: Final = 1_000_000
 _BUY: Final = Side.BUY
@@ -52,8 +52,8 @@ class Allowance:
         self.funds = 0
         self.spent = 0
         self.updated_ms = 0
-        self.exits = Bucket(EXIT_WORK_MAX, EXIT_WORK_PER_S)
-        self.signed = Bucket(EXIT_WORK_MAX, EXIT_WORK_PER_S)
+        self.exits = Bucket(EXIT_UNITS_MAX, EXIT_WORK_PER_S)
+        self.signed = Bucket(EXIT_UNITS_MAX, EXIT_WORK_PER_S)
         self._known_rate = self._known_for = 0
 
     @property
@@ -78,7 +78,7 @@ class Allowance:
     @property
     def size(self) -> int:
         """The units up to which time refills it, and the debt at which blocks refuse envelopes."""
-        return min(ALLOWANCE_WORK_MIN + self.refill(ALLOWANCE_MS) // SCALE, ALLOWANCE_WORK_MAX)
+        return min(ALLOWANCE_UNITS_MIN + self.refill(ALLOWANCE_MS) // SCALE, ALLOWANCE_UNITS_MAX)
 
     def available(self, now_ms: int) -> int:
         """The units that are left; the debt of an overdrawn owner is negative."""
@@ -105,7 +105,7 @@ class Allowance:
     def credit_fee(self, token: int, units: int, now_ms: int) -> None:
         """Add the work that a fee has paid for, rounded down."""
         paid = self._table.value(token, units * WORK_PER_FEE_CENT)
-        self.spent = max(self._spent_at(now_ms) - paid, -ALLOWANCE_WORK_MAX * SCALE)
+        self.spent = max(self._spent_at(now_ms) - paid, -ALLOWANCE_UNITS_MAX * SCALE)
         self.updated_ms = now_ms
 
     def set_funds(self, funds: int, now_ms: int) -> None:
@@ -132,8 +132,8 @@ class AllowanceTable:
         self.by_owner: dict[int, Allowance] = {}
         self.cent_units = cent_units
         self.funds = 0
-        self.bursts = Bucket(BURST_WORK_MAX, BURST_WORK_PER_S)
-        self.exits = Bucket(BURST_WORK_MAX, BURST_WORK_PER_S)
+        self.bursts = Bucket(BURST_UNITS_MAX, BURST_WORK_PER_S)
+        self.exits = Bucket(BURST_UNITS_MAX, BURST_WORK_PER_S)
 
     @property
     def sharing(self) -> int:

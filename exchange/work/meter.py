@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.events import Event
 
 ENVELOPE_STEPS_MAX: Final = 128  # then its later actions that reach a pool are refused with E670
-ENVELOPE_WORK_MAX: Final = 10_000  # then all its later actions are refused with E670
+ENVELOPE_UNITS_MAX: Final = 10_000  # then all its later actions are refused with E670
 ORDER_EVENTS_MAX: Final = 10_000  # of one incoming order; then the rest of it is cancelled
 STEP_WORK: Final = 2  # of one step in a pool
 LOOKS_PER_UNIT: Final = 8  # items that a loop only reads, such as the makers that a plan visits
@@ -62,10 +62,10 @@ class WorkMeter:
 
     # ---- envelopes ----------------------------------------------------------------------------
 
-    def limit(self, work_max: int = ENVELOPE_WORK_MAX) -> None:
+    def limit(self, work_max: int = ENVELOPE_UNITS_MAX) -> None:
         """Begin an envelope, whose actions may begin until it has done `work_max` units."""
         self._last_step = self.used + ENVELOPE_STEPS_MAX
-        self._last_unit = self.work + min(work_max, ENVELOPE_WORK_MAX)
+        self._last_unit = self.work + min(work_max, ENVELOPE_UNITS_MAX)
         self.has_refused = False
 
     def lift(self) -> int:

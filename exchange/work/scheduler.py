@@ -42,7 +42,7 @@ from outcry.exchange.work.bucket import Bucket
 from outcry.exchange.work.carry_over import Carried, CarryOver
 from outcry.primitives import codec
 
-BLOCK_WORK_MAX: Final = 20_000  # of envelopes; those that have not begun wait for the next block
+BLOCK_UNITS_MAX: Final = 20_000  # of envelopes; those that have not begun wait for the next block
 ENVELOPE_WORK: Final = 6  # for the key, the nonce and the account's leaf
 SEALED_WORK: Final = 150  # that nodes expect of a sealed envelope: about that of 64 resting orders
 VERDICTS_ITEMS_MAX: Final = 2_000  # kept for the carry-over; a block checks further proofs itself
@@ -123,7 +123,7 @@ class MeteredScheduler(Scheduler):
         super().__init__(context, dispatcher)
         self._meter, self._allowances = context.engine.meter, context.the(Allowances)
         self._table, self._carry_over = self._allowances.table, context.the(CarryOver)
-        self._budget = BLOCK_WORK_MAX
+        self._budget = BLOCK_UNITS_MAX
         self._resumed: list[Admitted] = []
         self._verdicts: Mapping[bytes, bool] = {}
 
@@ -176,7 +176,7 @@ class MeteredScheduler(Scheduler):
 
     def begin_block(self, block: BlockInput) -> None:
         carry_over = self._carry_over
-        self._budget, self._done, self._resumed = BLOCK_WORK_MAX, carry_over.done, []
+        self._budget, self._done, self._resumed = BLOCK_UNITS_MAX, carry_over.done, []
         earlier = list(self._verdicts.items())[-VERDICTS_ITEMS_MAX:] if carry_over.queue else []
         self._verdicts = {**dict(earlier), **block.proofs} if earlier else block.proofs
         self._context.verdicts = self._verdicts
@@ -273,7 +273,7 @@ class MeteredScheduler(Scheduler):
     def _take_turn(self, account: Account, item: Admitted, *, cancels_first: bool = False) -> None:
         """Carry out an envelope or its first cancellations, as far as its owner can pay."""
         meter, allowance, now_ms = self._meter, self._table.of(account), self._context.time_ms
-        available = allowance.available(now_ms) if meter.is_enforced else BLOCK_WORK_MAX
+        available = allowance.available(now_ms) if meter.is_enforced else BLOCK_UNITS_MAX
         room, exits = available + allowance.size, None
         if available <= 0 and are_exits(item.actions):
             exits = _exit_bucket(allowance, item)

@@ -41,7 +41,7 @@ CAPACITIES = re.compile(
     r"|FOK_MAKERS_MAX|ORDERS_PER_MARKET_MAX|CARRIED_ITEMS_MAX"
 )
 """The limits that are made small beside `LIMITS`, but leave room for an honest owner."""
-BUDGETS = re.compile(r"(BLOCK|ENVELOPE)_WORK_MAX")
+BUDGETS = re.compile(r"(BLOCK|ENVELOPE)_UNITS_MAX")
 
 
 def outside_value(exchange: Exchange, token: int, units: int) -> float:

@@ -114,7 +114,7 @@ def test_a_node_tells_an_overdrawn_owner_when_to_come_back(world):
 
 
 def test_the_bursts_of_many_owners_wait_while_steady_traders_go_on(monkeypatch):
-    monkeypatch.setattr(allowance, "BURST_WORK_MAX", 3 * BURN_WORK)
+    monkeypatch.setattr(allowance, "BURST_UNITS_MAX", 3 * BURN_WORK)
     world = WorkWorld()
     steady, *many = (world.person(10) for _ in range(5))
     world.run(*(who.envelope(*BURN) for who in (world.whale, *many)), steady.envelope(buy(1, 1)))

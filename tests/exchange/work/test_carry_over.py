@@ -36,7 +36,7 @@ class RecoveringWorld(WorkWorld, Recovering):
 
 @pytest.fixture(autouse=True)
 def one_envelope_a_block(monkeypatch):
-    monkeypatch.setattr(scheduler, "BLOCK_WORK_MAX", 1)
+    monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", 1)
 
 
 def fillers(world, count=1):
@@ -57,7 +57,7 @@ def drain(world):
 @pytest.mark.parametrize("seed", range(3))
 def test_the_budget_changes_when_orders_trade_and_never_how(monkeypatch, seed, cancels_first):
     def history(budget):
-        monkeypatch.setattr(scheduler, "BLOCK_WORK_MAX", budget)
+        monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", budget)
         world, rng = WorkWorld(MarketRules(cancels_first=cancels_first)), Random(seed)
         people = [world.person(1_000) for _ in range(3)]
 
@@ -162,7 +162,7 @@ def test_a_recovery_finds_the_failing_action_in_the_carry_over(monkeypatch):
     # Only the sound payment gives the transfer enough money to reach the defect.
     paying = world.whale.envelope(Pay(QUOTE, 100 * DOLLAR, who.address))
     world.run(*fillers(world), paying, who.envelope(Transfer(QUOTE, 50 * DOLLAR, 1)))
-    monkeypatch.setattr(scheduler, "BLOCK_WORK_MAX", 1_000)
+    monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", 1_000)
     world.run()
     (found,) = world.exchange.pauses.in_force
     assert (found.pause.name, found.pause.owner) == ("Transfer", who.address)

@@ -57,7 +57,7 @@ async def test_the_bound_on_sealed_envelopes_travels_to_the_other_process(world,
 async def test_an_envelope_is_sequenced_until_a_later_block_executes_it(
     world, monkeypatch, actions, outcome
 ):
-    monkeypatch.setattr(scheduler, "BLOCK_WORK_MAX", 1)
+    monkeypatch.setattr(scheduler, "BLOCK_UNITS_MAX", 1)
     await world.submit(*(EVE.sign(world.network, *actions) for _ in range(2)))
     (name,) = (await world.block()).result.waiting
     assert (await world.node.envelope(name)).state == "sequenced"
