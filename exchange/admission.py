@@ -217,7 +217,7 @@ def unsealed(admitted: Admitted, plain: bytes | None) -> Admitted | Void:
         return Void(admitted.id, SealedWrongly.code, admitted)
     opened = Admitted(admitted.id, admitted.transaction, tuple(actions), version_of(actions))
     try:
-        _check_kinds(kinds)
+        check_kinds(kinds)
     except MalformedEnvelope:
         return Void(
             admitted.id, SealedWrongly.code, admitted, opened, version=SEALED_CHECKS_VERSION
@@ -249,7 +249,6 @@ def check_actions(actions: Sequence[Action]) -> None:
     except (Malformed, OverflowError, UnicodeEncodeError):
         why = record_mismatch(actions) or f"it needs 1 to {ACTIONS_ITEMS_MAX} actions"
         raise MalformedEnvelope(f"no envelope can carry this: {why}; correct that") from None
-    _check_kinds(list(map(type, actions)))
 
 
 def version_of(actions: Sequence[Action]) -> int:
@@ -319,11 +318,11 @@ def _check_together(actions: Sequence[Action]) -> bool:
         raise MalformedEnvelope(
             "an envelope carries one Join or RotateKeys at most; send several envelopes"
         )
-    _check_kinds(list(map(type, actions)))
+    check_kinds(list(map(type, actions)))
     return slow > 0
 
 
-def _check_kinds(kinds: Sequence[type[Action]]) -> None:
+def check_kinds(kinds: Sequence[type[Action]]) -> None:
     """Check the combination of actions in any envelope. Errors: `MalformedEnvelope`."""
     if kinds.count(CloseAccount) > 1:  # each looks at all accounts
         raise MalformedEnvelope(

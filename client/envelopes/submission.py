@@ -27,7 +27,13 @@ from outcry.client.genesis import check_receivers
 from outcry.client.transport.http import BUSY, NO_ALLOWANCE, Nodes
 from outcry.client.views import AccountView, EnvelopeView, Status
 from outcry.client.wallet import Wallet
-from outcry.exchange.admission import are_exits, check_actions, version_of
+from outcry.exchange.admission import (
+    SEALED_CHECKS_VERSION,
+    are_exits,
+    check_actions,
+    check_kinds,
+    version_of,
+)
 from outcry.exchange.envelope import envelope_id, seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action, Fence, Place, Reduce, Replace
 from outcry.exchange.types.faults import MalformedEnvelope
@@ -407,6 +413,8 @@ class Submitter:
         """Errors: `MalformedEnvelope`, `PaidToNobody`, before anything is signed."""
         given = list(actions)
         check_actions(given)
+        if self._version >= SEALED_CHECKS_VERSION:
+            check_kinds([type(action) for action in given])
         check_receivers(self._genesis, given)
         if (needed := version_of(given)) > self._version:
             raise MalformedEnvelope(

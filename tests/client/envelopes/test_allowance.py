@@ -3,7 +3,8 @@
 import pytest
 
 from outcry.client import RefusedByNode
-from outcry.exchange.types.actions import Cancel
+from outcry.exchange.types.actions import Cancel, CloseAccount
+from outcry.exchange.types.faults import MalformedEnvelope
 from tests.features.amm.traders import MARKET, _connect  # noqa: F401
 
 
@@ -19,3 +20,9 @@ def test_an_overdrawn_trader_is_told_to_wait_and_can_still_cancel(connect):
     assert refused.value.retry_after_s > 10
     trader.confirm(trader.cancel_all())
     assert trader.orders() == []
+
+
+@pytest.mark.long
+def test_an_envelope_that_would_cost_a_bond_is_not_sealed(connect):
+    with pytest.raises(MalformedEnvelope, match="only once"):
+        connect().batch([CloseAccount()] * 2)

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from outcry.exchange import BlockInput, unsealed
-from outcry.exchange.admission import check_actions
 from outcry.exchange.matching import engine, fillability
 from outcry.exchange.pauses import feature_pause
 from outcry.exchange.snapshots import take
@@ -23,7 +22,7 @@ from outcry.exchange.types.actions import (
     Withdraw,
 )
 from outcry.exchange.types.events import ChildPlaced, Closed, Filled, Forfeited, Placed, Withdrawn
-from outcry.exchange.types.faults import EnvelopesWait, MalformedEnvelope, Overdrawn
+from outcry.exchange.types.faults import EnvelopesWait, Overdrawn
 from outcry.exchange.work import allowance
 from outcry.exchange.work.allowances import Allowances
 from outcry.primitives import codec
@@ -230,8 +229,6 @@ def test_a_sealed_envelope_closes_its_account_only_once(monkeypatch, version, re
     world, twice = WorkWorld(), [CloseAccount()] * 2
     item = replace(sealed(world.person(1).envelope(Together())), actions=())
     assert codes(world.run(unsealed(item, codec.encode(twice)))) == refusals
-    with pytest.raises(MalformedEnvelope):
-        check_actions(twice)
 
 
 @pytest.mark.parametrize(("shown_max", "refusals"), [(100, []), (50, ["E206"])])
