@@ -3,8 +3,8 @@
     allowance.available(now_ms)              # not above 0: the owner is overdrawn
     allowance.charge(work, now_ms)
 
-Every owner begins with `ALLOWANCE_UNITS_MIN`, but nothing refills for an owner as such, so spreading
-money over many owners raises no rate. Only an overdrawn owner's exits have a rate of their own.
+Every owner begins with `ALLOWANCE_UNITS_MIN`, but nothing refills for an owner as such, so
+spreading money over many owners raises no rate. Only exits have a rate for each owner.
 """
 
 from __future__ import annotations
