@@ -5,6 +5,7 @@ import pytest
 from benchmarks.flood.network import Flood, measure
 from benchmarks.flood.plain import SHAPES, overhead_rows
 from outcry.devnet.load import LoadPlan
+from tests.devnet.conftest import outcry_clusters  # noqa: F401
 
 
 @pytest.mark.long
@@ -13,7 +14,7 @@ def test_plain_orders_are_executed_whole_with_and_without_the_meter():
 
 
 @pytest.mark.cluster
-def test_validators_refuse_a_flood_and_lose_no_honest_order(outcry_clusters, monkeypatch):
+def test_validators_refuse_a_flood_and_lose_no_honest_order(outcry_clusters, monkeypatch):  # noqa: F811
     monkeypatch.setattr("benchmarks.flood.network.FLOOD_UNITS", 10**6)
     cluster = outcry_clusters(validators=4, traders=0)
     outcome = measure(cluster, Flood(1, 10, LoadPlan(rate=5, seconds=15, accounts=2, sealed=True)))

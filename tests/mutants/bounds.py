@@ -8,8 +8,8 @@ work        what is asked for decides how long it takes, not what is in the exch
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-import outcry.exchange.exchange
 import outcry.exchange.matching.fillability
+import outcry.exchange.work.scheduler
 from outcry.exchange import Exchange
 from outcry.exchange.envelope import Scope
 from outcry.exchange.matching.fillability import cost_to_fill
@@ -113,7 +113,7 @@ def cancel_in_each_market() -> AbstractContextManager[None]:
                     engine.cancel_all(account, CancelAll(market))
         return cancel_first(engine, markets, batch)
 
-    return patched((outcry.exchange.exchange, "cancel_first", cancel))
+    return patched((outcry.exchange.work.scheduler, "cancel_first", cancel))
 
 
 def add_up_the_whole_side() -> AbstractContextManager[None]:

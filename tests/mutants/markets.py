@@ -14,7 +14,7 @@ import random
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-import outcry.exchange.exchange
+import outcry.exchange.work.scheduler
 from outcry.exchange.envelope import Admitted
 from outcry.exchange.orders.cancellations import cancel_first
 from outcry.exchange.types.actions import CancelClient, Lifetime, SelfTrade, Side
@@ -162,7 +162,7 @@ def keep_orders_that_pass() -> AbstractContextManager[None]:
 
 
 def cancel_in_turn() -> AbstractContextManager[None]:
-    return patched((outcry.exchange.exchange, "cancel_first", lambda *_: set()))
+    return patched((outcry.exchange.work.scheduler, "cancel_first", lambda *_: set()))
 
 
 def cancel_twice() -> AbstractContextManager[None]:
@@ -170,7 +170,7 @@ def cancel_twice() -> AbstractContextManager[None]:
         cancel_first(*given)
         return set()
 
-    return patched((outcry.exchange.exchange, "cancel_first", forgetful))
+    return patched((outcry.exchange.work.scheduler, "cancel_first", forgetful))
 
 
 MUTANTS = [

@@ -122,7 +122,7 @@ def interrupt(monkeypatch):
     def interrupt(buyer, listing):
         held = []
 
-        async def hold(_submitter, wire, _last_valid):
+        async def hold(_submitter, wire, *_):
             held.append(wire)
             raise OutcomeUnknown(bytes(32), "no answer")
 
