@@ -38,7 +38,8 @@ class OrderView(msgspec.Struct, frozen=True):
     In a perpetual market the fee is in the quote token. An order can also end there as margin (the
     account could not afford it), position (it was reduce-only, and the position is gone),
     cap (the open interest would have exceeded its cap), liquidation (cancelled by one) or withdrawn
-    (that of a liquidation was taken back). A reduce-only `size` of 2^40 stands for the whole position.
+    (that of a liquidation was taken back). A reduce-only `size` of 2^40 stands for the whole
+    position.
     """
 
     order: Number
