@@ -32,7 +32,6 @@ MODULES = (
     "outcry.exchange.work.allowance",
     "outcry.exchange.work.bucket",
     "outcry.exchange.work.meter",
-    "outcry.exchange.work.scheduler",
     "outcry.features.perpetuals.rules.alarms",
     "outcry.features.perpetuals.rules.margin",
     "outcry.features.perpetuals.rules.requirements",
