@@ -82,7 +82,7 @@ class StoredState:
         self.steps = self._entries = 0
 
     def check(self) -> None:
-        """Errors: `Violation` if the state has grown too much since the last check."""
+        """Check that paid work and inbox entries explain the new bytes. Errors: `Violation`."""
         size, entries = len(take(self._exchange)), self._exchange.inbox.next_index
         covered = STATE_BYTES_PER_STEP * self.steps
         covered += STATE_BYTES_PER_ENTRY * (entries - self._entries)
@@ -105,7 +105,7 @@ class StoredFiles:
         self._bytes, self._rent = Counter[bytes](), Counter[bytes]()
 
     def check(self, block: BlockInput) -> None:
-        """Errors: `Violation` if an owner's fees do not cover its rent."""
+        """Check that the fees of each owner cover its storage rent. Errors: `Violation`."""
         exchange, genesis = self._exchange, self._exchange.genesis
         elapsed_ms = exchange.time_ms - exchange.context.before_ms
         for owner, size in self._bytes.items():

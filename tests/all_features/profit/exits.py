@@ -1,6 +1,6 @@
 """The check that a free balance can leave the exchange under a pause.
 
-It tries each way out on a copy of the exchange, and does not know which ways a pause closes.
+On a copy of the exchange, it tries a withdrawal by an envelope and one through the vault.
 """
 
 from dataclasses import replace

@@ -34,7 +34,7 @@ class Losses:
         self._resting: set[int] = set()
 
     def check(self, result: BlockResult) -> None:
-        """Errors: `Violation` if one has lost an order, or more money than it has agreed to."""
+        """Check that no honest owner has lost money or orders unwillingly. Errors: `Violation`."""
         honest, ledger = self._owners.honest, self._ledger
         for event in result.events:
             if type(event) is events.Deposited:
@@ -91,12 +91,12 @@ class Payments:
         self.fees[owner] += outside_value(self._exchange, token, units)
 
     def check_services(self) -> None:
-        """Errors: `Violation` if an owner has got services for much less than their list price."""
+        """Check that each owner has paid about the list price of services. Errors: `Violation`."""
         for owner, listed in self._services.items():
             self._require_paid(owner, SERVICE_PART_MIN * listed, f"services of {listed:,.2f} USD")
 
     def check_tiers(self, result: BlockResult) -> None:
-        """Errors: `Violation` if an owner has reached a fee tier for next to nothing."""
+        """Check that each owner has paid enough fees for its fee tier. Errors: `Violation`."""
         genesis = self._exchange.genesis
         for event in result.events:
             if type(event) is events.TierChanged and event.tier:
