@@ -34,7 +34,8 @@ class Dispatcher:
         self._context, self._engine, self._version = context, context.engine, version
         self._commitments, self._triggers = context.the(Commitments), context.the(Triggers)
         self._owners, self._pauses = context.the(Owners), context.the(Pauses)
-        self._restricted, self._allowances = context.restricted, context.get(Allowances)
+        self._restricted, allowances = context.restricted, context.get(Allowances)
+        self._billing = None if allowances is None else allowances.billing
         self._handlers: dict[type[Action], Handler] = {
             action: feature.act
             for feature in context.features.values()
@@ -105,18 +106,15 @@ class Dispatcher:
 
     def resume(self, request: ActionContext) -> None:
         """Carry out what had to wait, at the cost of its owner, or a part of another action."""
-        meter, allowances = self._engine.meter, self._allowances
-        if allowances is None or allowances.payer is not None or not meter.is_enforced:
+        billing = self._billing
+        if billing is None or billing.payer is not None or not self._engine.meter.is_enforced:
             self._resume(request)
             return
-        before = meter.work - meter.prepaid
-        allowances.payer = payer = allowances.table.of(request.account)
+        billing.begin(request.account, self._context.time_ms, RESUMPTION_WORK)
         try:
-            meter.add(RESUMPTION_WORK)
             self._resume(request)
         finally:
-            allowances.payer = None
-            payer.charge(meter.work - meter.prepaid - before, self._context.time_ms)
+            billing.charge()
 
     def _resume(self, request: ActionContext) -> None:
         self._engine.touched.add(request.account)

@@ -30,6 +30,7 @@ MODULES = (
     "outcry.exchange.money.accounts",
     "outcry.exchange.money.nonces",
     "outcry.exchange.work.allowance",
+    "outcry.exchange.work.billing",
     "outcry.exchange.work.bucket",
     "outcry.exchange.work.meter",
     "outcry.features.perpetuals.rules.alarms",

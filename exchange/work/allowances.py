@@ -20,11 +20,11 @@ from outcry.exchange.orders.parents import Parents
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.events import Event
 from outcry.exchange.work.allowance import Allowance, AllowanceTable
+from outcry.exchange.work.billing import Billing
 from outcry.exchange.work.bucket import Bucket
 from outcry.primitives.codec import AMOUNT_MAX, Record, Unsigned
 from outcry.primitives.sections import Form
 
-AWAKE_MS_MAX: Final = 20_000  # a debt that lasts longer does not keep the network from resting
 AWAKE_BLOCK_MS: Final = 500  # between empty blocks, by whose time nodes see that a debt is paid
 
 
@@ -51,10 +51,7 @@ class AllowancesRecord(Record):
 
 
 class Allowances(Feature):
-    """The feature that keeps all allowances. While it is paused, no work is limited.
-
-    `payer` is the allowance to which the present work is going to be charged.
-    """
+    """The feature that keeps all allowances. While it is paused, no work is limited."""
 
     is_shared = True
     form = Form("allowances", 1, AllowancesRecord)
@@ -63,13 +60,12 @@ class Allowances(Feature):
         super().__init__(context)
         tokens = range(len(context.genesis.tokens))
         self.table = AllowanceTable([context.size_units(token) for token in tokens])
-        self.payer: Allowance | None = None
-        self._awake_until_ms = 0
+        self.billing = Billing(self.table, context.engine.meter)
         self.hear_pauses()
         self._count_published(context.accounts.by_index)
         context.the(Rollups).on_published = self._count_published
         context.the(Deposits).on_credited = self.count_deposit
-        context.the(Fees).on_collected = self._credit_fee
+        context.the(Fees).on_collected = self.billing.credit_fee
         context.the(Parents).is_overdrawn = self.is_overdrawn
 
     def hear_pauses(self) -> None:
@@ -81,16 +77,10 @@ class Allowances(Feature):
         available = self.table.of(account).available(context.time_ms)
         return context.engine.meter.is_enforced and available <= 0
 
-    def note_debt(self, allowance: Allowance) -> None:
-        """Let block time go on until an allowance that was just overdrawn has refilled."""
-        now_ms = self.context.time_ms
-        wait_ms = allowance.wait_ms(now_ms)
-        if wait_ms is not None and wait_ms <= AWAKE_MS_MAX:
-            self._awake_until_ms = max(self._awake_until_ms, now_ms + wait_ms)
-
     def due_ms(self) -> int:
         now_ms, shared = self.context.time_ms, (self.table.bursts, self.table.exits)
-        is_awaited = now_ms < self._awake_until_ms or any(one.wait_ms(now_ms) for one in shared)
+        has_debts = now_ms < self.billing.awake_until_ms
+        is_awaited = has_debts or any(one.wait_ms(now_ms) for one in shared)
         return now_ms + AWAKE_BLOCK_MS if is_awaited else NEVER
 
     # ---- refills ------------------------------------------------------------------------------
@@ -131,10 +121,6 @@ class Allowances(Feature):
         if funds != allowance.funds:
             allowance.set_funds(min(funds, AMOUNT_MAX), self.context.time_ms)
 
-    def _credit_fee(self, token: int, units: int) -> None:
-        if self.payer is not None:
-            self.payer.credit_fee(token, units, self.context.time_ms)
-
     def look_back(self, events: Sequence[Event]) -> None:
         context = self.context
         self.table.credit_trades(events, context.accounts, context.engine.books, context.time_ms)
@@ -150,10 +136,11 @@ class Allowances(Feature):
             for index, one in sorted(table.by_owner.items())
             if one.is_used  # a query on one node alone may have added the others
         ]
-        return AllowancesRecord(owners, _levels(table.bursts, table.exits), self._awake_until_ms)
+        shared = _levels(table.bursts, table.exits)
+        return AllowancesRecord(owners, shared, self.billing.awake_until_ms)
 
     def restore(self, record: AllowancesRecord) -> None:
-        table, self._awake_until_ms = self.table, record.awake_until_ms
+        table, self.billing.awake_until_ms = self.table, record.awake_until_ms
         table.by_owner.clear()
         for kept in record.owners:
             one = table.by_owner[kept.owner] = Allowance(table)

@@ -121,8 +121,9 @@ class MeteredScheduler(Scheduler):
 
     def __init__(self, context: ExchangeContext, dispatcher: Dispatcher) -> None:
         super().__init__(context, dispatcher)
-        self._meter, self._allowances = context.engine.meter, context.the(Allowances)
-        self._table, self._carry_over = self._allowances.table, context.the(CarryOver)
+        allowances = context.the(Allowances)
+        self._table, self._billing = allowances.table, allowances.billing
+        self._meter, self._carry_over = context.engine.meter, context.the(CarryOver)
         self._budget = BLOCK_UNITS_MAX
         self._resumed: list[Admitted] = []
         self._verdicts: Mapping[bytes, bool] = {}
@@ -191,7 +192,7 @@ class MeteredScheduler(Scheduler):
             if not has_cancellations(item):
                 continue
             if self._budget > 0 and not self._carry_over.queue:
-                self._take_turn(account, item, cancels_first=True)
+                self._take_cancellations(account, item)
             elif self._carry_over.has_room(account):
                 self._carry_over.add(_carried(item, cancels_first=True))
 
@@ -225,12 +226,14 @@ class MeteredScheduler(Scheduler):
         account, item = self._carry_over.account_of(carried), _admitted(carried)
         self._context.touched.add(account)
         fault = self._obstacle(account, carried)
-        if fault is None:
-            self._take_turn(account, item, cancels_first=carried.cancels_first)
         if carried.cancels_first:
+            if fault is None:
+                self._take_cancellations(account, item)
             return
         self._resumed.append(item)
-        if fault is not None:
+        if fault is None:
+            self._take_turn(account, item)
+        else:
             self._budget -= ENVELOPE_WORK + len(item.actions)
             self._refuse(item, fault)
         if isinstance(fault, Expired):
@@ -270,39 +273,45 @@ class MeteredScheduler(Scheduler):
     def charge_authorization(self, account: Account) -> None:
         self._table.of(account).signed.charge(ENVELOPE_WORK, self._context.time_ms)
 
-    def _take_turn(self, account: Account, item: Admitted, *, cancels_first: bool = False) -> None:
-        """Carry out an envelope or its first cancellations, as far as its owner can pay."""
-        meter, allowance, now_ms = self._meter, self._table.of(account), self._context.time_ms
-        available = allowance.available(now_ms) if meter.is_enforced else BLOCK_UNITS_MAX
-        room, exits = available + allowance.size, None
-        if available <= 0 and are_exits(item.actions):
-            exits = _exit_bucket(allowance, item)
-            room = max(room, exits.available(now_ms))
-        before, prepaid = meter.work, meter.prepaid
-        meter.add(ENVELOPE_WORK)
+    def _take_turn(self, account: Account, item: Admitted) -> None:
+        """Carry out an envelope as far as its owner can pay, and the orders that it triggers."""
+        meter, billing, before = self._meter, self._billing, self._meter.work
+        room = billing.begin(account, self._context.time_ms, ENVELOPE_WORK)
+        if billing.is_overdrawn:
+            room = self._room_with_exits(account, item, room)
         if room > 0:
-            self._allowances.payer = allowance
-            if cancels_first:
-                super().cancel_first([(account, item)])
-            else:
-                self._dispatcher.carry_out(account, item, self._done, room)
-                if meter.has_refused:
-                    self._take_bond(account, item)
-            self._allowances.payer = None
-            work = meter.work - before - (meter.prepaid - prepaid)
-            if exits is not None and exits.available(now_ms) > 0:
-                exits.charge(work, now_ms)
-                self._table.exits.charge(work, now_ms)
-            elif meter.is_enforced:
-                allowance.charge(work, now_ms)
-                if work >= available:
-                    self._allowances.note_debt(allowance)
-        elif not cancels_first:
-            self._refuse(item, _overdrawn(allowance, exits, now_ms))
-            self._take_bond(account, item)
-        if not cancels_first:
-            self._dispatcher.follow()
+            self._dispatcher.carry_out(account, item, self._done, room)
+            if meter.has_refused:
+                self._take_bond(account, item)
+            billing.charge()
+        else:
+            billing.waive()
+            self._refuse_overdrawn(account, item)
+        self._dispatcher.follow()
         self._budget -= meter.work - before
+
+    def _take_cancellations(self, account: Account, item: Admitted) -> None:
+        """Carry out the cancellations of an envelope that come first, if its owner can pay."""
+        billing, before = self._billing, self._meter.work
+        room = billing.begin(account, self._context.time_ms, ENVELOPE_WORK)
+        if not billing.is_overdrawn or self._room_with_exits(account, item, room) > 0:
+            super().cancel_first([(account, item)])
+            billing.charge()
+        else:
+            billing.waive()
+        self._budget -= self._meter.work - before
+
+    def _room_with_exits(self, account: Account, item: Admitted, room: int) -> int:
+        """The units that an overdrawn owner has for an envelope; exits have their own bucket."""
+        if not are_exits(item.actions):
+            return room
+        return max(room, self._billing.use_exits(_exit_bucket(self._table.of(account), item)))
+
+    def _refuse_overdrawn(self, account: Account, item: Admitted) -> None:
+        allowance = self._table.of(account)
+        exits = _exit_bucket(allowance, item) if are_exits(item.actions) else None
+        self._refuse(item, _overdrawn(allowance, exits, self._context.time_ms))
+        self._take_bond(account, item)
 
     def _refuse(self, item: Admitted, fault: EnvelopeFault) -> None:
         self._context.engine.emit(Rejected(item.id, fault.code))
