@@ -22,6 +22,8 @@ def test_what_is_no_account_is_wrong_use(outcry: Outcry, account: str) -> None:
     assert "0 to 16" in done.err
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_an_owner_looks_after_his_accounts(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:
@@ -47,6 +49,8 @@ def test_an_owner_looks_after_his_accounts(
     assert trade("wallet", "balance", *second, *alice, "--json")["tokens"][0]["free"] == "0"
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_a_broker_trades_for_an_owner(trade: Outcry, make_wallet: Callable[[str], str]) -> None:
     alice = "--wallet", make_wallet("client")
     trade("wallet", "new", "--light", "--wallet", "broker.json")
@@ -79,6 +83,8 @@ def test_an_api_key_lies_in_a_file_of_its_own(outcry: Outcry) -> None:
     assert (done.code, "own.json is your wallet" in done.err) == (2, True)
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_an_api_key_trades_and_never_withdraws(
     trade: Outcry, make_wallet: Callable[[str], str]
 ) -> None:

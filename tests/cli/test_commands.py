@@ -144,6 +144,8 @@ def printed_and_loaded(folder: Path, *words: str) -> tuple[str, set[str]]:
     return printed, set(loaded.split())
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_help_imports_nothing_heavy(tmp_path: Path) -> None:
     printed, loaded = printed_and_loaded(tmp_path, "--help")
     assert "Usage" in printed
@@ -287,6 +289,8 @@ def test_a_passphrase_that_cannot_be_asked_for_is_wrong_use(
     assert not (tmp_path / "outcry-wallet.json").exists()
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_a_reader_that_goes_away_is_no_error(outcry: Outcry, tmp_path: Path) -> None:
     outcry("wallet", "new", "--light")
     read, write = os.pipe()
@@ -305,6 +309,8 @@ def test_a_reader_that_goes_away_is_no_error(outcry: Outcry, tmp_path: Path) -> 
     assert done.stderr == ""
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_an_interruption_ends_a_command_quietly(tmp_path: Path) -> None:
     """Ctrl-C while a command waits for a node that accepts connections and says nothing."""
     with socket.create_server(("127.0.0.1", 0)) as silent:

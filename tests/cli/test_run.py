@@ -114,6 +114,8 @@ except KeyboardInterrupt:
     assert (code, lines, complaints) == (0, ["clean", "interrupted", "SIG_DFL"], "")
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_what_the_work_gives_and_raises_comes_out_as_itself() -> None:
     code, lines, complaints = outcome(
         """
@@ -156,6 +158,8 @@ except KeyboardInterrupt:
     assert (code, lines, complaints) == (0, ["closed", "interrupted", "default_int_handler"], "")
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize(
     "work",
     ["os.read(os.pipe()[0], 1)", "while True: pass", "signal.raise_signal(signal.SIGINT)", "pass"],

@@ -233,6 +233,8 @@ async def test_in_an_auction_both_trade_at_one_price(network: SingleNode) -> Non
             assert await units(bob, "USD") == (10**9 - 30_005 * 2_000, 0)
 
 
+@pytest.mark.long
+@pytest.mark.essential
 async def test_two_programs_with_one_wallet_are_in_nobodys_way(
     network: SingleNode, wallet: Wallet
 ) -> None:
@@ -271,6 +273,8 @@ async def test_the_book_stream_follows_the_real_book(network: SingleNode, wallet
     assert any((502, 10) in book.bids for book in seen)
 
 
+@pytest.mark.long
+@pytest.mark.essential
 async def test_the_account_and_trades_streams_tell_what_happened(
     network: SingleNode, wallet: Wallet
 ) -> None:
@@ -290,6 +294,8 @@ async def test_the_account_and_trades_streams_tell_what_happened(
                 msgspec.convert(snapshot.data["trades"], list[TradeView])
 
 
+@pytest.mark.long
+@pytest.mark.essential
 async def test_what_is_said_is_heard_once_and_signed(network: SingleNode, wallet: Wallet) -> None:
     heard: list[ChatView] = []
     with trio.fail_after(DEADLINE_S):

@@ -46,6 +46,8 @@ def executed_everywhere(world, names):
     return all(set(names) <= set(sequence) for sequence in world.sequences())
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_while_rounds_follow_each_other_reports_go_with_votes_and_proposals():
     world = Watched(5, seed=1)
     trade(world, 200)

@@ -89,6 +89,8 @@ def fatal_price(monkeypatch):
     plant(monkeypatch, Engine, "place", lambda _, __, order, ___: order.price == FATAL_PRICE)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("version", [1, 5, 6])
 def test_an_action_that_raises_is_paused_and_what_it_did_is_gone(monkeypatch, version):
     monkeypatch.setattr(Network, "version", version)
@@ -101,6 +103,8 @@ def test_an_action_that_raises_is_paused_and_what_it_did_is_gone(monkeypatch, ve
     assert network.balance(network.alice, BASE) == (999_000, 1_000)
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_repeating_the_trigger_costs_no_second_recovery(monkeypatch):
     network = Network()
     plant(monkeypatch, Transfers, "act")
@@ -110,6 +114,8 @@ def test_repeating_the_trigger_costs_no_second_recovery(monkeypatch):
     assert network.recoveries == 1
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.usefixtures("fatal_price")
 @pytest.mark.parametrize("rules", RULES)
 def test_an_order_that_raises_pauses_its_market_until_the_next_version(rules):
@@ -143,6 +149,8 @@ def test_waiting_orders_are_cancelled_if_they_cannot_follow_trades(monkeypatch):
     network.exchange.audit()
 
 
+@pytest.mark.long
+@pytest.mark.essential
 @pytest.mark.usefixtures("fatal_price")
 def test_actions_that_belong_together_are_refused_together():
     network = Network()
@@ -184,6 +192,8 @@ def test_a_loop_that_would_never_end_fails_at_its_bound(monkeypatch):
     assert network.paused == ["feature expiries"]
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_it(monkeypatch):
     network = Network()
     monkeypatch.setattr(
@@ -193,6 +203,8 @@ def test_money_out_of_nowhere_shows_at_the_end_and_pauses_the_action_that_made_i
     assert network.paused == ["action Transfer"]
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_the_negative_child_of_version_5_pauses_only_orders_of_its_kind():
     network = Network()
     result = network.run(before_the_halt(network))
@@ -229,6 +241,8 @@ def test_after_a_few_owners_it_is_paused_for_all_and_the_vault_still_serves(
     assert of(network.run(report=[request]), Withdrawn)
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_a_request_through_the_vault_that_raises_does_not_hold_up_the_inbox(monkeypatch):
     network = Network()
     alice, bob = network.alice.address, network.bob.address
@@ -297,6 +311,8 @@ def test_a_resolution_ends_a_pause_with_the_next_epoch(monkeypatch):
     assert network.paused == []
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("kind", [Staking, Convictions])
 def test_epochs_that_a_paused_feature_misses_excuse_no_double_signature(monkeypatch, kind):
     network = Governed()

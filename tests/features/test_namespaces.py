@@ -62,6 +62,8 @@ def test_a_released_method_is_that_of_its_namespace(outcry_node):
     trio.run(compare)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("name", ["positions", "loans", "validators"])
 async def test_a_released_method_can_be_mocked(name):
     trader = object.__new__(outcry.Trader)

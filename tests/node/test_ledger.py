@@ -342,6 +342,8 @@ def stored_batch(house, height):
     return decode_batch(house.index.blocks.get(house.index.block(height).batch), house.network)
 
 
+@pytest.mark.long
+@pytest.mark.essential
 async def test_a_failed_block_is_stored_with_its_pauses_and_replayed_without_trials(
     house, monkeypatch
 ):

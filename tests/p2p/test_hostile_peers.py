@@ -191,6 +191,8 @@ async def test_strangers_leave_room_for_validators(make_config, stock_host, make
         await assert_serving(network, stock_host, make_seed(1))
 
 
+@pytest.mark.long
+@pytest.mark.essential
 async def test_the_slot_of_an_inbound_connection_is_free_after_its_end(
     make_config, stock_host, make_seed
 ):

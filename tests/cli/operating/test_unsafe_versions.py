@@ -64,6 +64,8 @@ def test_the_node_and_the_commands_warn_only_of_an_unsafe_version(outcry, versio
     assert [text.count(THEFT) for text in texts] == [min(faults, 1)] * len(texts)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize(("epochs", "findings"), [(0, 1), (6, 0)])
 def test_a_stopped_node_is_judged_by_its_newest_block(tmp_path, epochs, findings):
     with local_node(tmp_path, version=5) as node:

@@ -135,6 +135,8 @@ def test_a_genesis_file_is_copied_and_checked(told: Outcry, network: Living) -> 
     assert told(*words, "--bootstrap", 'nonsense"', code=2)
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_an_operators_life(told: Outcry, network: Living) -> None:
     config, mine = make(told, network, "eve"), wallet(EVE)
     sign_for(network, Path("eve/keys.json"))
@@ -232,6 +234,8 @@ def test_who_leaves_between_election_and_entry_is_not_told_to_stop_too_early(
     assert (found["place"], found["power_next"]) == (None, 0)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("lack", [{"ready": False}, {"height": 0}], ids=str)
 def test_a_node_that_has_not_caught_up_is_not_registered(
     told: Outcry, network: Living, lack: dict[str, Any]

@@ -134,6 +134,8 @@ def test_turns_for_which_a_leader_is_passed_over_are_missed_too():
         assert tally.chances == pytest.approx(rounds / 5, abs=1), "its share of all turns"
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_every_miss_is_named_by_its_block_and_round():
     world = SetWorld(5, five, seed=5, epoch_ms=EPOCH_MS)
     for index in range(4):
@@ -163,6 +165,8 @@ def test_every_miss_is_named_by_its_block_and_round():
         assert by_height[miss.height].author != 4
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_misses_beyond_the_bound_are_counted_and_not_named():
     world = SetWorld(5, five, seed=5, epoch_ms=EPOCH_MS)
     trade(world, 1_000)

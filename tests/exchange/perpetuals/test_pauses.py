@@ -37,6 +37,8 @@ def fail_everywhere(monkeypatch):
     plant(monkeypatch, Perpetuals, "begin_block")
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("fail", [fail_in_btc, fail_everywhere])
 def test_margin_behind_a_paused_position_stays_whatever_its_owner_tries(monkeypatch, fail):
     network = Network()
@@ -65,6 +67,8 @@ def test_other_perpetual_markets_go_on(monkeypatch):
     assert of(network.trade(one, two, 10, 310_000, ETH), Filled)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("fail", [fail_in_btc, fail_everywhere])
 def test_after_its_pause_a_market_reopens_as_after_a_halt_and_liquidates(monkeypatch, fail):
     network = Network()

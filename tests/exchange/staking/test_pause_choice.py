@@ -38,6 +38,8 @@ def _version_8_with_a_fatal_price(monkeypatch):
     plant(monkeypatch, Engine, "place", lambda _, __, order, ___: order.price == FATAL_PRICE)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize(("version", "paused"), [(7, "action Pay"), (8, "market BASE-QUOTE2")])
 def test_only_version_7_pauses_the_action_that_funds_a_failing_order(monkeypatch, version, paused):
     monkeypatch.setattr(Network, "version", version)
@@ -47,6 +49,8 @@ def test_only_version_7_pauses_the_action_that_funds_a_failing_order(monkeypatch
     assert network.paused == [paused]
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_a_market_whose_trade_funds_a_failing_order_goes_on():
     network = Network()
     [poor] = network.traders(1)
@@ -91,6 +95,8 @@ def test_an_exit_is_paused_for_everybody_only_after_it_has_failed_for_several(mo
     assert network.paused[OWNER_PAUSES_MAX:] == ["action Transfer"]
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_scheduled_work_and_an_order_that_fail_in_one_block_get_a_pause_each(monkeypatch):
     network = Network()
     plant(monkeypatch, Expiries, "begin_block")

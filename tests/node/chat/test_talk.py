@@ -91,6 +91,8 @@ def texts(talk):
     return [kept.message.body.text for kept in talk.service.history(ROOM, PAGE_MESSAGES_MAX)]
 
 
+@pytest.mark.long
+@pytest.mark.essential
 async def test_a_peer_that_answers_slowly_and_for_ever_hides_no_message(house, monkeypatch):
     monkeypatch.setattr(talk_module, "COMPARE_MS_MAX", 500, raising=False)
     monkeypatch.setattr(talk_module, "SYNC_PAUSE_MS", 10)
@@ -124,6 +126,8 @@ async def test_a_peer_that_answers_slowly_and_for_ever_hides_no_message(house, m
             nursery.cancel_scope.cancel()
 
 
+@pytest.mark.long
+@pytest.mark.essential
 async def test_questions_of_other_nodes_take_one_thread_at_a_time(house):
     async with house.open(0) as talk, trio.open_nursery() as nursery:
         overview = talk.service.overview(1)

@@ -109,6 +109,8 @@ def assert_unchanged(world, node):
         assert (index.oldest().height, index.newest().height) == (1, STUCK_AT)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("having", [0, 1], ids=["all have pruned", "one withholds its blocks"])
 async def test_a_stuck_node_takes_a_snapshot_and_keeps_what_only_it_has(world, having):
     node = stuck_node(world)
@@ -117,6 +119,8 @@ async def test_a_stuck_node_takes_a_snapshot_and_keeps_what_only_it_has(world, h
     assert_resynced(world, node)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize(
     "network",
     [{"pruned": 0}, {"pruned": 0, "having": 1}, {"having": 2}, {"signers": 2}],

@@ -50,6 +50,8 @@ def with_key(**changed):
     return replace(ceremony, keys=(*ceremony.keys[:-1], replace(ceremony.keys[-1], **changed)))
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_the_keys_prove_each_statement_and_bear_the_hash_of_the_ceremony():
     keys = second_round().result(CIRCUITS)
     assert keys.verifying.ceremony == second_round().standing().second.running
@@ -217,6 +219,8 @@ def test_two_wrong_powers_do_not_cancel():
         replace(ceremony, powers=replace(ceremony.powers, alpha=alpha)).check(CIRCUITS)
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("name", ["a", "b", "private", "quotient"])
 def test_each_series_of_a_key_is_checked_from_end_to_end(name):
     points, group = getattr(second_round().keys[-1], name), G2 if name == "b" else G1

@@ -63,6 +63,8 @@ def slow_search(paths, sell, amount, gas_price):
     return max(best(chosen) for n in range(len(paths)) for chosen in combinations(paths, n + 1))
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("gas_factor", [0, 1])
 def test_a_route_is_within_a_basis_point_of_a_slow_search(gas_factor):
     for seed in range(sized(6, 300)):

@@ -47,6 +47,8 @@ def steal(bench):
     return before, forged, claim
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_what_thieves_signed_is_undone_and_everybody_has_his_money(bench):
     books = Books(bench)
     books.commit({0: (ALICE, (100, 0))})
@@ -127,6 +129,8 @@ def test_a_dispute_needs_two_signed_contents_in_time(bench, change, reason):
     assert bench.refusal("dispute", *arguments) == reason
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_without_a_window_it_pays_at_once_and_nothing_can_be_disputed(make_bench):
     bench = make_bench()
     bench.fund()

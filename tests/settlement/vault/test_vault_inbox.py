@@ -75,6 +75,8 @@ def test_a_request_is_of_its_sender_and_remembers_when(bench):
     assert [bench.ask("request_time", index) for index in range(3)] == [0, made, 0]
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_nobody_asks_for_whoever_calls_him(bench, odd_contract):
     """A contract that somebody uses for other things speaks for itself alone."""
     caller = bench.create(odd_contract("Caller"))
@@ -122,6 +124,8 @@ def permit(bench, units, nonce=0, expires=2**40):
     return expires, signature[64], signature[:32], signature[32:64]
 
 
+@pytest.mark.long
+@pytest.mark.essential
 def test_a_signature_replaces_an_approval(make_bench):
     bench = make_bench()
     bench.send("mint", checksum_address(bench.sender.address), 10**9, contract=bench.tokens[0])

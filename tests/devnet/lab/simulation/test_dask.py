@@ -226,6 +226,8 @@ def test_a_scheduler_that_does_not_answer_is_refused_in_time(
     assert time.monotonic() - started < REFUSAL_S_MAX
 
 
+@pytest.mark.exhaustive
+@pytest.mark.essential
 @pytest.mark.parametrize("address", ["", "nonsense://x", "tcp://", "no such name"])
 def test_what_is_no_address_is_refused(address: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("outcry.devnet.lab.simulation.dask_cluster.CONNECT_TIMEOUT_S", 1)
