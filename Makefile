@@ -10,14 +10,14 @@ BUILDS := build-compile build-kernel build-generate build-page
 # Processes that share the tests. Many tests wait, so two cores need more than two.
 TEST_WORKERS ?= 4
 PYTEST = .venv/bin/python -m pytest -n $(TEST_WORKERS) --dist loadgroup --no-loadscope-reorder
-CLUSTER_TESTS := (cluster or process) and not long
-LONG_TESTS := (long or hypothesis) $(if $(OUTCRY_TEST_FULL),,and not full)
-SLOW_TESTS := (cluster or process or long or hypothesis)
+CLUSTER_TESTS := (cluster or process) and not (long or realtime)
+LONG_TESTS := (long or hypothesis) and not realtime $(if $(OUTCRY_TEST_FULL),,and not full)
+SLOW_TESTS := (cluster or process or long or hypothesis) and not realtime
 COMMIT = $(shell git rev-parse HEAD 2>/dev/null || echo none)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-others rehearsal page-testing mutants contract-mutants setup-extras model lint bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal page-testing mutants contract-mutants setup-extras model lint bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile
@@ -62,6 +62,9 @@ test-slow: page-testing ## test-cluster and test-long in one run, which takes le
 
 test-essential: page-testing ## the slow tests that CI always runs: upgrades, backups, joining, released networks
 	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and essential" $(ARGS)
+
+test-realtime: page-testing ## the slow tests that have to keep up with the clock, such as video calls, one at a time
+	@.venv/bin/python -m pytest -m realtime $(ARGS)
 
 test-others: page-testing ## all other slow tests, also those marked full, shuffled by the commit (--until UNIX_TIME)
 	@$(PYTEST) --hypothesis-profile=long -m "$(SLOW_TESTS) and not essential" --shuffle=$(COMMIT) $(ARGS)

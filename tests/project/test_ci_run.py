@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 SCRIPT = Path(__file__).resolve().parents[2] / ".ci" / "run"
-TARGETS = ("lint", "test", "test-essential", "rehearsal", "test-others")
+TARGETS = ("lint", "test", "test-essential", "rehearsal", "test-realtime", "test-others")
 COUNTS = {
     "test": "5 passed in 3.10s (0:00:03)",
     "test-essential": "2 passed in 1.00s",
@@ -62,7 +62,7 @@ def test_only_the_last_part_has_a_deadline(tmp_path, given, minutes):
     began = time.time()
     run_ci(tmp_path, OUTCRY_CI_MINUTES=given)
     *fixed, last = (tmp_path / "calls").read_text().splitlines()
-    assert fixed == ["lint", "test", "test-essential", "rehearsal ARGS=--short"]
+    assert fixed == ["lint", "test", "test-essential", "rehearsal ARGS=--short", "test-realtime"]
     deadline = int(last.removeprefix("test-others ARGS=--until="))
     assert began - 2 < deadline - 60 * minutes <= time.time()
 

@@ -87,8 +87,7 @@ class Maker:
                 await trio.sleep(1)
 
 
-@pytest.mark.long
-@pytest.mark.full
+@pytest.mark.realtime
 async def test_a_market_maker_outlives_its_node_and_its_owners_commands(
     outcry_cluster, funded, tmp_path
 ):

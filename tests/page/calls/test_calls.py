@@ -22,6 +22,8 @@ from tests.page.test_private import (
 from tests.page.wallet import connect, funded_many, install
 from tests.sizes import sized
 
+pytestmark = pytest.mark.realtime
+
 CALLERS = sized(3, 6)  # the 60 streams of six need a machine on which little else runs
 JOINING_MS = 150_000  # the page itself gives each link 120 s to connect
 SWITCHES = (
@@ -127,8 +129,6 @@ def test_two_people_see_and_hear_each_other_after_the_warning(visit, cluster):
     expect(button(bob, "Answer")).to_have_count(0)
 
 
-@pytest.mark.long
-@pytest.mark.full
 def test_a_group_call_needs_a_subscription_and_drops_a_removed_member(visit, cluster, tmp_path):
     founder, *wallets = funded_many(cluster.layout, 1 + CALLERS, {"USD": 100, "XOM": 100})
     ann, bob, *others = pages = [enter(visit, wallet) for wallet in wallets]
