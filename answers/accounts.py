@@ -93,6 +93,21 @@ class AccountView(msgspec.Struct, frozen=True):
     later_balances: list[BalanceView] = []
 
 
+class AllowanceView(msgspec.Struct, frozen=True):
+    """An owner's allowance after the block at `height`, in units of work.
+
+    Its money refills it by `refill_per_hour`, up to its `size`; fees can add more. The owner is
+    overdrawn while `available` is not above 0. Before protocol 8, and while allowances are paused,
+    `is_enforced` is false and these three numbers are 0.
+    """
+
+    height: Number
+    is_enforced: bool
+    available: int
+    size: Number
+    refill_per_hour: Number
+
+
 class OwnAccounts(msgspec.Struct, frozen=True):
     """All accounts of an owner: the main account, then the subaccounts by number."""
 

@@ -17,6 +17,7 @@ from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.accounts import AccountDayView as AccountDayView
+    from outcry.answers.accounts import AllowanceView as AllowanceView
     from outcry.answers.accounts import BalanceView as BalanceView
     from outcry.answers.accounts import HoldingView as HoldingView
     from outcry.answers.accounts import MeasureView as MeasureView

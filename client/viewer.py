@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Any, Self
 from msgspec.structs import asdict
 
 from outcry.answers import orders
-from outcry.answers.accounts import RiskView
+from outcry.answers.accounts import AllowanceView, RiskView
 from outcry.answers.activity import AccountFills, AccountFillView
 from outcry.answers.markets import (
     AllStatistics,
@@ -294,6 +294,11 @@ class Viewer(Listener, ViewerFeatures):
         symbol = None if reference is None else find_token(self.genesis, reference)[1].symbol
         path = f"/v1/accounts/{checksum_address(address)}/risk"
         return await self._nodes.get(path, RiskView, reference=symbol)
+
+    async def allowance(self, address: bytes) -> AllowanceView:
+        """How much work an account's owner may ask for now, and how fast that refills."""
+        path = f"/v1/accounts/{checksum_address(address)}/allowance"
+        return await self._nodes.get(path, AllowanceView)
 
     async def account_orders(
         self,

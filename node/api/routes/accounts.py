@@ -5,7 +5,13 @@ from typing import Annotated, Final, Literal
 
 import msgspec
 
-from outcry.answers.accounts import AccountView, OwnAccounts, ProofView, SignedProofView
+from outcry.answers.accounts import (
+    AccountView,
+    AllowanceView,
+    OwnAccounts,
+    ProofView,
+    SignedProofView,
+)
 from outcry.answers.orders import (
     OfferList,
     Orders,
@@ -31,6 +37,7 @@ from outcry.node.api.routes.account_state import (
     signed_proof,
     waiting_orders,
 )
+from outcry.node.api.routes.allowances import read_allowance
 from outcry.node.api.routes.markets import market_id, quote_units, side_text
 from outcry.node.api.routes.offers import offers, private_trade
 from outcry.node.api.texts import hexed, unhexed
@@ -222,6 +229,14 @@ ACCOUNT_ROUTES = [
         "All accounts of an owner",
         list_accounts,
         OwnAccounts,
+        AccountQuery,
+    ),
+    Route(
+        "GET",
+        _ACCOUNT + "/allowance",
+        "The allowance of work of an account's owner",
+        read_allowance,
+        AllowanceView,
         AccountQuery,
     ),
     Route(

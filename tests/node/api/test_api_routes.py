@@ -85,6 +85,7 @@ def examples(api):
         "/v1/accounts/{address}": f"/v1/accounts/{alice}",
         "/v1/accounts/{address}/orders": f"/v1/accounts/{alice}/orders?status=all&market={MARKET}",
         "/v1/accounts/{address}/waiting-orders": f"/v1/accounts/{alice}/waiting-orders",
+        "/v1/accounts/{address}/allowance": f"/v1/accounts/{alice}/allowance",
         "/v1/accounts/{address}/offers": f"/v1/accounts/{alice}/offers",
         "/v1/accounts/{address}/fills": f"/v1/accounts/{alice}/fills",
         "/v1/accounts/{address}/activity": f"/v1/accounts/{alice}/activity",
