@@ -341,6 +341,10 @@ class Exchange(Queries):
             self.context.the(VoidBonds).check(account, under_way)
             check_under_way(self.scheduler.sealed_max(account), under_way)
 
+    def needs_credit(self, address: bytes) -> bool:
+        """Whether an account's large envelopes are paced: see `exchange.work.pacing`."""
+        return self.scheduler.needs_credit(self.accounts.known(address))
+
     def check_registering(self, admitted: Admitted, height: int) -> None:
         """`check`, and whether the account could have a validator at all; changes nothing.
 

@@ -40,13 +40,13 @@ from outcry.exchange.work.allowance import Allowance
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.bucket import Bucket
 from outcry.exchange.work.carry_over import Carried, CarryOver
+from outcry.exchange.work.pacing import SMALL_ACTIONS_MAX
 from outcry.primitives import codec
 
 BLOCK_UNITS_MAX: Final = 20_000  # of envelopes; those that have not begun wait for the next block
 ENVELOPE_WORK: Final = 6  # for the key, the nonce and the account's leaf
 SEALED_WORK: Final = 150  # that nodes expect of a sealed envelope: about that of 64 resting orders
 VERDICTS_ITEMS_MAX: Final = 2_000  # kept for the carry-over; a block checks further proofs itself
-SMALL_EXIT_ACTIONS_MAX: Final = 2  # an exit with more actions waits like any other burst
 
 
 class Progress(NamedTuple):
@@ -77,6 +77,10 @@ class Scheduler:
     def sealed_max(self, _account: Account) -> int | None:
         """How many sealed envelopes an account may have under way; None for any number."""
         return None
+
+    def needs_credit(self, _account: Account) -> bool:
+        """Whether a large envelope would take an account's owner ahead of its refill."""
+        return False
 
     def count_carried(self, _account: Account) -> int:
         """How many envelopes of an account's owner earlier blocks have left."""
@@ -156,7 +160,7 @@ class MeteredScheduler(Scheduler):
             if exits is None or exits.wait_ms(now_ms):
                 raise _overdrawn(allowance, exits, now_ms)
             shared = self._table.exits
-        is_small_exit = exits is not None and len(item.actions) <= SMALL_EXIT_ACTIONS_MAX
+        is_small_exit = exits is not None and len(item.actions) <= SMALL_ACTIONS_MAX
         wait_ms = shared.wait_ms(now_ms)
         if wait_ms and allowance.is_bursting(now_ms) and not is_small_exit:
             raise Overdrawn("worked faster than their allowance refills, as many do now", wait_ms)
@@ -166,6 +170,10 @@ class MeteredScheduler(Scheduler):
             return None
         allowance = self._table.of(account)
         return (allowance.available(self._context.time_ms) + allowance.size) // SEALED_WORK
+
+    def needs_credit(self, account: Account) -> bool:
+        is_covered = self._table.of(account).covers(SEALED_WORK, self._context.time_ms)
+        return self._meter.is_enforced and not is_covered
 
     # ---- the budget of a block ----------------------------------------------------------------
 

@@ -8,7 +8,7 @@ a validator pushes was checked there, and is only checked for what everybody com
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import NamedTuple
 
@@ -28,6 +28,7 @@ from outcry.exchange.types.faults import (
     WrongNetwork,
 )
 from outcry.exchange.types.receipt import Receipt, sign_receipt, sign_receipts
+from outcry.exchange.work.pacing import check_pace, is_large
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.members import Members
 from outcry.node.faults import NotReady, ReceiptMissing, TooManyRequests
@@ -94,6 +95,14 @@ class Taken(NamedTuple):
     envelope: bytes
     height: int
     time_ms: int
+
+
+@dataclass
+class _Fresh:
+    """Counts what has passed of the envelopes that came together; the `sealed` ones by account."""
+
+    sealed: Counter[bytes] = field(default_factory=Counter)
+    large: int = 0
 
 
 class Intake:
@@ -399,7 +408,7 @@ class Intake:
     ) -> list[Admitted | RemoteFault]:
         """Verdicts on what anybody may send, after signatures and this node's own box: whether the
         exchange would take each one now, and at last the proofs of registrations."""
-        fresh: Counter[bytes] = Counter()
+        fresh = _Fresh()
         found = [self._judge_by_state(verdict, checks, fresh) for verdict in screened]
         return await self._prove(found, lane)
 
@@ -437,12 +446,9 @@ class Intake:
         return verdict
 
     def _judge_by_state(
-        self, verdict: Admitted | Unproved | RemoteFault, checks: Checks, fresh: Counter[bytes]
+        self, verdict: Admitted | Unproved | RemoteFault, checks: Checks, fresh: _Fresh
     ) -> Admitted | Unproved | RemoteFault:
-        """The verdict, or why the exchange would refuse the envelope now.
-
-        `fresh` counts the sealed ones by account that came together with it.
-        """
+        """The verdict, or why the exchange would refuse the envelope now."""
         if isinstance(verdict, RemoteFault):
             return verdict
         admitted = verdict.admitted if isinstance(verdict, Unproved) else verdict
@@ -455,10 +461,14 @@ class Intake:
                 self._registration_limiter.admit(admitted.transaction.account)
             else:
                 account = admitted.transaction.account
-                under_way = self._mempool.sealed_by(account) + fresh[account]
+                under_way = self._mempool.sealed_by(account) + fresh.sealed[account]
                 self._check_seal_time(admitted)
                 checks.check(admitted, self._height() + 1, under_way)
-                fresh[account] += isinstance(admitted.transaction, SealedEnvelope)
+                if is_large(admitted):
+                    if checks.needs_credit(account):
+                        check_pace(self._mempool.large + fresh.large)
+                    fresh.large += 1
+                fresh.sealed[account] += isinstance(admitted.transaction, SealedEnvelope)
         except RemoteFault as fault:
             return fault
         return verdict

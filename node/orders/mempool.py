@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from itertools import islice
 
 from outcry.exchange import Admitted, Refused, SealedEnvelope
+from outcry.exchange.work.pacing import is_large
 
 ENVELOPES_ITEMS_MAX = 100_000  # more: refused with E494 until some are executed
 ENVELOPES_BYTES_MAX = 128 << 20  # more: refused with E494, too
@@ -73,6 +74,8 @@ class Mempool:
         self._pushed: Counter[int | None] = Counter()
         self._bytes = 0
         self._expired = 0
+        self.large = 0
+        """How many large envelopes were not executed yet."""
         self.passed: Passed = _unheard
         """Hears of each block's batch, and of the other envelopes that wait no longer."""
 
@@ -113,7 +116,11 @@ class Mempool:
         """Note that an envelope begins to wait, or does no longer."""
         self._pushed[held.sender] += change
         verdict = held.verdict
-        if isinstance(verdict, Admitted) and isinstance(verdict.transaction, SealedEnvelope):
+        if not isinstance(verdict, Admitted):
+            return
+        if is_large(verdict):
+            self.large += change
+        if isinstance(verdict.transaction, SealedEnvelope):
             account = verdict.transaction.account
             self._sealed[account] += change
             if not self._sealed[account]:

@@ -1,11 +1,14 @@
 """A node refuses overdrawn owners, and reports what becomes of envelopes that are carried over."""
 
+from itertools import count
+
 import httpx
 import pytest
 
-from outcry.exchange.envelope import seal_envelope
+from outcry.client import Viewer
+from outcry.exchange.envelope import seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Cancel, CancelAll, Together
-from outcry.exchange.work import scheduler
+from outcry.exchange.work import pacing, scheduler
 from outcry.exchange.work.allowances import Allowances
 from outcry.node.ipc.encoding import decode, encode
 from outcry.node.orders.admission_state import Prechecked
@@ -23,9 +26,45 @@ async def world(tmp_path):
         yield made
 
 
-async def test_an_overdrawn_owner_hears_for_how_long_to_wait(world):
+def allowance_of(world, who):
     exchange = world.node.exchange
-    allowance = exchange.context.the(Allowances).table.of(exchange.accounts.known(EVE.address))
+    return exchange.context.the(Allowances).table.of(exchange.accounts.known(who.address))
+
+
+async def test_an_owner_can_read_its_allowance(world):
+    allowance, now_ms = allowance_of(world, EVE), world.node.exchange.time_ms
+    allowance.charge(allowance.size + 7, now_ms)
+    url = world.url.replace("ws://", "http://").removesuffix("/v1/stream")
+    async with Viewer.connect(url) as viewer:
+        found = await viewer.allowance(EVE.address)
+    assert (found.is_enforced, found.available, found.size) == (True, -7, allowance.size)
+    assert found.refill_per_hour > found.size
+
+
+@pytest.mark.parametrize("is_sealed", [False, True])
+async def test_large_envelopes_on_credit_wait_for_those_under_way(world, monkeypatch, is_sealed):
+    monkeypatch.setattr(pacing, "LARGE_ITEMS_MAX", 2)
+    node, rich, nonces = world.node, Trader(42), count(70)
+    await world.fund(rich)
+    allowance_of(world, EVE).set_funds(0, node.exchange.time_ms)
+
+    def envelope(who, orders):
+        fields = who.key, world.network, who.address, next(nonces), 99, [buy(1, 1)] * orders
+        return seal_envelope(*fields, node.groups.of(1)) if is_sealed else sign_envelope(*fields)
+
+    async def codes(*wires):
+        checks = decode(encode(await Prechecked.of(node.exchange, node.genesis.domain(), wires)))
+        return [getattr(one, "code", "") for one in await node.intake.submit(list(wires), checks)]
+
+    first, second, third = (envelope(EVE, 64) for _ in range(3))
+    assert await codes(first, second, third) == ["", "", "E117"]
+    assert await codes(third, first, envelope(EVE, 16), envelope(rich, 64)) == ["E117", "", "", ""]
+    node.mempool.executed([held.verdict.id for held in node.mempool.unexecuted()], 5)
+    assert await codes(third) == [""]
+
+
+async def test_an_overdrawn_owner_hears_for_how_long_to_wait(world):
+    exchange, allowance = world.node.exchange, allowance_of(world, EVE)
     allowance.charge(allowance.size + allowance.refill(2_500) // 1_000, exchange.time_ms)
     url = world.url.replace("ws://", "http://").removesuffix("/stream") + "/envelopes"
     order = "0x" + EVE.sign(world.network, buy(1, 1)).hex()

@@ -1,7 +1,7 @@
 """Figures in docs/internals/work.md."""
 
 from outcry.exchange.dispatch import REFUSAL_WORK, RESUMPTION_WORK
-from outcry.exchange.work import allowance, carry_over, meter, scheduler
+from outcry.exchange.work import allowance, carry_over, meter, pacing, scheduler
 from outcry.features.perpetuals.rules.plan import MAKERS_MAX
 
 FIGURES = [
@@ -22,6 +22,7 @@ FIGURES = [
     f"than {allowance.STEADY_WORK} units plus the refill of {allowance.STEADY_MS // 1_000} seconds",
     f"have {allowance.BURST_WORK_PER_S:,} units a second",
     f"and {allowance.BURST_UNITS_MAX:,} at once",
+    f"weigh more than {pacing.SMALL_UNITS_MAX} units. While {pacing.LARGE_ITEMS_MAX} of them",
     f"they have done {scheduler.BLOCK_UNITS_MAX:,} units",
     f"it has done {meter.ENVELOPE_UNITS_MAX:,} units",
     f"after {meter.ORDER_EVENTS_MAX:,} events, or {MAKERS_MAX} makers",
