@@ -10,20 +10,26 @@ from benchmarks.support.logs import quiet_logs
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan
 from outcry.devnet.plan import Plan
+from outcry.settlement.anvil import find_anvil
 
 HONEST = LoadPlan(rate=20, seconds=60, accounts=100, sealed=True)
 FLOOD_RATE = 300
-OWNERS = {"one owner floods": 1, "1,000 owners flood": 1_000}
+FLOODS = {
+    "one owner floods": Flood(1, FLOOD_RATE, HONEST),
+    "1,000 owners flood": Flood(1_000, FLOOD_RATE, HONEST),
+    "1,000 owners flood, sealed": Flood(1_000, FLOOD_RATE, HONEST, is_sealed=True),
+}
 EPOCH_MS = 600_000
 
 
 def main() -> None:
     quiet_logs()
     rows = overhead_rows()
-    for name, owners in OWNERS.items():
+    evm_kind = "anvil" if find_anvil() else "embedded"  # which takes minutes for the deposits
+    for name, flood in FLOODS.items():
         with tempfile.TemporaryDirectory() as folder, Cluster(Path(folder, "state")) as cluster:
-            cluster.up(Plan(validators=5, traders=0, epoch_ms=EPOCH_MS))
-            rows += measure(cluster, Flood(owners, FLOOD_RATE, HONEST)).rows(name)
+            cluster.up(Plan(validators=5, traders=0, epoch_ms=EPOCH_MS, evm_kind=evm_kind))
+            rows += measure(cluster, flood).rows(name)
     report(rows, title="The work meter under a flood")
 
 

@@ -1,7 +1,6 @@
 """Validators on real processes take sealed orders of honest traders, while others flood them.
 
-The flood is unsealed, because nodes take more of such envelopes at once, and pays no fees. It goes
-to all nodes, and ignores their requests to wait.
+The flood pays no fees, goes to all nodes, and ignores their requests to wait.
 """
 
 from collections import Counter
@@ -16,6 +15,7 @@ import trio
 
 from benchmarks.flood.plain import PlainOrders
 from benchmarks.rows import Row
+from outcry.client import Viewer
 from outcry.devnet import traders
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.funding import Account, authorize_credited, fund, load_accounts
@@ -23,7 +23,7 @@ from outcry.devnet.load import LIFETIME_HEIGHTS, LoadPlan, LoadReport, run_load
 from outcry.devnet.packs import post_pack
 from outcry.devnet.replay import new_execution
 from outcry.exchange import BlockInput, BlockResult
-from outcry.exchange.envelope import sign_envelope
+from outcry.exchange.envelope import seal_envelope, sign_envelope
 from outcry.exchange.types.actions import (
     ACTIONS_ITEMS_MAX,
     Action,
@@ -36,14 +36,18 @@ from outcry.exchange.types.actions import (
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.genesis.document import load_genesis
 from outcry.primitives.runtime.collector import quiet_collector
+from outcry.primitives.sealing import Group
 from outcry.storage import Index
 
 FLOOD_UNITS = 100_000 * 10**6  # of each token, for all flooding owners together: about 100,000 USD
 PACKS_PER_S = 10
 AIM_MS = 2_500
+# This order is written to the index twice.
+PASSING = Place(0, Side.BUY, 1, 1, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
+# So many fit into the shortest seal, which nodes cannot tell from that of one order.
+HIDDEN: list[Action] = [PASSING] * 27
 ENVELOPES: list[list[Action]] = [
-    # Each of these orders is written to the index twice.
-    [Place(0, Side.BUY, 1, 1, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")] * ACTIONS_ITEMS_MAX,
+    [PASSING] * ACTIONS_ITEMS_MAX,
     # These are refused, but count as exits, which an overdrawn owner may still send.
     [Cancel(0, 2**40)] * ACTIONS_ITEMS_MAX,
 ]
@@ -51,11 +55,12 @@ ENVELOPES: list[list[Action]] = [
 
 @dataclass(frozen=True)
 class Flood:
-    """`rate` full envelopes a second from `owners`, for as long as the `honest` load lasts."""
+    """`rate` envelopes a second from `owners`, for as long as the `honest` load lasts."""
 
     owners: int
     rate: int
     honest: LoadPlan
+    is_sealed: bool = False
 
 
 @dataclass(frozen=True)
@@ -123,16 +128,26 @@ async def _run(
             await trio.to_thread.run_sync(traders.fund, state.evm, genesis, token, deposits)
         await authorize_credited(http, state.nodes[0].api, genesis, owners)
         last_valid = cluster.height(state.nodes[0].name) + 3 * LIFETIME_HEIGHTS
+        async with Viewer.connect(state.nodes[0].api) as viewer:
+            group = await viewer.seal_group() if flood.is_sealed else None
+        wires = _envelopes(genesis.network_id(), owners, last_valid, group)
+        signed = list(islice(wires, flood.rate * flood.honest.seconds))
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(send, _envelopes(genesis.network_id(), owners, last_valid))
+            nursery.start_soon(send, iter(signed))
             report = await run_load(state, genesis, flood.honest, progress)
     return report, answers
 
 
-def _envelopes(network: bytes, owners: list[Account], last_valid: int) -> Iterator[bytes]:
+def _envelopes(
+    network: bytes, owners: list[Account], last_valid: int, group: Group | None
+) -> Iterator[bytes]:
     for nonce, actions in enumerate(cycle(ENVELOPES)):
-        for wallet in (owner.wallet for owner in owners):
-            yield sign_envelope(wallet.trading, network, wallet.account, nonce, last_valid, actions)
+        for owner in owners:
+            signer = owner.wallet.trading, network, owner.wallet.account, nonce, last_valid
+            if group is None:
+                yield sign_envelope(*signer, actions)
+            else:
+                yield seal_envelope(*signer, HIDDEN, group, owner.sealer)
 
 
 def _slowest_block_s(cluster: Cluster, genesis: NetworkGenesis) -> float:

@@ -2,10 +2,18 @@
 
 import pytest
 
-from benchmarks.flood.network import Flood, measure
+from benchmarks.flood.network import HIDDEN, Flood, measure
 from benchmarks.flood.plain import SHAPES, overhead_rows
 from outcry.devnet.load import LoadPlan
+from outcry.primitives import codec
+from outcry.primitives.sealing import PADDED_BYTES
+from outcry.primitives.sealing.sealed import _pad
 from tests.devnet.conftest import outcry_clusters  # noqa: F401
+
+
+def test_the_sealed_flood_fills_the_shortest_seal():
+    lengths = [len(_pad(codec.encode(actions))) for actions in (HIDDEN, HIDDEN + HIDDEN[:1])]
+    assert lengths == list(PADDED_BYTES[:2])
 
 
 @pytest.mark.long
