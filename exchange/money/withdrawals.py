@@ -21,12 +21,15 @@ from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.block import Withdrawal
 from outcry.exchange.types.events import Withdrawn
 from outcry.exchange.types.faults import FeeTooHigh, TooManyWithdrawals, UnknownRecipient
+from outcry.exchange.types.genesis import Token
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm.anchors import WITHDRAWAL_TREE_DEPTH_MAX
 from outcry.primitives.sections import Form
 
 ROLLUP_WITHDRAWALS_MAX = 2**WITHDRAWAL_TREE_DEPTH_MAX  # the rest waits for the next rollup block
 WITHDRAWALS_PER_OWNER_MAX = 64  # one more, while these wait, is refused with E210
+DUST_VOID_BONDS = 50  # a void bond is about a cent, and the gas of a claim is worth so many
+DUST_TOKEN_PARTS = 10_000  # of a token that has neither a payout fee nor a void bond
 
 _Queue: TypeAlias = dict[Account, deque[tuple[Account, Withdrawal]]]  # by owner, whose turn is next
 
@@ -51,7 +54,7 @@ class WithdrawalQueue(Feature):
     `units` are their sums by token, which are not in the `supply` of the exchange any more.
 
     For `urgent` of them a rollup block is made: what was asked for through the vault, or pays the
-    fee of its token.
+    fee of its token. See also `DustAwaitsRollups`.
     """
 
     actions = (Withdraw,)
@@ -61,6 +64,7 @@ class WithdrawalQueue(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self.urgent = 0
+        self._is_dust_urgent = True
         self._insisting: _Queue = {}
         self._waiting: _Queue = {}
         self._count = 0
@@ -157,9 +161,20 @@ class WithdrawalQueue(Feature):
             found[account, withdrawal.token] += withdrawal.units
         return found
 
+    def defer_dust(self) -> None:
+        """Apply `DustAwaitsRollups` from now on, also to the withdrawals that wait already."""
+        self._is_dust_urgent = False
+        waiting = chain.from_iterable(self._waiting.values())
+        self.urgent = self._count - sum(not self._pays(withdrawal) for _, withdrawal in waiting)
+
     def _pays(self, withdrawal: Withdrawal) -> bool:
-        """Whether its fee is what its token's network asks for, if that asks for any."""
-        return withdrawal.fee >= (self.context.tokens[withdrawal.token].payout_fee_units or 0)
+        """Whether a withdrawal offers its token's fee or, if there is none, is large enough."""
+        token = self.context.tokens[withdrawal.token]
+        if token.payout_fee_units is not None:
+            return withdrawal.fee >= token.payout_fee_units
+        later = self.context.later_tokens.get(withdrawal.token)
+        dust = dust_units(token) if later is None else DUST_VOID_BONDS * later.size_units
+        return self._is_dust_urgent or withdrawal.units > dust
 
     def _put(self, queue: _Queue, request: ActionContext, action: Withdraw) -> None:
         account, token, units = request.account, action.token, action.units
@@ -195,3 +210,20 @@ class WithdrawalQueue(Feature):
             for _, items in turns:
                 for account, withdrawal in items:
                     self._enter(queue, accounts[account], withdrawal)
+
+
+class DustAwaitsRollups(Feature):
+    """The rule that dust of a token without a payout fee causes no rollup block.
+
+    A larger withdrawal has a real cost: its owner either pays the gas of a claim, or loses it.
+    """
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.the(WithdrawalQueue).defer_dust()
+
+
+def dust_units(token: Token) -> int:
+    """Up to this many units, a withdrawal is not worth the gas of its claim."""
+    worth = max(token.payout_fee_units or 0, DUST_VOID_BONDS * token.void_bond_units)
+    return worth or max(1, int(10**token.decimals) // DUST_TOKEN_PARTS)

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from outcry.exchange.money.withdrawals import DustAwaitsRollups
 from outcry.exchange.orders.together import CheckedPartners
 from outcry.exchange.pauses import PausesByCause
 from outcry.exchange.protocol.rules import Rules
@@ -39,6 +40,7 @@ RULES: Final = Rules(
     "no bid for seized collateral displaces another; "
     "initial margin and a cap on open interest follow the insurance fund; "
     "locks ask for no rollup blocks; "
+    "dust of a token without a payout fee causes no rollup block; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
@@ -59,6 +61,7 @@ RULES: Final = Rules(
         FirmBids,
         OpenInterestLimits,
         LocksAwaitRollups,
+        DustAwaitsRollups,
         CheckedPartners,
         SlowTakeovers,
         ValidatorAdmission,

@@ -17,8 +17,7 @@ from msgspec.structs import replace
 from outcry.answers.settlement import Claims, ClaimView, WithdrawalState
 from outcry.exchange import Exchange
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
-from outcry.exchange.types.genesis import Token
+from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, dust_units
 from outcry.node.reading import read
 from outcry.primitives.evm.anchors import withdrawal_leaf
 from outcry.primitives.evm.keccak_tree import KeccakTree
@@ -27,8 +26,6 @@ from outcry.storage import Index, WithdrawalRow
 WITHDRAWALS_ITEMS_MAX = 200  # of a page, or of each list of an overview
 LOOKED_AT_ITEMS_MAX = 1_000  # the newest of each kind, of which an overview is chosen
 NEWEST_OWN_ITEMS = 64  # an overview has these, paid or not: programs wait for them
-DUST_VOID_BONDS = 50  # a void bond is about a cent, and the gas of a claim is worth so many
-DUST_TOKEN_PARTS = 10_000  # of a token that has neither a payout fee nor a void bond
 
 
 class Payments(Protocol):
@@ -50,12 +47,6 @@ class Page:
     limit: int = WITHDRAWALS_ITEMS_MAX
     before: int | None = None
     dust: bool = True
-
-
-def dust_units(token: Token) -> int:
-    """Up to this many units, a withdrawal that somebody else asked for is not worth its gas."""
-    worth = max(token.payout_fee_units or 0, DUST_VOID_BONDS * token.void_bond_units)
-    return worth or max(1, int(10**token.decimals) // DUST_TOKEN_PARTS)
 
 
 async def claims_of(

@@ -2,6 +2,7 @@
 
 import pytest
 
+from outcry.exchange import EntryKind
 from outcry.exchange.money import rollups
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.system_accounts import fee_collector_address
@@ -9,6 +10,7 @@ from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.exchange.types.genesis import Token
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.balances import balance_leaf
 from tests.exchange.staking.staking_world import FUNDS, StakingWorld
@@ -146,3 +148,30 @@ def test_the_audit_finds_what_no_rollup_block_would_tell():
         with pytest.raises(StateCorrupt):
             world.exchange.rollups.audit()
         account.published = right
+
+
+@pytest.mark.parametrize(
+    ("version", "payout_fee", "units", "rollup_blocks"),
+    [(7, None, 1, 3), (8, None, 500, 0), (8, None, 501, 3), (8, 0, 1, 3)],
+)
+def test_dust_of_a_token_without_a_payout_fee_causes_none_from_version_8_on(
+    version, payout_fee, units, rollup_blocks
+):
+    world = World(tokens=[Token("BASE", 6), Token("QUOTE", 6, 10, payout_fee)])
+    world.version = version
+    for time_ms in 2_000, 4_000, 6_000:
+        world.run(world.alice.envelope(Withdraw(QUOTE, units, TO)), time_ms=time_ms)
+    assert world.exchange.rollups.number == rollup_blocks
+
+
+def test_dust_from_before_version_8_leaves_with_the_next_one():
+    world = World()
+    world.version = 7
+    cut(world)
+    world.run(world.alice.envelope(Withdraw(QUOTE, 2, TO)))
+    world.version = 8
+    assert world.run(time_ms=5_000).rollup is None
+    assert restored(world.exchange).withdrawals.urgent == 0
+    request = world.chain.add(world.bob.address, QUOTE, 1, EntryKind.WITHDRAW)
+    assert [one.units for one in world.run(report=[request]).rollup.withdrawals] == [1, 2]
+    assert world.run(time_ms=10_000).rollup is None

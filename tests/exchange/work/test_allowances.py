@@ -44,7 +44,7 @@ def overdraw(world, who):
 
 
 def publish(world):
-    world.run(world.whale.envelope(Withdraw(QUOTE, 1, world.whale.address)))
+    world.run(world.whale.envelope(Withdraw(QUOTE, DOLLAR, world.whale.address)))
     world.wait(1_000)
 
 

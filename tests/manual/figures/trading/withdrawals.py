@@ -7,9 +7,13 @@ from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.evm.rpc import ATTEMPT_S_MAX, CALL_S_MAX
 from outcry.client.pending import KEPT_MS
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
-from outcry.exchange.money.withdrawals import ROLLUP_WITHDRAWALS_MAX, WITHDRAWALS_PER_OWNER_MAX
+from outcry.exchange.money.withdrawals import (
+    DUST_TOKEN_PARTS,
+    DUST_VOID_BONDS,
+    ROLLUP_WITHDRAWALS_MAX,
+    WITHDRAWALS_PER_OWNER_MAX,
+)
 from outcry.features.notes.cli.exits import PROOFS_MAX
-from outcry.node.settlement.claims import DUST_TOKEN_PARTS, DUST_VOID_BONDS
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.settlement.deploying.preparation import DEADLINE_S, SILENCE_S
 from outcry.settlement.pool import GRACE_S
