@@ -8,7 +8,12 @@ from outcry.exchange.pauses import PausesByCause
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.carry_over import CarryOver
-from outcry.features.amm.rules.safeguards import CoverBaselines, GuardedQuotes, PaidDisplacement
+from outcry.features.amm.rules.safeguards import (
+    CoverBaselines,
+    GuardedQuotes,
+    PaidDisplacement,
+    SeparateLaterTokens,
+)
 from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.funds.rules.fund import RedeemableShares
 from outcry.features.loans.rules.deals import WaitAfterPauses
@@ -41,6 +46,7 @@ RULES: Final = Rules(
     "initial margin and a cap on open interest follow the insurance fund; "
     "locks ask for no rollup blocks; "
     "dust of a token without a payout fee causes no rollup block; "
+    "deposits of later tokens outrank no others in pools; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
@@ -62,6 +68,7 @@ RULES: Final = Rules(
         OpenInterestLimits,
         LocksAwaitRollups,
         DustAwaitsRollups,
+        SeparateLaterTokens,
         CheckedPartners,
         SlowTakeovers,
         ValidatorAdmission,

@@ -31,6 +31,7 @@ class Custody:
         self.context = context
         self.account = context.accounts.open(pools_address(context.network))
         self.charges_displacement = False
+        self.separates_later_tokens = False
         self._claims: dict[Account, list[Position | Reward]] = {}
         self._cover: dict[Account, Counter[int]] = {}  # free and set aside, by token
         self._values: dict[Account, dict[int, int]] = {}
@@ -61,6 +62,10 @@ class Custody:
                     source, account.address, pool.book.market, position, token, units, reason
                 )
             )
+
+    def is_separate(self, token: int) -> bool:
+        """Whether deposits of a token may displace only deposits of the same token."""
+        return self.separates_later_tokens and token in self.context.later_tokens
 
     def displacement_fee(self, displaced: int) -> int:
         """The units that go from a sponsor's deposit to the network if it displaces so many."""

@@ -1,8 +1,9 @@
 """Opens and ends the positions of all pools, and pays their earnings."""
 
 from bisect import bisect_left, insort
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable
+from typing import TypeAlias
 
 from outcry.exchange.money.accounts import Account
 from outcry.features.amm.rules.claims import Position
@@ -23,6 +24,8 @@ from outcry.features.amm.types.events import LiquidityAdded, LiquidityRemoved
 from outcry.primitives.liquidity.arithmetic import BASE, QUOTE, amounts_of, ceil_div
 from outcry.primitives.liquidity.lots import FINE
 
+_Ranking: TypeAlias = list[tuple[int, int]]  # the largest first, then the oldest
+
 
 class Positions:
     """All positions of a network `by_number`, ascending; `opened` counts those so far."""
@@ -31,7 +34,8 @@ class Positions:
         self.by_number: dict[int, Position] = {}
         self.opened = 0
         self._context, self._custody, self._cover = custody.context, custody, cover
-        self._ranks: list[tuple[int, int]] = []  # the largest first, then the oldest
+        self._ranks: _Ranking = []
+        self._later_ranks: defaultdict[frozenset[int], _Ranking] = defaultdict(list)  # by tokens
         self._owned: Counter[Account] = Counter()
 
     def find(self, account: Account, number: int) -> Position:
@@ -43,7 +47,34 @@ class Positions:
 
     def surplus(self) -> list[Position]:
         """The smallest positions, beyond as many as a network keeps."""
-        return [self.by_number[number] for _, number in self._ranks[terms.POSITIONS_MAX :]]
+        if len(self.by_number) <= terms.POSITIONS_MAX:
+            return []
+        ending = self._ranks[terms.POSITIONS_MAX :] + self._later_surplus()
+        return [self.by_number[number] for _, number in ending]
+
+    def _later_surplus(self) -> list[tuple[int, int]]:
+        """The places and numbers of surplus positions with later tokens.
+
+        They are the last of the longest rankings, so sizes in different tokens are never compared.
+        """
+        rankings = self._later_ranks.values()
+        excess = sum(map(len, rankings)) - terms.POSITIONS_MAX
+        if excess <= 0:
+            return []
+        last = ((place, one[place][1]) for one in rankings for place in range(len(one))[-excess:])
+        return sorted(last)[-excess:]
+
+    def separate_later_tokens(self) -> None:
+        """Apply `SeparateLaterTokens` from now on, also to the positions that are open."""
+        self._custody.separates_later_tokens = True
+        ranks, self._ranks = self._ranks, []
+        for size, number in ranks:
+            self._ranking(self.by_number[number].pool).append((size, number))
+
+    def _ranking(self, pool: Pool) -> _Ranking:
+        """The ranking in which the positions of a pool compete for room."""
+        later = frozenset(filter(self._custody.is_separate, (pool.book.base, pool.book.quote)))
+        return self._later_ranks[later] if later else self._ranks
 
     # ---- opening ------------------------------------------------------------------------------
 
@@ -146,7 +177,7 @@ class Positions:
         self.by_number[position.number] = position
         self._owned[position.account.owner] += 1
         if not position.is_fund:
-            insort(self._ranks, _rank(position))
+            insort(self._ranking(position.pool), _rank(position))
         position.pool.insert(position)
         self._custody.add(position)
         self._cover.watch(position)
@@ -191,7 +222,8 @@ class Positions:
             pool.delete(position)
             del self.by_number[position.number]
             if not position.is_fund:
-                del self._ranks[bisect_left(self._ranks, _rank(position))]
+                ranking = self._ranking(pool)
+                del ranking[bisect_left(ranking, _rank(position))]
             self._owned[account.owner] -= 1
             pool.book.bids.changes += 1
             what = pool.book.market, position.number, *principal, reason

@@ -41,7 +41,7 @@ class Rewards:
         context.money.check_free(account, token, units, "the reward")
         fee = 0
         if len(pool.rewards) >= SPONSORS_MAX:
-            smallest = min(pool.rewards, key=lambda one: size_of(context, *one.holdings()))
+            smallest = self._smallest_rival(pool, token)
             least = (size_of(context, *smallest.holdings()) + 1) * context.size_units(token)
             if units < least:
                 raise DepositTooSmall(
@@ -61,6 +61,19 @@ class Rewards:
         context.engine.emit(
             RewardFunded(source, account.address, action.market, token, units, until_ms)
         )
+
+    def _smallest_rival(self, pool: Pool, token: int) -> Reward:
+        """The smallest reward that one in this token may displace. Errors: `DepositTooSmall`."""
+        is_separate = self._custody.is_separate(token)
+        rivals = [
+            one for one in pool.rewards if not is_separate or pool.tokens[one.counter] == token
+        ]
+        if not rivals:
+            raise DepositTooSmall(
+                f"the pool has {SPONSORS_MAX} rewards in other tokens; "
+                "give a token of the genesis, or wait until one of them ends"
+            )
+        return min(rivals, key=lambda one: size_of(self._context, *one.holdings()))
 
     def insert(self, reward: Reward) -> None:
         """Keep a reward that is paid for."""

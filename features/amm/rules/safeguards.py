@@ -24,6 +24,17 @@ class PaidDisplacement(Feature):
         context.the(Amm).custody.charges_displacement = True
 
 
+class SeparateLaterTokens(Feature):
+    """The rule that no amount of a later token outranks a position or a reward in other tokens.
+
+    Its size is fixed at its admission, but it may lose its value, or its issuer may mint it.
+    """
+
+    def __init__(self, context: ExchangeContext) -> None:
+        super().__init__(context)
+        context.the(Amm).positions.separate_later_tokens()
+
+
 class CoverBaselinesRecord(Record):
     """The stored baselines and waits of positions by number, and pools' `hidden_ms` by market."""
 
