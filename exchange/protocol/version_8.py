@@ -16,6 +16,7 @@ from outcry.features.amm.rules.safeguards import (
 )
 from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.funds.rules.fund import RedeemableShares
+from outcry.features.funds.rules.queues import FirmTickets
 from outcry.features.loans.rules.deals import WaitAfterPauses
 from outcry.features.loans.rules.sale import FirmBids
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
@@ -47,6 +48,7 @@ RULES: Final = Rules(
     "locks ask for no rollup blocks; "
     "dust of a token without a payout fee causes no rollup block; "
     "deposits of later tokens outrank no others in pools; "
+    "no ticket for a fund displaces another; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
@@ -69,6 +71,7 @@ RULES: Final = Rules(
         LocksAwaitRollups,
         DustAwaitsRollups,
         SeparateLaterTokens,
+        FirmTickets,
         CheckedPartners,
         SlowTakeovers,
         ValidatorAdmission,

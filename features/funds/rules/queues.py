@@ -51,6 +51,13 @@ class FundQueuesRecord(Record):
     filled: list[tuple[Bytes20, Bytes32]]
 
 
+class FirmTickets(FundFeature):
+    """The rule that no ticket displaces another, since it could be cancelled at once for nothing.
+
+    Instead each queue has room for a full batch, however many tickets wait in other queues.
+    """
+
+
 class FundQueues(FundFeature):
     """The feature that keeps the `tickets`, and buys shares for their batches."""
 
@@ -87,7 +94,7 @@ class FundQueues(FundFeature):
 
         From: an envelope of the account with the scopes TRANSFER and WITHDRAW.
         Checks: it could buy its shares now; the owner has no other in the queue.
-        Effects: the smallest of too many tickets ends; `TicketOpened`.
+        Effects: those of `_make_room`; `TicketOpened`.
         Errors: `UnknownFund`, `NotAScalar`, `InsufficientFunds`, `CostAboveBound`, `TicketRefused`,
             and those of `Fund.check_purchase`; then nothing changed.
         """
@@ -121,11 +128,18 @@ class FundQueues(FundFeature):
             raise TicketRefused("this ticket has bought already; look at outcry fund holdings")
 
     def _make_room(self, ticket: QueueTicket) -> None:
-        """End the smallest ticket if there are too many. Errors: `TicketRefused`."""
-        if len(self.tickets.by_number) >= terms.TICKETS_MAX:
+        """Check that a ticket has room; without `FirmTickets`, the smallest of too many ends.
+
+        Errors: `TicketRefused`.
+        """
+        if len(self.tickets.by_number) < terms.TICKETS_MAX:
+            return
+        if self.context.get(FirmTickets) is None:
             if ticket.size <= (smallest := self.tickets.smallest()).size:
                 raise TicketRefused(f"{terms.TICKETS_MAX} tickets wait, and none is smaller")
             self._end(smallest, "displaced", NO_SOURCE)
+        elif len(self.tickets.by_queue.get(ticket.queue, ())) >= terms.BATCH_TICKETS_MAX:
+            raise TicketRefused("this queue is full; try again after its next batch")
 
     def _reservation(self, action: JoinQueue) -> list[tuple[int, int]]:
         base, quote = self._funds.find(action.fund).tokens

@@ -59,7 +59,7 @@ class FundTradeMalformed(ActionFault, code="E971"):
 
 
 class TicketRefused(ActionFault, code="E972"):
-    """The ticket repeats one of its owner, is the treasury's, or is the smallest of too many."""
+    """The ticket repeats one of its owner, is the treasury's, or finds no room in its queue."""
 
     advice = "choose another size, or buy from notes"
 

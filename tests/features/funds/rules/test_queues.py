@@ -106,7 +106,9 @@ def test_a_ticket_needs_the_money_for_its_shares(world):
     world.refuses(world.bob, world.ticket(spare=WEALTH), InsufficientFunds)
 
 
-def test_only_a_larger_ticket_ends_the_smallest(world, monkeypatch):
+def test_only_a_larger_ticket_ends_the_smallest_under_version_7(monkeypatch):
+    monkeypatch.setattr(FundWorld, "version", 7)
+    world = FundWorld()
     monkeypatch.setattr(terms, "TICKETS_MAX", 1)
     world.join([world.alice])
     world.refuses(world.bob, world.ticket(spare=SHARES), errors.TicketRefused)

@@ -1,4 +1,4 @@
-"""From version 8 on, a fund trusts the oracle, and sells no shares that cannot be redeemed."""
+"""The corrections of version 8 to the rules of funds and their queues."""
 
 import pytest
 
@@ -7,7 +7,9 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.block import Price, Reported
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.pauses import Pause
-from outcry.features.funds.types.errors import FundUnavailable
+from outcry.features.funds.types import terms
+from outcry.features.funds.types.actions import CancelTicket
+from outcry.features.funds.types.errors import FundUnavailable, TicketRefused
 from outcry.primitives.liquidity.lots import FINE
 from tests.exchange.world import codes
 from tests.features.funds.rules.world import SHARES, FundWorld
@@ -71,3 +73,24 @@ def test_a_batch_waits_until_shares_can_be_redeemed_again():
     world.begin(after_ms=1_000)
     world.batch()
     assert world.fund.shares == 10 * SHARES
+
+
+@pytest.mark.parametrize(("version", "left"), [(7, []), (8, [1])])
+def test_a_ticket_that_is_cancelled_at_once_removes_no_other(monkeypatch, version, left):
+    monkeypatch.setattr(terms, "TICKETS_MAX", 1)
+    world = OracleWorld(version)
+    world.join([world.alice])
+    world.do(world.bob, world.ticket(shares=2 * SHARES), CancelTicket(2))
+    assert list(world.tickets) == left
+
+
+def test_each_queue_of_a_full_network_has_room_for_one_batch(monkeypatch):
+    monkeypatch.setattr(terms, "TICKETS_MAX", 1)
+    monkeypatch.setattr(terms, "BATCH_TICKETS_MAX", 10)
+    world = FundWorld()
+    world.join([world.bob], shares=2 * SHARES)
+    world.join(world.providers(10))
+    world.refuses(world.alice, world.ticket(), TicketRefused)
+    world.batch()
+    assert world.fund.shares == 10 * SHARES
+    world.join([world.alice])

@@ -9,6 +9,7 @@ FIGURES = [
     f"must be {terms.ROOT_AGE_MS_MIN // 1_000} s old",
     "a level of {}, {} or {} owners".format(*terms.LEVELS),
     f"Of more than {terms.BATCH_TICKETS_MAX},",
+    f"has fewer than {terms.BATCH_TICKETS_MAX} (E972)",
     f"tried {terms.BATCH_DELAY_MS // 1_000} s after",
     f"After {terms.TICKET_MS // 60_000} minutes",
     f"the last {FILLED_ITEMS_MAX:,} filled",
