@@ -17,7 +17,7 @@ from outcry.features.amm.rules.safeguards import (
 from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.funds.rules.fund import RedeemableShares
 from outcry.features.funds.rules.queues import FirmTickets
-from outcry.features.loans.rules.deals import WaitAfterPauses
+from outcry.features.loans.rules.deals import LastMinuteInterest, WaitAfterPauses
 from outcry.features.loans.rules.sale import FirmBids
 from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.perpetuals.rules.safeguards import OpenInterestLimits
@@ -49,6 +49,7 @@ RULES: Final = Rules(
     "dust of a token without a payout fee causes no rollup block; "
     "deposits of later tokens outrank no others in pools; "
     "no ticket for a fund displaces another; "
+    "a repayment includes interest for its minute; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
@@ -72,6 +73,7 @@ RULES: Final = Rules(
         DustAwaitsRollups,
         SeparateLaterTokens,
         FirmTickets,
+        LastMinuteInterest,
         CheckedPartners,
         SlowTakeovers,
         ValidatorAdmission,

@@ -22,6 +22,8 @@ from outcry.exchange.types.actions import Action, Lifetime, Side, Trigger
 from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.leases.types import EndLease, Lease
 from outcry.features.listings import types
+from outcry.features.loans.rules.deals import LastMinuteInterest
+from outcry.features.loans.rules.lenders import YEAR_MINUTES
 from outcry.features.loans.types import actions
 from outcry.features.names.types import TakeName
 from outcry.features.notes.types import actions as notes
@@ -407,7 +409,10 @@ def _deal(draw: Draw) -> Action:
     token = USD if deed == "borrow" else draw.choice(feature.terms.collateral)
     size = draw.one(dollar, 500 * dollar, lenders.cash, lenders.cash // 3, lenders.owed)
     debt = cover.largest_standard(size, dollar) * draw.one(1, 1, -1) if token == USD else 0
-    lent = max(-AMOUNT_MAX, min(cover.debt_units(debt, lenders.index), AMOUNT_MAX))
+    index = lenders.index
+    if debt < 0 and draw.exchange.context.get(LastMinuteInterest):
+        index += index // YEAR_MINUTES
+    lent = max(-AMOUNT_MAX, min(cover.debt_units(debt, index), AMOUNT_MAX))
     terms = lent, debt, cover.borrowing_limit(lenders.index), NO_COLLATERAL
     change = Change(feature.terms.slot_of(token), draw.chance(0.8), *terms)
     return actions.Deal(*spending(draw, token, 0), change)

@@ -17,7 +17,7 @@ from typing import Final
 from msgspec.structs import asdict
 
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.features.loans.rules.lenders import BoundedDebts, Lenders
+from outcry.features.loans.rules.lenders import YEAR_MINUTES, BoundedDebts, Lenders
 from outcry.features.loans.rules.quotes import Quotes
 from outcry.features.loans.rules.sale import Sale
 from outcry.features.loans.rules.spare import DEAL_LEAVES_MAX, SPARE_LEAVES, SpareForExits
@@ -42,6 +42,14 @@ CALM_MS: Final = 15_000  # after a sale, or a price that was not good, lenders w
 
 class WaitAfterPauses(LoanFeature):
     """The rule that lenders wait for `CALM_MS` after a pause, in which nobody was liquidated."""
+
+
+class LastMinuteInterest(LoanFeature):
+    """The rule that a repayment includes interest for the present minute, at 100% a year.
+
+    The index grows only at full minutes, so a loan between two of them would be free. The rate is
+    the highest, because a borrower can lower the present one. Wallets' margins cover two minutes.
+    """
 
 
 class Deals:
@@ -245,7 +253,10 @@ class Deals:
         if not size or size != cover.largest_standard(size, self._terms.dollar):
             raise _malformed("a debt changes by 1, 2 or 5 times a power of ten dollars of shares")
         due = cover.debt_units(change.debt, lenders.index)
-        if not due - cover.up(abs(due), SLACK_PARTS) <= change.lent <= due:
+        least = due - cover.up(abs(due), SLACK_PARTS)
+        if change.debt < 0 and self._notes.context.get(LastMinuteInterest):
+            due = cover.debt_units(change.debt, lenders.index + lenders.index // YEAR_MINUTES)
+        if not least <= change.lent <= due:
             raise PricesMoved(
                 f"these shares of debt are {abs(due)} units of token {self._terms.token}"
             )

@@ -1,5 +1,7 @@
 """Shares, interest and the reserve."""
 
+import dataclasses
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -9,12 +11,18 @@ from outcry.exchange.types.genesis import MINUTE_MS
 from outcry.features.loans.rules.deals import CALM_MS
 from outcry.features.loans.rules.lenders import INDEX_UNITS_MAX, YEAR_MINUTES, Lenders
 from outcry.features.loans.types.actions import Bid
-from outcry.features.loans.types.errors import DeedMalformed, LendersShort, LendersWait, NoLoans
+from outcry.features.loans.types.errors import (
+    DeedMalformed,
+    LendersShort,
+    LendersWait,
+    NoLoans,
+    PricesMoved,
+)
 from outcry.features.notes.lib.planning import Intent, Withdrawal
 from outcry.features.notes.lib.records import Kind
 from outcry.features.notes.types.errors import DayLimitReached, PoolShort
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.notes.cover import ONE
+from outcry.primitives.notes.cover import ONE, up
 from outcry.primitives.notes.operations import Conversion
 from tests.exchange.loan_world import FEE, SHARES, LoanWorld, lent
 from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN
@@ -178,3 +186,23 @@ def test_a_network_without_a_dollar_has_no_loans():
     world = PoolWorld()
     world.version = 5
     assert codes(world.run(world.alice.envelope(Bid(0, 0, 0)))) == [NoLoans.code]
+
+
+@pytest.mark.parametrize(("version", "refusals"), [(7, []), (8, [PricesMoved.code])])
+def test_a_loan_between_two_full_minutes_is_free_only_before_version_8(version, refusals):
+    world = lent(1_000, version=version)
+    borrower = world.borrower(1_000, ETH=1)
+    borrower.shield(USD=10)
+    assert world.lenders.index == ONE
+    without_interest = dataclasses.replace(world.basis(), later=ONE)
+    assert codes(world.act(world.carrier, borrower.borrowing(-500, without_interest))) == refusals
+
+
+def test_the_least_margin_of_a_wallet_covers_the_last_minute_even_if_another_begins():
+    world = lent(1_000, version=8)
+    borrower = world.borrower(1_000, ETH=1)
+    unrounded = dataclasses.replace(world.basis(), later=ONE + up(2 * ONE, YEAR_MINUTES))
+    repayment = borrower.borrowing(-500, unrounded)
+    world.run(time_ms=world.exchange.time_ms + MINUTE_MS)
+    assert world.lenders.index == ONE + up(ONE, YEAR_MINUTES)  # the highest rate
+    world.carry(repayment)
