@@ -8,7 +8,7 @@ An action   is refused, for everybody or for one owner. Parent orders of its kin
 A market    takes no orders, and trades nothing. Its book waits for an auction as in a halt, so
             triggered orders and parent orders wait, too. Cancellations go on.
 A feature   does no scheduled work and refuses its actions. The features that need it and the
-            markets that it runs are paused with it. Its accounting goes on.
+            markets that it runs are paused with it. Its accounting and its `Releases` go on.
 
 A pause ends with the first block of the next version, or of the epoch after a resolution: features
 that have missed an epoch's start go on with one, and traders have time to cancel. A pause that
@@ -87,8 +87,12 @@ class Pauses(Feature):
         pause, market = self.of(type(action).__name__, account), market_of(action)
         if market is not None and market in self.markets and not isinstance(action, _CANCELLATIONS):
             pause = market_pause(self.context, market)
-        if pause is not None:
+        if pause is not None and not (action.only_releases() and self._allows_releases()):
             raise ActionPaused(f"the {pause} is paused")
+
+    def _allows_releases(self) -> bool:
+        releases = self.context.get(Releases)
+        return releases is not None and releases not in self.features
 
     def check_transaction(self, account: Account, transaction: Transaction) -> None:
         """Check that no pause refuses a transaction whole. Errors: `TransactionPaused`."""
@@ -186,6 +190,13 @@ class Pauses(Feature):
 
 class PausesByCause(Feature):
     """The rule that a recovery pauses the action at which its block fails, and exits last."""
+
+
+class Releases(Feature):
+    """The rule that an action which only frees reserved money goes on while its kind is paused.
+
+    If such an action makes a block fail, the recovery pauses this feature, too.
+    """
 
 
 def action_pause(kind: type, owner: bytes | None = None) -> Pause:

@@ -34,7 +34,13 @@ from outcry.exchange.orders.brackets import Brackets
 from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.orders.triggers import Triggers
-from outcry.exchange.pauses import PausesByCause, action_pause, feature_pause, market_pause
+from outcry.exchange.pauses import (
+    PausesByCause,
+    Releases,
+    action_pause,
+    feature_pause,
+    market_pause,
+)
 from outcry.exchange.protocol import FEATURE_OF, VERSIONS
 from outcry.exchange.types import actions
 from outcry.exchange.types.block import BlockInput
@@ -148,6 +154,8 @@ def _suspects(exchange: Exchange, block: BlockInput, executes: Executes) -> Iter
         yield from (action_pause(actions.Together, owner), action_pause(actions.Together))
         return
     feature = FEATURE_OF[kind]
+    if last.actions[-1].only_releases():
+        yield feature_pause(Releases)
     if kind in feature.ordinary_actions():
         yield action_pause(kind)
     yield from own_market
@@ -189,6 +197,8 @@ def possible_pauses(exchange: Exchange, block: BlockInput) -> Iterator[Pause]:
     locking = _locking_pauses(features) if PausesByCause in features else set()
     yield from (pause for pause in narrow if pause not in locking)
     yield from (market_pause(exchange.context, book.market) for book in exchange.engine.books)
+    if Releases in features:
+        yield feature_pause(Releases)
     yield from _of_owners(exchange, block)
     yield from (pause for pause in narrow if pause in locking)
     yield from map(feature_pause, shared_features(features))

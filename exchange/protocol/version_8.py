@@ -4,7 +4,7 @@ from typing import Final
 
 from outcry.exchange.money.withdrawals import DustAwaitsRollups
 from outcry.exchange.orders.together import CheckedPartners
-from outcry.exchange.pauses import PausesByCause
+from outcry.exchange.pauses import PausesByCause, Releases
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.carry_over import CarryOver
@@ -50,6 +50,7 @@ RULES: Final = Rules(
     "deposits of later tokens outrank no others in pools; "
     "no ticket for a fund displaces another; "
     "a repayment includes interest for its minute; "
+    "bids for collateral and allocations can be ended during a pause; "
     "the trial of a group checks the partners of conditional orders; "
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
@@ -74,6 +75,7 @@ RULES: Final = Rules(
         SeparateLaterTokens,
         FirmTickets,
         LastMinuteInterest,
+        Releases,
         CheckedPartners,
         SlowTakeovers,
         ValidatorAdmission,

@@ -154,6 +154,9 @@ class Allocate(Action, tag=146):
     stake_units: Unsigned
     dollar_units: Unsigned
 
+    def only_releases(self) -> bool:
+        return not (self.stake_units or self.dollar_units)
+
 
 def purchase_context(payment: int, fund: int, shares: int, others: Sequence[bytes]) -> int:
     """The context of a purchase's proof, from that as a `payment` and the other's nullifiers."""

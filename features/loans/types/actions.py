@@ -122,6 +122,9 @@ class Bid(Action, tag=67):
     discount_ppm: Annotated[int, msgspec.Meta(ge=0, le=DISCOUNT_PPM_MAX)]
     units: Unsigned
 
+    def only_releases(self) -> bool:
+        return not self.units
+
 
 class Enlist(Action, tag=68):
     """A validator's node names the X25519 key to which watch keys are sealed for it."""

@@ -6,12 +6,13 @@ from outcry.exchange import BlockInput
 from outcry.exchange.types.pauses import Pause
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.rules.deals import CALM_MS
+from outcry.features.loans.types.actions import Bid
 from outcry.features.loans.types.errors import LendersWait
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.types.actions import Shield
 from tests.exchange import loan_world
 from tests.exchange.loan_world import VALIDATORS, LoanWorld, lent
-from tests.exchange.perpetual_world import ETH, USD, USD_TOKEN
+from tests.exchange.perpetual_world import ETH, ETH_TOKEN, USD, USD_TOKEN
 from tests.exchange.recovering import Recovering, plant
 from tests.exchange.world import codes, restored
 
@@ -66,3 +67,27 @@ def test_lenders_wait_for_rounds_after_a_pause_from_version_8_on(paused, first_v
         world.tick()
     world.begin_epoch(*range(VALIDATORS))  # an epoch that ends no pause causes no wait
     world.carry(redemption)
+
+
+@pytest.mark.parametrize(
+    ("version", "paused", "reserved"), [(7, "loans", 50), (8, "loans", 0), (8, "notes", 0)]
+)
+def test_a_bid_can_be_ended_but_not_changed_in_a_pause_from_version_8_on(version, paused, reserved):
+    world = LoanWorld(version=version)
+    bidder = world.bidder(ETH_TOKEN, 50, 1)
+    now = world.exchange.height + 1, world.exchange.time_ms
+    world.carry_out(BlockInput(*now, (), pauses=(Pause("feature", paused),)))
+    assert world.refusal(Bid(ETH_TOKEN, 0, 20 * USD), bidder) == "E277"
+    world.act(bidder, Bid(ETH_TOKEN, 0, 0))
+    assert world.balance(bidder, USD_TOKEN)[1] == reserved * USD
+
+
+@pytest.mark.parametrize(
+    ("units", "paused"), [(0, {"feature loans", "feature releases"}), (50 * USD, {"feature loans"})]
+)
+@pytest.mark.exhaustive
+def test_releases_are_paused_only_if_one_of_them_fails(monkeypatch, units, paused):
+    network = Network(version=8)
+    plant(monkeypatch, Loans, "act")
+    assert codes(network.act(network.carrier, Bid(ETH_TOKEN, 0, units))) == ["E277"]
+    assert set(network.paused) == paused

@@ -6,13 +6,13 @@ from outcry.exchange import BlockInput
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.block import Price, Reported
 from outcry.exchange.types.genesis import Token
-from outcry.exchange.types.pauses import Pause
+from outcry.exchange.types.pauses import ActionPaused, Pause
 from outcry.features.funds.types import terms
-from outcry.features.funds.types.actions import CancelTicket
+from outcry.features.funds.types.actions import Allocate, AppointTreasury, CancelTicket
 from outcry.features.funds.types.errors import FundUnavailable, TicketRefused
 from outcry.primitives.liquidity.lots import FINE
-from tests.exchange.world import codes
-from tests.features.funds.rules.world import SHARES, FundWorld
+from tests.exchange.world import QUOTE, codes
+from tests.features.funds.rules.world import FUND, SHARES, FundWorld
 
 
 class OracleWorld(FundWorld):
@@ -94,3 +94,17 @@ def test_each_queue_of_a_full_network_has_room_for_one_batch(monkeypatch):
     world.batch()
     assert world.fund.shares == 10 * SHARES
     world.join([world.alice])
+
+
+@pytest.mark.parametrize("pause", [Pause("feature", "treasury"), Pause("action", "Allocate")])
+@pytest.mark.parametrize(("version", "reserved"), [(7, 500), (8, 0)])
+def test_an_allocation_can_be_ended_but_not_changed_in_a_pause(pause, version, reserved):
+    world = OracleWorld(version)
+    world.vote(AppointTreasury(world.bob.address))
+    world.do(world.bob, Allocate(FUND, SHARES, 0, 500))
+    now = world.exchange.height + 1, world.exchange.time_ms
+    world.carry_out(BlockInput(*now, (), pauses=(pause,)))
+    changes = Allocate(FUND, SHARES, 0, 1), Allocate(FUND, SHARES, 1, 0)
+    assert codes(world.ask(world.bob, *changes)) == [ActionPaused.code] * 2
+    world.ask(world.bob, Allocate(FUND, SHARES, 0, 0))
+    assert world.balance(world.bob, QUOTE)[1] == reserved
