@@ -10,8 +10,9 @@ from outcry.exchange.types.pauses import ActionPaused, Pause
 from outcry.features.funds.types import terms
 from outcry.features.funds.types.actions import Allocate, AppointTreasury, CancelTicket
 from outcry.features.funds.types.errors import FundUnavailable, TicketRefused
+from outcry.features.pricing.rules import Pricing
 from outcry.primitives.liquidity.lots import FINE
-from tests.exchange.world import QUOTE, codes
+from tests.exchange.world import BASE, QUOTE, codes
 from tests.features.funds.rules.world import FUND, SHARES, FundWorld
 
 
@@ -108,3 +109,19 @@ def test_an_allocation_can_be_ended_but_not_changed_in_a_pause(pause, version, r
     assert codes(world.ask(world.bob, *changes)) == [ActionPaused.code] * 2
     world.ask(world.bob, Allocate(FUND, SHARES, 0, 0))
     assert world.balance(world.bob, QUOTE)[1] == reserved
+
+
+@pytest.mark.parametrize("version", [7, 8])
+def test_ten_accounts_collect_less_than_six_millionths_of_their_purchase_as_interest(version):
+    world, allocated = OracleWorld(version), 10**9
+    accounts = world.providers(10)
+    base, quote = world.fund.assets().cost(SHARES)
+    worth = 10 * (world.exchange.context.the(Pricing).value(BASE, base) + quote)
+    world.vote(AppointTreasury(world.bob.address))
+    world.do(world.bob, Allocate(FUND, SHARES, 0, allocated))
+    world.join(accounts[:9])
+    world.wait(terms.TICKET_MS - 10_000)
+    assert world.balance(world.bob, QUOTE)[1] == allocated  # nothing is paid without a purchase
+    world.join(accounts[9:])
+    world.batch()
+    assert 0 < allocated - world.balance(world.bob, QUOTE)[1] < 6 * worth // 10**6
