@@ -2,8 +2,10 @@
 
 import pytest
 
+from outcry.exchange import BlockInput
 from outcry.exchange.types import actions as core
 from outcry.exchange.types.events import Filled
+from outcry.exchange.types.pauses import ActionPaused, Pause
 from outcry.features.amm.types import actions as amm
 from outcry.features.credentials.rules import Restrictions
 from outcry.features.credentials.types.actions import (
@@ -117,3 +119,12 @@ def test_a_requirement_lasts_as_long_as_its_room(world):
     assert restored(world.exchange).context.the(Restrictions).of_room(ROOM.name) == ADULT
     world.ask(world.alice, CloseRoom(ROOM.name), ROOM)
     assert world.exchange.context.the(Restrictions).of_room(ROOM.name) is None
+
+
+def test_no_restricted_market_opens_while_openings_are_paused(world):
+    first, now = world.exchange.markets[0], (world.exchange.height + 1, world.exchange.time_ms)
+    world.carry_out(BlockInput(*now, (), pauses=(Pause("action", "OpenMarket"),)))
+    opening = OpenMarket("XOM-USD3", BASE, QUOTE, 1_000, 1, first.maker_ppm, first.taker_ppm)
+    assert codes(world.ask(world.alice, OpenRestrictedMarket(opening, ADULT))) == [
+        ActionPaused.code
+    ]

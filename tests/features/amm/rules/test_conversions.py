@@ -4,10 +4,19 @@ from random import Random
 
 import pytest
 
-from outcry.exchange.types.actions import Lifetime, Pay, Side, Together, Transfer
+from outcry.exchange import BlockInput
+from outcry.exchange.types.actions import Lifetime, Pay, Side, Together, Transfer, Withdraw
 from outcry.exchange.types.events import Filled
 from outcry.exchange.types.faults import InsufficientFunds, UnknownRecipient
-from outcry.features.amm.types.actions import Convert, ConvertAndPay, FlashLoan, RemoveLiquidity
+from outcry.exchange.types.pauses import ActionPaused, Pause
+from outcry.features.amm.types.actions import (
+    Convert,
+    ConvertAndPay,
+    FlashLoan,
+    FundReward,
+    RemoveLiquidity,
+    SetCover,
+)
 from outcry.features.amm.types.events import Converted
 from tests.exchange.world import buy, sell
 from tests.features.amm.rules.world import (
@@ -95,6 +104,10 @@ def test_a_group_moves_liquidity_to_another_market(world):
         ([Together(), FlashLoan(USD, 10**6), FILL], InsufficientFunds.code),
         ([Together(), FlashLoan(USD, 10**6), buy(1, 1)], InsufficientFunds.code),
         ([Together(), FlashLoan(USD, 10**6), Transfer(USD, 1, 0)], InsufficientFunds.code),
+        ([Together(), FlashLoan(A, DEPOSIT), add(1_200, 2_400)], InsufficientFunds.code),
+        ([Together(), FlashLoan(USD, 10**6), Withdraw(USD, 1, b"r" * 20)], "E242"),
+        ([Together(), FlashLoan(USD, 10**6), SetCover(0, 10**6), SetCover(0, 0)], "E242"),
+        ([Together(), FlashLoan(USD, 10**6), FundReward(0, USD, 10**6, 1)], "E242"),
         ([Together(), FlashLoan(USD, 10**6), FILL, FILL], "E242"),
         ([Together(), FlashLoan(USD, 10**6), FILL, buy(1, 1)], "E242"),
         ([Together(), FlashLoan(USD, 10**6), buy(10_035, 1)], "E242"),
@@ -102,3 +115,11 @@ def test_a_group_moves_liquidity_to_another_market(world):
 )
 def test_if_one_part_fails_nothing_happens(world, actions, code):
     assert world.refusals(world.bob, *actions, subaccount=1) == {code}
+
+
+@pytest.mark.parametrize("paused", ["FlashLoan", "Convert"])
+def test_a_group_borrows_nothing_if_one_of_its_actions_is_paused(world, paused):
+    now = world.exchange.height + 1, world.exchange.time_ms
+    world.carry_out(BlockInput(*now, (), pauses=(Pause("action", paused),)))
+    group = Together(), FlashLoan(USD, 10**7), Convert(USD, [0, 2, 1], 10**7, 1, False)
+    assert world.refusals(world.bob, *group, subaccount=1) == {ActionPaused.code}
