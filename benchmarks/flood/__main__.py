@@ -4,7 +4,7 @@ import tempfile
 from pathlib import Path
 
 from benchmarks.flood.network import Flood, measure
-from benchmarks.flood.plain import overhead_rows
+from benchmarks.flood.plain import overhead_rows, whole_order_row
 from benchmarks.rows import report
 from benchmarks.support.logs import quiet_logs
 from outcry.devnet.cluster import Cluster
@@ -25,6 +25,7 @@ EPOCH_MS = 600_000
 def main() -> None:
     quiet_logs()
     rows = overhead_rows()
+    rows.append(whole_order_row(rows[0]))
     evm_kind = "anvil" if find_anvil() else "embedded"  # which takes minutes for the deposits
     for name, flood in FLOODS.items():
         with tempfile.TemporaryDirectory() as folder, Cluster(Path(folder, "state")) as cluster:

@@ -4,6 +4,7 @@ from functools import partial
 from itertools import count
 from time import process_time
 
+from benchmarks import stages
 from benchmarks.rows import Row
 from benchmarks.support.turns import compared, in_turns
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
@@ -84,5 +85,12 @@ def overhead_rows(repetitions: int = 15) -> list[Row]:
         both = PlainOrders(owners), PlainOrders(owners, is_metered=False)
         times = in_turns([partial(one.block_s, batch) for one in both], repetitions)
         ours, theirs = ([1e6 * one / (owners * batch) for one in found] for found in times)
-        rows.append(compared(f"plain order, {shape}", ours, "unmetered", theirs))
+        rows.append(compared(f"execution of an order, {shape}", ours, "unmetered", theirs))
     return rows
+
+
+def whole_order_row(execution: Row, orders: int = stages.ORDERS) -> Row:
+    """What the meter adds to an `execution`, beside all that a validator does for an order."""
+    unmetered = stages.measure(orders)[-1].ours
+    added = execution.ours - execution.peer_value
+    return compared("all stages of an order", [unmetered + added], "unmetered", [unmetered])

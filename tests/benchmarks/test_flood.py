@@ -3,7 +3,7 @@
 import pytest
 
 from benchmarks.flood.network import HIDDEN, Flood, measure
-from benchmarks.flood.plain import SHAPES, overhead_rows
+from benchmarks.flood.plain import SHAPES, overhead_rows, whole_order_row
 from outcry.devnet.load import LoadPlan
 from outcry.primitives import codec
 from outcry.primitives.sealing import PADDED_BYTES
@@ -18,7 +18,9 @@ def test_the_sealed_flood_fills_the_shortest_seal():
 
 @pytest.mark.long
 def test_plain_orders_are_executed_whole_with_and_without_the_meter():
-    assert [row.ratio > 0 for row in overhead_rows(1)] == [True] * len(SHAPES)
+    rows = overhead_rows(1)
+    assert [row.ratio > 0 for row in rows] == [True] * len(SHAPES)
+    assert (whole_order_row(rows[0], 500).ratio > 1) == (rows[0].ratio > 1)
 
 
 @pytest.mark.cluster
