@@ -71,9 +71,9 @@ class ExchangeContext:
         """The accounts that this block has changed so far."""
         self.markets = list(genesis.markets)
         """All by their number, those that were opened later included."""
-        self.cancels_first = [
+        self.cancels_first = {
             number for number, market in enumerate(self.markets) if market.rules.cancels_first
-        ]
+        }
         self.supply = [0] * len(genesis.tokens)
         self.tokens = dict(enumerate(genesis.tokens))
         """All by their id. Lists by token also have a place for the id that is left out."""
@@ -99,7 +99,7 @@ class ExchangeContext:
         self.markets.append(market)
         self.engine.open_book(market)
         if market.rules.cancels_first:
-            self.cancels_first.append(number)
+            self.cancels_first.add(number)
         for feature in self.features.values():
             feature.open_market(number, market)
         return number

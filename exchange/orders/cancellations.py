@@ -16,7 +16,7 @@ are there already. Everything else keeps its place:
   is executed, whatever happens to its key later in the block.
 """
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable
 
 from outcry.exchange.envelope import Admitted
 from outcry.exchange.matching.engine import Engine
@@ -47,7 +47,7 @@ def count_search(engine: Engine, account: Account, market: int | None) -> None:
         engine.meter.add(len(engine.books) // MARKETS_PER_UNIT)
 
 
-def cancel_first(engine: Engine, markets: Sequence[int], batch: Iterable[Acting]) -> Done:
+def cancel_first(engine: Engine, markets: Collection[int], batch: Iterable[Acting]) -> Done:
     """Carry out the cancellations in a block's `batch` that come first in `markets`."""
     done: Done = set()
     for account, item in batch:
@@ -57,8 +57,8 @@ def cancel_first(engine: Engine, markets: Sequence[int], batch: Iterable[Acting]
             if isinstance(action, CancelAll | Fence):
                 engine.meter.add(action.weight)
                 count_search(engine, account, None)
-                for market in account.markets:
-                    if market in markets and action.market in (None, market):
+                for market in account.markets if action.market is None else [action.market]:
+                    if market in markets:
                         engine.cancel_all(account, CancelAll(market))
             elif isinstance(action, Cancel | CancelClient) and action.market in markets:
                 engine.meter.add(action.weight)

@@ -100,8 +100,9 @@ class Scheduler:
     def cancel_first(self, envelopes: Sequence[Acting]) -> None:
         """Carry out the cancellations that precede all other actions of their block."""
         # Where the book has closed, nobody leaves before the auction.
-        closed = self._commitments.closed
-        markets = [market for market in self._context.cancels_first if market not in closed]
+        markets = self._context.cancels_first
+        if closed := self._commitments.closed:
+            markets = markets.difference(closed)
         if self._pauses.in_force:
             envelopes = [one for one in envelopes if not self._pauses.concern(*one)]
         self._done |= cancel_first(self._context.engine, markets, envelopes)

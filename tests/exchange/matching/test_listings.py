@@ -265,6 +265,6 @@ def test_it_trades_by_the_rules_of_a_market_without_regular_auctions():
     world.run(alice.authorize(ALL))
     assert codes(world.ask(alice, LISTED)) == []
     assert world.exchange.markets[NEW].rules == halting
-    assert world.exchange.context.cancels_first == [1, NEW]
+    assert world.exchange.context.cancels_first == {1, NEW}
     for _ in range(10):
         world.run()
