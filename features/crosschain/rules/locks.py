@@ -71,10 +71,18 @@ class Locks(StakedFeature, Custodian):
         for item in transactions if self.table.open else ():
             if item.version > 1 and isinstance(item, Admitted):  # most have only orders
                 for action in item.actions:
-                    if type(action) is TakeLock:
+                    if type(action) is TakeLock and self._may_succeed(action, item.id):
                         with suppress(ActionFault):
                             self._take(action, item.id)
         self._disproved.clear()  # so that `act` finds the same errors
+
+    def _may_succeed(self, take: TakeLock, source: bytes) -> bool:
+        """Whether a take is worth trying early. Nobody pays for those of a rejected envelope."""
+        return (
+            source not in self._disproved
+            and take.lock in self.table.places
+            and self.table.find(take.lock).status == "open"
+        )
 
     def act(self, request: ActionContext) -> None:
         """Carry out a take, unless it has counted already. Errors: those of `_take`."""

@@ -7,9 +7,10 @@ A judge checks all that is cheap. Only what has passed it, from a sender who cou
 its proofs verified.
 """
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import islice
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple, TypeVar
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
@@ -21,6 +22,9 @@ from outcry.features.notes.rules.forecast import actions_in
 from outcry.features.notes.rules.limits import Rate
 from outcry.features.notes.rules.proofs import Check
 from outcry.features.notes.types.errors import CarrierBondMissing, PoolBusy, ProofWrong
+
+MISSES_ITEMS_MAX: Final = 128  # refused actions in a forecast; the block checks later proofs itself
+SENDER_MISSES_ITEMS_MAX: Final = 8  # likewise for the later proofs of one sender
 
 A = TypeVar("A", bound=Action)
 
@@ -109,13 +113,24 @@ class Verifier:
         return checks
 
     def _claims(self, transactions: Iterable[Admitted | Refused]) -> Iterator[Check]:
-        taken: set[bytes] = set()
+        """The forecast is not metered, so it judges only a few actions that yield no proofs."""
+        taken, misses = set[bytes](), Counter[bytes]()
         for sender, action in actions_in(transactions, self._judges, self._context):
-            try:
-                case = self._judges[type(action)](action, sender, self._context.height + 1)
-                self._check_bond(sender)
-            except ActionFault:
+            if misses[sender] >= SENDER_MISSES_ITEMS_MAX:
                 continue
-            if taken.isdisjoint(case.nullifiers):
+            case = self._foresee(action, sender)
+            if case is not None and taken.isdisjoint(case.nullifiers):
                 taken.update(case.nullifiers)
                 yield from case.checks
+                continue
+            misses[sender] += 1
+            if misses.total() >= MISSES_ITEMS_MAX:
+                return
+
+    def _foresee(self, action: Action, sender: bytes) -> Case | None:
+        """The case of an action in the next block, or None if it would be refused."""
+        try:
+            self._check_bond(sender)
+            return self._judges[type(action)](action, sender, self._context.height + 1)
+        except ActionFault:
+            return None

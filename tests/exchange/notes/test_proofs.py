@@ -9,7 +9,7 @@ from outcry.exchange import BlockInput, Refused
 from outcry.exchange.types.actions import Pay, Together
 from outcry.exchange.types.events import ActionRejected, Forfeited
 from outcry.exchange.types.genesis import Token
-from outcry.features.notes.rules import Check
+from outcry.features.notes.rules import Check, verifying
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.notes.types.errors import CarrierBondMissing, PoolBusy, ProofWrong
 from outcry.primitives import groth16
@@ -128,3 +128,13 @@ def test_proofs_that_the_block_refuses_for_nothing_are_not_checked_in_every_bloc
         checked.append(len(world.notes.claims([away, *spends, back], world.exchange.time_ms + 10)))
         assert set(codes(world.run(away, *spends, back))) == {CarrierBondMissing.code}
     assert checked == [400, 2, 2]
+
+
+@pytest.mark.parametrize(("limit", "foreseen"), [(verifying.MISSES_ITEMS_MAX, 1), (4, 0)])
+def test_the_forecast_stops_judging_after_a_few_refused_actions(limit, foreseen):
+    world = filled()
+    refused = [world.spend(root=world.scalar()) for _ in range(verifying.SENDER_MISSES_ITEMS_MAX)]
+    flood = [world.bob.envelope(*refused, world.spend()) for _ in range(10)]
+    transactions = [*flood, world.alice.envelope(world.spend())]
+    with patch.object(verifying, "MISSES_ITEMS_MAX", limit):
+        assert len(world.notes.claims(transactions, world.exchange.time_ms)) == foreseen

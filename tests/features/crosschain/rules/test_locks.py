@@ -10,7 +10,7 @@ from outcry.exchange.types.block import EntryKind
 from outcry.exchange.types.pauses import Pause
 from outcry.exchange.types.scopes import Scope
 from outcry.features.crosschain.rules import feature
-from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS, SHARE_KEPT_MS
+from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS, SHARE_KEPT_MS, Locks
 from outcry.features.crosschain.types.actions import TakeLock
 from outcry.features.crosschain.types.curves import SECP256K1
 from outcry.features.crosschain.types.terms import REQUEST_MS_MAX, SOLVER_TURN_MS
@@ -254,3 +254,12 @@ def test_only_ids_without_a_lock_are_in_a_gap_also_after_a_restart(world):
         assert (gap.low < swap.id < gap.high) == (number % 2 == 0)
         assert merkle.verify(table.gaps.root, index, gap.leaf(NETWORK), table.gaps.proof(index))
     assert restored(world.exchange).root_parts == world.exchange.root_parts
+
+
+@pytest.mark.parametrize("is_known", [False, True])
+def test_a_rejected_envelope_gets_at_most_one_failing_take_tried(world, is_known):
+    swap = world.opened()
+    wrong = [TakeLock(swap.id if is_known else bytes(32), bytes([1]) * 32)] * 64
+    with patch.object(Locks, "_take", autospec=True, side_effect=Locks._take) as take:
+        assert codes(world.run(world.stranger.envelope(*wrong, last_valid=1))) == ["E103"]
+    assert take.call_count == is_known
