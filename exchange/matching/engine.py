@@ -70,6 +70,8 @@ if TYPE_CHECKING:
     from outcry.exchange.orders.places import OffBookOrder
 
 OPEN_ORDERS_PER_ACCOUNT_MAX: Final = 1_000  # an order more that could rest is refused with E208
+LEAF_KEYS_PER_UNIT: Final = 4  # of work, for hashing the leaf of a maker's account
+LEAF_WALLETS_PER_UNIT: Final = 16
 
 # Compiled code looks up each global in a dict unless it is final.
 _ROUND_UP: Final = PPM - 1  # the first carry with which a fee is rounded up
@@ -276,7 +278,7 @@ class Engine(Tape):
             taker_fee, carry = carry // PPM, carry % PPM
             maker.pays.reserved -= gets
             owner.wallets[paid_token].free += pays - maker_fee
-            self.touched.add(owner)
+            self._touch_maker(owner)
             left -= lots
             paid += pays
             got += gets
@@ -298,6 +300,13 @@ class Engine(Tape):
             collected[got_token] += taker_fees
             self.touched.add(self._fees)
         return left, carry, reason if left else "filled"
+
+    def _touch_maker(self, maker: Account) -> None:
+        """Have a maker's leaf hashed with the block. A long one is work, but not the taker's."""
+        units = len(maker.keys) // LEAF_KEYS_PER_UNIT + len(maker.wallets) // LEAF_WALLETS_PER_UNIT
+        if units and maker not in self.touched:
+            self.meter.add_prepaid(units)
+        self.touched.add(maker)
 
     def taker_ppm(self, book: Book, account: Account) -> int:
         """The rate of an account's fee if it takes now."""

@@ -192,7 +192,7 @@ class Commit(Action, tag=11):
 class Reveal(Action, tag=12):
     """Reveal the order behind a commitment, and the salt that was hashed with it."""
 
-    weight = 4
+    weight = 10
 
     order: Place
     salt: Bytes32

@@ -56,6 +56,11 @@ class WorkMeter:
         """Count work that emits no event."""
         self._units += units
 
+    def add_prepaid(self, units: int) -> None:
+        """Count work for the budget of the block, but for nobody's allowance."""
+        self._units += units
+        self.prepaid += units
+
     def look(self, items: int) -> None:
         """Count a loop that only reads its items, rounded down."""
         self._units += items // LOOKS_PER_UNIT

@@ -159,6 +159,7 @@ class Groups(Feature):
             for token, units in enumerate(position.principal()):
                 trial.credit(tokens[token], units)
         if not positions.is_young(position):
+            position.pool.meter.look(2 * len(tokens))
             for token, units in zip(tokens, position.earned(), strict=True):
                 trial.credit(token, units)
 

@@ -59,7 +59,7 @@ class AdmitIssuer(Motion, tag=120):
     """Accept the credentials of an issuer."""
 
     kind = "issuer"
-    weight = 8
+    weight = 12
     fits_seal = False
 
     issuer: Issuer

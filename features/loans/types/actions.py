@@ -142,7 +142,7 @@ class HandKey(Action, tag=69):
     """
 
     scope = Scope.TRANSFER
-    weight = 10
+    weight = 20
 
     public: Bytes32
     older: Sealed

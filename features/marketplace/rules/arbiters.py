@@ -82,6 +82,7 @@ class Arbiters:
         arbiter = self.by_address.get(address) or Arbiter(address)
         least, displaced = max(custody.arbiter_bond_min, arbiter.bond), None
         if address not in self.active and len(self.active) >= ARBITERS_ITEMS_MAX:
+            custody.context.engine.meter.look(len(self.active))
             displaced = min(self.active.values(), key=lambda one: (one.bond, one.address))
             least = max(least, displaced.bond + 1)
         if action.bond < least:

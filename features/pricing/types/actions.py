@@ -19,7 +19,7 @@ class BuySubscription(Action, tag=125):
     """Add months of 30 days to a plan of the account's owner. It never renews by itself."""
 
     scope = Scope.TRANSFER | Scope.CHAT
-    weight = 8
+    weight = 4
 
     plan: Plan
     months: Annotated[int, Meta(ge=1, le=MONTHS_MAX)]
@@ -41,7 +41,7 @@ class BuyDownloads(Action, tag=129):
     """Pay `recipient` for downloads from the node that names this account."""
 
     scope = Scope.TRANSFER | Scope.WITHDRAW
-    weight = 5
+    weight = 3
 
     recipient: Bytes20
     gigabytes: Annotated[int, Meta(ge=1, le=GIGABYTES_MAX)]

@@ -50,7 +50,7 @@ class OperateState(Motion, tag=160):
     """Vote for operating a proven state. New terms for it cancel all its open orders."""
 
     kind = "proven"
-    weight = 50
+    weight = 120
     fits_seal = False
 
     terms: ProvenTerms

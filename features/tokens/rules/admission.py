@@ -23,6 +23,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport
+from outcry.exchange.work.meter import LOOKS_PER_UNIT
 from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.features.staking.rules.staked_feature import StakedFeature
@@ -175,6 +176,8 @@ class Tokens(StakedFeature):
         proposal, number = self._proposals.pop(motion.proposal), self._next_id
         token = Token(motion.symbol, proposal.terms.decimals, 0, motion.payout_fee_units)
         scale = self.outcome(proposal).scale
+        # Each account gets a wallet, for which the last voter is not to pay.
+        self.context.engine.meter.add_prepaid(len(self.context.accounts) // LOOKS_PER_UNIT)
         self.context.add_token(
             AdmittedToken(number, token, motion.contract, scale, motion.size_units)
         )
