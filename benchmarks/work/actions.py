@@ -3,16 +3,19 @@
     python -m benchmarks.work.actions [ROWS.json]
 
 The envelopes come from random histories (`survey`) and from states that were built to make one
-loop long (`large_states`). docs/benchmarks.md describes the method.
+loop long (`large_states`), into which `every_kind` is sent as well.
+docs/benchmarks.md describes the method.
 """
 
 import sys
 from collections.abc import Iterable, Iterator, Sequence
 from concurrent.futures import ProcessPoolExecutor
+from itertools import chain
 
 from benchmarks.rows import Row, report
-from benchmarks.work.large_states import STATES, resting_orders
-from benchmarks.work.survey import survey
+from benchmarks.work.every_kind import every_kind
+from benchmarks.work.large_states import GENESIS_CHANGES, STATES, resting_orders
+from benchmarks.work.survey import survey, time_history, time_populated_history
 from benchmarks.work.timing import Sample
 from benchmarks.work.world import LargeWorld
 from outcry.exchange.admission import SINCE
@@ -20,6 +23,7 @@ from outcry.exchange.admission import SINCE
 PASSES = 3  # over the same envelopes, because the speed of a shared processor changes
 SPREAD_MAX = 5
 SURVEY = "random history"
+POPULATED = "random history with 20,000 accounts and orders"
 UNIT = "µs a unit"
 
 Found = tuple[str, Sample]  # with the name of its state
@@ -28,7 +32,8 @@ Found = tuple[str, Sample]  # with the name of its state
 def in_large_states(share: float = 1) -> Iterator[Found]:
     """The samples of all large states, which have this share of their full sizes."""
     for name, build in STATES.items():
-        yield from ((name, sample) for sample in build(LargeWorld(share)))
+        world = LargeWorld(share, **GENESIS_CHANGES.get(name, {}))
+        yield from ((name, sample) for sample in chain(build(world), every_kind(world)))
 
 
 def rows_of(found: Iterable[Found], reference_us: float) -> list[Row]:
@@ -49,7 +54,9 @@ def gaps(found: Sequence[Found]) -> list[str]:
     covered = {
         "with success": {sample.kind for _, sample in found if not sample.is_refused},
         "with a refusal": {sample.kind for _, sample in found if sample.is_refused},
-        "in a large state": {sample.kind for state, sample in found if state != SURVEY},
+        "with success in a large state": {
+            sample.kind for state, sample in found if state != SURVEY and not sample.is_refused
+        },
     }
     kinds = {kind.__name__ for kind in SINCE}
     return [
@@ -62,7 +69,9 @@ def _run_pass(number: int) -> tuple[float, list[Found]]:
     """The microseconds for a unit of resting orders, and all samples."""
     reference_us, found = resting_orders(LargeWorld(1)).unit_us, list(in_large_states())
     print(f"work: pass {number + 1} of {PASSES} begins its histories", file=sys.stderr, flush=True)
-    return reference_us, [*found, *((SURVEY, sample) for sample in survey())]
+    found += ((SURVEY, sample) for sample in survey(time_history))
+    found += ((POPULATED, sample) for sample in survey(time_populated_history))
+    return reference_us, found
 
 
 def main() -> None:

@@ -1,10 +1,14 @@
 """Times every kind of action in random histories of the driver in `tests/all_features`."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
-from benchmarks.work.timing import Sample, time_envelopes
+from benchmarks.work.populated import populated
+from benchmarks.work.timing import Sample, time_envelopes, without_collector
+from benchmarks.work.world import DRIVER_UNITS, PRICE
+from outcry.exchange import Exchange
 from outcry.exchange.protocol import NEWEST
+from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, Action, Together
 from outcry.primitives import codec
 from tests.all_features.actions import ACTIONS, Row
@@ -16,6 +20,7 @@ from tests.all_features.values import Draw
 from tests.exchange.world import restored
 
 REPLICAS = 4
+POPULATED_REPLICAS = 2
 RESTORE_BLOCKS = 20  # then one replica is restored from a snapshot, and has to count the same work
 HISTORIES_MAX = 10 * len(TOPICS)
 FULL_SHARE = 0.15  # of the envelopes are filled with actions of their kind
@@ -55,12 +60,12 @@ def _rows_of(topic: str, kinds: Collection[str]) -> list[Row]:
     return [row for kind, row in ACTIONS.items() if row.topic == topic and kind.__name__ in kinds]
 
 
-def survey() -> Iterator[Sample]:
+def survey(history: Callable[[int, Collection[str]], Iterator[Sample]]) -> Iterator[Sample]:
     """The envelopes of a history for each topic, and of more until all kinds have succeeded."""
     missing = {kind.__name__ for kind in ACTIONS}
     for seed in range(HISTORIES_MAX):
         if seed < len(TOPICS) or _rows_of(TOPICS[seed % len(TOPICS)], missing):
-            for sample in time_history(seed, missing):
+            for sample in history(seed, missing):
                 if not sample.is_refused and sample.actions <= FEW_ACTIONS:
                     missing.discard(sample.kind)
                 yield sample
@@ -82,8 +87,31 @@ def time_history(
         for height in range(1, blocks):
             if height % RESTORE_BLOCKS == 0:
                 replicas[1] = restored(replicas[0])
-            for exchange in replicas:
-                exchange.pauses.end_with_epoch(height - PAUSED_BLOCKS)
-                if height % BEACON_BLOCKS == 0:
-                    exchange.hear_beacon(exchange.root)
-            yield from time_envelopes(replicas, source.next())
+            yield from _time_next_block(replicas, source)
+
+
+def time_populated_history(
+    seed: int, missing: Collection[str] = (), blocks: int = HISTORY_BLOCKS, share: float = 1
+) -> Iterator[Sample]:
+    """The envelopes of one history that continues the `populated` state."""
+    scenario = replace(scenario_of(seed), versions={}, has_small_limits=False, first_ms=0)
+    world = populated(share, has_pool=scenario.topics[0] != "resolutions")
+    wealth = (DRIVER_UNITS,) * len(scenario.wealth)
+    scenario = replace(scenario, genesis=world.exchange.genesis, wealth=wealth)
+    with scenario.limits(), without_collector():
+        snapshot = take(world.exchange)
+        replicas = [restored(world.exchange, snapshot) for _ in range(POPULATED_REPLICAS)]
+        draw = Draw(scenario, replicas[0])
+        draw.spot, source = PRICE, Blocks(draw)
+        source.traffic = UniformTraffic(draw, missing)
+        source.traffic.inbox.entries += world.chain.entries
+        for _ in range(blocks):
+            yield from _time_next_block(replicas, source)
+
+
+def _time_next_block(replicas: Sequence[Exchange], source: Blocks) -> list[Sample]:
+    for exchange in replicas:
+        exchange.pauses.end_with_epoch(exchange.height - PAUSED_BLOCKS)
+        if exchange.height % BEACON_BLOCKS == 0:
+            exchange.hear_beacon(exchange.root)
+    return time_envelopes(replicas, source.next())

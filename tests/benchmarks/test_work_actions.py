@@ -2,11 +2,14 @@
 
 import pytest
 
-from benchmarks.work import actions, large_states
-from benchmarks.work.survey import time_history
+from benchmarks.work import actions, full_registers, large_states
+from benchmarks.work.arguments import longest
+from benchmarks.work.survey import time_history, time_populated_history
 from benchmarks.work.timing import Sample
-from benchmarks.work.world import LargeWorld
+from benchmarks.work.world import PRICE, LargeWorld
+from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, SetRoom
 from tests.all_features.scenario import TOPICS
+from tests.exchange.world import buy, sell
 
 FOUND = [
     ("deep", Sample("Place", False, 1, 2e-6, 1)),
@@ -27,6 +30,24 @@ def test_kinds_that_were_not_measured_are_named():
     assert all(" Cancel," in note and " Place," not in note for note in notes)
 
 
+def test_lists_and_free_texts_get_their_greatest_lengths():
+    moderators = [bytes(20)] * MODERATORS_ITEMS_MAX
+    longer = longest(SetRoom("pit", "a", 0, 24, moderators[:1]))
+    assert longer == SetRoom("pit", "a" * ABOUT_CHARS_MAX, 0, 24, moderators)
+
+
+def test_the_long_leaf_of_a_maker_is_work_for_which_the_taker_does_not_pay():
+    world, costs = LargeWorld(1), []
+    meter, maker = world.exchange.engine.meter, world.owner()
+    for keys in range(0), range(1, 32):
+        world.run(*(world.authorization(maker, number) for number in keys))
+        world.build(maker, [sell(PRICE, 1)] * 2)
+        work, prepaid = meter.work, meter.prepaid
+        world.build(world.operators[0], [buy(PRICE, 2)])
+        costs.append((meter.work - work, meter.prepaid - prepaid))
+    assert [long - short for short, long in zip(*costs, strict=True)] == [8, 8]
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("state", "kinds"),
@@ -38,6 +59,8 @@ def test_kinds_that_were_not_measured_are_named():
         (large_states.margined_orders, {"Place", "Reduce", "SetLeverage", "RemoveMargin"}),
         (large_states.private_notes, {"Bid"}),
         (large_states.full_shop, {"Lease", "BidForPlacement"}),
+        (large_states.many_rewards, {"Together", "Collect"}),
+        (full_registers.many_listings, {"Delist", "CloseAccount"}),
     ],
 )
 def test_actions_with_loops_count_more_work_in_a_larger_state(state, kinds):
@@ -48,6 +71,12 @@ def test_actions_with_loops_count_more_work_in_a_larger_state(state, kinds):
 @pytest.mark.long
 def test_every_large_state_can_be_built_at_its_full_size():
     assert {state for state, _ in actions.in_large_states()} == large_states.STATES.keys()
+
+
+@pytest.mark.long
+def test_a_history_continues_the_populated_state():
+    samples = time_populated_history(TOPICS.index("shop"), blocks=100, share=0.05)
+    assert {"Place", "BuyItem"} <= {sample.kind for sample in samples if not sample.is_refused}
 
 
 @pytest.mark.long
