@@ -181,7 +181,10 @@ class Plan:
                 return (reason, "") if party is first else ("", reason)
         limits = contract.limits()
         if limits is not None and open_lots > max(limits.cap, self._open_lots):
-            return "", CAP  # the resting order stays, for those who close their positions
+            # A resting order stays for those who close their positions. But beyond the mark it
+            # would keep all newcomers from quoting a fair price, and move the funding rate.
+            is_beyond_mark = first.rests and first.direction * (price - contract.mark) > 0
+            return (CAP, "") if is_beyond_mark else ("", CAP)
         for party, _, after, fee in tried:
             self._tried[party.margin] = after
             self._held -= fee

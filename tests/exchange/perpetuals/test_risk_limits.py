@@ -114,6 +114,21 @@ def test_no_trade_takes_the_open_interest_above_the_cap_and_resting_orders_stay(
     assert len(world.exchange.open_orders(short.address, BTC)) == 1
 
 
+def test_at_the_cap_a_bid_above_the_mark_does_not_keep_sellers_from_an_exit():
+    world, long, short, newcomer = with_open_interest(CAP, 100_000)
+    world.must(long, buy(629_000, 1))
+    world.must(short, reduce(Side.BUY, MARK + 600, 1_000))
+    assert reasons(world.must(newcomer, sell(MARK + 600, 1_000))) == ["cap", "filled", "filled"]
+    assert world.size(short) == 1_000 - CAP
+
+
+def test_at_the_cap_an_ask_below_the_mark_cannot_stay_to_set_the_funding_rate():
+    world, _, short, newcomer = with_open_interest(CAP, 100_000)
+    world.must(short, sell(594_000, 900))
+    assert reasons(world.must(newcomer, buy(594_000, 900))) == ["cap"]
+    assert not world.exchange.open_orders(short.address, BTC)
+
+
 def test_an_auction_keeps_the_cap():
     world, long, short = with_open_interest(CAP)
     world.tick(ms=10_000)
