@@ -86,6 +86,7 @@ from outcry.exchange.types.genesis import ExchangeGenesis, check_genesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.pauses import EPOCHS, FILLS, TransactionPaused
 from outcry.exchange.work.carry_over import CarryOver
+from outcry.exchange.work.pacing import Pace
 from outcry.exchange.work.scheduler import MeteredScheduler, Scheduler, check_under_way
 from outcry.primitives import codec, later_fields
 from outcry.primitives.buffers import NewBuffer
@@ -341,9 +342,9 @@ class Exchange(Queries):
             self.context.the(VoidBonds).check(account, under_way)
             check_under_way(self.scheduler.sealed_max(account), under_way)
 
-    def needs_credit(self, address: bytes) -> bool:
-        """Whether an account's large envelopes are paced: see `exchange.work.pacing`."""
-        return self.scheduler.needs_credit(self.accounts.known(address))
+    def pace(self, address: bytes) -> Pace | None:
+        """The bounds on an account's large envelopes, if there are any."""
+        return self.scheduler.pace(self.accounts.known(address))
 
     def check_registering(self, admitted: Admitted, height: int) -> None:
         """`check`, and whether the account could have a validator at all; changes nothing.

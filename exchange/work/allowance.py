@@ -89,9 +89,9 @@ class Allowance:
         ahead = self._spent_at(now_ms) - STEADY_WORK * SCALE
         return ahead > 0 and ahead > self.refill(STEADY_MS)
 
-    def covers(self, work: int, now_ms: int) -> bool:
-        """Whether saved fees and the refill of `STEADY_MS` pay for its debt and for more work."""
-        return self._spent_at(now_ms) + work * SCALE <= self.refill(STEADY_MS)
+    def covered(self, now_ms: int) -> int:
+        """The units that saved fees and the refill of `STEADY_MS` pay for beyond what it spent."""
+        return (self.refill(STEADY_MS) - self._spent_at(now_ms)) // SCALE
 
     def wait_ms(self, now_ms: int) -> int | None:
         """The time until an overdrawn owner has a unit again; None if it has no money."""

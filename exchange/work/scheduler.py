@@ -40,7 +40,7 @@ from outcry.exchange.work.allowance import Allowance
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.bucket import Bucket
 from outcry.exchange.work.carry_over import Carried, CarryOver
-from outcry.exchange.work.pacing import SMALL_ACTIONS_MAX
+from outcry.exchange.work.pacing import PLACE_WORK, PLACES_ITEMS_MIN, SMALL_ACTIONS_MAX, Pace
 from outcry.primitives import codec
 
 BLOCK_UNITS_MAX: Final = 20_000  # of envelopes; those that have not begun wait for the next block
@@ -78,9 +78,9 @@ class Scheduler:
         """How many sealed envelopes an account may have under way; None for any number."""
         return None
 
-    def needs_credit(self, _account: Account) -> bool:
-        """Whether a large envelope would take an account's owner ahead of its refill."""
-        return False
+    def pace(self, _account: Account) -> Pace | None:
+        """The bounds on an account's large envelopes, if there are any."""
+        return None
 
     def count_carried(self, _account: Account) -> int:
         """How many envelopes of an account's owner earlier blocks have left."""
@@ -172,9 +172,13 @@ class MeteredScheduler(Scheduler):
         allowance = self._table.of(account)
         return (allowance.available(self._context.time_ms) + allowance.size) // SEALED_WORK
 
-    def needs_credit(self, account: Account) -> bool:
-        is_covered = self._table.of(account).covers(SEALED_WORK, self._context.time_ms)
-        return self._meter.is_enforced and not is_covered
+    def pace(self, account: Account) -> Pace | None:
+        if not self._meter.is_enforced:
+            return None
+        now_ms = self._context.time_ms
+        covered = self._table.of(account).covered(now_ms) // SEALED_WORK
+        places = max(PLACES_ITEMS_MIN, self._table.bursts.available(now_ms) // PLACE_WORK)
+        return Pace(covered, places, account.open_count)
 
     # ---- the budget of a block ----------------------------------------------------------------
 

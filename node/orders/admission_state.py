@@ -13,7 +13,7 @@ import trio
 from outcry.exchange import Admitted, Exchange, Refused, SealedEnvelope, claimed
 from outcry.exchange.money.void_bonds import VoidBonds, check_covered
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
-from outcry.exchange.work.pacing import is_large
+from outcry.exchange.work.pacing import Pace, is_large
 from outcry.exchange.work.scheduler import check_under_way
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
@@ -33,7 +33,7 @@ class Checks(Protocol):
 
     def check(self, admitted: Admitted, height: int, under_way: int = 0, /) -> None: ...
     def check_registering(self, admitted: Admitted, height: int, /) -> None: ...
-    def needs_credit(self, address: bytes, /) -> bool: ...
+    def pace(self, address: bytes, /) -> Pace | None: ...
 
 
 class AdmissionState(Protocol):
@@ -114,7 +114,7 @@ class Prechecked:
         self._faults: dict[bytes, RemoteFault] = {}
         self._bonds: dict[bytes, int | None] = {}  # by account
         self._sealed_max: dict[bytes, int | None] = {}
-        self._on_credit: set[bytes] = set()
+        self._paces: dict[bytes, Pace | None] = {}
 
     @classmethod
     async def of(cls, exchange: Exchange, domain: Domain, wires: Iterable[bytes]) -> Self:
@@ -143,8 +143,8 @@ class Prechecked:
         except RemoteFault as fault:
             self._faults[claim.id] = fault
             return
-        if is_large(claim) and exchange.needs_credit(address):
-            self._on_credit.add(address)
+        if is_large(claim):
+            self._paces[address] = exchange.pace(address)
         if isinstance(claim.transaction, SealedEnvelope) and address not in self._bonds:
             account = exchange.accounts.known(address)
             self._bonds[address] = exchange.context.the(VoidBonds).covered(account)
@@ -159,5 +159,5 @@ class Prechecked:
 
     check_registering = check
 
-    def needs_credit(self, address: bytes) -> bool:
-        return address in self._on_credit
+    def pace(self, address: bytes) -> Pace | None:
+        return self._paces[address]

@@ -28,7 +28,7 @@ from outcry.exchange.types.faults import (
     WrongNetwork,
 )
 from outcry.exchange.types.receipt import Receipt, sign_receipt, sign_receipts
-from outcry.exchange.work.pacing import check_pace, is_large
+from outcry.exchange.work.pacing import LargeEnvelopes, check_pace, is_large
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.members import Members
 from outcry.node.faults import NotReady, ReceiptMissing, TooManyRequests
@@ -102,7 +102,7 @@ class _Fresh:
     """Counts what has passed of the envelopes that came together; the `sealed` ones by account."""
 
     sealed: Counter[bytes] = field(default_factory=Counter)
-    large: int = 0
+    large: LargeEnvelopes = field(default_factory=LargeEnvelopes)
 
 
 class Intake:
@@ -465,9 +465,8 @@ class Intake:
                 self._check_seal_time(admitted)
                 checks.check(admitted, self._height() + 1, under_way)
                 if is_large(admitted):
-                    if checks.needs_credit(account):
-                        check_pace(self._mempool.large + fresh.large)
-                    fresh.large += 1
+                    check_pace(admitted, checks.pace(account), self._mempool.large, fresh.large)
+                    fresh.large.count(account, 1)
                 fresh.sealed[account] += isinstance(admitted.transaction, SealedEnvelope)
         except RemoteFault as fault:
             return fault

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from itertools import islice
 
 from outcry.exchange import Admitted, Refused, SealedEnvelope
-from outcry.exchange.work.pacing import is_large
+from outcry.exchange.work.pacing import LargeEnvelopes, is_large
 
 ENVELOPES_ITEMS_MAX = 100_000  # more: refused with E494 until some are executed
 ENVELOPES_BYTES_MAX = 128 << 20  # more: refused with E494, too
@@ -74,8 +74,8 @@ class Mempool:
         self._pushed: Counter[int | None] = Counter()
         self._bytes = 0
         self._expired = 0
-        self.large = 0
-        """How many large envelopes were not executed yet."""
+        self.large = LargeEnvelopes()
+        """The large envelopes that were not executed yet."""
         self.passed: Passed = _unheard
         """Hears of each block's batch, and of the other envelopes that wait no longer."""
 
@@ -118,10 +118,10 @@ class Mempool:
         verdict = held.verdict
         if not isinstance(verdict, Admitted):
             return
+        account = verdict.transaction.account
         if is_large(verdict):
-            self.large += change
+            self.large.count(account, change)
         if isinstance(verdict.transaction, SealedEnvelope):
-            account = verdict.transaction.account
             self._sealed[account] += change
             if not self._sealed[account]:
                 del self._sealed[account]

@@ -8,7 +8,7 @@ import pytest
 from outcry.client import Viewer
 from outcry.exchange.envelope import seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Cancel, CancelAll, Together
-from outcry.exchange.work import pacing, scheduler
+from outcry.exchange.work import scheduler
 from outcry.exchange.work.allowances import Allowances
 from outcry.node.ipc.encoding import decode, encode
 from outcry.node.orders.admission_state import Prechecked
@@ -43,7 +43,8 @@ async def test_an_owner_can_read_its_allowance(world):
 
 @pytest.mark.parametrize("is_sealed", [False, True])
 async def test_large_envelopes_on_credit_wait_for_those_under_way(world, monkeypatch, is_sealed):
-    monkeypatch.setattr(pacing, "LARGE_ITEMS_MAX", 2)
+    monkeypatch.setattr(scheduler, "PLACES_ITEMS_MIN", 2)
+    monkeypatch.setattr(scheduler, "PLACE_WORK", 20_000)
     node, rich, nonces = world.node, Trader(42), count(70)
     await world.fund(rich)
     allowance_of(world, EVE).set_funds(0, node.exchange.time_ms)
