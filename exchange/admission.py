@@ -114,7 +114,7 @@ def scope_needed(actions: Sequence[Action]) -> int:
 
 def are_exits(actions: Sequence[Action]) -> bool:
     """Whether all of these cancel orders, get money out, or keep their owner from losing any."""
-    return _EXITS.issuperset(map(type, actions))
+    return all(type(action) in _EXITS or action.only_releases() for action in actions)
 
 
 def admit(wire: bytes, domain: Domain) -> Admitted:

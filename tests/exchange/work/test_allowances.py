@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from outcry.exchange import BlockInput, unsealed
+from outcry.exchange.admission import are_exits
 from outcry.exchange.matching import engine, fillability
 from outcry.exchange.pauses import feature_pause
 from outcry.exchange.snapshots import take
@@ -25,6 +26,7 @@ from outcry.exchange.types.events import ChildPlaced, Closed, Filled, Forfeited,
 from outcry.exchange.types.faults import EnvelopesWait, Overdrawn
 from outcry.exchange.work import allowance
 from outcry.exchange.work.allowances import Allowances
+from outcry.features.funds.types.actions import Allocate
 from outcry.primitives import codec
 from tests.exchange.work.world import BURN, BURN_WORK, CENT, DOLLAR, WorkWorld, of, sealed
 from tests.exchange.world import BASE, QUOTE, buy, codes, restored, sell
@@ -125,6 +127,10 @@ def test_the_bursts_of_many_owners_wait_while_steady_traders_go_on(monkeypatch):
         world.check(who.envelope(*ORDERS))
     world.run(time_ms=world.exchange.due_ms())
     world.check(many[0].envelope(*ORDERS))
+
+
+def test_an_overdrawn_treasury_can_end_an_allocation_but_not_make_one():
+    assert [are_exits([Allocate(255, 1, units, 0)]) for units in (0, 1)] == [True, False]
 
 
 def test_a_short_debt_keeps_the_network_from_resting(world):
