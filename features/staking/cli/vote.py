@@ -312,18 +312,24 @@ app.add_commands(admission.app)
 def cast_vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
     """Have the operator's vote executed, and show where things stand then."""
     from outcry.features.staking.cli.shared import allow_staking
+    from outcry.features.staking.types.resolutions import Motion
 
     async def work(trader: "Trader") -> "tuple[dict[str, Any], ResolutionsView]":
         action = await motion(trader)
         await allow_staking(trader)
         result = await finish(trader, await trader.batch([action]), wait=True)
-        return result, await trader.validators.resolutions()
+        found = await trader.validators.resolutions()
+        still_open = {item.motion for item in found.motions}
+        is_resolved = isinstance(action, Motion) and f"0x{action.name().hex()}" not in still_open
+        return result | {"is_resolved": is_resolved}, found
 
     result, found = as_trader(options, work)
     if options.as_json:
         print_json(result | {"resolutions": found})
     else:
         typer.echo(f"{result['state']}: your vote, envelope {result['envelope']}")
+        if result["is_resolved"]:
+            typer.echo("the motion has passed")
         _show(found)
 
 

@@ -23,7 +23,8 @@ def test_operators_pause_a_market_and_the_status_says_until_when(outcry, tmp_pat
         refused = vote("pause", "action", "Withdraw")
         assert (refused.code, "E196" in refused.err, "FlashLoan" in refused.err) == (1, True, True)
 
-        assert vote("pause", "market", "xom-usd", "--hours", "2").code == 0
+        assert "has passed" in vote("pause", "market", "xom-usd", "--hours", "2").out
+        assert "has passed" not in vote("abstain").out
         node.advance(1)
         [pause] = paused()
         assert 3_600_000 < pause["until_ms"] - node.time_ms < 7_200_000
