@@ -29,7 +29,7 @@ from outcry.cli.parsing.group import HELP_WORDS, Group, meant
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
-    from outcry.client import AccountView, StandingView, Submission, Trader, Viewer
+    from outcry.client import AccountView, AllowanceView, StandingView, Submission, Trader, Viewer
 
 _UNKNOWN_NAME = "E474"
 _PRIVATE = "private notes and loans are in no account: outcry private balance, outcry loan list"
@@ -195,6 +195,30 @@ def _show_name(options: OwnerOptions) -> None:
     typer.echo(found.name or "you have no name; take one with: outcry account name NAME")
     for item in kept:
         typer.echo(f"{item['name']} is reserved for you until {item['until']}")
+
+
+@app.command("allowance", epilog="Example: outcry account allowance --json")
+def allowance(options: TraderOptions, address: ShownArgument = None) -> None:
+    """Show how much work an owner may still ask of the network, and how fast that refills.
+
+    A spot order costs 8 units, or 2 in a batch. Fees and money in the exchange refill them.
+    """
+    find = shown_account(address, options.account, options.wallet)
+
+    async def work(viewer: "Viewer") -> "AllowanceView":
+        owner, _ = await find(viewer)
+        return await viewer.allowance(owner)
+
+    found = ask(options.node, work)
+    if options.as_json:
+        print_json(found)
+    elif not found.is_enforced:
+        typer.echo("this network does not limit the work of an owner at present")
+    else:
+        typer.echo(f"available: {found.available} units of work")
+        typer.echo(f"refill: {found.refill_per_hour} units an hour, up to {found.size}")
+        if found.available <= 0:
+            typer.echo("overdrawn: cancelling and withdrawing still work; wait, or deposit more")
 
 
 @app.command("close", epilog="Example: outcry account close --subaccount 2")

@@ -13,6 +13,12 @@ def network(tmp_path_factory):
 
 
 @pytest.mark.long
+def test_a_trader_sees_its_allowance_of_work(traders):  # noqa: F811
+    _, trader = traders
+    assert "units an hour, up to 40000" in trader("account allowance").out
+
+
+@pytest.mark.long
 def test_the_limits_are_shown_and_explain_refusals(trade, traders):  # noqa: F811
     maker, trader = traders
     limits = trade("market", "perpetuals", "--json")["markets"][0]["limits"]
