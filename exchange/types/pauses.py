@@ -45,7 +45,7 @@ class Resumed(Paused, tag=141):
     """A pause has ended with this block."""
 
 
-_ADVICE: Final = "outcry status shows the pause, which ends by a resolution or the next version"
+_ADVICE: Final = "outcry status shows the pause, and how it ends"
 
 
 class TransactionPaused(EnvelopeFault, code="E166"):

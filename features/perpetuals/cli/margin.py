@@ -69,6 +69,7 @@ def status(options: TraderOptions, who: ShownArgument = None) -> None:
     """Show the margin of an account and of its isolated positions, and which tokens can be margin.
 
     Equity is the margin with open profits and losses. Open profits are not free, and cannot leave.
+    More margin is in use while a market is above the threshold in outcry market perpetuals.
     """
 
     async def work(viewer: "Viewer", address: bytes) -> dict[str, Any]:

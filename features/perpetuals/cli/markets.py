@@ -73,7 +73,7 @@ def perpetuals(options: QueryOptions) -> None:
     print_rows("terms", terms | {"leverage_max": "leverage up to>"}, rows)
     if limited := [row | row["limits"] for row in rows if row["limits"]]:
         limits = {"market": "market", "threshold": "threshold>", "leverage": "leverage above it>"}
-        print_rows("limits on open interest", limits | {"cap": "cap>"}, limited)
+        print_rows("limits on open interest, as order sizes", limits | {"cap": "cap>"}, limited)
     for row in rows:
         if row["note"]:
             typer.echo(harmless(f"{row['market']}: {row['note']}"))

@@ -145,7 +145,7 @@ def short_text(
         return message, f"make the order smaller, or repeat it with --isolated {amount} or more"
     add = f"add that with some to spare: outcry margin add {grid.quote.symbol} {amount}{whose}"
     if preview.note:
-        return message, f"make the order smaller, or {add}"
+        return message, f"reduce your positions or this order, or {add}"
     return message, f"make the order smaller, raise its --leverage, or {add}"
 
 

@@ -162,7 +162,8 @@ def pause(
     """Vote to pause a part of the exchange, for example while a fault is being fixed.
 
     Operators with four fifths of the power have to give the same name and hours. The pause begins
-    at once, and ends with the first epoch after that time. Free balances can always leave.
+    at once, and ends with the first epoch after that time. Orders can be paused only by market, and
+    withdrawals not at all.
     """
     from outcry.features.staking.types.resolutions import PAUSE_HOURS_MAX, Suspend
 
