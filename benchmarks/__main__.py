@@ -56,7 +56,7 @@ MINUTES = {  # that each part takes on two cores
     "orders": 7,
     "cluster": 6,
     "workers": 2,
-    "flood": 5,
+    "flood": 10,
     "proofs": 1,
     "proving": 4,
     "state-gas": 1,

@@ -4,18 +4,17 @@ The flood pays no fees, goes to all nodes, and ignores their requests to wait.
 """
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import cycle, islice
-from statistics import median
 from time import process_time
 
 import httpx
 import trio
 
-from benchmarks.flood.plain import PlainOrders
+from benchmarks.flood.envelopes import CANCELLATIONS, ORDERS, POSITION
 from benchmarks.rows import Row
-from outcry.client import Viewer
+from outcry.client import Trader
 from outcry.devnet import traders
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.funding import Account, authorize_credited, fund, load_accounts
@@ -24,15 +23,7 @@ from outcry.devnet.packs import post_pack
 from outcry.devnet.replay import new_execution
 from outcry.exchange import BlockInput, BlockResult
 from outcry.exchange.envelope import seal_envelope, sign_envelope
-from outcry.exchange.types.actions import (
-    ACTIONS_ITEMS_MAX,
-    Action,
-    Cancel,
-    Lifetime,
-    Place,
-    SelfTrade,
-    Side,
-)
+from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.genesis.document import load_genesis
 from outcry.primitives.runtime.collector import quiet_collector
@@ -42,15 +33,6 @@ from outcry.storage import Index
 FLOOD_UNITS = 100_000 * 10**6  # of each token, for all flooding owners together: about 100,000 USD
 PACKS_PER_S = 10
 AIM_MS = 2_500
-# This order is written to the index twice.
-PASSING = Place(0, Side.BUY, 1, 1, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
-# So many fit into the shortest seal, which nodes cannot tell from that of one order.
-HIDDEN: list[Action] = [PASSING] * 27
-ENVELOPES: list[list[Action]] = [
-    [PASSING] * ACTIONS_ITEMS_MAX,
-    # These are refused, but count as exits, which an overdrawn owner may still send.
-    [Cancel(0, 2**40)] * ACTIONS_ITEMS_MAX,
-]
 
 
 @dataclass(frozen=True)
@@ -60,6 +42,7 @@ class Flood:
     owners: int
     rate: int
     honest: LoadPlan
+    envelopes: Sequence[list[Action]] = (ORDERS, CANCELLATIONS)
     is_sealed: bool = False
 
 
@@ -71,10 +54,9 @@ class Outcome:
     answers: Counter[str]
     slowest_s: float
 
-    def rows(self, name: str) -> list[Row]:
+    def rows(self, name: str, full_ms: float) -> list[Row]:
         """The figures, beside a full block of plain orders and the aim."""
-        plain, honest = PlainOrders(), self.honest
-        full_ms = 1_000 * median(plain.block_s() for _ in range(9))
+        honest = self.honest
         figures = (
             ("slowest block", 1_000 * self.slowest_s, "500 plain orders", full_ms, "ms"),
             ("honest orders, p99", honest.latency_ms.p99, "aim", AIM_MS, "ms"),
@@ -99,8 +81,9 @@ async def _run(
     cluster: Cluster, genesis: NetworkGenesis, flood: Flood
 ) -> tuple[LoadReport, Counter[str]]:
     state, market, answers = cluster.state, genesis.exchange.markets[0], Counter[str]()
-    everybody = load_accounts(genesis, flood.honest.accounts + flood.owners)
+    everybody = load_accounts(genesis, flood.honest.accounts + 1 + flood.owners)
     honest, owners = everybody[: -flood.owners], everybody[-flood.owners :]
+    provider = honest[-1]  # who takes no part in the honest load
     deposits = [(one.wallet.account, FLOOD_UNITS // flood.owners) for one in owners]
     began = trio.Event()
 
@@ -128,9 +111,10 @@ async def _run(
             await trio.to_thread.run_sync(traders.fund, state.evm, genesis, token, deposits)
         await authorize_credited(http, state.nodes[0].api, genesis, owners)
         last_valid = cluster.height(state.nodes[0].name) + 3 * LIFETIME_HEIGHTS
-        async with Viewer.connect(state.nodes[0].api) as viewer:
-            group = await viewer.seal_group() if flood.is_sealed else None
-        wires = _envelopes(genesis.network_id(), owners, last_valid, group)
+        async with Trader.connect(state.nodes[0].api, provider.wallet) as trader:
+            await trader.confirm(await trader.batch([POSITION]))
+            group = await trader.seal_group() if flood.is_sealed else None
+        wires = _envelopes(genesis.network_id(), owners, last_valid, flood, group)
         signed = list(islice(wires, flood.rate * flood.honest.seconds))
         async with trio.open_nursery() as nursery:
             nursery.start_soon(send, iter(signed))
@@ -139,15 +123,15 @@ async def _run(
 
 
 def _envelopes(
-    network: bytes, owners: list[Account], last_valid: int, group: Group | None
+    network: bytes, owners: list[Account], last_valid: int, flood: Flood, group: Group | None
 ) -> Iterator[bytes]:
-    for nonce, actions in enumerate(cycle(ENVELOPES)):
+    for nonce, actions in enumerate(cycle(flood.envelopes)):
         for owner in owners:
             signer = owner.wallet.trading, network, owner.wallet.account, nonce, last_valid
             if group is None:
                 yield sign_envelope(*signer, actions)
             else:
-                yield seal_envelope(*signer, HIDDEN, group, owner.sealer)
+                yield seal_envelope(*signer, actions, group, owner.sealer)
 
 
 def _slowest_block_s(cluster: Cluster, genesis: NetworkGenesis) -> float:

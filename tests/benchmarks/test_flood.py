@@ -2,7 +2,8 @@
 
 import pytest
 
-from benchmarks.flood.network import HIDDEN, Flood, measure
+from benchmarks.flood.envelopes import HIDDEN
+from benchmarks.flood.network import Flood, measure
 from benchmarks.flood.plain import SHAPES, overhead_rows, whole_order_row
 from outcry.devnet.load import LoadPlan
 from outcry.primitives import codec

@@ -1,0 +1,34 @@
+"""The actions with which owners flood a network. None of them trades, so none pays a fee."""
+
+from outcry.devnet.markets import STANDARD
+from outcry.exchange.types.actions import (
+    ACTIONS_ITEMS_MAX,
+    Action,
+    Cancel,
+    Lifetime,
+    Place,
+    SelfTrade,
+    Side,
+)
+from outcry.features.amm.types.actions import AddLiquidity
+from outcry.primitives.liquidity.arithmetic import root_of, tick_at
+
+_PRICE = 10_000  # around which the honest orders trade
+_TICK = tick_at(root_of(_PRICE, STANDARD.lot_units)) // 60 * 60
+_PASSING = Place(0, Side.BUY, 1, 1, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
+_TOO_LARGE = Place(0, Side.SELL, _PRICE // 2, 10**6, Lifetime.FOK, SelfTrade.CANCEL_RESTING, "")
+
+ORDERS: list[Action] = [_PASSING] * ACTIONS_ITEMS_MAX
+"""Each of these is written to the index twice."""
+
+CANCELLATIONS: list[Action] = [Cancel(0, 2**40)] * ACTIONS_ITEMS_MAX
+"""These are refused, but count as exits, which an overdrawn owner may still send."""
+
+HIDDEN: list[Action] = [_PASSING] * 27
+"""So many fit into the shortest seal, which nodes cannot tell from that of one order."""
+
+UNFILLABLE: list[Action] = [_TOO_LARGE] * ACTIONS_ITEMS_MAX
+"""Each is planned against book and pool, and refused: the slowest free work in a full envelope."""
+
+POSITION = AddLiquidity(0, _TICK - 6_000, _TICK + 60, 10**8, 5 * 10**7, _PRICE - 1, _PRICE + 1)
+"""Gives the market a pool before the flood begins."""
