@@ -203,6 +203,16 @@ def _additions() -> Iterator[core.Action]:
     return (amm.AddLiquidity(SPOT, middle - one, middle + one, *amounts) for one in widths)
 
 
+def interleaved_pool(world: LargeWorld) -> Iterator[Sample]:
+    """Time the plans of orders that turn from the book to the pool at each price."""
+    maker, taker = world.owner(), world.owner()
+    world.build(maker, islice(_additions(), 20, 21))
+    world.build(maker, (buy(PRICE - 40 - 5 * at, 1) for at in world.many(100)))
+    unfillable = sell(PRICE // 2, 10**9, lifetime=Lifetime.FOK)
+    yield world.time(taker, lambda: [unfillable] * 2)
+    yield world.repeat(taker, unfillable)
+
+
 def many_positions(world: LargeWorld) -> Iterator[Sample]:
     """Time trades across many bounds, and the actions that go through positions."""
     additions = cycle(islice(_additions(), 5_000))
@@ -295,6 +305,7 @@ STATES: dict[str, Callable[[LargeWorld], Iterator[Sample]]] = {
     "180 tokens": many_tokens,
     "20,000 accounts": many_accounts,
     "9,800 liquidity positions": many_positions,
+    "a pool between 100 prices of the book": interleaved_pool,
     "570 perpetual orders of one account": margined_orders,
     "notes with their trees, 256 bids": private_notes,
     "150 leases of one owner, all featured places": full_shop,

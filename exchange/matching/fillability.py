@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 
 FOK_MAKERS_MAX = 100  # others that a fill-or-kill order may meet; needing more: refused with E206
 SHOWN_ORDERS_MAX = 1_000  # at one price, behind which it reaches what icebergs hide; more: E206
+POOL_QUOTE_WORK = 10  # for each time that a plan turns from the book to the pool
 RESTING = (Lifetime.GTC, Lifetime.POST_ONLY)  # what does not match at once stays
 
 
@@ -159,6 +160,7 @@ def plan(
     against.book.meter.look(fills.looks)
     if fills.sweep is not None:
         against.book.meter.used += fills.sweep.steps
+        against.book.meter.add(fills.quotes * POOL_QUOTE_WORK)
     return size - fills.missing, fills.cost
 
 
@@ -169,6 +171,7 @@ class _Fills:
         self.missing = size
         self.cost = 0
         self.looks = 0  # at resting orders
+        self.quotes = 0  # of the pool
         self.sweep = sweep
         self._units = units
 
@@ -212,6 +215,7 @@ class _Fills:
         sweep = self.sweep
         if sweep is None or sweep.key < limit_key:
             return True
+        self.quotes += 1
         units = None if self._units is None else self._units - self.cost
         for price, lots in sweep.take(limit_key, self.missing, units):
             self.cost += price * lots * sweep.quoter.tick_units

@@ -1,6 +1,7 @@
 """Figures in docs/internals/work.md."""
 
 from outcry.exchange.dispatch import REFUSAL_WORK, RESUMPTION_WORK
+from outcry.exchange.matching.fillability import POOL_QUOTE_WORK
 from outcry.exchange.work import allowance, carry_over, meter, pacing, scheduler
 from outcry.features.perpetuals.rules.plan import MAKERS_MAX
 
@@ -9,6 +10,7 @@ FIGURES = [
     f"| the refusal of an action | {REFUSAL_WORK} |",
     f"| a step in a liquidity pool | {meter.STEP_WORK} |",
     f"| {meter.LOOKS_PER_UNIT} items that a loop only reads",
+    f"must fill whole | {POOL_QUOTE_WORK} |",
     f"for an auction | {RESUMPTION_WORK} |",
     f"share {allowance.REFILL_WORK_PER_S:,} units a second",
     f"holds {allowance.SHARING_CENTS_MAX // 100:,} USD",
