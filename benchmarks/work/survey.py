@@ -20,7 +20,6 @@ from tests.all_features.values import Draw
 from tests.exchange.world import restored
 
 REPLICAS = 4
-POPULATED_REPLICAS = 2
 RESTORE_BLOCKS = 20  # then one replica is restored from a snapshot, and has to count the same work
 HISTORIES_MAX = 10 * len(TOPICS)
 FULL_SHARE = 0.15  # of the envelopes are filled with actions of their kind
@@ -100,7 +99,7 @@ def time_populated_history(
     scenario = replace(scenario, genesis=world.exchange.genesis, wealth=wealth)
     with scenario.limits(), without_collector():
         snapshot = take(world.exchange)
-        replicas = [restored(world.exchange, snapshot) for _ in range(POPULATED_REPLICAS)]
+        replicas = [restored(world.exchange, snapshot) for _ in range(REPLICAS)]
         draw = Draw(scenario, replicas[0])
         draw.spot, source = PRICE, Blocks(draw)
         source.traffic = UniformTraffic(draw, missing)
