@@ -221,6 +221,7 @@ class Triggers(Feature):
             for queue in market.queues.values():
                 for waiting in queue.reached(price):
                     waiting.trade, found = trade, True
+                    self.context.engine.meter.add_prepaid(1)
                     self.due.add(number, (waiting.account, waiting.number))
         return found
 

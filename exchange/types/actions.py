@@ -205,7 +205,7 @@ class Replace(Action, tag=13):
     once. See `exchange.orders.replacement`.
     """
 
-    weight = 4
+    weight = 6
 
     market: MarketId
     order: Unsigned | ClientId

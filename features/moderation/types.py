@@ -58,7 +58,7 @@ class SetShopTerms(Motion, tag=132):
     """Replace the terms of the marketplace by this plain text."""
 
     kind = "terms"
-    weight = 5
+    weight = 10
     fits_seal = False
 
     terms: Annotated[str, Meta(min_length=1, max_length=TERMS_BYTES_MAX)]

@@ -160,7 +160,7 @@ class Marketplace(StakedFeature, Custodian):
     def leave(self, account: Account, source: bytes) -> None:
         """End an account's listings, profile and arbitration. If it leaves through the vault, its
         purchases go on, and pay into the account."""
-        self.context.engine.meter.look(len(self.listings.by_seller.get(account.address, ())))
+        self.context.engine.meter.add(len(self.listings.by_seller.get(account.address, ())))
         for listing in list(self.listings.by_seller.get(account.address, {}).values()):
             if listing.state == "open":
                 self.listings.end(listing, "closed", source)

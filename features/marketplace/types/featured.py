@@ -33,7 +33,7 @@ class BidForPlacement(ShopAction, tag=126):
 class CancelPlacementBid(ShopAction, tag=127):
     """Take back a bid that still waits."""
 
-    weight = 3
+    weight = 2
 
     listing: Unsigned
 
