@@ -147,6 +147,7 @@ def test_an_interrupted_collection_never_mistakes_a_new_draft_for_an_old_one(ind
 
 
 @pytest.mark.long
+@pytest.mark.realtime
 def test_blocks_are_recorded_and_imported_while_space_is_freed(index, record_of):
     """Threads do all three at once; nobody waits for a whole collection."""
     garbage = [(cid_of(data, RAW), data) for data in (b"g%d" % n for n in range(20_000))]

@@ -1,4 +1,4 @@
-"""The commands show the limits on open interest of a new network, and explain its refusals."""
+"""The commands show a new network's limits on work and open interest, and explain refusals."""
 
 import pytest
 
