@@ -28,7 +28,7 @@ HIDDEN: list[Action] = [_PASSING] * 27
 """So many fit into the shortest seal, which nodes cannot tell from that of one order."""
 
 UNFILLABLE: list[Action] = [_TOO_LARGE] * ACTIONS_ITEMS_MAX
-"""Each is planned against book and pool, and refused: the slowest free work in a full envelope."""
+"""Each is planned against book and pool, and then refused."""
 
 POSITION = AddLiquidity(0, _TICK - 6_000, _TICK + 60, 10**8, 5 * 10**7, _PRICE - 1, _PRICE + 1)
 """Gives the market a pool before the flood begins."""
