@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Sequence
+from itertools import pairwise
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
 from outcry.exchange.admission import by_rules_of
@@ -22,6 +23,7 @@ from outcry.features.amm.types.events import Converted, FlashLoanRepaid
 from outcry.features.crosschain.types.actions import TakeLock
 from outcry.features.crosschain.types.events import LockChanged, SolverBondSet
 from outcry.features.marketplace.types.actions import BuyItem
+from outcry.features.perpetuals.types.events import MarginMoved
 from tests.all_features.findings import require
 
 
@@ -40,6 +42,8 @@ def _check_envelope(exchange: Exchange, item: Admitted, events: Sequence[Event])
     kinds = list(map(type, own))
     if Rejected in kinds:
         effects = set(kinds) - {Rejected, ActionRejected, Fenced, Forfeited}
+        if _margin_only_pays_bonds(own):
+            effects -= {MarginMoved}
         if TakeLock in map(type, item.actions) and LockChanged in kinds:  # its share is public now
             effects -= {LockChanged, SolverBondSet, Transferred}
         require(not effects, f"a refused envelope has the effects {effects}")
@@ -58,6 +62,15 @@ def _check_envelope(exchange: Exchange, item: Admitted, events: Sequence[Event])
         orders = [one.order for one in own[:end] if type(one) is Placed][-len(action.markets) :]
         fills = [one for one in events if type(one) is Filled and one.taker in orders]
         _check_conversion(exchange, action, own[end], fills)
+
+
+def _margin_only_pays_bonds(events: Sequence[Event]) -> bool:
+    """Whether all that left the margin was forfeited in the next event."""
+    return all(
+        type(bond) is Forfeited and bond.token == moved.token and 0 < -moved.units <= bond.units
+        for moved, bond in pairwise([*events, None])
+        if type(moved) is MarginMoved
+    )
 
 
 def _conversion_of(action: Action) -> Action:

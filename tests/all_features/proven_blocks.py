@@ -17,13 +17,13 @@ from tests.all_features.generators.proven_chain import StateChain
 class RestatedBlocks:
     """The `trees` after all blocks that stand. The circuit's rules are restated without hashes."""
 
-    def __init__(self, chain: StateChain, domain: int) -> None:
-        self._chain, self._domain = chain, domain
+    def __init__(self, chain: StateChain) -> None:
+        self._chain = chain
         self._standing: list[BlockDraft] = []
         self._consumed = 0
         self.trees = StateLedger()
 
-    def commit(self, draft: BlockDraft, slots_max: int, now_s: int) -> None:
+    def commit(self, draft: BlockDraft, domain: int, slots_max: int, now_s: int) -> None:
         """Check a block as contract and circuit do, and add it. Errors: `Violation`, `Untrue`."""
         last = self._standing[-1] if self._standing else BlockDraft(0)
         require(draft.number == last.number + 1, f"block {draft.number} follows {last.number}")
@@ -31,7 +31,7 @@ class RestatedBlocks:
         require(0 < len(draft.slots) <= slots_max, f"a block has {len(draft.slots)} slots")
         require(sum(one.slot.has_extra for one in draft.slots) <= EXTRAS_MAX, "too many keys")
         self._check_words(draft)
-        self._prove(draft)
+        self._prove(draft, domain)
         self._standing.append(draft)
 
     def revert(self, number: int) -> None:
@@ -64,13 +64,13 @@ class RestatedBlocks:
                 require(not slot.other, "author has not signed")
         require(min(fees.values(), default=0) >= 0, "money out of nothing")
 
-    def _prove(self, draft: BlockDraft) -> None:
+    def _prove(self, draft: BlockDraft, domain: int) -> None:
         for one in draft.slots:
-            for guard, holds in self._guards(one, draft.time_s):
+            for guard, holds in self._guards(one, domain, draft.time_s):
                 require(holds, f"it is untrue that {guard}")
             self.trees.apply(one.slot, one.extra)
 
-    def _guards(self, one: AuthorizedSlot, time_s: int) -> Iterator[tuple[str, bool]]:
+    def _guards(self, one: AuthorizedSlot, domain: int, time_s: int) -> Iterator[tuple[str, bool]]:
         """Those of `privacy.states.slot`, by their names there."""
         slot, account = one.slot, self.trees.account(one.slot.account)
         left = account.balances[slot.sells] - slot.sold
@@ -81,7 +81,7 @@ class RestatedBlocks:
         order = StateOrder.of(pack(slot, HEAD), one.terms)
         rank, filled = account.order_at(slot.number)
         key = account_key(one.signature.key, may_move=one.may_move)
-        yield "the signature holds", _is_signed(order, self._domain, one.signature)
+        yield "the signature holds", _is_signed(order, domain, one.signature)
         yield "the key is the account's", key == account.key
         yield "a broker moves no money", one.may_move or slot.target == Target.OWN
         yield "the order has begun", order.since <= time_s
@@ -96,9 +96,9 @@ class RestatedBlocks:
 class CircuitBlocks(RestatedBlocks):
     """Solves the real circuit for each slot, as a piece of its own."""
 
-    def _prove(self, draft: BlockDraft) -> None:
+    def _prove(self, draft: BlockDraft, domain: int) -> None:
         statement = piece_statement(1)
-        block, pieces = build_block(self.trees, self._domain, draft.time_s, draft.slots, 1)
+        block, pieces = build_block(self.trees, domain, draft.time_s, draft.slots, 1)
         for claim, piece in zip(block.claims(), pieces, strict=True):
             statement.witness(statement.compile(), claim, piece)
 

@@ -20,7 +20,7 @@ from outcry.features.proven.types.reports import (
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.states.blocks import EXTRAS_MAX
 from outcry.primitives.states.slots import Slot, Source, Target
-from tests.all_features.generators.proven_actions import KEYS, LOCATION, STATE_TOKENS, proven_ledger
+from tests.all_features.generators.proven_actions import KEYS, STATE_TOKENS, proven_ledger
 from tests.all_features.scenario import OWNERS
 from tests.all_features.values import Draw
 
@@ -126,10 +126,10 @@ class StateChain:
                 return
 
     def _facts(self, ledger: ProvenLedger) -> Iterator[ValidatorReport]:
-        yield ProvenConditionReport(LOCATION, self.condition)
+        yield ProvenConditionReport(ledger.terms.location, self.condition)
         if fresh := self.entries[ledger.entries :][:REPORTED_ENTRIES_MAX]:
             entries = [ProvenEntry.of(slot, key, self.owners[slot.account]) for slot, key in fresh]
-            yield ProvenInboxReport(LOCATION, ledger.entries, entries)
+            yield ProvenInboxReport(ledger.terms.location, ledger.entries, entries)
         for block in ledger.backlog.cut:
             for state in "committed", "proved", "void":
                 if sender := self.senders.get((block.serial, state)):
@@ -146,4 +146,4 @@ class StateChain:
             if report.state == "proved":
                 other += ({"state": "void", "sender": NOBODY},)
             return replace(report, **draw.one(*other))
-        return ProvenConditionReport(draw.stretched(LOCATION), "closed")
+        return ProvenConditionReport(draw.stretched(report.location), "closed")

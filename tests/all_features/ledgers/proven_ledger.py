@@ -21,7 +21,7 @@ from outcry.features.proven.types.reports import ProvenBlockReport
 from outcry.primitives.states.blocks import state_domain
 from outcry.primitives.states.slots import Target
 from tests.all_features.findings import require
-from tests.all_features.generators.proven_actions import LOCATION, proven_ledger
+from tests.all_features.generators.proven_actions import proven_ledger
 from tests.all_features.generators.proven_chain import StateChain
 from tests.all_features.proven_blocks import RestatedBlocks
 from tests.all_features.values import PROVERS
@@ -49,8 +49,7 @@ class ProvenAccounting:
         seen: Counter[str],
     ) -> None:
         self._exchange, self._chain, self._seen = exchange, chain, seen
-        domain = state_domain(exchange.genesis.chain_id, LOCATION.blocks, LOCATION.state)
-        self._blocks = blocks(chain, domain)
+        self._blocks = blocks(chain)
         self._drafts: dict[int, BlockDraft] = {}  # by serial, as the next
         self._trades = Counter[int]()
         self._postings: defaultdict[int, list[Posting]] = defaultdict(list)  # by account
@@ -159,7 +158,9 @@ class ProvenAccounting:
         senders, seen = self._chain.senders, self._seen
         if event.state == "matched":
             now_s = self._exchange.time_ms // 1_000
-            self._blocks.commit(self._drafts[event.block], self._slots_max, now_s)
+            chain_id, location = self._exchange.genesis.chain_id, self._ledger.terms.location
+            domain = state_domain(chain_id, location.blocks, location.state)
+            self._blocks.commit(self._drafts[event.block], domain, self._slots_max, now_s)
             seen["proven blocks"] += 1
             seen["proven slots"] += event.slots
             seen["proven trades"] += self._trades[event.block]

@@ -31,6 +31,8 @@ from tests.sizes import sized
 STRATEGY_BLOCKS = 45  # in which the first strategy of a history ends
 SEEDS_MAX = 25 * len(STRATEGIES)
 
+# Operators resolve on an unusual location for the proven state; a bond is taken from the margin.
+RARE_SEEDS = 20_069, 20_078
 FINDINGS = {
     strategies.trigger_stops: "profit: .* from the holder",
     strategies.walk_thin_pool: "work: ",
@@ -85,7 +87,7 @@ def test_a_trick_is_found_again_without_the_rule_that_stops_it(strategy, rule):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("seed", range(sized(len(STRATEGIES), 200)))
+@pytest.mark.parametrize("seed", [*range(sized(len(STRATEGIES), 200)), *RARE_SEEDS])
 def test_nothing_is_found_under_the_newest_version(seed):
     finding = run_for_profit(seed).finding
     assert finding is None, finding.line
