@@ -5,6 +5,7 @@ all pass admission, and everybody else would wait behind their batches.
 """
 
 from collections import Counter
+from collections.abc import Callable
 from typing import Final, NamedTuple
 
 from outcry.exchange.admission import are_exits
@@ -16,7 +17,7 @@ SMALL_ACTIONS_MAX: Final = 2  # an envelope with so few is small, whatever they 
 SMALL_UNITS_MAX: Final = 16  # and so is one whose actions weigh no more than this
 PLACE_WORK: Final = 300  # one large envelope may be under way for so many units left for bursts
 PLACES_ITEMS_MIN: Final = 50  # but so many always may; nodes take no more on credit: E117
-ACCOUNT_ITEMS_MAX: Final = 10  # an account's further envelopes take no places from others
+OWNER_ITEMS_MAX: Final = 10  # an owner's further envelopes take no places from others
 RETRY_MS: Final = 1_000
 
 
@@ -42,23 +43,36 @@ class Pace(NamedTuple):
 
 
 class LargeEnvelopes:
-    """Counts large envelopes `by_account`, and the `places` that they take."""
+    """Counts large envelopes by owner, and the `places` that they take."""
 
-    def __init__(self) -> None:
-        self.by_account: Counter[bytes] = Counter()
+    def __init__(self, owner_of: Callable[[bytes], bytes]) -> None:
+        self.owner_of = owner_of
         self.places = 0
+        self._by_owner: Counter[bytes] = Counter()
+        self._owners: dict[bytes, bytes] = {}  # by envelope, which may arrive before its account
 
-    def count(self, account: bytes, change: int) -> None:
-        """Note that an envelope begins to wait (1), or waits no longer (-1)."""
-        before = self.by_account.pop(account, 0)
-        if after := before + change:
-            self.by_account[account] = after
-        self.places += min(after, ACCOUNT_ITEMS_MAX) - min(before, ACCOUNT_ITEMS_MAX)
+    def count(self, account: bytes) -> int:
+        """Return the number of waiting envelopes from all accounts of this account's owner."""
+        return self._by_owner[self.owner_of(account)]
+
+    def add(self, envelope: bytes, account: bytes) -> None:
+        """Count an envelope that begins to wait."""
+        owner = self._owners[envelope] = self.owner_of(account)
+        self.places += self._by_owner[owner] < OWNER_ITEMS_MAX
+        self._by_owner[owner] += 1
+
+    def discard(self, envelope: bytes) -> None:
+        """Stop counting an envelope, if it was counted."""
+        if (owner := self._owners.pop(envelope, None)) is None:
+            return
+        if left := self._by_owner.pop(owner) - 1:
+            self._by_owner[owner] = left
+        self.places -= left < OWNER_ITEMS_MAX
 
 
 def check_pace(item: Admitted, pace: Pace | None, *under_way: LargeEnvelopes) -> None:
     """Raise `Overdrawn` unless a node may take one more large envelope."""
-    own = sum(one.by_account[item.transaction.account] for one in under_way)
+    own = sum(one.count(item.transaction.account) for one in under_way)
     if pace is None or own < pace.covered:
         return
     if 0 < len(item.actions) <= pace.open_orders and are_exits(item.actions):

@@ -74,7 +74,7 @@ class Agreement:
         signing = keys.signing()
         key = None if journal is None else signing
         self.members = Members(genesis, b"" if key is None else key.public)
-        self.mempool = Mempool(self._ordered_by)
+        self.mempool = Mempool(self._ordered_by, lambda address: state.account(address)[0])
         self.unsealing = Unsealing(signing.public, keys.sealing, p2p)
         at_hand, timing = self.mempool.__contains__, config.timing.timing()
         self.replica = consensus.Replica(agreement(genesis), key, at_hand, timing, self._opens_seed)

@@ -101,8 +101,8 @@ class Taken(NamedTuple):
 class _Fresh:
     """Counts what has passed of the envelopes that came together; the `sealed` ones by account."""
 
+    large: LargeEnvelopes
     sealed: Counter[bytes] = field(default_factory=Counter)
-    large: LargeEnvelopes = field(default_factory=LargeEnvelopes)
 
 
 class Intake:
@@ -408,7 +408,7 @@ class Intake:
     ) -> list[Admitted | RemoteFault]:
         """Verdicts on what anybody may send, after signatures and this node's own box: whether the
         exchange would take each one now, and at last the proofs of registrations."""
-        fresh = _Fresh()
+        fresh = _Fresh(LargeEnvelopes(self._mempool.large.owner_of))
         found = [self._judge_by_state(verdict, checks, fresh) for verdict in screened]
         return await self._prove(found, lane)
 
@@ -466,7 +466,7 @@ class Intake:
                 checks.check(admitted, self._height() + 1, under_way)
                 if is_large(admitted):
                     check_pace(admitted, checks.pace(account), self._mempool.large, fresh.large)
-                    fresh.large.count(account, 1)
+                    fresh.large.add(admitted.id, account)
                 fresh.sealed[account] += isinstance(admitted.transaction, SealedEnvelope)
         except RemoteFault as fault:
             return fault

@@ -63,7 +63,11 @@ class Mempool:
     If an envelope has its place already, `ordered_by` gives a height at or above that of its block.
     """
 
-    def __init__(self, ordered_by: Callable[[bytes], int | None] = lambda _: None) -> None:
+    def __init__(
+        self,
+        ordered_by: Callable[[bytes], int | None] = lambda _: None,
+        owner_of: Callable[[bytes], bytes] = lambda account: account,
+    ) -> None:
         self._ordered_by = ordered_by
         self._late: deque[tuple[int, bytes]] = deque()
         self._held: dict[bytes, Held] = {}
@@ -74,7 +78,7 @@ class Mempool:
         self._pushed: Counter[int | None] = Counter()
         self._bytes = 0
         self._expired = 0
-        self.large = LargeEnvelopes()
+        self.large = LargeEnvelopes(owner_of)
         """The large envelopes that were not executed yet."""
         self.passed: Passed = _unheard
         """Hears of each block's batch, and of the other envelopes that wait no longer."""
@@ -119,8 +123,10 @@ class Mempool:
         if not isinstance(verdict, Admitted):
             return
         account = verdict.transaction.account
-        if is_large(verdict):
-            self.large.count(account, change)
+        if change < 0:
+            self.large.discard(verdict.id)
+        elif is_large(verdict):
+            self.large.add(verdict.id, account)
         if isinstance(verdict.transaction, SealedEnvelope):
             self._sealed[account] += change
             if not self._sealed[account]:

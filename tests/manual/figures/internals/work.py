@@ -27,7 +27,7 @@ FIGURES = [
     f"weigh more than {pacing.SMALL_UNITS_MAX} units",
     f"each {pacing.PLACE_WORK} units that are left",
     f"and at least {pacing.PLACES_ITEMS_MIN}.",
-    f"only {pacing.ACCOUNT_ITEMS_MAX} of each account",
+    f"only {pacing.OWNER_ITEMS_MAX} of each owner",
     f"they have done {scheduler.BLOCK_UNITS_MAX:,} units",
     f"it has done {meter.ENVELOPE_UNITS_MAX:,} units",
     f"after {meter.ORDER_EVENTS_MAX:,} events, or {MAKERS_MAX} makers",
