@@ -16,7 +16,7 @@ are there already. Everything else keeps its place:
   is executed, whatever happens to its key later in the block.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Iterable
 
 from outcry.exchange.envelope import Admitted
 from outcry.exchange.matching.engine import Engine
@@ -47,8 +47,10 @@ def count_search(engine: Engine, account: Account, market: int | None) -> None:
         engine.meter.add(len(engine.books) // MARKETS_PER_UNIT)
 
 
-def cancel_first(engine: Engine, markets: Collection[int], batch: Iterable[Acting]) -> Done:
-    """Carry out the cancellations in a block's `batch` that come first in `markets`."""
+def cancel_first(
+    engine: Engine, has_priority: Callable[[int], bool], batch: Iterable[Acting]
+) -> Done:
+    """Carry out a block's cancellations in the markets for which `has_priority` is true."""
     done: Done = set()
     for account, item in batch:
         if Together in map(type, item.actions):
@@ -58,9 +60,9 @@ def cancel_first(engine: Engine, markets: Collection[int], batch: Iterable[Actin
                 engine.meter.add(action.weight)
                 count_search(engine, account, None)
                 for market in account.markets if action.market is None else [action.market]:
-                    if market in markets:
+                    if has_priority(market):
                         engine.cancel_all(account, CancelAll(market))
-            elif isinstance(action, Cancel | CancelClient) and action.market in markets:
+            elif isinstance(action, Cancel | CancelClient) and has_priority(action.market):
                 engine.meter.add(action.weight)
                 try:
                     engine.cancel(account, action)

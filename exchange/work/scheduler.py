@@ -99,13 +99,13 @@ class Scheduler:
 
     def cancel_first(self, envelopes: Sequence[Acting]) -> None:
         """Carry out the cancellations that precede all other actions of their block."""
-        # Where the book has closed, nobody leaves before the auction.
-        markets = self._context.cancels_first
-        if closed := self._commitments.closed:
-            markets = markets.difference(closed)
         if self._pauses.in_force:
             envelopes = [one for one in envelopes if not self._pauses.concern(*one)]
-        self._done |= cancel_first(self._context.engine, markets, envelopes)
+        self._done |= cancel_first(self._context.engine, self._has_priority, envelopes)
+
+    def _has_priority(self, market: int) -> bool:
+        # Where the book has closed, nobody leaves before the auction.
+        return market in self._context.cancels_first and market not in self._commitments.closed
 
     def execute(self, envelopes: Iterable[Acting]) -> None:
         """Carry out the actions of a block's envelopes."""
