@@ -5,17 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import amount_text, free_amount, left_behind
-from outcry.cli._connect import ask, send
-from outcry.cli._elsewhere import money_elsewhere, outside_balances, remark_fields
-from outcry.cli._option_groups import (
-    App,
-    OwnerOptions,
-    OwnerSendOptions,
-    SendOptions,
-    TraderOptions,
-)
-from outcry.cli._options import (
+from outcry.cli.account_names import bare, check_who, receiver_of, shown_account
+from outcry.cli.connect import ask, send
+from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, SendOptions, TraderOptions
+from outcry.cli.options import (
     MAIN_ACCOUNT,
     AmountArgument,
     OwnerArgument,
@@ -23,9 +16,10 @@ from outcry.cli._options import (
     TokenArgument,
     is_number,
 )
-from outcry.cli._output import instant, print_json, print_remarks, print_table
-from outcry.cli._who import bare, check_who, receiver_of, shown_account
+from outcry.cli.other_balances import money_elsewhere, outside_balances, remark_fields
+from outcry.cli.output import instant, print_json, print_remarks, print_table
 from outcry.cli.parsing.group import HELP_WORDS, Group, meant
+from outcry.cli.whole_balance import amount_text, free_amount, left_behind
 from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:

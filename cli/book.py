@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_viewer, ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import FollowOption, MarketArgument
-from outcry.cli._output import instant, print_json, print_json_line, print_table
+from outcry.cli.connect import as_viewer, ask
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import FollowOption, MarketArgument
+from outcry.cli.output import instant, print_json, print_json_line, print_table
 
 if TYPE_CHECKING:
     from outcry.client import BookView, Viewer

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Generic, NamedTuple, TypeVar
 
 from outcry import features
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 
 if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding

@@ -4,13 +4,13 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, send
-from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._options import MarketArgument
-from outcry.cli._output import print_json, print_table
-from outcry.cli._shares import ppm_percent
-from outcry.cli._who import address_of, check_who
+from outcry.cli.account_names import address_of, check_who
+from outcry.cli.connect import ask, send
 from outcry.cli.extensions import subcommands
+from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
+from outcry.cli.options import MarketArgument
+from outcry.cli.output import print_json, print_table
+from outcry.cli.scores import ppm_percent
 
 if TYPE_CHECKING:
     from outcry.client import FeesView, Submission, Trader, Viewer

@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import after_execution, as_trader, as_viewer, finish
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._options import MAIN_ACCOUNT, OwnerArgument, span
-from outcry.cli._output import (
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import after_execution, as_trader, as_viewer, finish
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli.options import MAIN_ACCOUNT, OwnerArgument, span
+from outcry.cli.output import (
     check_target,
     if_unfinished,
     instant,
@@ -20,7 +21,6 @@ from outcry.cli._output import (
     size_text,
     transferred,
 )
-from outcry.cli._who import shown_account
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -194,7 +194,7 @@ def pin(
     from tempfile import TemporaryDirectory
 
     from outcry.cli._kubo import FileChangedError, Kubo
-    from outcry.cli._run import sigterm_interrupts
+    from outcry.cli.running import sigterm_interrupts
     from outcry.primitives.ipfs.cid import to_text
 
     cid = _cid_unless_file(source)

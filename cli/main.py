@@ -10,9 +10,9 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._connect import speak_through_vault, warn_at_end
-from outcry.cli._output import explain as explain
-from outcry.cli._output import write_any_text
+from outcry.cli.connect import speak_through_vault, warn_at_end
+from outcry.cli.output import explain as explain
+from outcry.cli.output import write_any_text
 from outcry.cli.registry import Commands, all_commands
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.collector import collect_rarely

@@ -4,11 +4,11 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import LimitOption, MarketArgument, moment
-from outcry.cli._output import instant, print_json, print_table
+from outcry.cli.connect import ask
 from outcry.cli.extensions import Remark, further_markets, subcommands
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import LimitOption, MarketArgument, moment
+from outcry.cli.output import instant, print_json, print_table
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import as_viewer, money_may_be_left, open_trader, open_wallet, warn_by_node
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import EvmOption, YesOption
-from outcry.cli._output import confirm, if_unfinished, instant, print_json, say, waiting_may_end
+from outcry.cli.connect import as_viewer, money_may_be_left, open_trader, open_wallet, warn_by_node
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import EvmOption, YesOption
+from outcry.cli.output import confirm, if_unfinished, instant, print_json, say, waiting_may_end
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
@@ -35,7 +35,7 @@ def move(
     collateral stay here: the command lists them, and how to free them. If it stops early, repeat
     it: it continues, and deposits nothing twice.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.client import moving
     from outcry.primitives.secp256k1 import checksum_address
 

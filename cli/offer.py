@@ -4,11 +4,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import after_execution, as_trader, finish, say_done, send
-from outcry.cli._option_groups import App, OwnerSendOptions, SendOptions, TraderOptions
-from outcry.cli._options import LimitOption
-from outcry.cli._output import print_json, print_table
-from outcry.cli._who import check_who, receiver_of
+from outcry.cli.account_names import check_who, receiver_of
+from outcry.cli.connect import after_execution, as_trader, finish, say_done, send
+from outcry.cli.option_groups import App, OwnerSendOptions, SendOptions, TraderOptions
+from outcry.cli.options import LimitOption
 from outcry.cli.order.options import (
     ClientIdOption,
     GoodForOption,
@@ -17,6 +16,7 @@ from outcry.cli.order.options import (
     SideArgument,
     SizeArgument,
 )
+from outcry.cli.output import print_json, print_table
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable

@@ -5,9 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import (
+from outcry.cli.connect import ask
+from outcry.cli.faults import NoPage, PagePortTaken
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import (
     NETWORK_VARIABLE,
     WALLET_DEFAULT,
     ChainsOption,
@@ -15,8 +16,7 @@ from outcry.cli._options import (
     endpoints,
     known_network,
 )
-from outcry.cli._output import print_json_line, say
-from outcry.cli.faults import NoPage, PagePortTaken
+from outcry.cli.output import print_json_line, say
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -51,8 +51,8 @@ def page(
     installation, and asks nodes for data alone. Name two nodes: the page compares what they say.
     It offers swaps with the EVM chains of your chains.toml; the wallet is not opened.
     """
-    from outcry.cli._run import run
     from outcry.cli.extensions import page_listings
+    from outcry.cli.running import run
     from outcry.node.api.page import Start, installed_page
 
     installed = installed_page()
@@ -83,7 +83,7 @@ async def serve(page: "Page", start: "Start", port: int, announce: "Callable[[st
     import trio
     from starlette.applications import Starlette
 
-    from outcry.cli._run import first_of
+    from outcry.cli.running import first_of
 
     application: Any = Starlette(routes=page.routes(start))
     config = anycorn.Config.from_mapping(bind=f"{HOST}:{port}", errorlog=None)

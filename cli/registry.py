@@ -15,7 +15,7 @@ from typing import Any
 import typer
 
 from outcry import features
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.cli.parsing.group import Group
 from outcry.cli.parsing.guard import guarded
 from outcry.cli.parsing.parameters import adapt

@@ -5,14 +5,14 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._elsewhere import remark_fields
-from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import ShownArgument
-from outcry.cli._output import print_json, print_table
-from outcry.cli._shares import ppm_percent
-from outcry.cli._who import shown_account
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import ask
 from outcry.cli.extensions import Remark, remarks_on, reserved_in
+from outcry.cli.option_groups import App, TraderOptions
+from outcry.cli.options import ShownArgument
+from outcry.cli.other_balances import remark_fields
+from outcry.cli.output import print_json, print_table
+from outcry.cli.scores import ppm_percent
 
 if TYPE_CHECKING:
     from outcry.client import MeasureView, RiskView, Viewer

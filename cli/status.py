@@ -5,13 +5,13 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._output import print_json
-from outcry.cli._shares import ppm_percent
+from outcry.cli.connect import ask
 from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose
 from outcry.cli.doctor.findings import COLOURS
 from outcry.cli.extensions import Remark, further_markets
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.output import print_json
+from outcry.cli.scores import ppm_percent
 from outcry.primitives.protocol_versions import known_faults
 from outcry.primitives.text.human_text import harmless
 
@@ -96,7 +96,7 @@ def status(
 async def _takeover_cost(viewer: "Viewer") -> list[Remark]:
     """A line with the cost of a third of the power, beside the vault's value."""
     from outcry.answers.takeover import TakeoverView
-    from outcry.cli._elsewhere import quick_answer
+    from outcry.cli.other_balances import quick_answer
 
     found = await quick_answer(viewer, "/v1/takeover", TakeoverView)
     decimals = {token.symbol: token.decimals for token in viewer.genesis.exchange.tokens}

@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, open_trader, open_viewer, open_wallet
-from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import FollowOption, LimitOption, MarketArgument
-from outcry.cli._output import print_json, print_json_line, print_table
+from outcry.cli.connect import ask, open_trader, open_viewer, open_wallet
+from outcry.cli.option_groups import App, TraderOptions
+from outcry.cli.options import FollowOption, LimitOption, MarketArgument
+from outcry.cli.output import print_json, print_json_line, print_table
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -64,7 +64,7 @@ def trades(
                 await work(trader, trader)
 
     if follow or mine:
-        from outcry.cli._run import run
+        from outcry.cli.running import run
 
         run(connected)
     else:

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_viewer
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import envelope_id
-from outcry.cli._output import counted, print_json, print_table
+from outcry.cli.connect import open_viewer
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import envelope_id
+from outcry.cli.output import counted, print_json, print_table
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
@@ -156,7 +156,7 @@ def _read_archives(
 
 def _read_node(node: str, query: _Query) -> "tuple[Chain, NetworkGenesis]":
     """The needed part of the chain from a node, which is not trusted."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     async def fetch(folder: Path) -> "tuple[Chain, NetworkGenesis]":
         async with open_viewer(node) as viewer:

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import free_amount, is_all, left_behind
-from outcry.cli._connect import (
+from outcry.cli.account_names import check_who, receiver_of
+from outcry.cli.connect import (
     after_execution,
     finish,
     money_may_be_left,
@@ -16,16 +16,16 @@ from outcry.cli._connect import (
     say_done,
     sending_may_end,
 )
-from outcry.cli._option_groups import App
-from outcry.cli._options import AmountArgument, EvmOption, TokenArgument
-from outcry.cli._output import instant, print_json, progress
-from outcry.cli._who import check_who, receiver_of
+from outcry.cli.option_groups import App
+from outcry.cli.options import AmountArgument, EvmOption, TokenArgument
+from outcry.cli.output import instant, print_json, progress
 from outcry.cli.wallet.other_chains import (
     ChainTransfer,
     TransferOptions,
     check_for_vault,
     swap_with_chain,
 )
+from outcry.cli.whole_balance import free_amount, is_all, left_behind
 
 if TYPE_CHECKING:
     from outcry.answers.settlement import ClaimView
@@ -94,7 +94,7 @@ def withdraw(
     From version 6 of the protocol on, you can repeat an interrupted command: it withdraws once.
     With --to-chain it shows a solver's quote first, and must run until the money has arrived.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     if chain is not None:
         transfer = ChainTransfer("withdrawal", token, amount, chain, another, recipient, asset)

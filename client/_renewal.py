@@ -13,9 +13,9 @@ from typing import TypeVar
 import trio
 
 from outcry.answers.accounts import KeyView
-from outcry.client._logs import get_logger
 from outcry.client.envelopes.submission import Submission, Submitter
 from outcry.client.faults import RefusedByNode
+from outcry.client.logs import get_logger
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import AUTHORIZED_S, Wallet
 from outcry.exchange.envelope import Scope

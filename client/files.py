@@ -12,7 +12,6 @@ from typing import BinaryIO, Final, TypeVar
 import trio
 
 from outcry.answers.files import FileView
-from outcry.client._logs import get_logger
 from outcry.client.faults import (
     ClientFault,
     FileUnproven,
@@ -20,6 +19,7 @@ from outcry.client.faults import (
     NodeUnreachable,
     RefusedByNode,
 )
+from outcry.client.logs import get_logger
 from outcry.client.transport.http import Nodes, bounded
 from outcry.primitives.ipfs.cid import RAW, cid_of, codec_of, from_text
 from outcry.primitives.ipfs.pieces import PieceTree

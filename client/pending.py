@@ -16,7 +16,7 @@ from pathlib import Path
 
 import msgspec
 
-from outcry.client._logs import get_logger
+from outcry.client.logs import get_logger
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.runtime.durable import replace_file

@@ -19,8 +19,7 @@ import trio
 
 from outcry.answers.account_events import EVENT_KINDS, EventView, OtherView
 from outcry.answers.markets import BookData, BookView
-from outcry.client._beside import beside
-from outcry.client._logs import get_logger
+from outcry.client.background import beside
 from outcry.client.faults import (
     BookDiverged,
     ClientFault,
@@ -28,6 +27,7 @@ from outcry.client.faults import (
     RefusedByNode,
     StreamBroken,
 )
+from outcry.client.logs import get_logger
 from outcry.client.markets.book import LocalBook
 from outcry.client.transport.http import Nodes
 from outcry.primitives import codec

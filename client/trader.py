@@ -23,12 +23,11 @@ import trio
 from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
-from outcry.client._beside import beside, shielded_beside
-from outcry.client._money import Money
 from outcry.client._owner import Owner
 from outcry.client._renewal import Renewal
 from outcry.client.aliases import TraderAliases
 from outcry.client.amounts import milliseconds
+from outcry.client.background import beside, shielded_beside
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
@@ -37,6 +36,7 @@ from outcry.client.evm.chain import Chain
 from outcry.client.faults import AmountOffGrid, NoChain, NodeMisbehaved, NotExecuted, RefusedByNode
 from outcry.client.files import Progress, no_progress
 from outcry.client.genesis import verified_genesis
+from outcry.client.money import Money
 from outcry.client.operator import Operator
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.offers import Offers

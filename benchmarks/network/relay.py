@@ -11,7 +11,7 @@ from statistics import median
 import trio
 
 from benchmarks.rows import Row, show, write
-from outcry.cli._run import quiet_logs
+from outcry.cli.running import quiet_logs
 from outcry.p2p import quiet_libp2p
 from tests.p2p.topology import open_topology, until_linked
 

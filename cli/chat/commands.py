@@ -7,9 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_viewer, open_wallet
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions, TraderOptions
-from outcry.cli._options import (
+from outcry.cli.chat import group
+from outcry.cli.connect import as_viewer, open_wallet
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions, TraderOptions
+from outcry.cli.options import (
     MAIN_ACCOUNT,
     NODE_DEFAULT,
     WALLET_DEFAULT,
@@ -18,8 +19,7 @@ from outcry.cli._options import (
     WalletOption,
     span,
 )
-from outcry.cli._output import check_target, print_json, print_json_line
-from outcry.cli.chat import group
+from outcry.cli.output import check_target, print_json, print_json_line
 from outcry.primitives.text.wording import quoted
 
 if TYPE_CHECKING:
@@ -66,12 +66,12 @@ def join(
 
     Without a wallet, you can only read.
     """
-    from outcry.cli._run import run
     from outcry.cli.chat.terminal.commands import COMMANDS
     from outcry.cli.chat.terminal.rooms import check_room, is_private, open_room
     from outcry.cli.chat.terminal.screen import Screen
     from outcry.cli.chat.terminal.session import Session
     from outcry.cli.chat.terminal.trading_panel import TradingPanel
+    from outcry.cli.running import run
 
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise typer.BadParameter(
@@ -111,8 +111,8 @@ def history(
     ] = ROWS_DEFAULT,
 ) -> None:
     """Show the newest messages of a room, oldest first, with their edits."""
-    from outcry.cli._run import run
     from outcry.cli.chat.terminal.rooms import open_room
+    from outcry.cli.running import run
 
     opened = _opened(room, options.wallet)
 
@@ -167,8 +167,8 @@ def say(
     ] = None,
 ) -> None:
     """Send a message to a room, signed by the wallet's trading key."""
-    from outcry.cli._run import run
     from outcry.cli.chat.terminal.rooms import open_room
+    from outcry.cli.running import run
     from outcry.primitives.ipfs.cid import from_text
 
     lasts_s = 0.0 if lasts is None else span(lasts)
@@ -196,9 +196,9 @@ def say(
 @app.command("listen", epilog="Example: outcry chat listen XOM-USD")
 def listen(options: OwnerOptions, room: RoomArgument) -> None:
     """Show the newest messages of a room, then each new one, until you press Ctrl-C."""
-    from outcry.cli._run import run
     from outcry.cli.chat.terminal.conversation import Conversation, plain
     from outcry.cli.chat.terminal.rooms import open_room
+    from outcry.cli.running import run
 
     opened, conversation = _opened(room, options.wallet), Conversation(is_numbered=False)
 
@@ -230,9 +230,9 @@ def search(
     ],
 ) -> None:
     """Search all messages that a room keeps, up to 10,000."""
-    from outcry.cli._run import run
     from outcry.cli.chat.terminal.conversation import Conversation, plain
     from outcry.cli.chat.terminal.rooms import open_room
+    from outcry.cli.running import run
 
     opened, conversation = _opened(room, options.wallet), Conversation(is_numbered=False)
 

@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import passphrase
-from outcry.cli._output import if_unfinished, person, print_json, print_table, who_text
-from outcry.cli._who import address_of
+from outcry.cli.account_names import address_of
+from outcry.cli.connect import open_wallet
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import passphrase
+from outcry.cli.output import if_unfinished, person, print_json, print_table, who_text
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -32,8 +32,8 @@ WhoArgument = Annotated[str, typer.Argument(help="Name or address of the account
 
 def _do(work: "Callable[[Trader, Private], Awaitable[T]]", options: OwnerOptions) -> T:
     """The result of `work` with the wallet's private rooms."""
-    from outcry.cli._run import run
     from outcry.cli.chat.terminal.rooms import open_private
+    from outcry.cli.running import run
 
     opened = open_wallet(options.wallet)
 

@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._output import check_target, counted, print_table, write_json
-from outcry.cli._run import sigterm_interrupts
 from outcry.cli.devnet.cluster import JsonFileOption, SeedOption
+from outcry.cli.output import check_target, counted, print_table, write_json
+from outcry.cli.running import sigterm_interrupts
 
 if TYPE_CHECKING:
     from outcry.devnet.lab.attacks import Report

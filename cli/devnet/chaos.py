@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._output import check_folder, check_target, print_table, write_json
-from outcry.cli._run import run
 from outcry.cli.devnet.cluster import DirectoryOption, JsonFileOption
+from outcry.cli.output import check_folder, check_target, print_table, write_json
+from outcry.cli.running import run
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster
@@ -92,8 +92,8 @@ def chaos(
 
 def _carry_out(plan: "ChaosPlan", validators: int, directory: Path, json_file: Path | None) -> None:
     """Run a plan on the network in `directory`, or on a new one, and report the results."""
-    from outcry.cli._output import say
     from outcry.cli.devnet.commands import _stopped_unless
+    from outcry.cli.output import say
     from outcry.devnet.cluster import Cluster
     from outcry.devnet.lab.chaos import run_chaos
     from outcry.devnet.plan import Plan

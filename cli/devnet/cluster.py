@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._output import say
+from outcry.cli.output import say
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster

@@ -12,9 +12,6 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._output import check_folder, check_target, print_table, say, write_json
-from outcry.cli._run import run, sigterm_interrupts
 from outcry.cli.devnet import attacks, crash, env, participation, twins
 from outcry.cli.devnet.chaos import chaos
 from outcry.cli.devnet.cluster import (
@@ -32,6 +29,9 @@ from outcry.cli.devnet.live import live, show_page, trade_while_up
 from outcry.cli.devnet.membership import join, leave, release, rotate, start, stop
 from outcry.cli.devnet.simulation import EXAMPLES, simulate
 from outcry.cli.extensions import subcommands
+from outcry.cli.option_groups import App
+from outcry.cli.output import check_folder, check_target, print_table, say, write_json
+from outcry.cli.running import run, sigterm_interrupts
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster

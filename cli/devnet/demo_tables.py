@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from outcry.cli._output import print_table
+from outcry.cli.output import print_table
 
 if TYPE_CHECKING:
     from outcry.devnet.report import DemoReport

@@ -5,12 +5,12 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._connect import open_viewer
-from outcry.cli._options import endpoints
-from outcry.cli._output import check_target, counted, print_table, say, write_json
-from outcry.cli._run import run
+from outcry.cli.connect import open_viewer
 from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, JsonFileOption, running_cluster
 from outcry.cli.devnet.live import MarketOption, OpenOption
+from outcry.cli.options import endpoints
+from outcry.cli.output import check_target, counted, print_table, say, write_json
+from outcry.cli.running import run
 
 SPEED_MIN, SPEED_MAX = 0.01, 10_000.0
 REPLAY_EXAMPLE = "Example: outcry devnet replay-flow docs/examples/flow.csv --speed 10"

@@ -7,7 +7,7 @@ from typing import Any
 import typer
 from typer.core import TyperGroup
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.cli.parsing.group import Group
 from outcry.cli.registry import prepare
 

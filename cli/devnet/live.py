@@ -9,8 +9,6 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._output import check_target, say, write_json
-from outcry.cli._run import run
 from outcry.cli.devnet.cluster import (
     UP_DIRECTORY,
     WATCH_PAUSE_S,
@@ -18,6 +16,8 @@ from outcry.cli.devnet.cluster import (
     JsonFileOption,
     running_cluster,
 )
+from outcry.cli.output import check_target, say, write_json
+from outcry.cli.running import run
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster

@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._options import JsonOption
-from outcry.cli._output import print_json, say, waiting_may_end
-from outcry.cli._run import run
 from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, running_cluster
 from outcry.cli.operating.init import NAME_PATTERN
+from outcry.cli.options import JsonOption
+from outcry.cli.output import print_json, say, waiting_may_end
+from outcry.cli.running import run
 
 if TYPE_CHECKING:
     from outcry.devnet.cluster import Cluster

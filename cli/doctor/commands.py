@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption, endpoints, passphrase
-from outcry.cli._output import print_json, progress
 from outcry.cli.doctor.findings import COLOURS
 from outcry.cli.doctor.known_faults import check_stored_version
 from outcry.cli.extensions import doctor_checks
+from outcry.cli.option_groups import App
+from outcry.cli.options import JsonOption, endpoints, passphrase
+from outcry.cli.output import print_json, progress
 
 if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
@@ -81,10 +81,10 @@ def report(findings: "list[Finding]", *, as_json: bool) -> None:
 
 def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     # A second of imports: consensus, storage and the keys of libp2p.
-    from outcry.cli._run import quiet_logs
     from outcry.cli.doctor import checks, directory_checks, disk_checks, vault_checks
     from outcry.cli.doctor.findings import ok
     from outcry.cli.doctor.peer_checks import check_peers
+    from outcry.cli.running import quiet_logs
     from outcry.node.config import load_config
     from outcry.node.directory import DIRECTORY_NAME, load_directory
 

@@ -10,9 +10,9 @@ from it. A jailed validator signs nothing, and its release has to wait while the
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from outcry.cli._output import instant
 from outcry.cli.doctor.findings import Finding, fail, warn
 from outcry.cli.doctor.known_faults import check_version
+from outcry.cli.output import instant
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -12,18 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
-from outcry.cli._connect import open_wallet, whose
-from outcry.cli._option_groups import App
-from outcry.cli._options import MAIN_ACCOUNT, WALLET_DEFAULT, JsonOption, WalletOption
-from outcry.cli._output import (
-    check_folder,
-    instant,
-    print_json,
-    print_json_line,
-    print_table,
-    progress,
-    say,
-)
+from outcry.cli.connect import open_wallet, whose
 from outcry.cli.exits.holdings import ExitRequest
 from outcry.cli.exits.vault import (
     KIT_DEFAULT,
@@ -45,6 +34,17 @@ from outcry.cli.exits.vault import (
     send,
 )
 from outcry.cli.extensions import exit_kit_files
+from outcry.cli.option_groups import App
+from outcry.cli.options import MAIN_ACCOUNT, WALLET_DEFAULT, JsonOption, WalletOption
+from outcry.cli.output import (
+    check_folder,
+    instant,
+    print_json,
+    print_json_line,
+    print_table,
+    progress,
+    say,
+)
 
 if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment

@@ -10,10 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
-from outcry.cli._output import print_json, print_table, say
+from outcry.cli.connect import open_wallet
 from outcry.cli.exits.holdings import ExitRequest
 from outcry.cli.exits.vault import (
     KeysOption,
@@ -29,6 +26,9 @@ from outcry.cli.exits.vault import (
     pay_notes,
     send,
 )
+from outcry.cli.option_groups import App
+from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
+from outcry.cli.output import print_json, print_table, say
 
 if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
@@ -64,7 +64,7 @@ def offer(
     Publish the output, or send it to a friend. The vault pays you, and the sender gets the part
     that you signed. You can still withdraw the money yourself.
     """
-    from outcry.cli._run import quiet_logs
+    from outcry.cli.running import quiet_logs
 
     opened = open_wallet(wallet)
     quiet_logs()

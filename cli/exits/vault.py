@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
-from outcry.cli._options import EVM_HELP, chain_endpoints
-from outcry.cli._output import counted, say
+from outcry.cli.options import EVM_HELP, chain_endpoints
+from outcry.cli.output import counted, say
 
 if TYPE_CHECKING:
     from outcry.client import Wallet
@@ -72,7 +72,7 @@ KeysOption = Annotated[
 @contextmanager
 def open_vault(rpc: str, vault: str, owner: bytes | None = None) -> "Iterator[Exits]":
     """The vault as `owner` sees it. Errors: those of `Exits`, `InvalidKey`."""
-    from outcry.cli._run import quiet_logs
+    from outcry.cli.running import quiet_logs
     from outcry.client import parse_address
     from outcry.settlement import Exits
 
@@ -146,7 +146,7 @@ def saved_pool(kit: Path) -> "LastPool":
 
 def send(exits: "Exits", rpc: str, wallet: "Wallet", work: "Callable[[Chain], Awaitable[T]]") -> T:
     """The result of `work` with the chain on which the wallet pays for what it sends."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.settlement import Chain
 
     async def connected() -> T:

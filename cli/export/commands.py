@@ -14,14 +14,14 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import typer
 
-from outcry.cli._connect import open_viewer
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import MAIN_ACCOUNT, EvmOption, OwnerArgument, chain_endpoints
-from outcry.cli._options import moment as read_moment
-from outcry.cli._output import check_target, instant, say
-from outcry.cli._who import shown_account
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import open_viewer
 from outcry.cli.export import ledger
 from outcry.cli.extensions import export_histories
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import MAIN_ACCOUNT, EvmOption, OwnerArgument, chain_endpoints
+from outcry.cli.options import moment as read_moment
+from outcry.cli.output import check_target, instant, say
 from outcry.primitives.text.times import read_time
 
 if TYPE_CHECKING:
@@ -93,7 +93,7 @@ def export(
     from the chain, and need --evm. Perpetual futures have lines for realised profits and losses,
     funding and fees.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     span = _span(year, start, end, zone)
     check_target(output)

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
-from outcry.cli._output import check_folder, check_target, counted, print_json, print_table, say
 from outcry.cli.exits.vault import RpcOption
+from outcry.cli.option_groups import App
+from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
+from outcry.cli.output import check_folder, check_target, counted, print_json, print_table, say
 
 if TYPE_CHECKING:
     from outcry.primitives.notes.keys import VerifyingKeys
@@ -73,7 +73,7 @@ def join(
     Anybody can join. The wallet only signs; if you run a validator, use its operator's. The secrets
     are drawn here and written nowhere. If this is interrupted, the file is unchanged: repeat it.
     """
-    from outcry.cli._connect import open_wallet
+    from outcry.cli.connect import open_wallet
     from outcry.primitives.secp256k1 import checksum_address
     from outcry.privacy.ceremony import files
 
@@ -231,7 +231,7 @@ def _compare_states(
 
 def _deployed_keys(rpc: str, contracts: str) -> "StateKeys":
     """The keys of the `Verifier`, after a check of all contracts' code and wiring."""
-    from outcry.cli._run import quiet_logs
+    from outcry.cli.running import quiet_logs
     from outcry.client import parse_address
     from outcry.settlement.states.connection import EvmConnection
     from outcry.settlement.states.deployment import verify_states

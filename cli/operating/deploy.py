@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
-from outcry.cli._output import check_target, print_json, print_table, progress, say, waiting_may_end
+from outcry.cli.connect import open_wallet
 from outcry.cli.exits.vault import RpcOption
 from outcry.cli.faults import NodeExists
+from outcry.cli.option_groups import App
+from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
+from outcry.cli.output import check_target, print_json, print_table, progress, say, waiting_may_end
 
 if TYPE_CHECKING:
     from outcry.exchange.types.network import NetworkGenesis
@@ -59,8 +59,8 @@ def deploy(
     if to.exists():
         raise NodeExists(to, "--to")
     url = _only_endpoint(rpc)
-    from outcry.cli._run import quiet_logs
     from outcry.cli.doctor.fee_checks import check_fees
+    from outcry.cli.running import quiet_logs
     from outcry.node.genesis.document import save_genesis
     from outcry.node.genesis.network_file import load_network_file
     from outcry.settlement import Deployer
@@ -112,11 +112,11 @@ def check(
 
     Exit code: 0 if no check failed, 1 otherwise.
     """
-    from outcry.cli._run import quiet_logs
     from outcry.cli.doctor.commands import report
     from outcry.cli.doctor.fee_checks import check_fees
     from outcry.cli.doctor.known_faults import check_first_version
     from outcry.cli.doctor.vault_checks import check_founders, check_vault
+    from outcry.cli.running import quiet_logs
     from outcry.node.genesis.document import load_genesis
 
     quiet_logs()

@@ -9,11 +9,11 @@ from urllib.parse import urlsplit
 
 import typer
 
-from outcry.cli._connect import as_viewer
-from outcry.cli._option_groups import App
-from outcry.cli._options import endpoints, passphrase
-from outcry.cli._output import print_json, progress
+from outcry.cli.connect import as_viewer
 from outcry.cli.faults import NodeExists
+from outcry.cli.option_groups import App
+from outcry.cli.options import endpoints, passphrase
+from outcry.cli.output import print_json, progress
 from outcry.node.creation import API_DEFAULT as API_DEFAULT
 from outcry.node.creation import (
     CONFIG_NAME,

@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import ConfigOption, JsonOption, passphrase
-from outcry.cli._output import print_json, progress
+from outcry.cli.option_groups import App
+from outcry.cli.options import ConfigOption, JsonOption, passphrase
+from outcry.cli.output import print_json, progress
 
 if TYPE_CHECKING:
     from outcry.storage import JournalSummary, KindSummary

@@ -4,9 +4,9 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import ConfigOption
-from outcry.cli._output import explain, print_json
+from outcry.cli.option_groups import App
+from outcry.cli.options import ConfigOption
+from outcry.cli.output import explain, print_json
 
 app = App(
     help="Run a validator or a gateway.",

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import ConfigOption, JsonOption, YesOption, passphrase, span
-from outcry.cli._output import check_target, confirm, instant, print_json, progress
+from outcry.cli.option_groups import App
+from outcry.cli.options import ConfigOption, JsonOption, YesOption, passphrase, span
+from outcry.cli.output import check_target, confirm, instant, print_json, progress
 
 if TYPE_CHECKING:
     from outcry.consensus import Restart, Signer

@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption
-from outcry.cli._output import instant, print_json, print_table, progress
+from outcry.cli.connect import open_wallet
 from outcry.cli.exits.vault import RpcOption, VaultOption, amount_text, follow, open_vault, send
 from outcry.cli.operating import deploy
+from outcry.cli.option_groups import App
+from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
+from outcry.cli.output import instant, print_json, print_table, progress
 
 if TYPE_CHECKING:
     from outcry.exchange import EntryKind

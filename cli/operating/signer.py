@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import ConfigOption, JsonOption, passphrase
-from outcry.cli._output import explain, print_json, progress
 from outcry.cli.faults import NodeExists
 from outcry.cli.operating.init import LIGHT_SCRYPT_N, LISTEN_PATTERN, LightOption
+from outcry.cli.option_groups import App
+from outcry.cli.options import ConfigOption, JsonOption, passphrase
+from outcry.cli.output import explain, print_json, progress
 
 if TYPE_CHECKING:
     from outcry.node.config import Config

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import ConfigOption, JsonOption
-from outcry.cli._output import check_target, counted, print_json, print_table, progress, size_text
+from outcry.cli.option_groups import App
+from outcry.cli.options import ConfigOption, JsonOption
+from outcry.cli.output import check_target, counted, print_json, print_table, progress, size_text
 
 if TYPE_CHECKING:
     from outcry.node import Config

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import speaks_through_vault
+from outcry.cli.connect import speaks_through_vault
 from outcry.primitives.faults import Fault
 from outcry.primitives.text.wording import account_name
 

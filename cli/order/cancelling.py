@@ -6,10 +6,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import after_execution, finish, send
-from outcry.cli._option_groups import SendOptions
-from outcry.cli._options import ROWS_MAX, span
-from outcry.cli._output import if_unfinished
+from outcry.cli.connect import after_execution, finish, send
+from outcry.cli.option_groups import SendOptions
+from outcry.cli.options import ROWS_MAX, span
 from outcry.cli.order.accounts import (
     AllAccountsOption,
     in_each,
@@ -18,6 +17,7 @@ from outcry.cli.order.accounts import (
     remaining_orders,
 )
 from outcry.cli.order.options import MarketArgument, MarketOption, OrderArgument
+from outcry.cli.output import if_unfinished
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader

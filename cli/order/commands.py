@@ -7,10 +7,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._option_groups import App, SendOptions, TraderOptions
-from outcry.cli._options import LimitOption
-from outcry.cli._output import print_json, print_table, progress, say
+from outcry.cli.connect import open_trader, open_wallet
+from outcry.cli.option_groups import App, SendOptions, TraderOptions
+from outcry.cli.options import LimitOption
 from outcry.cli.order import follow, history
 from outcry.cli.order.accounts import unlisted_remarks
 from outcry.cli.order.cancelling import cancel, cancel_after, cancel_all, fence, order_name
@@ -44,6 +43,7 @@ from outcry.cli.order.parents import (
 from outcry.cli.order.placing import Placing, Rows, order_row, send_orders, send_placing
 from outcry.cli.order.price_check import YesOption, check_price, check_replaced_price
 from outcry.cli.order.waiting import list_waiting, one_cancels_other, place_when, trail
+from outcry.cli.output import print_json, print_table, progress, say
 from outcry.features.perpetuals.cli.leverage import (
     IsolatedOption,
     Leverage,
@@ -341,7 +341,7 @@ def list_orders(
     limit: LimitOption = ROWS_DEFAULT,
 ) -> None:
     """List the account's open orders, newest first."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     opened = open_wallet(options.wallet)
 

@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import open_viewer
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import envelope_id
-from outcry.cli._output import print_json_line
+from outcry.cli.connect import open_viewer
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import envelope_id
+from outcry.cli.output import print_json_line
 
 if TYPE_CHECKING:
     from outcry.client import EnvelopeView
@@ -38,7 +38,7 @@ def follow(
     """
     import trio
 
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     if until not in STATES:
         raise typer.BadParameter(f"--until must be one of {', '.join(STATES)}")

@@ -4,12 +4,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import LimitOption
-from outcry.cli._output import instant, print_json, print_rows
+from outcry.cli.connect import open_trader, open_wallet
+from outcry.cli.option_groups import App, TraderOptions
+from outcry.cli.options import LimitOption
 from outcry.cli.order.options import MarketOption
 from outcry.cli.order.placing import REASONS, Rows, order_row
+from outcry.cli.output import instant, print_json, print_rows
 
 if TYPE_CHECKING:
     from outcry.client import OrderView, Trader
@@ -57,7 +57,7 @@ def history(
 
     Stops, orders that were traded in parts, and private offers are included.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     opened = open_wallet(options.wallet)
 

@@ -4,8 +4,8 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from outcry.cli._options import MarketArgument as MarketArgument
-from outcry.cli._options import lifetime_in
+from outcry.cli.options import MarketArgument as MarketArgument
+from outcry.cli.options import lifetime_in
 
 if TYPE_CHECKING:
     from outcry.exchange.types.actions import Lifetime, SelfTrade

@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._options import span
-from outcry.cli._shares import ppm_percent
+from outcry.cli.options import span
+from outcry.cli.scores import ppm_percent
 
 if TYPE_CHECKING:
     from outcry.client import ParentOrderView, Trader

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
-from outcry.cli._connect import (
+from outcry.cli.connect import (
     after_execution,
     finish,
     open_trader,
@@ -13,9 +13,9 @@ from outcry.cli._connect import (
     say_done,
     sending_may_end,
 )
-from outcry.cli._option_groups import OwnerSendOptions
-from outcry.cli._output import print_json
+from outcry.cli.option_groups import OwnerSendOptions
 from outcry.cli.order.parents import parent_row
+from outcry.cli.output import print_json
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -86,7 +86,7 @@ def send_placing(
     otherwise: str = _SEE_ORDERS,
 ) -> None:
     """The same, if there is more to tell, or another account has the orders."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     opened = open_wallet(options.wallet)
 

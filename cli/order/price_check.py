@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._options import ROWS_MAX
-from outcry.cli._output import say
+from outcry.cli.options import ROWS_MAX
+from outcry.cli.output import say
 
 if TYPE_CHECKING:
     from outcry.client import Trader

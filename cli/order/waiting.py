@@ -4,9 +4,8 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._option_groups import SendOptions, TraderOptions
-from outcry.cli._output import print_json, print_table
+from outcry.cli.connect import open_trader, open_wallet
+from outcry.cli.option_groups import SendOptions, TraderOptions
 from outcry.cli.order.accounts import unlisted_remarks
 from outcry.cli.order.cancelling import order_name
 from outcry.cli.order.options import (
@@ -21,6 +20,7 @@ from outcry.cli.order.options import (
 )
 from outcry.cli.order.parents import parent_row
 from outcry.cli.order.placing import Rows, send_orders, waiting_row
+from outcry.cli.output import print_json, print_table
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader
@@ -133,7 +133,7 @@ def one_cancels_other(
 
 def list_waiting(options: TraderOptions) -> None:
     """List the orders that wait for a price, and those that are traded in parts."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     opened = open_wallet(options.wallet)
 

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._output import check_target, confirm, instant, print_json, say
+from outcry.cli.option_groups import App
+from outcry.cli.output import check_target, confirm, instant, print_json, say
 from outcry.cli.routing.connecting import SigningOptions, with_routing
 
 if TYPE_CHECKING:

@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._option_groups import App, TraderOptions
-from outcry.cli._options import NODE_DEFAULT, NodeOption
-from outcry.cli._output import instant, print_json_line
+from outcry.cli.connect import open_trader, open_wallet
+from outcry.cli.option_groups import App, TraderOptions
+from outcry.cli.options import NODE_DEFAULT, NodeOption
+from outcry.cli.output import instant, print_json_line
 from outcry.cli.routing.connecting import DryRunOption, RoutingOptions, open_routing
 from outcry.primitives.text.human_text import harmless
 from outcry.routing.locations import records_folder
@@ -50,7 +50,7 @@ def bot(
     It runs until Ctrl-C or its loss limit, and then cancels its own orders. Its position and loss
     are kept under the file's name, beside the wallet.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.routing.bots.settings import load_bot
 
     settings, wallet = load_bot(file), open_wallet(options.wallet)

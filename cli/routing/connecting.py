@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Annotated, TypeVar
 
 import typer
 
-from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._option_groups import OwnerOptions
-from outcry.cli._options import EvmOption, NodeOption, YesOption, chain_endpoints
-from outcry.cli._output import say
+from outcry.cli.connect import open_trader, open_wallet
+from outcry.cli.option_groups import OwnerOptions
+from outcry.cli.options import EvmOption, NodeOption, YesOption, chain_endpoints
+from outcry.cli.output import say
 from outcry.routing.locations import SETTINGS_VARIABLE, records_folder, settings_path
 
 if TYPE_CHECKING:
@@ -61,7 +61,7 @@ def with_routing(
     options: RoutingOptions, work: "Callable[[Routing], Awaitable[T]]", *, has_wallet: bool = True
 ) -> T:
     """Open the wallet, and run `work`. Errors: those of `open_routing`, and its own."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     wallet = open_wallet(options.wallet) if has_wallet else None
 

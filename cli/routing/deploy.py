@@ -2,8 +2,8 @@
 
 from typing import TYPE_CHECKING, Any
 
-from outcry.cli._option_groups import App
-from outcry.cli._output import confirm, print_json, print_rows, progress, say, waiting_may_end
+from outcry.cli.option_groups import App
+from outcry.cli.output import confirm, print_json, print_rows, progress, say, waiting_may_end
 from outcry.cli.routing.connecting import SigningOptions, with_routing
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 from typer import Argument, Option
 
-from outcry.cli._options import span
+from outcry.cli.options import span
 from outcry.cli.routing.connecting import RoutingOptions, SigningOptions
 
 if TYPE_CHECKING:

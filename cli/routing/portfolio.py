@@ -7,10 +7,10 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._option_groups import App
-from outcry.cli._options import span
-from outcry.cli._output import waiting_may_end
+from outcry.cli.connect import open_wallet
+from outcry.cli.option_groups import App
+from outcry.cli.options import span
+from outcry.cli.output import waiting_may_end
 from outcry.cli.routing.bot import RoundsOption
 from outcry.cli.routing.connecting import SigningOptions
 
@@ -56,8 +56,8 @@ def rebalance(
     Your money on Outcry and on the chain counts as one portfolio. If an earlier run has left a swap
     open, that one is finished first.
     """
-    from outcry.cli._run import run
     from outcry.cli.routing.portfolio_rounds import keep_weights
+    from outcry.cli.running import run
 
     if options.every < EVERY_S_MIN:
         raise typer.BadParameter(f"--every is too short; give {EVERY_S_MIN} seconds or more")

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 from functools import partial
 
-from outcry.cli._output import confirm, print_json, print_rows, progress, say
+from outcry.cli.output import confirm, print_json, print_rows, progress, say
 from outcry.cli.routing import reports
 from outcry.cli.routing.bot import print_event
 from outcry.cli.routing.connecting import open_routing

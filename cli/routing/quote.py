@@ -4,8 +4,8 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._output import print_json, print_rows, progress
+from outcry.cli.option_groups import App
+from outcry.cli.output import print_json, print_rows, progress
 from outcry.cli.routing.connecting import RoutingOptions, with_routing
 from outcry.cli.routing.intents import AmountArgument, GetArgument, GiveArgument, IntentOptions
 

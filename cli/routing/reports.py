@@ -8,8 +8,8 @@ from typing import Any
 
 import typer
 
-from outcry.cli._output import instant, print_table
-from outcry.cli._shares import ppm_percent
+from outcry.cli.output import instant, print_table
+from outcry.cli.scores import ppm_percent
 from outcry.client.amounts import plain
 from outcry.client.evm.chain import COIN
 from outcry.primitives.secp256k1 import checksum_address

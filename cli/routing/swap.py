@@ -4,9 +4,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import LimitOption
-from outcry.cli._output import print_json, print_rows, say
+from outcry.cli.option_groups import App
+from outcry.cli.options import LimitOption
+from outcry.cli.output import print_json, print_rows, say
 from outcry.cli.parsing.group import HELP_WORDS, Group
 from outcry.cli.routing import approve, deploy
 from outcry.cli.routing.connecting import RoutingOptions, with_routing

@@ -9,8 +9,8 @@ from functools import partial
 import trio
 import typer
 
-from outcry.cli._output import confirm, instant, print_json, progress, say
 from outcry.cli.faults import SwapIncomplete
+from outcry.cli.output import confirm, instant, print_json, progress, say
 from outcry.cli.routing import reports
 from outcry.cli.routing.intents import SwapOptions
 from outcry.client.faults import ClientFault

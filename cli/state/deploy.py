@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import YesOption
-from outcry.cli._output import confirm, counted, progress, say, waiting_may_end
+from outcry.cli.option_groups import App
+from outcry.cli.options import YesOption
+from outcry.cli.output import confirm, counted, progress, say, waiting_may_end
 from outcry.cli.state.options import (
     COIN_DECIMALS,
     ChainOptions,

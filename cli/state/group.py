@@ -1,6 +1,6 @@
 """The `state` group."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.cli.state import deploy, money, owning, run, showing, tokens, trading
 
 app = App(

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._options import endpoints
-from outcry.cli._output import counted, instant, waiting_may_end
+from outcry.cli.options import endpoints
+from outcry.cli.output import counted, instant, waiting_may_end
 from outcry.cli.state.options import StateOptions, address_in
 
 if TYPE_CHECKING:

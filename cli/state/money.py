@@ -5,9 +5,9 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import TokenArgument
-from outcry.cli._output import print_json, progress, say
+from outcry.cli.option_groups import App
+from outcry.cli.options import TokenArgument
+from outcry.cli.output import print_json, progress, say
 from outcry.cli.state.holder_options import ExitKeyOption, HolderOptions, OperatorOptions, time_text
 from outcry.cli.state.options import address_in
 from outcry.cli.state.trading import show_order

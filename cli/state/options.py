@@ -14,10 +14,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
-from outcry.cli._output import print_json, progress, say, waiting_may_end
+from outcry.cli.connect import open_wallet
 from outcry.cli.devnet.cluster import UP_DIRECTORY
+from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
+from outcry.cli.output import print_json, progress, say, waiting_may_end
 from outcry.primitives.text.human_text import harmless
 from outcry.primitives.text.numerals import ungrouped
 
@@ -64,7 +64,7 @@ class ChainOptions:
 
     def endpoints(self) -> list[str]:
         """The chain's endpoints. Errors: BadParameter."""
-        from outcry.cli._run import quiet_logs
+        from outcry.cli.running import quiet_logs
 
         quiet_logs()
         if local := self.local():

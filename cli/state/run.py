@@ -6,7 +6,7 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.cli.state.options import StateOptions
 
 LISTEN = "127.0.0.1:8700"

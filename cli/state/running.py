@@ -8,8 +8,8 @@ import msgspec
 import trio
 import typer
 
-from outcry.cli._output import check_folder, counted, print_json_line, progress, say
-from outcry.cli._run import run
+from outcry.cli.output import check_folder, counted, print_json_line, progress, say
+from outcry.cli.running import run
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.server import open_port

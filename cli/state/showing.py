@@ -3,8 +3,8 @@
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from outcry.cli._option_groups import App
-from outcry.cli._output import print_rows, say
+from outcry.cli.option_groups import App
+from outcry.cli.output import print_rows, say
 from outcry.cli.state.holder_options import (
     HolderOptions,
     KeptOptions,

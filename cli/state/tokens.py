@@ -4,9 +4,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import YesOption
-from outcry.cli._output import confirm, say
+from outcry.cli.option_groups import App
+from outcry.cli.options import YesOption
+from outcry.cli.output import confirm, say
 from outcry.cli.state.options import (
     ContractOptions,
     StateOptions,

@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import LimitOption, span
-from outcry.cli._output import print_json, print_rows, progress, say
+from outcry.cli.option_groups import App
+from outcry.cli.options import LimitOption, span
+from outcry.cli.output import print_json, print_rows, progress, say
 from outcry.cli.state.holder_options import ExitKeyOption, HolderOptions, time_text
 
 if TYPE_CHECKING:

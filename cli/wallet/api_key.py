@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import finish, open_trader, open_wallet
-from outcry.cli._option_groups import TraderOptions
-from outcry.cli._options import LightOption, days_in, is_number, passphrase
-from outcry.cli._output import if_unfinished, print_json, progress, say
+from outcry.cli.connect import finish, open_trader, open_wallet
+from outcry.cli.option_groups import TraderOptions
+from outcry.cli.options import LightOption, days_in, is_number, passphrase
+from outcry.cli.output import if_unfinished, print_json, progress, say
 
 if TYPE_CHECKING:
     from outcry.client import Wallet
@@ -31,7 +31,7 @@ def api_key(
     With --subaccount, the program can only use that account's money. If the file exists, its key is
     renewed. To end it: outcry wallet revoke KEY
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.client import Scope
     from outcry.primitives.secp256k1 import checksum_address
 

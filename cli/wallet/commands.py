@@ -6,17 +6,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import owned_amount
-from outcry.cli._connect import as_trader, finish, money_may_be_left, open_trader, open_wallet
-from outcry.cli._elsewhere import money_elsewhere, remark_fields
-from outcry.cli._option_groups import (
-    App,
-    OwnerOptions,
-    OwnerSendOptions,
-    SendOptions,
-    TraderOptions,
-)
-from outcry.cli._options import (
+from outcry.cli.account_names import check_who, receiver_of
+from outcry.cli.connect import as_trader, finish, money_may_be_left, open_trader, open_wallet
+from outcry.cli.extensions import Remark, wallet_remarks
+from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, SendOptions, TraderOptions
+from outcry.cli.options import (
     MAIN_ACCOUNT,
     ChainsOption,
     EvmOption,
@@ -24,9 +18,8 @@ from outcry.cli._options import (
     days_in,
     is_number,
 )
-from outcry.cli._output import instant, print_json, print_table, progress, say, waiting_may_end
-from outcry.cli._who import check_who, receiver_of
-from outcry.cli.extensions import Remark, wallet_remarks
+from outcry.cli.other_balances import money_elsewhere, remark_fields
+from outcry.cli.output import instant, print_json, print_table, progress, say, waiting_may_end
 from outcry.cli.routing import addresses
 from outcry.cli.wallet.api_key import api_key
 from outcry.cli.wallet.files import import_key, new, new_key, recover, show
@@ -37,6 +30,7 @@ from outcry.cli.wallet.other_chains import (
     swap_with_chain,
 )
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
+from outcry.cli.whole_balance import owned_amount
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -177,7 +171,7 @@ def deposit(
     If the command stops early for any reason, repeat it: it continues the same deposit and does not
     make a second one.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.client.faults import ClientFault
 
     if chain is not None:
@@ -374,7 +368,7 @@ def revoke(
 def _authorize(
     key: str, scope: "Scope", days: float, options: OwnerSendOptions, *, broker: str = ""
 ) -> None:
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     public = _public_key(key) if key else None
     if broker:

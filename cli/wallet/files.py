@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._options import (
+from outcry.cli.connect import open_wallet
+from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
     LightOption,
@@ -18,7 +18,7 @@ from outcry.cli._options import (
     passphrase,
     wallet_passphrase,
 )
-from outcry.cli._output import print_json, progress, say
+from outcry.cli.output import print_json, progress, say
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -8,10 +8,10 @@ from typing import Annotated, NamedTuple
 
 import typer
 
-from outcry.cli._connect import speaks_through_vault
-from outcry.cli._option_groups import SendOptions
-from outcry.cli._options import ChainsOption
+from outcry.cli.connect import speaks_through_vault
 from outcry.cli.extensions import chain_transfers
+from outcry.cli.option_groups import SendOptions
+from outcry.cli.options import ChainsOption
 
 
 @dataclass(frozen=True)

@@ -4,8 +4,8 @@ from typing import Annotated, Literal
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._options import (
+from outcry.cli.connect import open_wallet
+from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
     LightOption,
@@ -13,7 +13,7 @@ from outcry.cli._options import (
     YesOption,
     new_passphrase,
 )
-from outcry.cli._output import confirm, print_json, progress, say
+from outcry.cli.output import confirm, print_json, progress, say
 
 _WORDS_IN_LINE = 4
 _WITHOUT_NOTES = (

@@ -18,12 +18,12 @@ import trio
 from outcry import features
 from outcry.answers.accounts import KeyView
 from outcry.client import faults
-from outcry.client._logs import get_logger
 from outcry.client.envelopes.nonces import FENCE_NONCES, Nonces
 from outcry.client.envelopes.refusals import order_of
 from outcry.client.envelopes.sealing import Seals
 from outcry.client.envelopes.sent import Sent, SentLately
 from outcry.client.genesis import check_receivers
+from outcry.client.logs import get_logger
 from outcry.client.transport.http import BUSY, NO_ALLOWANCE, Nodes
 from outcry.client.views import AccountView, EnvelopeView, Status
 from outcry.client.wallet import Wallet

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from outcry.client._logs import get_logger
+from outcry.client.logs import get_logger
 from outcry.client.views import Status
 from outcry.primitives.protocol_versions import TRADER_ADVICE, describe_faults
 

@@ -15,11 +15,11 @@ from typing import Any
 
 import trio
 
-from outcry.client._logs import get_logger
 from outcry.client.evm.logs import newest_log
 from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.evm.sending import Done, Sending
 from outcry.client.faults import ChainRefused, ClientFault, NodeMisbehaved, Reverted, Unmined
+from outcry.client.logs import get_logger
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
 from outcry.exchange.types.network import NetworkGenesis, TokenContract

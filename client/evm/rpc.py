@@ -19,7 +19,6 @@ import httpx
 import msgspec
 import trio
 
-from outcry.client._logs import get_logger
 from outcry.client.faults import (
     ChainRefused,
     ChainUnreachable,
@@ -27,6 +26,7 @@ from outcry.client.faults import (
     Reverted,
     WrongChain,
 )
+from outcry.client.logs import get_logger
 from outcry.client.transport.trust import authorities, reason_of
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.endpoints import Discreet, shown, without_secrets

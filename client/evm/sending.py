@@ -16,8 +16,8 @@ from typing import Any
 import trio
 
 from outcry.client import faults
-from outcry.client._logs import get_logger
 from outcry.client.evm.rpc import SEND, Rpc, integer
+from outcry.client.logs import get_logger
 from outcry.client.pending import Note
 from outcry.client.wallet import Wallet
 from outcry.primitives.evm import sending

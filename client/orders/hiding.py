@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING
 import trio
 
 from outcry.answers.accounts import BalanceView
-from outcry.client._logs import get_logger
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission
 from outcry.client.faults import (
     ClientFault,
@@ -22,6 +21,7 @@ from outcry.client.faults import (
     ReceiptInvalid,
     RefusedByNode,
 )
+from outcry.client.logs import get_logger
 from outcry.client.transport.polling import POLL_S_MAX
 from outcry.client.viewer import Viewer
 from outcry.client.views import OrderView

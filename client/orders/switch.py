@@ -4,8 +4,8 @@ from collections.abc import Awaitable, Callable
 
 import trio
 
-from outcry.client._logs import get_logger
 from outcry.client.faults import ClientFault
+from outcry.client.logs import get_logger
 
 log = get_logger(__name__)
 

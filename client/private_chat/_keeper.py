@@ -22,9 +22,9 @@ from outcry.chat.bodies import Passing
 from outcry.chat.faults import ChatFault, KeyNotAuthorized
 from outcry.chat.private import Device, Doubled, Event, Invited, Outgoing, Said
 from outcry.chat.sealed import admit_sealed
-from outcry.client._beside import beside
-from outcry.client._logs import get_logger
+from outcry.client.background import beside
 from outcry.client.faults import ClientFault, DeviceInUse, RefusedByNode
+from outcry.client.logs import get_logger
 from outcry.client.private_chat._keys import Ask, Keys, Known
 from outcry.client.private_chat._listener import Listener
 from outcry.client.private_chat._traffic import Traffic, now_ms

@@ -6,8 +6,8 @@ from typing import Final
 import msgspec
 import trio
 
-from outcry.client._logs import get_logger
 from outcry.client.faults import ClientFault
+from outcry.client.logs import get_logger
 from outcry.client.private_chat._traffic import now_ms
 from outcry.exchange.envelope import NOBODY, Scope
 from outcry.exchange.money.accounts import KeyRecord

@@ -9,8 +9,8 @@ import trio
 
 from outcry.answers.chat import SealedMessages, SealedView
 from outcry.chat.private import Outgoing
-from outcry.client._logs import get_logger
 from outcry.client.faults import ClientFault, StreamBroken
+from outcry.client.logs import get_logger
 from outcry.client.stream import PAUSE_S_MAX, PAUSE_S_MIN, Lost, read_frame, refuse
 from outcry.client.talk import AllSaid
 from outcry.client.transport.http import Nodes

@@ -19,8 +19,8 @@ import httpx
 import msgspec
 import trio
 
-from outcry.client._logs import get_logger
 from outcry.client.faults import NodeMisbehaved, NodeUnreachable, RefusedByNode, Unanswered
+from outcry.client.logs import get_logger
 from outcry.client.transport.trust import authorities, reason_of
 from outcry.client.views import Status
 from outcry.primitives.codec import UNDECODABLE

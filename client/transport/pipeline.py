@@ -11,9 +11,9 @@ from typing import Any
 import msgspec
 import trio
 
-from outcry.client._beside import beside
-from outcry.client._logs import get_logger
+from outcry.client.background import beside
 from outcry.client.faults import Unanswered
+from outcry.client.logs import get_logger
 from outcry.client.transport.http import ATTEMPT_TIMEOUT_S, PATIENCE_S, Nodes
 from outcry.client.transport.websocket import Socket, SocketEnded, open_socket
 from outcry.client.views import EnvelopeView

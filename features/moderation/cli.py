@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, cast
 
 import typer
 
-from outcry.cli._connect import ask, send
-from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._options import ConfigOption, JsonOption
-from outcry.cli._output import confirm, print_json, print_table, progress, say
+from outcry.cli.connect import ask, send
+from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
+from outcry.cli.options import ConfigOption, JsonOption
+from outcry.cli.output import confirm, print_json, print_table, progress, say
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_viewer, send
-from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._options import span
-from outcry.cli._output import person, print_json, print_table, who_text
+from outcry.cli.connect import as_viewer, send
+from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
+from outcry.cli.options import span
+from outcry.cli.output import person, print_json, print_table, who_text
 from outcry.cli.registry import Command, Heading
 from outcry.features.credentials.cli.options import RequireOption, requirement_of
 

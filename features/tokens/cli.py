@@ -4,9 +4,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, send
-from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._output import confirm, instant, print_json, print_table
+from outcry.cli.connect import ask, send
+from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
+from outcry.cli.output import confirm, instant, print_json, print_table
 from outcry.cli.registry import Command, Heading
 
 if TYPE_CHECKING:

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from outcry.cli._options import SUBACCOUNTS_ITEMS_MAX
+from outcry.cli.options import SUBACCOUNTS_ITEMS_MAX
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
 
 Outcry = Callable[..., Any]

@@ -1,6 +1,6 @@
 """The command line says why an order waits."""
 
-from outcry.cli._connect import open_trader
+from outcry.cli.connect import open_trader
 from outcry.client import RefusedByNode, Trader, Wallet
 
 

@@ -15,7 +15,7 @@ import pytest
 import typer
 
 from outcry.cli import main
-from outcry.cli._connect import money_may_be_left
+from outcry.cli.connect import money_may_be_left
 from outcry.client import AmountOffGrid, NodeUnreachable, NotExecuted, RefusedByNode, WalletExists
 from outcry.devnet import ClusterState, Layout
 from outcry.devnet.layout import NodeState

@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from outcry.answers.accounts import KeyView
-from outcry.cli._connect import announce_end
+from outcry.cli.connect import announce_end
 from outcry.client import Wallet
 
 DAY_S = 86_400

@@ -7,7 +7,7 @@ import pytest
 import trio
 
 from outcry.chat import Ban
-from outcry.cli._connect import speak_through_vault
+from outcry.cli.connect import speak_through_vault
 from outcry.client import Trader, Wallet
 from tests.client.single_node import SingleNode
 

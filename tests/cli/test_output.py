@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from outcry.cli import _output
-from outcry.cli._connect import money_may_be_left
-from outcry.cli._output import counted, explain, print_table
+from outcry.cli import output
+from outcry.cli.connect import money_may_be_left
+from outcry.cli.output import counted, explain, print_table
 from outcry.client import NodeUnreachable
 
 KEY = "0x" + "ab" * 32
@@ -25,7 +25,7 @@ def test_keys_are_whole_on_any_terminal(capsys, monkeypatch, width):
 
 
 def test_what_takes_long_says_how_far_it_is_without_a_terminal_too(capsys, monkeypatch):
-    monkeypatch.setattr(_output, "LINE_S", 0)
+    monkeypatch.setattr(output, "LINE_S", 0)
     with counted("epochs", 200) as seen:
         seen(40)
     captured = capsys.readouterr()
@@ -41,7 +41,7 @@ def test_the_next_step_is_told_once_if_money_may_be_left():
     assert step.endswith("withdraw your money from the vault with: outcry exit")
 
 
-@pytest.mark.parametrize("printer", [_output.print_json, _output.print_json_line])
+@pytest.mark.parametrize("printer", [output.print_json, output.print_json_line])
 def test_json_has_a_strangers_text_as_it_is_and_steers_no_terminal(capsys, printer):
     memo = "é\x9b2J\u202e\\\x7f"
     printer({"memo": memo})

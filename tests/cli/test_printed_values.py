@@ -8,9 +8,9 @@ from decimal import Decimal
 import pytest
 from typer import BadParameter
 
-from outcry.cli._options import days_in, leading_span, lifetime_in, moment, span
-from outcry.cli._output import instant
-from outcry.cli._who import bare
+from outcry.cli.account_names import bare
+from outcry.cli.options import days_in, leading_span, lifetime_in, moment, span
+from outcry.cli.output import instant
 from outcry.client import Wallet
 from outcry.client.amounts import number, ppm_or_zero
 from outcry.client.faults import AmountOffGrid, InvalidPhrase

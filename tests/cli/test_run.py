@@ -12,7 +12,7 @@ END_S_MAX = 60
 PRELUDE = """
 import contextlib, os, signal, threading, time
 import trio
-from outcry.cli._run import run, sigterm_interrupts
+from outcry.cli.running import run, sigterm_interrupts
 
 def tell_in(seconds):
     threading.Timer(seconds, os.kill, [os.getpid(), signal.SIGTERM]).start()

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 import typer
 
-from outcry.cli._output import check_folder, check_target, write_json
+from outcry.cli.output import check_folder, check_target, write_json
 
 
 def test_a_file_in_a_folder_that_exists_is_fine(tmp_path):

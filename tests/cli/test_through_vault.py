@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from outcry.cli._connect import speak_through_vault
+from outcry.cli.connect import speak_through_vault
 from tests.client.single_node import SingleNode
 
 Outcry = Callable[..., Any]

@@ -4,8 +4,8 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from outcry.cli import _connect
-from outcry.cli._option_groups import OwnerSendOptions
+from outcry.cli import connect
+from outcry.cli.option_groups import OwnerSendOptions
 from outcry.client.faults import RefusedByNode
 
 
@@ -24,9 +24,9 @@ def tries(monkeypatch):
             raise RefusedByNode("E104", "its nonce was used")
         return {"state": "executed", "envelope": "0x02"}
 
-    monkeypatch.setattr(_connect, "open_trader", open_trader)
-    monkeypatch.setattr(_connect, "open_wallet", lambda _file: None)
-    monkeypatch.setattr(_connect, "finish", finish)
+    monkeypatch.setattr(connect, "open_trader", open_trader)
+    monkeypatch.setattr(connect, "open_wallet", lambda _file: None)
+    monkeypatch.setattr(connect, "finish", finish)
     return made
 
 
@@ -36,12 +36,12 @@ async def work(made):
 
 
 def test_what_is_urgent_is_sent_once_more(tries, capsys):
-    _connect.send(work, "done", OwnerSendOptions(), is_urgent=True)
+    connect.send(work, "done", OwnerSendOptions(), is_urgent=True)
     assert tries == [1, 2]
     assert "executed: done" in capsys.readouterr().out
 
 
 def test_anything_else_is_refused_at_once(tries):
     with pytest.raises(RefusedByNode, match="nonce"):
-        _connect.send(work, "done", OwnerSendOptions())
+        connect.send(work, "done", OwnerSendOptions())
     assert tries == [1]

@@ -11,10 +11,10 @@ import trio
 from outcry.chat import Ban, Edit, Hide, Pin, React, Retract, Say, Share
 from outcry.chat.faults import UnknownCursor
 from outcry.chat.timeline import BANNED, Line
-from outcry.cli._options import leading_span
 from outcry.cli.chat.terminal.conversation import typed_number
 from outcry.cli.chat.terminal.pictures import PictureRefused, sketched
 from outcry.cli.chat.terminal.rooms import PrivateRoom, speaker
+from outcry.cli.options import leading_span
 from outcry.cli.order.accounts import orders_remark, remaining_orders, unlisted_remarks
 from outcry.primitives.faults import Fault
 

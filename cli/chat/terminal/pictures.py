@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 import trio
 
-from outcry.cli._output import size_text
+from outcry.cli.output import size_text
 
 if TYPE_CHECKING:
     from outcry.cli.chat.terminal.conversation import Text

@@ -14,10 +14,10 @@ from typer import BadParameter
 
 from outcry.chat import Say
 from outcry.chat.bodies import Body, PrivateBody
-from outcry.cli._connect import open_trader, open_viewer
-from outcry.cli._options import MAIN_ACCOUNT
-from outcry.cli._output import instant
 from outcry.cli.chat.terminal.conversation import inset
+from outcry.cli.connect import open_trader, open_viewer
+from outcry.cli.options import MAIN_ACCOUNT
+from outcry.cli.output import instant
 
 if TYPE_CHECKING:
     from outcry.client import ChatView, Trader, Viewer, Wallet

@@ -1,7 +1,7 @@
 """`outcry motto`: an account's motto."""
 
-from outcry.cli._connect import send
-from outcry.cli._option_groups import App, SendOptions
+from outcry.cli.connect import send
+from outcry.cli.option_groups import App, SendOptions
 from outcry.cli.registry import Command, Heading
 
 COMMANDS = [Command("motto", Heading.CHAT, __name__, through_vault=True)]

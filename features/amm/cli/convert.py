@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._all import free_amount
-from outcry.cli._connect import after_execution, finish
-from outcry.cli._option_groups import App
-from outcry.cli._who import check_who, receiver_of
+from outcry.cli.account_names import check_who, receiver_of
+from outcry.cli.connect import after_execution, finish
+from outcry.cli.option_groups import App
+from outcry.cli.whole_balance import free_amount
 from outcry.features.amm.cli.previews import (
     Fields,
     PreviewOptions,

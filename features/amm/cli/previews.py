@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from outcry.cli._option_groups import SendOptions
-from outcry.cli._options import YesOption
-from outcry.cli._output import confirm
+from outcry.cli.option_groups import SendOptions
+from outcry.cli.options import YesOption
+from outcry.cli.output import confirm
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

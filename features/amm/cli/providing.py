@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._all import free_amount, is_all
-from outcry.cli._connect import after_execution, finish
-from outcry.cli._option_groups import App, SendOptions
-from outcry.cli._options import MarketArgument
-from outcry.cli._output import say
+from outcry.cli.connect import after_execution, finish
+from outcry.cli.option_groups import App, SendOptions
+from outcry.cli.options import MarketArgument
+from outcry.cli.output import say
+from outcry.cli.whole_balance import free_amount, is_all
 from outcry.features.amm.cli.previews import (
     Fields,
     PreviewOptions,

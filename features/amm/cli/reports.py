@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions, TraderOptions
-from outcry.cli._output import instant, print_json, print_rows
-from outcry.cli._who import shown_account
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import App, QueryOptions, TraderOptions
+from outcry.cli.output import instant, print_json, print_rows
 from outcry.features.amm.cli.previews import Fields, money, money_text, percent
 
 if TYPE_CHECKING:

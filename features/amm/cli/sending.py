@@ -3,9 +3,9 @@
 from collections.abc import Awaitable, Callable
 from typing import TYPE_CHECKING
 
-from outcry.cli._connect import as_trader, say_done, sending_may_end
-from outcry.cli._option_groups import SendOptions
-from outcry.cli._output import print_json
+from outcry.cli.connect import as_trader, say_done, sending_may_end
+from outcry.cli.option_groups import SendOptions
+from outcry.cli.output import print_json
 from outcry.features.amm.cli.previews import Fields
 
 if TYPE_CHECKING:

@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._all import amount_text, free_amount
-from outcry.cli._connect import send
-from outcry.cli._option_groups import App, SendOptions
-from outcry.cli._options import AmountArgument, MarketArgument, TokenArgument
+from outcry.cli.connect import send
+from outcry.cli.option_groups import App, SendOptions
+from outcry.cli.options import AmountArgument, MarketArgument, TokenArgument
+from outcry.cli.whole_balance import amount_text, free_amount
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader

@@ -6,10 +6,10 @@ from typing import Annotated, Final
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import JsonOption, passphrase
-from outcry.cli._output import print_json, print_table, progress
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import JsonOption, passphrase
+from outcry.cli.output import print_json, print_table, progress
 from outcry.features.credentials.cli.options import check_new
 
 VALID_DAYS_MIN: Final = 62  # a shorter credential might not outlast its first claim

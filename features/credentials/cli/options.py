@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._output import check_target
+from outcry.cli.output import check_target
 
 if TYPE_CHECKING:
     from outcry.features.credentials.types.requirements import ClaimRequirement

@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, ChainsOption, JsonOption, WalletOption
-from outcry.cli._output import print_json, print_table
 from outcry.cli.extensions import Remark, wallet_remarks
+from outcry.cli.option_groups import App
+from outcry.cli.options import WALLET_DEFAULT, ChainsOption, JsonOption, WalletOption
+from outcry.cli.output import print_json, print_table
 from outcry.features.crosschain.lib.locations import chains_path
 
 if TYPE_CHECKING:

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from outcry.cli._run import run
 from outcry.cli.doctor.findings import Finding, ok, warn
 from outcry.cli.extensions import doctor_checks
+from outcry.cli.running import run
 from outcry.client import Wallet
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.crosschain.cli.chains import chain_balances

@@ -3,9 +3,9 @@
 from collections.abc import AsyncIterator, Iterator
 from dataclasses import replace
 
-from outcry.cli._output import say
 from outcry.cli.export.ledger import Entry, History, Owner
 from outcry.cli.extensions import export_histories
+from outcry.cli.output import say
 from outcry.client import Viewer, plain
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.settings import load_chains

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
-from outcry.cli._output import progress, warn
+from outcry.cli.output import progress, warn
 from outcry.primitives.faults import Fault
 from outcry.primitives.text.human_text import harmless
 

@@ -1,6 +1,6 @@
 """`outcry crosschain`: quotes, solvers, and swaps that have begun."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.features.crosschain.cli import chains, reports, swaps, watch
 
 app = App(

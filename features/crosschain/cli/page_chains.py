@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 from pathlib import Path
 
-from outcry.cli._output import say
 from outcry.cli.extensions import page_listings
+from outcry.cli.output import say
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.settings import load_chains
 from outcry.node.directory import Currency, ListedAsset, ListedChain, is_public

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from outcry.cli._elsewhere import quick_answer
+from outcry.cli.other_balances import quick_answer
 from outcry.primitives.codec import UNDECODABLE
 
 if TYPE_CHECKING:

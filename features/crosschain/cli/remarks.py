@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from outcry.cli._elsewhere import quick_answer
 from outcry.cli.extensions import Remark, balance_remarks
+from outcry.cli.other_balances import quick_answer
 from outcry.features.amm.cli.previews import money, money_text
 from outcry.features.crosschain.cli.pending import told_locks
 

@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_viewer
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._options import ChainsOption
-from outcry.cli._output import instant, print_json, print_rows
+from outcry.cli.connect import as_viewer
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli.options import ChainsOption
+from outcry.cli.output import instant, print_json, print_rows
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

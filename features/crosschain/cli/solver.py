@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_trader, send
-from outcry.cli._option_groups import App, OwnerOptions, OwnerSendOptions
-from outcry.cli._options import ChainsOption
-from outcry.cli._output import instant, print_json, print_json_line, print_rows, progress
+from outcry.cli.connect import as_trader, send
+from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions
+from outcry.cli.options import ChainsOption
+from outcry.cli.output import instant, print_json, print_json_line, print_rows, progress
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader

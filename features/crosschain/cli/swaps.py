@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, TypeAlias
 
 import typer
 
-from outcry.cli._connect import as_trader, check_later, open_trader, open_wallet, warn_by_node
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import ChainsOption
-from outcry.cli._output import print_json, print_table
+from outcry.cli.connect import as_trader, check_later, open_trader, open_wallet, warn_by_node
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import ChainsOption
+from outcry.cli.output import print_json, print_table
 from outcry.features.crosschain.cli.following import following, result_line, swap_fields
 
 if TYPE_CHECKING:
@@ -105,7 +105,7 @@ async def _whole_id(swaps: "CrosschainTrader", typed: str) -> bytes:
 
 def _finish(options: CrosschainOptions, work: _Work) -> None:
     """Run swaps, and print their ends. Errors: `PaymentNotSwept`; `SwapUndone` for a loss."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.features.crosschain.client.faults import PaymentNotSwept, SwapUndone
 
     wallet = open_wallet(options.wallet)

@@ -6,12 +6,12 @@ from typing import Any
 
 import typer
 
-from outcry.cli._all import free_amount, is_all, left_behind
-from outcry.cli._connect import as_trader
-from outcry.cli._output import confirm, print_json, print_remarks, progress
-from outcry.cli._who import check_who, receiver_of
+from outcry.cli.account_names import check_who, receiver_of
+from outcry.cli.connect import as_trader
 from outcry.cli.extensions import chain_transfers
+from outcry.cli.output import confirm, print_json, print_remarks, progress
 from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
+from outcry.cli.whole_balance import free_amount, is_all, left_behind
 from outcry.client import Trader, plain
 from outcry.features.crosschain.cli.following import (
     amount_fields,

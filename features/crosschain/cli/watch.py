@@ -4,11 +4,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import as_trader, as_viewer
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import ChainsOption
-from outcry.cli._output import print_json_line, say
-from outcry.cli._who import address_of
+from outcry.cli.account_names import address_of
+from outcry.cli.connect import as_trader, as_viewer
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import ChainsOption
+from outcry.cli.output import print_json_line, say
 
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Final
 import trio
 
 from outcry.client import amounts
-from outcry.client._beside import beside
 from outcry.client.amounts import Amount
+from outcry.client.background import beside
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults

@@ -4,9 +4,9 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._output import check_target, counted, print_table, write_json
 from outcry.cli.devnet.cluster import JsonFileOption, SeedOption
+from outcry.cli.option_groups import App
+from outcry.cli.output import check_target, counted, print_table, write_json
 
 PEOPLE_DEFAULT = 200
 PERSONS_MAX = 2_000  # the time grows with the square

@@ -1,6 +1,6 @@
 """`outcry fund`: liquidity whose provider nobody sees."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.features.funds.cli import monitor, opening, reports, trading, treasury
 
 app = App(

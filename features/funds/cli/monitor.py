@@ -4,9 +4,9 @@ from typing import TYPE_CHECKING, Final
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._output import print_json, print_table
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.output import print_json, print_table
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

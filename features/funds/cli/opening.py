@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import as_trader
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import chain_endpoints
-from outcry.cli._output import print_json, progress, say
+from outcry.cli.connect import as_trader
 from outcry.cli.exits.vault import OLD_KITS, RpcOption, open_vault
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import chain_endpoints
+from outcry.cli.output import print_json, progress, say
 
 if TYPE_CHECKING:
     from outcry.client import Trader

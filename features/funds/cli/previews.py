@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._options import YesOption
-from outcry.cli._output import confirm, print_json
+from outcry.cli.options import YesOption
+from outcry.cli.output import confirm, print_json
 from outcry.features.amm.cli.previews import Fields, money, money_text
 from outcry.features.funds.cli.score import score_lines
 from outcry.features.notes.cli.shielded_wallet import SpendOptions, StatusLine

@@ -4,9 +4,9 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from outcry.cli._connect import as_trader, ask
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._output import instant, print_json, print_rows
+from outcry.cli.connect import as_trader, ask
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli.output import instant, print_json, print_rows
 from outcry.features.amm.cli.previews import Fields, money_text, percent
 from outcry.features.funds.cli.previews import both
 from outcry.features.notes.cli.shielded_wallet import ViewingKeyOption, key_of, with_wallet

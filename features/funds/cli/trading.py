@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import as_trader, open_wallet, send
-from outcry.cli._option_groups import App, OwnerSendOptions
-from outcry.cli._output import instant, print_json, say, waiting_may_end
+from outcry.cli.connect import as_trader, open_wallet, send
+from outcry.cli.option_groups import App, OwnerSendOptions
+from outcry.cli.output import instant, print_json, say, waiting_may_end
 from outcry.features.amm.cli.previews import Fields, money, money_text
 from outcry.features.funds.cli.previews import (
     Confirmation,

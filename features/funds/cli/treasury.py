@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import ask, send
-from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._output import instant, print_json, print_table
+from outcry.cli.connect import ask, send
+from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
+from outcry.cli.output import instant, print_json, print_table
 from outcry.features.amm.cli.previews import Fields, money, money_text, percent
 from outcry.features.funds.cli.previews import FundArgument, SlippageOption
 

@@ -60,8 +60,8 @@ class RebalanceProposal:
 
 def vault_transaction(genesis: NetworkGenesis, actions: Sequence[Action]) -> VaultTransaction:
     """The call by which its sender's account does these actions."""
-    from outcry.client._money import encode_for_vault
     from outcry.client.evm.chain import ACT
+    from outcry.client.money import encode_for_vault
     from outcry.primitives.evm.calldata import calldata
     from outcry.primitives.secp256k1 import checksum_address
 

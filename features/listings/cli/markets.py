@@ -4,8 +4,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import send
-from outcry.cli._option_groups import App, OwnerSendOptions
+from outcry.cli.connect import send
+from outcry.cli.option_groups import App, OwnerSendOptions
 from outcry.features.credentials.cli.options import RequireOption, requirement_of
 
 if TYPE_CHECKING:

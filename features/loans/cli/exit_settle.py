@@ -5,10 +5,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._option_groups import App
-from outcry.cli._options import WALLET_DEFAULT, JsonOption, WalletOption, passphrase
-from outcry.cli._output import instant, print_json, print_table, progress
+from outcry.cli.connect import open_wallet
 from outcry.cli.exits.vault import (
     KIT_DEFAULT,
     KeysOption,
@@ -20,6 +17,9 @@ from outcry.cli.exits.vault import (
     saved_pool,
     send,
 )
+from outcry.cli.option_groups import App
+from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, passphrase
+from outcry.cli.output import instant, print_json, print_table, progress
 
 if TYPE_CHECKING:
     from outcry.features.loans.lib.keeper import Keeper

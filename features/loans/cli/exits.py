@@ -8,10 +8,10 @@ from typing import Any, Final
 
 import typer
 
-from outcry.cli._output import progress, say
 from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
 from outcry.cli.exits.vault import UNSENT, amount_text, money_text, open_pool, pay
 from outcry.cli.extensions import exit_holdings
+from outcry.cli.output import progress, say
 from outcry.features.notes.cli.exits import PROOFS_MAX, NoteHoldings
 from outcry.features.notes.client.faults import NoSuchPosition
 from outcry.features.notes.lib.positions import OwnPosition

@@ -4,13 +4,13 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import is_all
-from outcry.cli._connect import ask, open_wallet
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import WALLET_DEFAULT
-from outcry.cli._output import print_json, print_rows, print_table, say
-from outcry.cli._shares import ppm_percent
+from outcry.cli.connect import ask, open_wallet
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import WALLET_DEFAULT
+from outcry.cli.output import print_json, print_rows, print_table, say
 from outcry.cli.parsing.group import HELP_WORDS, Group
+from outcry.cli.scores import ppm_percent
+from outcry.cli.whole_balance import is_all
 from outcry.features.loans.cli.operations import amount_of, dealt_row, price_of, print_dealt
 from outcry.features.notes.cli import shielded_wallet
 from outcry.features.notes.cli.shielded_wallet import SpendOptions

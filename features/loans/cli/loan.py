@@ -1,6 +1,6 @@
 """`outcry loan`: borrow against a private position, and take part in liquidations."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.features.loans.cli.positions import add, borrow, list_, open_, repay, take_out
 from outcry.features.loans.cli.rounds import bid, bids, liquidate, rounds, unbid
 

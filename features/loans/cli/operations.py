@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
-from outcry.cli._output import instant
+from outcry.cli.output import instant
 from outcry.features.notes.cli.balances import row_of
 from outcry.features.notes.cli.shielded_wallet import money
 

@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._option_groups import OwnerOptions
-from outcry.cli._output import print_json, print_rows, say
+from outcry.cli.connect import open_wallet
+from outcry.cli.option_groups import OwnerOptions
+from outcry.cli.output import print_json, print_rows, say
 from outcry.features.loans.cli.operations import dealt_row, position_row, print_dealt
 from outcry.features.notes.cli import shielded_wallet
 from outcry.features.notes.cli.shielded_wallet import SpendOptions

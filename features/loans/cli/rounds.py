@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_trader, ask, send
-from outcry.cli._option_groups import OwnerOptions, QueryOptions, SendOptions
-from outcry.cli._output import instant, print_json, print_rows, say
-from outcry.cli._shares import ppm_percent
+from outcry.cli.connect import as_trader, ask, send
+from outcry.cli.option_groups import OwnerOptions, QueryOptions, SendOptions
+from outcry.cli.output import instant, print_json, print_rows, say
+from outcry.cli.scores import ppm_percent
 from outcry.features.loans.cli.operations import amount_of, price_of
 from outcry.features.loans.cli.positions import CollateralArgument
 from outcry.features.notes.cli.shielded_wallet import KeysOption, status_line

@@ -4,9 +4,9 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from outcry.cli._output import counted, progress
 from outcry.cli.exits.holdings import Send
 from outcry.cli.exits.vault import KEYS_FILE, UNSENT, amount_text, open_pool, pay
+from outcry.cli.output import counted, progress
 from outcry.client import Wallet
 from outcry.features.loans.lib.keeper import Keeper
 from outcry.features.loans.lib.watcher import Watcher, known_secrets

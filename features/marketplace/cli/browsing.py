@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 import typer
 
-from outcry.cli._connect import as_viewer
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._options import OwnerArgument
-from outcry.cli._output import print_json, print_table, say, transferred
-from outcry.cli._who import address_of, shown_account
+from outcry.cli.account_names import address_of, shown_account
+from outcry.cli.connect import as_viewer
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli.options import OwnerArgument
+from outcry.cli.output import print_json, print_table, say, transferred
 from outcry.features.marketplace.cli import texts
 from outcry.features.marketplace.cli.options import BeforeOption, ListingArgument, PageOption
 from outcry.features.marketplace.cli.texts import print_result, quotation, row

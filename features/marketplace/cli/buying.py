@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from typer import Option
 
-from outcry.cli._connect import as_trader, sending_may_end
-from outcry.cli._option_groups import App
-from outcry.cli._output import confirm, progress
-from outcry.cli._who import address_of
+from outcry.cli.account_names import address_of
+from outcry.cli.connect import as_trader, sending_may_end
+from outcry.cli.option_groups import App
+from outcry.cli.output import confirm, progress
 from outcry.features.amm.cli.previews import quote_fields, quote_lines
 from outcry.features.marketplace.cli import texts
 from outcry.features.marketplace.cli.options import AskingOptions, DryRunOption, ListingArgument

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from typer import Option
 
-from outcry.cli._who import receiver_of
+from outcry.cli.account_names import receiver_of
 from outcry.features.credentials.cli.options import RequireOption, requirement_of
 from outcry.features.marketplace.cli.options import AskingOptions, DryRunOption
 from outcry.features.marketplace.types.terms import Category, ListingKind

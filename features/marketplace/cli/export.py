@@ -5,9 +5,9 @@ from dataclasses import replace
 from functools import partial
 from http import HTTPStatus
 
-from outcry.cli._output import say
 from outcry.cli.export.ledger import Entry, History, Owner
 from outcry.cli.extensions import export_histories
+from outcry.cli.output import say
 from outcry.client import RefusedByNode, Viewer, text
 from outcry.features.marketplace.client.paging import purchase_pages
 from outcry.features.marketplace.types.responses import PurchaseView

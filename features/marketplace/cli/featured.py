@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import after_execution, ask, send
-from outcry.cli._option_groups import App, OwnerSendOptions, QueryOptions
-from outcry.cli._output import instant, print_json, print_table
+from outcry.cli.connect import after_execution, ask, send
+from outcry.cli.option_groups import App, OwnerSendOptions, QueryOptions
+from outcry.cli.output import instant, print_json, print_table
 from outcry.features.marketplace.cli.options import ListingArgument
 from outcry.features.marketplace.types.terms import Category
 from outcry.features.pricing.cli.paying import PayOption, agreed_fee

@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_trader, send, sending_may_end
-from outcry.cli._option_groups import App, OwnerSendOptions
-from outcry.cli._output import confirm, progress
+from outcry.cli.connect import as_trader, send, sending_may_end
+from outcry.cli.option_groups import App, OwnerSendOptions
+from outcry.cli.output import confirm, progress
 from outcry.features.marketplace.cli import texts
 from outcry.features.marketplace.cli.drafting import DraftOptions, edited
 from outcry.features.marketplace.cli.options import AskingOptions, ListingArgument

@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import as_viewer, send
-from outcry.cli._option_groups import App, OwnerOptions, OwnerSendOptions, QueryOptions
-from outcry.cli._options import OwnerArgument
-from outcry.cli._output import print_json, print_table, say
-from outcry.cli._who import shown_account
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import as_viewer, send
+from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, QueryOptions
+from outcry.cli.options import OwnerArgument
+from outcry.cli.output import print_json, print_table, say
 from outcry.features.marketplace.cli import texts
 from outcry.features.marketplace.cli.texts import row
 from outcry.primitives.faults import RemoteFault

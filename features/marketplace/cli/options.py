@@ -6,9 +6,9 @@ from typing import Annotated, Final
 
 import typer
 
-from outcry.cli._option_groups import OwnerOptions
-from outcry.cli._options import YesOption
-from outcry.cli._output import confirm
+from outcry.cli.option_groups import OwnerOptions
+from outcry.cli.options import YesOption
+from outcry.cli.output import confirm
 
 PAGE_ROWS_MAX: Final = 100  # as in the queries, whose import would slow down --help
 

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 import typer
 
-from outcry.cli._connect import as_trader
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._output import print_json, print_json_line, print_table, progress, say, transferred
+from outcry.cli.connect import as_trader
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.output import print_json, print_json_line, print_table, progress, say, transferred
 from outcry.features.marketplace.cli import texts
 from outcry.features.marketplace.cli.options import BeforeOption, PageOption, PurchaseArgument
 from outcry.features.marketplace.cli.texts import print_lines, print_result, quotation, row

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_trader
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._output import (
+from outcry.cli.connect import as_trader
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.output import (
     check_target,
     counted,
     if_unfinished,

@@ -1,6 +1,6 @@
 """`outcry shop`: the group of the marketplace's commands."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.features.marketplace.cli import (
     browsing,
     buying,

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import after_execution, as_trader, finish, sending_may_end
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._output import transferred
+from outcry.cli.connect import after_execution, as_trader, finish, sending_may_end
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.output import transferred
 from outcry.features.marketplace.cli.options import AskingOptions, PurchaseArgument
 from outcry.features.marketplace.cli.purchases import next_lines, state_lines
 from outcry.features.marketplace.cli.texts import print_result, review_lines

@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from outcry.cli._connect import as_trader
-from outcry.cli._option_groups import App, OwnerOptions, TraderOptions
-from outcry.cli._output import print_json, progress, say
 from outcry.cli.chat import commands as chat
+from outcry.cli.connect import as_trader
+from outcry.cli.option_groups import App, OwnerOptions, TraderOptions
+from outcry.cli.output import print_json, progress, say
 from outcry.features.marketplace.cli.options import ListingArgument, PurchaseArgument
 from outcry.features.marketplace.types.discussions import discussion_room
 from outcry.primitives.faults import Fault

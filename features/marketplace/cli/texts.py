@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import typer
 
-from outcry.cli._option_groups import QueryOptions
-from outcry.cli._output import instant, print_json
+from outcry.cli.option_groups import QueryOptions
+from outcry.cli.output import instant, print_json
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:

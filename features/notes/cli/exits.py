@@ -7,10 +7,10 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, Final
 
-from outcry.cli._output import counted, progress, say
 from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
 from outcry.cli.exits.vault import KEYS_FILE, UNSENT, pay_notes
 from outcry.cli.extensions import exit_holdings, exit_kit_files
+from outcry.cli.output import counted, progress, say
 from outcry.client import Wallet
 from outcry.features.notes.client.spender import spending_key_of
 from outcry.features.notes.lib import wallet as notes

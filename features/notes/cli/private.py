@@ -1,6 +1,6 @@
 """`outcry private`: balances and payments that nobody else sees."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.features.notes.cli.balances import balance, history, pool, receive, viewing_key
 from outcry.features.notes.cli.proofs import association, check, show
 from outcry.features.notes.cli.sending import pay, shield, withdraw

@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._output import instant, print_json, say
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli.output import instant, print_json, say
 from outcry.features.notes.cli.balances import memo_text
 from outcry.features.notes.cli.shielded_wallet import (
     KeysOption,

@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import is_all, left_behind
-from outcry.cli._connect import finish, open_trader, open_wallet, say_done, sending_may_end
-from outcry.cli._option_groups import SendOptions
-from outcry.cli._options import AmountArgument, TokenArgument, YesOption
-from outcry.cli._output import confirm, instant, print_json, say
-from outcry.cli._who import check_who, is_name, receiver_of
+from outcry.cli.account_names import check_who, is_name, receiver_of
+from outcry.cli.connect import finish, open_trader, open_wallet, say_done, sending_may_end
+from outcry.cli.option_groups import SendOptions
+from outcry.cli.options import AmountArgument, TokenArgument, YesOption
+from outcry.cli.output import confirm, instant, print_json, say
+from outcry.cli.whole_balance import is_all, left_behind
 from outcry.features.notes.cli.balances import row_of
 from outcry.features.notes.cli.shielded_wallet import (
     KeysOption,
@@ -46,7 +46,7 @@ def shield(
     Everybody sees the account and the amount, but not what becomes of the note. The command first
     saves the proving keys, which spending the note needs, and warns if it cannot.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.features.notes.client.faults import KeysNotSaved, NoProvingKeys
 
     opened = open_wallet(options.wallet)

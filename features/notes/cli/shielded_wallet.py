@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, TypeVar
 
 import typer
 
-from outcry.cli._connect import (
+from outcry.cli.connect import (
     as_viewer,
     money_may_be_left,
     open_trader,
@@ -17,8 +17,8 @@ from outcry.cli._connect import (
     open_wallet,
     speaks_through_vault,
 )
-from outcry.cli._option_groups import OwnerOptions
-from outcry.cli._output import LINE_S, say, waiting_may_end
+from outcry.cli.option_groups import OwnerOptions
+from outcry.cli.output import LINE_S, say, waiting_may_end
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
@@ -184,7 +184,7 @@ def with_sending_wallet(
 
     Through the vault the wallet's own account is always the relayer.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     node = options.node
     if own := options.through_account or speaks_through_vault():

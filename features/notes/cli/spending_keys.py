@@ -5,8 +5,8 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._connect import open_wallet
-from outcry.cli._options import (
+from outcry.cli.connect import open_wallet
+from outcry.cli.options import (
     WALLET_DEFAULT,
     JsonOption,
     LightOption,
@@ -14,7 +14,7 @@ from outcry.cli._options import (
     YesOption,
     wallet_passphrase,
 )
-from outcry.cli._output import confirm, print_json, progress, say
+from outcry.cli.output import confirm, print_json, progress, say
 from outcry.features.notes.cli.shielded_wallet import TEXT_BYTES_MAX, read_file
 
 

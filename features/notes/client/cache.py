@@ -6,7 +6,7 @@ cannot be written costs time and nothing else, and programs that share the folde
 
 from pathlib import Path
 
-from outcry.client._logs import get_logger
+from outcry.client.logs import get_logger
 from outcry.primitives.runtime.durable import replace_file
 from outcry.privacy.cache import cache_folder
 

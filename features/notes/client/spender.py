@@ -10,8 +10,8 @@ from typing import Final
 import trio
 
 from outcry.client import amounts
-from outcry.client._logs import get_logger
 from outcry.client.amounts import Amount
+from outcry.client.logs import get_logger
 from outcry.client.pending import Notes
 from outcry.client.trader import Trader
 from outcry.client.transport.http import Nodes

@@ -3,10 +3,10 @@
 from pathlib import Path
 
 from outcry.client import amounts
-from outcry.client._logs import get_logger
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.genesis import find_token
+from outcry.client.logs import get_logger
 from outcry.client.namespace import TraderNamespace
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds

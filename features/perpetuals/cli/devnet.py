@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._option_groups import App
-from outcry.cli._options import JsonOption
-from outcry.cli._output import print_json, print_table, say
-from outcry.cli._run import run
 from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, running_cluster
+from outcry.cli.option_groups import App
+from outcry.cli.options import JsonOption
+from outcry.cli.output import print_json, print_table, say
+from outcry.cli.running import run
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

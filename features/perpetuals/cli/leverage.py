@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import open_trader, open_wallet
-from outcry.cli._option_groups import TraderOptions
-from outcry.cli._output import if_unfinished, print_json, say
+from outcry.cli.connect import open_trader, open_wallet
+from outcry.cli.option_groups import TraderOptions
 from outcry.cli.order.placing import Placing, result_rows
+from outcry.cli.output import if_unfinished, print_json, say
 from outcry.features.perpetuals.cli.tables import position_row
 from outcry.primitives.text.human_text import harmless
 
@@ -91,7 +91,7 @@ class Leverage:
 
     def show(self, order: "Callable[[Trader], Place]", options: TraderOptions) -> None:
         """Print what an order would need and leave."""
-        from outcry.cli._run import run
+        from outcry.cli.running import run
 
         opened = open_wallet(options.wallet)
 

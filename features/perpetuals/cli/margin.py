@@ -5,13 +5,13 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import amount_text, free_amount, is_all, left_behind
-from outcry.cli._connect import send
-from outcry.cli._option_groups import App, SendOptions, TraderOptions
-from outcry.cli._options import AmountArgument, LimitOption, ShownArgument, TokenArgument
-from outcry.cli._output import if_unfinished, instant, print_json, print_remarks, print_rows
-from outcry.cli._shares import ppm_percent
+from outcry.cli.connect import send
+from outcry.cli.option_groups import App, SendOptions, TraderOptions
+from outcry.cli.options import AmountArgument, LimitOption, ShownArgument, TokenArgument
 from outcry.cli.order.options import MarketOption
+from outcry.cli.output import if_unfinished, instant, print_json, print_remarks, print_rows
+from outcry.cli.scores import ppm_percent
+from outcry.cli.whole_balance import amount_text, free_amount, is_all, left_behind
 from outcry.features.perpetuals.cli.markets import BeforeOption
 from outcry.features.perpetuals.cli.remarks import other_margins
 from outcry.features.perpetuals.cli.tables import (

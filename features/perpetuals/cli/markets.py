@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import LimitOption
-from outcry.cli._output import instant, print_json, print_rows, print_table
-from outcry.cli._shares import ppm_percent
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import LimitOption
+from outcry.cli.output import instant, print_json, print_rows, print_table
+from outcry.cli.scores import ppm_percent
 from outcry.client.markets.words import market_symbol
 from outcry.primitives.text.human_text import harmless
 

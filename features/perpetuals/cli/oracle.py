@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._output import print_json, print_rows, print_table
-from outcry.cli._shares import ppm_percent
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.output import print_json, print_rows, print_table
+from outcry.cli.scores import ppm_percent
 from outcry.features.perpetuals.cli.markets import NONE_YET, price_or_none
 from outcry.primitives.text.human_text import harmless
 

@@ -4,11 +4,9 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._all import is_all
-from outcry.cli._connect import after_execution, as_trader, say_done, send, sending_may_end
-from outcry.cli._option_groups import App, SendOptions, TraderOptions
-from outcry.cli._options import ShownArgument
-from outcry.cli._output import print_json, print_remarks, print_rows
+from outcry.cli.connect import after_execution, as_trader, say_done, send, sending_may_end
+from outcry.cli.option_groups import App, SendOptions, TraderOptions
+from outcry.cli.options import ShownArgument
 from outcry.cli.order.accounts import (
     AllAccountsOption,
     in_each,
@@ -18,6 +16,8 @@ from outcry.cli.order.accounts import (
 )
 from outcry.cli.order.options import SideArgument, limit_or_none
 from outcry.cli.order.placing import Placing, Rows, outcome, send_placing, waiting_row
+from outcry.cli.output import print_json, print_remarks, print_rows
+from outcry.cli.whole_balance import is_all
 from outcry.features.perpetuals.cli.leverage import read_leverage
 from outcry.features.perpetuals.cli.markets import PerpetualArgument
 from outcry.features.perpetuals.cli.remarks import other_margins

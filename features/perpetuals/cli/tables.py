@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import TraderOptions
-from outcry.cli._who import shown_account
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import TraderOptions
 from outcry.features.perpetuals.cli.markets import NONE_YET, price_or_none
 
 if TYPE_CHECKING:

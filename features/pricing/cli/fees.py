@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_viewer, ask, send
-from outcry.cli._option_groups import App, OwnerOptions, OwnerSendOptions, QueryOptions
-from outcry.cli._options import MAIN_ACCOUNT, OwnerArgument
-from outcry.cli._output import instant, print_json, print_table, size_text
-from outcry.cli._who import shown_account
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import as_viewer, ask, send
+from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, QueryOptions
+from outcry.cli.options import MAIN_ACCOUNT, OwnerArgument
+from outcry.cli.output import instant, print_json, print_table, size_text
 from outcry.features.pricing.cli.paying import PayOption, agreed_fee
 
 if TYPE_CHECKING:

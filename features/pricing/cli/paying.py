@@ -5,8 +5,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._output import confirm
+from outcry.cli.connect import ask
+from outcry.cli.output import confirm
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

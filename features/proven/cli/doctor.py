@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from importlib.util import find_spec
 
-from outcry.cli._connect import ask
+from outcry.cli.connect import ask
 from outcry.cli.doctor.checks import ask_running, is_of, own_url
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
 from outcry.cli.extensions import doctor_checks

@@ -4,9 +4,9 @@ from collections.abc import AsyncIterator, Iterator
 from dataclasses import replace
 from http import HTTPStatus
 
-from outcry.cli._output import instant, say
 from outcry.cli.export.ledger import Entry, History, Owner
 from outcry.cli.extensions import export_histories
+from outcry.cli.output import instant, say
 from outcry.client import RefusedByNode, Viewer
 from outcry.features.proven.cli.texts import money
 from outcry.features.proven.client.viewer import find_grid, whole_history

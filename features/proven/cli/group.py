@@ -1,6 +1,6 @@
 """`outcry proven`: the commands of traders, then those of operators."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.features.proven.cli import money, orders, reports
 from outcry.features.proven.cli.operators import bond, opening
 

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
-from outcry.cli._connect import as_trader
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import EvmOption, TokenArgument
-from outcry.cli._output import instant, print_json, progress, say, waiting_may_end
+from outcry.cli.connect import as_trader
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import EvmOption, TokenArgument
+from outcry.cli.output import instant, print_json, progress, say, waiting_may_end
 from outcry.features.proven.cli.advice import proven_advice
 from outcry.primitives.text.human_text import harmless
 

@@ -4,8 +4,8 @@ from typing import TYPE_CHECKING
 
 import msgspec
 
-from outcry.cli._elsewhere import quick_answer
 from outcry.cli.extensions import Remark, market_remarks
+from outcry.cli.other_balances import quick_answer
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

@@ -5,10 +5,10 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
-from outcry.cli._connect import as_trader, finish, say_done, sending_may_end
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import EvmOption, LimitOption, MarketArgument, span
-from outcry.cli._output import print_json, progress, say
+from outcry.cli.connect import as_trader, finish, say_done, sending_may_end
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import EvmOption, LimitOption, MarketArgument, span
+from outcry.cli.output import print_json, progress, say
 from outcry.features.proven.cli.advice import proven_advice
 from outcry.features.proven.cli.reports import ROWS_DEFAULT, Rows, show_rows
 

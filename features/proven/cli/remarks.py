@@ -2,8 +2,8 @@
 
 from typing import TYPE_CHECKING, Any
 
-from outcry.cli._elsewhere import quick_answer
 from outcry.cli.extensions import Remark, balance_remarks
+from outcry.cli.other_balances import quick_answer
 
 if TYPE_CHECKING:
     from outcry.client import Viewer

@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_viewer, ask
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._options import MAIN_ACCOUNT, ROWS_MAX, LimitOption, MarketArgument, OwnerArgument
-from outcry.cli._output import instant, print_json, print_rows, print_table, say
-from outcry.cli._who import shown_account
+from outcry.cli.account_names import shown_account
+from outcry.cli.connect import as_viewer, ask
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli.options import MAIN_ACCOUNT, ROWS_MAX, LimitOption, MarketArgument, OwnerArgument
+from outcry.cli.output import instant, print_json, print_rows, print_table, say
 from outcry.features.proven.cli.advice import proven_advice
 from outcry.primitives.text.human_text import harmless
 

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from outcry.cli._output import instant
+from outcry.cli.output import instant
 from outcry.client.amounts import text
 from outcry.exchange.types.genesis import Token
 from outcry.features.proven.client.viewer import find_grid

@@ -3,8 +3,8 @@
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from outcry.cli._elsewhere import quick_answer
 from outcry.cli.extensions import node_warnings
+from outcry.cli.other_balances import quick_answer
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._option_groups import App, OwnerOptions
+from outcry.cli.option_groups import App, OwnerOptions
 
 if TYPE_CHECKING:
     from outcry.client import Trader

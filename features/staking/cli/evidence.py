@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import as_viewer, open_viewer
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import JsonOption, endpoints
-from outcry.cli._output import check_target, print_json, print_table
+from outcry.cli.connect import as_viewer, open_viewer
 from outcry.cli.faults import EvidenceInvalid, EvidenceUnknown
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import JsonOption, endpoints
+from outcry.cli.output import check_target, print_json, print_table
 
 if TYPE_CHECKING:
     from outcry.client import ContradictionView, Viewer
@@ -166,7 +166,7 @@ def _founder(found: "EvidenceFile", path: Path) -> str:
 
 def _confirmed(found: "EvidenceFile", api: str) -> str:
     """The validator that a node names for the key. Errors: `EvidenceUnknown`, those of `Viewer`."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.primitives import codec
 
     wire = "0x" + codec.encode(found.evidence).hex()

@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import ask, open_viewer, open_wallet
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import (
+from outcry.cli.connect import ask, open_viewer, open_wallet
+from outcry.cli.operating.init import LightOption
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import (
     NODE_DEFAULT,
     WALLET_DEFAULT,
     ApiOption,
@@ -21,8 +22,7 @@ from outcry.cli._options import (
     WalletOption,
     YesOption,
 )
-from outcry.cli._output import confirm, print_json, say
-from outcry.cli.operating.init import LightOption
+from outcry.cli.output import confirm, print_json, say
 from outcry.features.staking.cli.shared import (
     FollowOption,
     act,
@@ -89,7 +89,7 @@ def request_join(
 
     The file holds no secret. Submit it there with outcry validator join --request FILE.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.client import parse_address
     from outcry.features.staking.cli.requesting import join_request
 

@@ -5,12 +5,12 @@ from typing import TYPE_CHECKING
 
 import trio
 
-from outcry.cli._connect import open_viewer
-from outcry.cli._output import progress, say
-from outcry.cli._run import run
+from outcry.cli.connect import open_viewer
 from outcry.cli.doctor.checks import ask_running, is_of
 from outcry.cli.faults import NextKeysInUse, NodeBehind, NodeDown, ValidatorsUnreachable
 from outcry.cli.operating.init import LIGHT_SCRYPT_N
+from outcry.cli.output import progress, say
+from outcry.cli.running import run
 from outcry.features.staking.cli.request_file import Request
 from outcry.features.staking.cli.shared import NodeFiles
 from outcry.node.keys import SCRYPT_N, NodeKeys, following_keys, next_keystore

@@ -4,10 +4,10 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._output import print_json, print_table
-from outcry.cli._shares import factor_text, percent, ppm_percent
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.output import print_json, print_table
+from outcry.cli.scores import factor_text, percent, ppm_percent
 
 if TYPE_CHECKING:
     from outcry.client import CostView, DutyView, ScoreView, ValidatorsView, Viewer

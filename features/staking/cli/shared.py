@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli._connect import UNREACHABLE_S_MAX, finish, open_trader, through_restarts
-from outcry.cli._options import passphrase
-from outcry.cli._output import print_table, progress, waiting_may_end
-from outcry.cli._shares import percent
+from outcry.cli.connect import UNREACHABLE_S_MAX, finish, open_trader, through_restarts
 from outcry.cli.faults import NotAValidator, WaitedInVain
+from outcry.cli.options import passphrase
+from outcry.cli.output import print_table, progress, waiting_may_end
+from outcry.cli.scores import percent
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader, ValidatorsView, ValidatorView, Viewer, Wallet
@@ -208,7 +208,7 @@ def act(
     """Have the operator's action executed, and wait for its effect if `wait_for` names one:
     "voting", "out of the set", or the consensus key that is to take effect. `check` refuses before
     anything is signed."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     async def submit() -> dict[str, Any]:
         async with open_trader(node, owner, network=network) as trader:

@@ -5,10 +5,7 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._connect import ask, open_viewer, open_wallet
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import NODE_DEFAULT, WALLET_DEFAULT, ApiOption, JsonOption, WalletOption
-from outcry.cli._output import clear_terminal, print_json, print_json_line
+from outcry.cli.connect import ask, open_viewer, open_wallet
 from outcry.cli.operating.init import (
     API_DEFAULT,
     EVM_DEFAULT,
@@ -23,6 +20,9 @@ from outcry.cli.operating.init import (
     fetch_network,
     make_node,
 )
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import NODE_DEFAULT, WALLET_DEFAULT, ApiOption, JsonOption, WalletOption
+from outcry.cli.output import clear_terminal, print_json, print_json_line
 from outcry.features.staking.cli import registering
 from outcry.features.staking.cli.shared import FollowOption, act, effect_text, show_validators
 
@@ -205,7 +205,7 @@ def status(
                 await trio.sleep(WATCH_PAUSE_S)
 
     if watch:
-        from outcry.cli._run import run
+        from outcry.cli.running import run
 
         run(go_on)
     found, viewer = ask(options.node, look)

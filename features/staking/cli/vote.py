@@ -5,9 +5,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 
 import typer
 
-from outcry.cli._connect import as_trader, ask, finish, open_viewer
-from outcry.cli._option_groups import App, OwnerOptions, QueryOptions
-from outcry.cli._output import instant, print_json, print_table, say
+from outcry.cli.connect import as_trader, ask, finish, open_viewer
+from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
+from outcry.cli.output import instant, print_json, print_table, say
 from outcry.features.staking.cli import admission
 
 if TYPE_CHECKING:
@@ -341,7 +341,7 @@ def _subject(motion: "MotionView") -> str:
 
 
 def _show(found: "ResolutionsView") -> None:
-    from outcry.cli._shares import ppm_percent
+    from outcry.cli.scores import ppm_percent
 
     def rounded_down(ppm: int) -> str:
         return f"{ppm_percent(ppm - ppm % 1_000):.1f}%"

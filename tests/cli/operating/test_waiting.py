@@ -19,7 +19,7 @@ async def test_waiting_survives_a_restart_of_the_api(tmp_path, capsys, monkeypat
         await until(lambda: "no node answers" in capsys.readouterr().err)
         await serve_api(world.node, "127.0.0.1", port)
 
-    monkeypatch.setattr("outcry.cli._connect.RECONNECT_PAUSE_S", 0.01)
+    monkeypatch.setattr("outcry.cli.connect.RECONNECT_PAUSE_S", 0.01)
     port = reserve_port()
     async with open_world(tmp_path, validators=4) as world, trio.open_nursery() as nursery:
         running, stopped = trio.CancelScope(), trio.Event()

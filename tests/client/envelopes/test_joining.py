@@ -10,7 +10,7 @@ from trio.testing import wait_all_tasks_blocked
 
 import outcry
 from outcry import Cancel, Fence, Iceberg, Place, PlaceUntil, Replace, Submission, Together
-from outcry.client._beside import shielded_beside
+from outcry.client.background import shielded_beside
 from outcry.client.envelopes import joining
 from outcry.client.envelopes.joiner import WAIT_S_MAX, Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOINABLE, Call, JoinQueue

@@ -5,7 +5,7 @@ import shlex
 import shutil
 import statistics
 
-from outcry.cli._options import WALLET_DEFAULT
+from outcry.cli.options import WALLET_DEFAULT
 from tests.rehearsal import manual
 from tests.rehearsal.checks import in_parallel, require, wait_for
 from tests.rehearsal.excerpts import ROOT

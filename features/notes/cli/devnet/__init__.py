@@ -1,6 +1,6 @@
 """The commands of `outcry devnet` for private payments."""
 
-from outcry.cli._option_groups import App
+from outcry.cli.option_groups import App
 from outcry.features.notes.cli.devnet import linking, payments
 
 app = App()

@@ -4,8 +4,8 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._output import check_target, counted, print_table, write_json
 from outcry.cli.devnet.cluster import JsonFileOption, SeedOption
+from outcry.cli.output import check_target, counted, print_table, write_json
 
 if TYPE_CHECKING:
     from outcry.devnet.lab.linking import Simulation, Survey

@@ -4,9 +4,9 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli._output import check_target, print_table, say, write_json
-from outcry.cli._run import run
 from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, JsonFileOption, running_cluster
+from outcry.cli.output import check_target, print_table, say, write_json
+from outcry.cli.running import run
 
 if TYPE_CHECKING:
     from outcry.devnet.payments.scenario import ScenarioReport

@@ -5,10 +5,10 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._connect import ask
-from outcry.cli._option_groups import App, QueryOptions
-from outcry.cli._options import ConfigOption
-from outcry.cli._output import progress, waiting_may_end
+from outcry.cli.connect import ask
+from outcry.cli.option_groups import App, QueryOptions
+from outcry.cli.options import ConfigOption
+from outcry.cli.output import progress, waiting_may_end
 from outcry.cli.state.options import address_in, show_facts, stake_text
 from outcry.features.proven.cli.operators.opening import PANEL
 
@@ -43,7 +43,7 @@ def bond(
     if post and withdraw_to:
         raise typer.BadParameter("give either --post or --withdraw-to")
     receiver = address_in(withdraw_to) if withdraw_to else None
-    from outcry.cli._run import quiet_logs
+    from outcry.cli.running import quiet_logs
     from outcry.client.genesis import check_receiver
     from outcry.features.proven.cli.operators.contracts import open_quorum
     from outcry.features.staking.cli.shared import open_files

@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from outcry.cli._connect import as_viewer, open_wallet
-from outcry.cli._option_groups import App, OwnerOptions
-from outcry.cli._options import EvmOption, JsonOption, TokenArgument, YesOption, chain_endpoints
-from outcry.cli._output import check_target, confirm, counted, progress, say, waiting_may_end, warn
+from outcry.cli.connect import as_viewer, open_wallet
+from outcry.cli.option_groups import App, OwnerOptions
+from outcry.cli.options import EvmOption, JsonOption, TokenArgument, YesOption, chain_endpoints
+from outcry.cli.output import check_target, confirm, counted, progress, say, waiting_may_end, warn
 from outcry.cli.state.options import COIN_DECIMALS, amount_in, amount_text, show_facts, stake_text
 
 if TYPE_CHECKING:

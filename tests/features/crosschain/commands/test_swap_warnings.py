@@ -4,8 +4,8 @@ import time
 
 import pytest
 
-from outcry.cli import _elsewhere
-from outcry.cli._connect import as_viewer
+from outcry.cli import other_balances
+from outcry.cli.connect import as_viewer
 from outcry.client import Wallet
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.types.terms import SOLVER_TURN_MS
@@ -52,10 +52,11 @@ def test_an_old_or_broken_node_fails_no_command(outcry, wallet, locks):
 
 
 def test_a_late_answer_is_not_awaited(wallet, monkeypatch):
-    monkeypatch.setattr(_elsewhere, "ANSWER_S_MAX", 0)
+    monkeypatch.setattr(other_balances, "ANSWER_S_MAX", 0)
     with node_of(wallet, None) as node:
         assert (
-            as_viewer(node.url, lambda it: _elsewhere.quick_answer(it, "/v1/status", dict)) is None
+            as_viewer(node.url, lambda it: other_balances.quick_answer(it, "/v1/status", dict))
+            is None
         )
 
 

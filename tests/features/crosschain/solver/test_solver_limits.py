@@ -8,7 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client import Wallet
-from outcry.client._beside import beside
+from outcry.client.background import beside
 from outcry.client.faults import RefusedByNode
 from outcry.features.crosschain.client import watch
 from outcry.features.crosschain.client.solver.solver import REQUESTS_PER_S

@@ -7,7 +7,7 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import Trader, Wallet
-from outcry.client._beside import beside
+from outcry.client.background import beside
 from outcry.features.crosschain.client.solver import SolverPair
 from outcry.features.crosschain.client.solver.faults import PairUnpriced, SolverRunning
 from outcry.features.crosschain.client.solver.hedging import Hedge

@@ -7,7 +7,7 @@ from contextlib import asynccontextmanager
 import trio
 from msgspec.structs import replace
 
-from outcry.client._beside import beside
+from outcry.client.background import beside
 from outcry.client.faults import RefusedByNode
 from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.client.runner import SwapRunner

@@ -1,6 +1,6 @@
 """Figures in docs/operations/keys.md."""
 
-from outcry.cli._connect import UNREACHABLE_S_MAX
+from outcry.cli.connect import UNREACHABLE_S_MAX
 from outcry.features.staking.cli.request_file import AGE_HOURS_MAX
 from outcry.features.staking.rules.registry import KEYS_RESERVED_EPOCHS
 from outcry.node import keys

@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from outcry.cli._output import say
+from outcry.cli.output import say
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -72,8 +72,8 @@ def shown_account(
 
     Errors: those of `open_wallet`, if it has to be opened; `InvalidKey`.
     """
-    from outcry.cli._connect import open_wallet, warn_by_node
-    from outcry.cli._options import is_number
+    from outcry.cli.connect import open_wallet, warn_by_node
+    from outcry.cli.options import is_number
 
     wanted = who or ("" if is_number(account) else account)
     if wanted:

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 
 import typer
 
-from outcry.cli._options import (
+from outcry.cli.options import (
     MAIN_ACCOUNT,
     NODE_DEFAULT,
     WALLET_DEFAULT,

@@ -8,8 +8,10 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 import typer
 
-from outcry.cli._option_groups import OwnerOptions, OwnerSendOptions
-from outcry.cli._options import (
+from outcry.cli.account_names import address_of, check_who
+from outcry.cli.extensions import node_warnings, stored_warnings
+from outcry.cli.option_groups import OwnerOptions, OwnerSendOptions
+from outcry.cli.options import (
     MAIN_ACCOUNT,
     chain_endpoints,
     endpoints,
@@ -17,9 +19,7 @@ from outcry.cli._options import (
     known_network,
     wallet_passphrase,
 )
-from outcry.cli._output import WARNINGS, instant, print_json, print_remarks, progress, say, warn
-from outcry.cli._who import address_of, check_who
-from outcry.cli.extensions import node_warnings, stored_warnings
+from outcry.cli.output import WARNINGS, instant, print_json, print_remarks, progress, say, warn
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -118,7 +118,7 @@ def ask(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
 
 def as_viewer(node: str, work: "Callable[[Viewer], Awaitable[T]]") -> T:
     """Run `work` once, with a connected viewer. Errors: those of `open_viewer`, and its own."""
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     async def connected() -> T:
         async with open_viewer(node) as viewer:
@@ -227,7 +227,7 @@ def as_trader(options: OwnerOptions, work: "Callable[[Trader], Awaitable[T]]", e
 
     Errors: those of `open_wallet` and `open_trader`, and its own.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
 
     opened = open_wallet(options.wallet)
 
@@ -288,7 +288,7 @@ def send(
     A request that `is_urgent` does no harm if it is executed twice: it is sent once more if it was
     refused, or if its outcome is unknown. `then` adds to the result, such as "remarks" to print.
     """
-    from outcry.cli._run import run
+    from outcry.cli.running import run
     from outcry.client.faults import NotExecuted, OutcomeUnknown, RefusedByNode
 
     opened = open_wallet(options.wallet)

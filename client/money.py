@@ -6,7 +6,6 @@ from contextlib import asynccontextmanager
 
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
-from outcry.client._logs import get_logger
 from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
@@ -21,6 +20,7 @@ from outcry.client.faults import (
     Unmined,
 )
 from outcry.client.genesis import check_receiver, check_receivers
+from outcry.client.logs import get_logger
 from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions

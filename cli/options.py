@@ -11,8 +11,8 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli._output import say
-from outcry.cli._who import bare, is_name
+from outcry.cli.account_names import bare, is_name
+from outcry.cli.output import say
 from outcry.client.markets.words import market_symbol
 from outcry.node.passphrase import PASSPHRASE_VARIABLE, given_passphrase
 from outcry.primitives.text.numerals import ungrouped

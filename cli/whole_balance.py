@@ -4,9 +4,9 @@ from typing import TYPE_CHECKING, Any
 
 import typer
 
-from outcry.cli._connect import after_execution
-from outcry.cli._elsewhere import money_elsewhere, remark_fields
+from outcry.cli.connect import after_execution
 from outcry.cli.extensions import Remark, reserved_in
+from outcry.cli.other_balances import money_elsewhere, remark_fields
 
 if TYPE_CHECKING:
     from outcry.client import Trader
