@@ -31,6 +31,8 @@ MOVED: Final = {
     "client.rates": "client.markets.rates",
     "client.tape": "client.markets.tape",
     "client.words": "client.markets.words",
+    "devnet.crash": "devnet.lab.crash",
+    "devnet.payments": "devnet.lab.payments",
     "exchange.types.events.leases": "features.leases.types",
     "exchange.types.events.names": "features.names.types",
     "exchange.types.events.notes": "features.notes.types.events",
@@ -147,11 +149,10 @@ _PREFIX: Final = "outcry."
 
 def _present_name(released: str) -> str:
     """The name of a module that has moved, by itself or with its package; empty for any other."""
-    path = released.removeprefix(_PREFIX)
-    if path in MOVED:
-        return _PREFIX + MOVED[path]
-    package, _, module = path.rpartition(".")
-    return f"{_PREFIX}{MOVED[package]}.{module}" if package in MOVED else ""
+    package = path = released.removeprefix(_PREFIX)
+    while package and package not in MOVED:
+        package = package.rpartition(".")[0]
+    return package and _PREFIX + MOVED[package] + path.removeprefix(package)
 
 
 class MovedModules:

@@ -9,11 +9,11 @@ import typer
 from outcry.cli.devnet.cluster import UP_DIRECTORY, DirectoryOption, JsonFileOption, running_cluster
 from outcry.cli.output import check_target, print_table, say, write_json
 from outcry.cli.running import run
-from outcry.devnet.crash.sizes import BORROWERS_MAX, CROWD_TRADERS_MAX
+from outcry.devnet.lab.crash.sizes import BORROWERS_MAX, CROWD_TRADERS_MAX
 
 if TYPE_CHECKING:
     from outcry.devnet.check import Finding
-    from outcry.devnet.crash import CrashReport, Liquidated, LoanReport
+    from outcry.devnet.lab.crash import CrashReport, Liquidated, LoanReport
 
 FALL_PERCENT = 40
 FALL_PERCENT_MAX = 99
@@ -93,8 +93,8 @@ def crash(
     check_target(json_file)
     cluster = running_cluster(directory)
 
-    from outcry.devnet.crash import CrashPlan, run_crash
     from outcry.devnet.faults import MoneyMissing
+    from outcry.devnet.lab.crash import CrashPlan, run_crash
 
     plan = CrashPlan(factor, markets or (), seconds, crowd, wait_s, loans, kill)
     report = run(lambda: run_crash(cluster, plan, say, _show_liquidation))

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from outcry.client import Viewer
 from outcry.devnet import membership
-from outcry.devnet.crash.audit import agreed, roots_at
+from outcry.devnet.lab.crash.audit import agreed, roots_at
 from outcry.devnet.plan import Plan
 from outcry.devnet.traders import open_traders, running_nodes
 from outcry.features.loans.client.viewer import quote_in

@@ -9,10 +9,10 @@ import trio
 
 from outcry.answers.account_events import ForfeitedView
 from outcry.client import Viewer
-from outcry.devnet.crash.audit import agreed, roots_at
 from outcry.devnet.creation import TOKENS
-from outcry.devnet.payments.cheat import EXECUTED
-from outcry.devnet.payments.scenario import Scenario, punished, run_scenario
+from outcry.devnet.lab.crash.audit import agreed, roots_at
+from outcry.devnet.lab.payments.cheat import EXECUTED
+from outcry.devnet.lab.payments.scenario import Scenario, punished, run_scenario
 from outcry.devnet.traders import wallet_of
 from tests.devnet.scenarios import says, until
 from tests.devnet.test_joining import events, quiet

@@ -24,7 +24,7 @@ def imported_for_type_checkers(package):
             yield from (item.name for item in line.names)
 
 
-@pytest.mark.parametrize("name", [*PACKAGES[1:], "outcry.devnet.crash"])
+@pytest.mark.parametrize("name", [*PACKAGES[1:], "outcry.devnet.lab.crash"])
 def test_what_type_checkers_see_exists(name):
     package = importlib.import_module(name)
     exported = imported_for_type_checkers(package)

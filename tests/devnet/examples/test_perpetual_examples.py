@@ -10,7 +10,7 @@ from decimal import Decimal
 import pytest
 import trio
 
-from outcry.devnet.crash.audit import count_now
+from outcry.devnet.lab.crash.audit import count_now
 from outcry.devnet.steering import set_fault
 from outcry.devnet.traders import open_traders
 from outcry.exchange.money.system_accounts import insurance_address

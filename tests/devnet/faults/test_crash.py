@@ -9,10 +9,10 @@ from typer.testing import CliRunner
 
 from outcry.cli.devnet.commands import app
 from outcry.client import Viewer
-from outcry.devnet.crash.audit import agreed, covered
-from outcry.devnet.crash.crowd import crowd_names, holders, within_limits
-from outcry.devnet.crash.sizes import CROWD_TRADERS_MAX
 from outcry.devnet.faults import MoneyMissing, PriceNotGood
+from outcry.devnet.lab.crash.audit import agreed, covered
+from outcry.devnet.lab.crash.crowd import crowd_names, holders, within_limits
+from outcry.devnet.lab.crash.sizes import CROWD_TRADERS_MAX
 from outcry.devnet.traders import running_nodes, wallet_of
 from outcry.features.perpetuals.service.oracle.steering import read_steering
 from tests.devnet.scenarios import ETH, devnet, says, whole_report

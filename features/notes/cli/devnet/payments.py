@@ -9,7 +9,7 @@ from outcry.cli.output import check_target, print_table, say, write_json
 from outcry.cli.running import run
 
 if TYPE_CHECKING:
-    from outcry.devnet.payments.scenario import ScenarioReport
+    from outcry.devnet.lab.payments.scenario import ScenarioReport
 
 PAYMENTS_MAX = 100_000
 WRONG_PROOFS_MAX = 100
@@ -38,7 +38,7 @@ def payments(
     cluster = running_cluster(directory)
 
     from outcry.devnet.faults import MoneyMissing
-    from outcry.devnet.payments.scenario import Scenario, run_scenario
+    from outcry.devnet.lab.payments.scenario import Scenario, run_scenario
 
     report = run(lambda: run_scenario(cluster, Scenario(count, wrong, cheat), say))
     write_json(json_file, report)

@@ -9,16 +9,16 @@ from outcry.cli.devnet.participation import participation
 from outcry.devnet.chains import FINALITY_S
 from outcry.devnet.chains.evm import CHAIN_ID
 from outcry.devnet.chains.faucet import COINS, DOLLARS
-from outcry.devnet.crash import CrashPlan, crowd
-from outcry.devnet.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
 from outcry.devnet.creation import BONDS, STAKE, STAKE_TOKEN, TOKENS
 from outcry.devnet.flow.sending import TRADERS_MAX
+from outcry.devnet.lab.crash import CrashPlan, crowd
+from outcry.devnet.lab.crash.sizes import CROWD_TRADERS, CROWD_TRADERS_MAX
+from outcry.devnet.lab.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.live import bots, perpetuals, quoting, session
 from outcry.devnet.live.proven import ProvenTaker
 from outcry.devnet.live.shop.samples import SAMPLES
 from outcry.devnet.outcomes import TROUBLE_S_MAX
 from outcry.devnet.outside.pools import FEES_BPS, PRICES_USD
-from outcry.devnet.payments.scenario import PEOPLE_ITEMS_MAX
 from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.proven import opening, starting
 from outcry.devnet.traders import FUNDS_TOKENS

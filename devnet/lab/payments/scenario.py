@@ -21,11 +21,11 @@ from outcry.answers.account_events import ForfeitedView
 from outcry.client import Trader, Viewer, text
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster, Progress
-from outcry.devnet.crash.audit import agreed, roots_at
 from outcry.devnet.creation import DOLLAR_TOKEN, TOKENS
 from outcry.devnet.faults import NotRunning, UnknownNode
+from outcry.devnet.lab.crash.audit import agreed, roots_at
+from outcry.devnet.lab.payments.cheat import Cheat, cheating
 from outcry.devnet.layout import NodeState
-from outcry.devnet.payments.cheat import Cheat, cheating
 from outcry.devnet.traders import open_traders, running_nodes
 from outcry.features.notes.client.faults import NoPool
 from outcry.features.notes.client.shielded_wallet import ShieldedWallet

@@ -14,13 +14,13 @@ from msgspec.structs import replace
 from outcry.client import ClientFault, NotExecuted, Viewer, text
 from outcry.devnet import steering
 from outcry.devnet.cluster import Cluster, Progress
-from outcry.devnet.crash.accounts import PAGE_ROWS, Accounts
-from outcry.devnet.crash.audit import audit, count_now
-from outcry.devnet.crash.crowd import gather
-from outcry.devnet.crash.loans.scenario import lending
-from outcry.devnet.crash.report import CrashReport, Liquidated, Moved
-from outcry.devnet.crash.sizes import CROWD_TRADERS
 from outcry.devnet.faults import PriceNotGood
+from outcry.devnet.lab.crash.accounts import PAGE_ROWS, Accounts
+from outcry.devnet.lab.crash.audit import audit, count_now
+from outcry.devnet.lab.crash.crowd import gather
+from outcry.devnet.lab.crash.loans.scenario import lending
+from outcry.devnet.lab.crash.report import CrashReport, Liquidated, Moved
+from outcry.devnet.lab.crash.sizes import CROWD_TRADERS
 from outcry.devnet.oracle import steerable, why_not_good
 from outcry.devnet.traders import running_nodes
 from outcry.exchange.types.actions import Side

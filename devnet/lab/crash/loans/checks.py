@@ -10,7 +10,7 @@ from typing import Final
 
 from outcry.client import LoanPosition, Movement, Viewer
 from outcry.devnet.check import Finding
-from outcry.devnet.crash.loans.people import People, Person, for_each
+from outcry.devnet.lab.crash.loans.people import People, Person, for_each
 from outcry.devnet.lab.linking.rounds import judge, name_owners
 from outcry.features.funds.lib.disclosure import is_trade
 from outcry.features.loans.types.responses import LoansView

@@ -17,12 +17,12 @@ from outcry.client import ClientFault, Viewer, text
 from outcry.client.transport.polling import poll
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster, Progress
-from outcry.devnet.crash.loans import checks
-from outcry.devnet.crash.loans.checks import Count, count
-from outcry.devnet.crash.loans.logs import BEGUN, ENDED, Line, Logs
-from outcry.devnet.crash.loans.people import People, gather
-from outcry.devnet.crash.report import HeldRound, LoanReport
 from outcry.devnet.faults import PriceNotGood
+from outcry.devnet.lab.crash.loans import checks
+from outcry.devnet.lab.crash.loans.checks import Count, count
+from outcry.devnet.lab.crash.loans.logs import BEGUN, ENDED, Line, Logs
+from outcry.devnet.lab.crash.loans.people import People, gather
+from outcry.devnet.lab.crash.report import HeldRound, LoanReport
 from outcry.features.loans.types.responses import RoundView
 from outcry.primitives.secp256k1 import checksum_address
 

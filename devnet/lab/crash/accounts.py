@@ -5,9 +5,9 @@ from collections.abc import Iterable, Sequence
 
 from outcry.client import RefusedByNode, Viewer, parse_address, text
 from outcry.devnet.cluster import Cluster
-from outcry.devnet.crash.crowd import crowd_names
-from outcry.devnet.crash.report import Fate
-from outcry.devnet.crash.sizes import CROWD_TRADERS_MAX
+from outcry.devnet.lab.crash.crowd import crowd_names
+from outcry.devnet.lab.crash.report import Fate
+from outcry.devnet.lab.crash.sizes import CROWD_TRADERS_MAX
 from outcry.devnet.live.session import bot_names
 from outcry.devnet.traders import wallet_of
 from outcry.features.perpetuals.types.responses import MarginEntryView, MarginView, PerpetualView
