@@ -62,7 +62,7 @@ _CORE = [
     Command("gas", Heading.TRADING, "outcry.cli.routing.quote"),
     Command("portfolio", Heading.TRADING, "outcry.cli.routing.portfolio"),
     Command("bot", Heading.TRADING, "outcry.cli.routing.bot"),
-    Command("state", Heading.TRADING, "outcry.cli.state.group"),
+    Command("state", Heading.TRADING, "outcry.features.states.cli.group"),
     Command("status", Heading.REPORTS, "outcry.cli.status"),
     Command("risk", Heading.REPORTS, "outcry.cli.risk"),
     Command("fees", Heading.REPORTS, "outcry.cli.fees"),

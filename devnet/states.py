@@ -9,7 +9,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import dev_key
 
 if TYPE_CHECKING:
-    from outcry.settlement.states.chain import StatesChain
+    from outcry.features.states.settlement.chain import StatesChain
 
 OWNER_STAKE = 100_000 * 10**18  # the owner is filled up to so much, and to so much of the coin
 OWNER_WEI = 100 * 10**18
@@ -34,7 +34,7 @@ class DevnetStates:
 
     def fund(self, owner: bytes) -> None:
         """Give an address stake tokens and gas money. Errors: `ChainFault`."""
-        from outcry.settlement.states.connection import COIN, EvmConnection, StateCall
+        from outcry.features.states.settlement.connection import COIN, EvmConnection, StateCall
 
         stake = bytes.fromhex(self.stake_token[2:])
         with EvmConnection([self.evm], dev_key(_MINTER)) as minter:
@@ -48,8 +48,8 @@ class DevnetStates:
 
         Errors: `ChainFault`.
         """
-        from outcry.settlement.states.chain import StateTerms
-        from outcry.settlement.states.state import StateContract
+        from outcry.features.states.settlement.chain import StateTerms
+        from outcry.features.states.settlement.state import StateContract
 
         own = chain.sender.address
         terms = StateTerms(own, chain.by_list.address, chain.plan.bond, chain.plan.inbox_fee)

@@ -42,7 +42,7 @@ MODULES = (
 )
 # Where these modules, and all that they import, are; of a feature only its types and rules.
 PACKAGES = ("answers", "exchange", "features", "primitives")
-_HIGHER_PARTS = frozenset({"lib", "service", "client", "cli"})
+_HIGHER_PARTS = frozenset({"lib", "service", "client", "cli", "settlement", "holder", "operator"})
 LIBRARY = "outcry__mypyc"  # has the code of all modules; each of them only loads it
 PACKAGE = Path(__file__).parent.parent
 FOLDER = "__compiled__"  # in the package; like __pycache__, it can be deleted at any time
@@ -52,11 +52,12 @@ SWITCH = "OUTCRY_PURE"
 def sources(package: Path) -> Iterator[str]:
     """The files in `package` on which compiled modules may depend, as relative paths in order."""
     for part in PACKAGES:
+        skipped = _HIGHER_PARTS if part == "features" else frozenset()
         for folder, folders, files in os.walk(package / part):
-            folders[:] = sorted(set(folders) - _HIGHER_PARTS)
+            folders[:] = sorted(set(folders) - skipped)
             place = os.path.relpath(folder, package)
             for name in sorted(files):
-                if name.endswith(".py") and name.removesuffix(".py") not in _HIGHER_PARTS:
+                if name.endswith(".py") and name.removesuffix(".py") not in skipped:
                     yield os.path.join(place, name)
 
 

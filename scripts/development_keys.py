@@ -8,11 +8,11 @@ Networks and proven states that were founded with the keys before cannot prove w
 from hashlib import sha256
 from pathlib import Path
 
+from outcry.features.states.lib.keys import derived_file, keep_key, statement_of
+from outcry.features.states.types.keys import DEVELOPMENT_FILE, DEVELOPMENT_SIZES, StatementKey
 from outcry.primitives import codec
 from outcry.primitives.notes.development import FILE
-from outcry.primitives.states.keys import DEVELOPMENT_FILE, DEVELOPMENT_SIZES, StatementKey
 from outcry.privacy.keys import DEVELOPMENT_TRAPDOOR, ProvingKeys
-from outcry.privacy.states.keys import derived_file, keep_key, statement_of
 
 LINE_BYTES = 48
 

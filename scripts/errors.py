@@ -36,6 +36,9 @@ LOADED_BY = {
     "service": "node",
     "client": "client",
     "cli": "cli",
+    "settlement": "settlement",
+    "holder": "states",
+    "operator": "states",
 }
 # No API of a node has their faults.
 NOT_OF_NODES = ("client", "routing", "states", "cli", "devnet", "testing")

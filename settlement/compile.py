@@ -24,6 +24,7 @@ COMPILER_VERSION = "0.4.3"
 EVM_VERSION = "prague"
 DECIMAL_DIGITS = 78  # vyper computes constants with as many digits as 2^256 has
 ROOM = Path(__file__).parent
+STATES = ROOM.parent / "features" / "states" / "settlement"
 
 
 @contextmanager
@@ -74,7 +75,7 @@ def compile_contract(source: Path) -> Artifact:
 
 def source_of(name: str) -> Path:
     """The `.vy` file of one of this package's contracts."""
-    folder = ROOM / "states" if name in (*artifacts.STATE_CONTRACTS, artifacts.QUORUM) else ROOM
+    folder = STATES if name in (*artifacts.STATE_CONTRACTS, artifacts.QUORUM) else ROOM
     return folder / "contracts" / f"{name}.vy"
 
 

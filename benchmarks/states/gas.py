@@ -8,11 +8,11 @@ from random import Random
 
 from benchmarks.rows import Row, report
 from benchmarks.support.netting import SLOTS_PER_TRADE
+from outcry.features.states.settlement.deployment import words_of
+from outcry.features.states.types.blocks import LARGE_PIECE, PIECES_MAX, SMALL_PIECE
+from outcry.features.states.types.slots import Slot, Source
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.states.blocks import LARGE_PIECE, PIECES_MAX, SMALL_PIECE
-from outcry.primitives.states.slots import Slot, Source
-from outcry.settlement.states.deployment import words_of
 from tests.states.contracts.machines import MemoryEvm
 from tests.states.contracts.rig import Rig, full_sized_keys
 

@@ -20,16 +20,16 @@ from benchmarks.rows import OUT_PATH, Row, show, write
 from benchmarks.support.netting import SLOTS_PER_TRADE
 from benchmarks.support.provers import Zksnake
 from benchmarks.support.turns import compared
+from outcry.features.states.lib.keys import derived_file, keep_key, load_key
+from outcry.features.states.lib.provers import open_provers
+from outcry.features.states.lib.statements import piece_statement
+from outcry.features.states.types.blocks import SMALL_PIECE
+from outcry.features.states.types.keys import StateKeys, StatementKey, development_circuits
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import unpack_scalars
 from outcry.primitives.notes.keys import NO_CEREMONY
-from outcry.primitives.states.blocks import SMALL_PIECE
-from outcry.primitives.states.keys import StateKeys, StatementKey, development_circuits
 from outcry.privacy.cache import cache_folder
 from outcry.privacy.groth16.prover import Prover
-from outcry.privacy.states.keys import derived_file, keep_key, load_key
-from outcry.privacy.states.provers import open_provers
-from outcry.privacy.states.statements import piece_statement
 from tests.privacy.states.pieces import fills
 
 RUNS = 3

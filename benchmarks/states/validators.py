@@ -23,14 +23,14 @@ from outcry.devnet.proven.opening import MARKET, ProvenPlan, deploy_proven, open
 from outcry.devnet.traders import running_nodes
 from outcry.exchange.types.actions import Lifetime
 from outcry.features.proven.client.trader import ProvenTrader
-from outcry.primitives.states.blocks import SMALL_PIECE
+from outcry.features.states.types.blocks import SMALL_PIECE
 
 VALIDATORS = 5
 FUNDS = 2_000
 ASK = 2  # the seller's price
 POLL_S = 0.05
 SETTLING_S_MAX = 600
-PROVER = "outcry.privacy.states.provers._worker"
+PROVER = "outcry.features.states.lib.provers._worker"
 
 
 class Sizes(NamedTuple):

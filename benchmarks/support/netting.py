@@ -1,14 +1,14 @@
 """The slots that a trade takes in an operator's blocks: `python -m benchmarks.support.netting`."""
 
 from benchmarks.support.workload import ACCOUNTS, CANCEL, FLOWS, FUNDS_UNITS, Flow, generate
-from outcry.exchange.states.accounts import TakenOrder
-from outcry.exchange.states.markets import OperatorTerms, StateMarket
-from outcry.exchange.states.netting import Netting
-from outcry.exchange.states.sequencer import Sequencer
 from outcry.exchange.types.actions import Side
-from outcry.primitives.states.blocks import LARGE_PIECE, PIECES_MAX, AuthorizedSlot
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import Source, StateOrder
+from outcry.features.states.rules.accounts import TakenOrder
+from outcry.features.states.rules.netting import Netting
+from outcry.features.states.rules.sequencer import Sequencer
+from outcry.features.states.types.blocks import LARGE_PIECE, PIECES_MAX, AuthorizedSlot
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.markets import OperatorTerms, StateMarket
+from outcry.features.states.types.slots import Source, StateOrder
 
 SLOTS_PER_TRADE = 1.06  # as this module prints it for each flow
 _MARKET = StateMarket("BASE-QUOTE", 0, 1, 1_000, 10, 100, 500, 0)

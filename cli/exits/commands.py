@@ -134,7 +134,7 @@ def take_out(
 
 
 def _name_proven_states(wallet: Path) -> None:
-    from outcry.states.holder.folder import kept_states
+    from outcry.features.states.holder.folder import kept_states
 
     for kept in kept_states(wallet):
         say(

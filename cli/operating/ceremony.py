@@ -12,8 +12,8 @@ from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_e
 from outcry.cli.output import check_folder, check_target, counted, print_json, print_table, say
 
 if TYPE_CHECKING:
+    from outcry.features.states.types.keys import StateKeys
     from outcry.primitives.notes.keys import VerifyingKeys
-    from outcry.primitives.states.keys import StateKeys
     from outcry.privacy.ceremony import Ceremony, Circuits, Standing
 
 KEYS_SUFFIX = ".keys"
@@ -233,8 +233,8 @@ def _deployed_keys(rpc: str, contracts: str) -> "StateKeys":
     """The keys of the `Verifier`, after a check of all contracts' code and wiring."""
     from outcry.cli.running import quiet_logs
     from outcry.client import parse_address
-    from outcry.settlement.states.connection import EvmConnection
-    from outcry.settlement.states.deployment import verify_states
+    from outcry.features.states.settlement.connection import EvmConnection
+    from outcry.features.states.settlement.deployment import verify_states
 
     if not rpc:
         raise typer.BadParameter("--contract: name its chain with --rpc")

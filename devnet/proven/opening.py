@@ -23,15 +23,15 @@ from outcry.devnet.traders import POLL_S
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.errors import NoProvenState
 from outcry.features.proven.types.terms import ProvenLocation, ProvenTerms, provers_address
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.connection import EvmConnection
+from outcry.features.states.settlement.deployment import StatesPlan, deploy_states
+from outcry.features.states.settlement.quorum import QuorumPlan, deploy_quorum
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import PIECES_MAX
+from outcry.features.states.types.keys import development_state_keys
 from outcry.node.genesis.document import deployment_of, load_genesis
 from outcry.primitives.runtime.durable import replace_file
-from outcry.primitives.states.blocks import PIECES_MAX
-from outcry.primitives.states.keys import development_state_keys
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.connection import EvmConnection
-from outcry.settlement.states.deployment import StatesPlan, deploy_states
-from outcry.settlement.states.quorum import QuorumPlan, deploy_quorum
-from outcry.settlement.states.state import StateContract
 
 VERSION = 7  # of the protocol, which brings proven markets
 VERSION_EPOCHS_MAX = 30  # an upgrade that takes longer: E954

@@ -8,12 +8,12 @@ from outcry.devnet.cluster import Cluster, Progress
 from outcry.devnet.faults import ProvenUnavailable
 from outcry.devnet.proven.opening import ProvenPlan, deploy_proven, open_proven, post_bonds
 from outcry.devnet.traders import running_nodes
-from outcry.primitives.states.blocks import AGE_S_MAX
-from outcry.primitives.states.keys import development_state_keys
-from outcry.privacy.states.keys import ensure_key, has_key
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.connection import EvmConnection
-from outcry.settlement.states.state import StateContract
+from outcry.features.states.lib.keys import ensure_key, has_key
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.connection import EvmConnection
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import AGE_S_MAX
+from outcry.features.states.types.keys import development_state_keys
 
 PLAN = ProvenPlan(block_s=10)
 CHAIN_AHEAD_S_MAX = AGE_S_MAX // 2  # of the machine's clock; further: no market opens, E954

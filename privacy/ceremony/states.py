@@ -9,12 +9,12 @@ Such a ceremony shares no secret and no file with that of the pool.
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from outcry.features.states.lib.keys import key_file, statement_of
+from outcry.features.states.types.blocks import LARGE_PIECE, SMALL_PIECE
+from outcry.features.states.types.keys import EXIT_SIZE, StateKeys
 from outcry.primitives import codec
-from outcry.primitives.states.blocks import LARGE_PIECE, SMALL_PIECE
-from outcry.primitives.states.keys import EXIT_SIZE, StateKeys
 from outcry.privacy.ceremony.arithmetic import Meter, unmetered
 from outcry.privacy.ceremony.ceremony import Ceremony, Circuits
-from outcry.privacy.states.keys import key_file, statement_of
 
 PIECE_SIZES: Final = ((SMALL_PIECE,), (SMALL_PIECE, LARGE_PIECE), (1,))  # others: refused with E148
 VERIFYING_FILE: Final = "verifying.keys"

@@ -4,12 +4,20 @@ from collections import Counter
 from collections.abc import Iterator
 from functools import lru_cache
 
-from outcry.exchange.states.netting import BlockDraft
+from outcry.features.states.lib.statements import piece_statement
+from outcry.features.states.rules.netting import BlockDraft
+from outcry.features.states.types.blocks import EXTRAS_MAX, AuthorizedSlot, build_block
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.slots import (
+    HEAD,
+    Slot,
+    Source,
+    StateOrder,
+    Target,
+    account_key,
+    pack,
+)
 from outcry.primitives.bn254.babyjubjub import JubjubSignature, verify
-from outcry.primitives.states.blocks import EXTRAS_MAX, AuthorizedSlot, build_block
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import HEAD, Slot, Source, StateOrder, Target, account_key, pack
-from outcry.privacy.states.statements import piece_statement
 from tests.all_features.findings import require
 from tests.all_features.generators.proven_chain import StateChain
 
@@ -71,7 +79,7 @@ class RestatedBlocks:
             self.trees.apply(one.slot, one.extra)
 
     def _guards(self, one: AuthorizedSlot, domain: int, time_s: int) -> Iterator[tuple[str, bool]]:
-        """Those of `privacy.states.slot`, by their names there."""
+        """Those of `features.states.lib.slot`, by their names there."""
         slot, account = one.slot, self.trees.account(one.slot.account)
         left = account.balances[slot.sells] - slot.sold
         yield "the balance suffices", left >= 0

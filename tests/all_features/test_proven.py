@@ -6,13 +6,13 @@ from unittest.mock import patch
 import pytest
 
 from outcry.exchange.protocol import NEWEST
-from outcry.exchange.states.netting import Netting
-from outcry.exchange.states.sequencer import Sequencer
 from outcry.exchange.types.actions import CancelAll
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.rewards import ProverRewards
 from outcry.features.proven.rules.tally import Tally
-from outcry.primitives.states.slots import Source
+from outcry.features.states.rules.netting import Netting
+from outcry.features.states.rules.sequencer import Sequencer
+from outcry.features.states.types.slots import Source
 from tests.all_features.history import run_history
 from tests.all_features.proven_blocks import CircuitBlocks
 from tests.all_features.scenario import scenario_of, seeds_of

@@ -37,7 +37,7 @@ WHY_IT_ENDS = {
     "features/funds/rules/treasury.py begin_block": "each step ends an allocation",
     "features/proven/rules/backlog.py finalize": "each step removes a block",
     "features/proven/rules/feature.py _follow_inbox": "each step consumes a reported entry",
-    "exchange/states/sequencer.py advance": "each step closes orders",
+    "features/states/rules/sequencer.py advance": "each step closes orders",
     "features/listings/rules.py owners_in": "raises if a step leaves the first order there",
     "exchange/money/accounts.py content": "counts down",
     "exchange/money/inbox.py agreed": "each step consumes a reported entry",

@@ -16,29 +16,34 @@ from itertools import count
 from pathlib import Path
 from typing import NamedTuple
 
-from outcry.primitives import groth16
-from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.bn254.curve import G1, G2
-from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.secp256k1 import EvmKey
-from outcry.primitives.states.blocks import AuthorizedSlot, PieceSecrets, StateBlock, build_block
-from outcry.primitives.states.keys import development_state_keys
-from outcry.primitives.states.slots import Slot, Source, StateOrder, account_key
-from outcry.privacy.groth16.prover import Prover
-from outcry.privacy.states.keys import DEVELOPMENT_TRAPDOOR, load_key, statement_of
-from outcry.privacy.states.statements import ExitClaim
-from outcry.settlement import dev_key
-from outcry.settlement.evm import local_chain
-from outcry.settlement.states.chain import StatesChain, StateTerms
-from outcry.settlement.states.connection import COIN, EvmConnection, StateCall
-from outcry.settlement.states.deployment import (
+from outcry.features.states.lib.keys import DEVELOPMENT_TRAPDOOR, load_key, statement_of
+from outcry.features.states.lib.statements import ExitClaim
+from outcry.features.states.settlement.chain import StatesChain, StateTerms
+from outcry.features.states.settlement.connection import COIN, EvmConnection, StateCall
+from outcry.features.states.settlement.deployment import (
     StatesDeployment,
     StatesPlan,
     creation_code,
     deploy_states,
 )
-from outcry.settlement.states.follower import StateFollower
-from outcry.settlement.states.state import StateContract
+from outcry.features.states.settlement.follower import StateFollower
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import (
+    AuthorizedSlot,
+    PieceSecrets,
+    StateBlock,
+    build_block,
+)
+from outcry.features.states.types.keys import development_state_keys
+from outcry.features.states.types.slots import Slot, Source, StateOrder, account_key
+from outcry.primitives import groth16
+from outcry.primitives.bn254.babyjubjub import JubjubKey
+from outcry.primitives.bn254.curve import G1, G2
+from outcry.primitives.bn254.field import ORDER
+from outcry.primitives.secp256k1 import EvmKey
+from outcry.privacy.groth16.prover import Prover
+from outcry.settlement import dev_key
+from outcry.settlement.evm import local_chain
 
 USD, XOM, ETH = range(3)
 SCALES = 1, 10**12, 10**12  # so each has six decimals in the state

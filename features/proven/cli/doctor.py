@@ -13,10 +13,10 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.proven.cli.operators.contracts import open_quorum
 from outcry.features.proven.service.settings import ProvenSection
 from outcry.features.proven.types.queries import STATUS
+from outcry.features.states.lib.keys import has_key
+from outcry.features.states.types.keys import StateKeys, development_circuits
 from outcry.node.config import Config
 from outcry.primitives.runtime.installing import install_advice
-from outcry.primitives.states.keys import StateKeys, development_circuits
-from outcry.privacy.states.keys import has_key
 from outcry.settlement import ChainFault
 
 

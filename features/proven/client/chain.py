@@ -4,11 +4,11 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from outcry.primitives.states.slots import Slot, Target, account_key
-from outcry.states.holder.account import StateOwner
-from outcry.states.holder.exits import StateExit
-from outcry.states.holder.faults import ExitKeyMissing
-from outcry.states.holder.link import OperatorLink
+from outcry.features.states.holder.account import StateOwner
+from outcry.features.states.holder.exits import StateExit
+from outcry.features.states.holder.faults import ExitKeyMissing
+from outcry.features.states.holder.link import OperatorLink
+from outcry.features.states.types.slots import Slot, Target, account_key
 
 
 class ProvenOwner(StateOwner):

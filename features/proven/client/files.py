@@ -12,8 +12,8 @@ import trio
 
 from outcry.client.pending import Notes
 from outcry.client.wallet import Wallet
+from outcry.features.states.holder.faults import StateFolderUnusable
 from outcry.primitives.runtime.locking import try_lock, unlock_and_close
-from outcry.states.holder.faults import StateFolderUnusable
 
 LOCKED_S_MAX: Final = 10.0  # while another process changes a counter; longer: E874
 _PAUSE_S: Final = 0.002

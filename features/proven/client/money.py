@@ -18,7 +18,6 @@ from outcry.client.namespace import TraderNamespace
 from outcry.client.transport.pages import back_to
 from outcry.client.transport.polling import poll
 from outcry.exchange.money.sequences import NS_PER_MS
-from outcry.exchange.states.faults import StateBalanceShort, StateNumberUsed
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, WithdrawalRepeated
 from outcry.exchange.types.genesis import Token
@@ -29,10 +28,11 @@ from outcry.features.proven.client.viewer import ProvenViewer
 from outcry.features.proven.types.actions import PayProven
 from outcry.features.proven.types.errors import ProvenMarketsWait
 from outcry.features.proven.types.responses import ProvenMovementView
+from outcry.features.states.holder.faults import OperatorFeeHigh, StateRequestInvalid
+from outcry.features.states.holder.signing import PAYMENT_S, payment_fee_max
+from outcry.features.states.types.errors import StateBalanceShort, StateNumberUsed
+from outcry.features.states.types.slots import StateOrder, Target
 from outcry.primitives.runtime.threads import in_thread
-from outcry.primitives.states.slots import StateOrder, Target
-from outcry.states.holder.faults import OperatorFeeHigh, StateRequestInvalid
-from outcry.states.holder.signing import PAYMENT_S, payment_fee_max
 
 if TYPE_CHECKING:
     from outcry.features.proven.client.chain import ProvenOwner

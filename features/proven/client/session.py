@@ -24,15 +24,19 @@ from outcry.features.proven.client.viewer import ProvenViewer
 from outcry.features.proven.types.actions import ProvenConsent
 from outcry.features.proven.types.responses import ProvenAccountView, ProvenStateView
 from outcry.features.proven.types.terms import OPERATED, ProvenLocation
+from outcry.features.states.holder.faults import (
+    StateAccountMissing,
+    StateFolderUnusable,
+    StateKeyForeign,
+)
+from outcry.features.states.holder.signing import FENCE, own_key
+from outcry.features.states.types.blocks import state_domain
+from outcry.features.states.types.ledger import HISTORY_PLACES
+from outcry.features.states.types.slots import StateOrder, account_key
 from outcry.primitives.bn254.babyjubjub import JubjubKey
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.runtime.threads import in_thread
-from outcry.primitives.states.blocks import state_domain
-from outcry.primitives.states.ledger import HISTORY_PLACES
-from outcry.primitives.states.slots import StateOrder, account_key
-from outcry.states.holder.faults import StateAccountMissing, StateFolderUnusable, StateKeyForeign
-from outcry.states.holder.signing import FENCE, own_key
 
 if TYPE_CHECKING:
     from outcry.client.trader import Trader

@@ -11,7 +11,7 @@ import msgspec
 
 from outcry.client.evm.chain import Mined
 from outcry.client.pending import LockedNotes, Note
-from outcry.states.holder.faults import StateFolderUnusable
+from outcry.features.states.holder.faults import StateFolderUnusable
 
 
 class StepsDone(msgspec.Struct, frozen=True):

@@ -9,7 +9,6 @@ from outcry.client.envelopes.submission import Submission
 from outcry.client.faults import AmountOffGrid, RefusedByNode
 from outcry.client.markets.words import side_of
 from outcry.client.transport.polling import poll
-from outcry.exchange.states.faults import StateNumberUsed, StateOrderUnsigned
 from outcry.exchange.types.actions import Action, Lifetime, Side
 from outcry.features.proven.client.faults import ProvenOrderEnded, ProvenStepLate
 from outcry.features.proven.client.money import STEP_S, ProvenMoney, payment
@@ -21,10 +20,17 @@ from outcry.features.proven.types.responses import (
     ProvenOrderDetail,
     ProvenOrderView,
 )
-from outcry.primitives.states.ledger import HISTORY_PLACES
-from outcry.primitives.states.slots import StateOrder
-from outcry.states.holder.faults import StateRequestInvalid
-from outcry.states.holder.signing import FENCE, IMMEDIATE_S, PAYMENT_S, RESTING_S, check_order_fee
+from outcry.features.states.holder.faults import StateRequestInvalid
+from outcry.features.states.holder.signing import (
+    FENCE,
+    IMMEDIATE_S,
+    PAYMENT_S,
+    RESTING_S,
+    check_order_fee,
+)
+from outcry.features.states.types.errors import StateNumberUsed, StateOrderUnsigned
+from outcry.features.states.types.ledger import HISTORY_PLACES
+from outcry.features.states.types.slots import StateOrder
 
 STATES: Final = ("open", "matched", "committed", "proved", "final")
 

@@ -11,7 +11,6 @@ from outcry.client.faults import NodeMisbehaved, RefusedByNode, UnknownSymbol
 from outcry.client.markets.words import market_symbol
 from outcry.client.namespace import Namespace
 from outcry.client.transport.pages import PAGES_MAX
-from outcry.exchange.states.markets import StateMarket
 from outcry.exchange.types.genesis import Token
 from outcry.features.proven.types import queries
 from outcry.features.proven.types.errors import NoProvenState
@@ -25,6 +24,7 @@ from outcry.features.proven.types.responses import (
     ProvenStateView,
     ProvenTradeView,
 )
+from outcry.features.states.types.markets import StateMarket
 
 if TYPE_CHECKING:
     from outcry.client.moving import Staying

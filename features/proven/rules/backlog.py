@@ -5,16 +5,16 @@ from dataclasses import dataclass
 from typing import Self
 
 from outcry.exchange.due import NEVER
-from outcry.exchange.states.netting import BlockDraft, Netting
 from outcry.exchange.types.events import Event
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.proven.types.actions import PackedSignature, pack_signature, unpack_signature
 from outcry.features.proven.types.events import ProvenBlockChanged
 from outcry.features.proven.types.terms import BLOCK_S_MAX, ProvenBlockState
+from outcry.features.states.rules.netting import BlockDraft, Netting
+from outcry.features.states.types.blocks import AuthorizedSlot
+from outcry.features.states.types.slots import Slot
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.states.blocks import AuthorizedSlot
-from outcry.primitives.states.slots import Slot
 
 
 class SlotRecord(Record):

@@ -12,8 +12,6 @@ from outcry.exchange.matching.fillability import RESTING
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.states.accounts import TakenOrder
-from outcry.exchange.states.faults import StateOrderInvalid
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import ActionFault, TooManyOrders, UnknownOrder
@@ -46,9 +44,11 @@ from outcry.features.proven.types.reports import (
 from outcry.features.proven.types.terms import OPERATED, ProvenCondition, ProvenTerms
 from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.features.staking.rules.staked_feature import StakedFeature
+from outcry.features.states.rules.accounts import TakenOrder
+from outcry.features.states.types.errors import StateOrderInvalid
+from outcry.features.states.types.slots import Target
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
-from outcry.primitives.states.slots import Target
 
 CANCELLATION_WORK: Final = 5  # for taking one order out of the state's books
 SIGNATURES_PER_BLOCK_ITEMS_MAX: Final = 500  # then only each envelope's first is checked: E790

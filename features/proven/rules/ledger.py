@@ -6,9 +6,6 @@ It hashes no tree: the validators' services build each block from its slots.
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 
-from outcry.exchange.states.accounts import TakenOrder
-from outcry.exchange.states.netting import Netting
-from outcry.exchange.states.sequencer import Sequencer, StateTrade
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.events import Event
 from outcry.exchange.types.faults import StateCorrupt
@@ -27,10 +24,13 @@ from outcry.features.proven.types.events import (
 )
 from outcry.features.proven.types.reports import ProvenEntry
 from outcry.features.proven.types.terms import WAITING_S_MAX, ProvenCondition, ProvenTerms
+from outcry.features.states.rules.accounts import TakenOrder
+from outcry.features.states.rules.netting import Netting
+from outcry.features.states.rules.sequencer import Sequencer, StateTrade
+from outcry.features.states.types.blocks import state_domain
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.slots import HEAD, Slot, Source, StateOrder, Target, pack
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.states.blocks import state_domain
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import HEAD, Slot, Source, StateOrder, Target, pack
 
 _PAYMENTS: dict[int, ProvenMovement] = {
     Target.OWN: "fence",

@@ -14,8 +14,8 @@ from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.types import responses
 from outcry.features.proven.types.errors import NoProvenState
 from outcry.features.proven.types.terms import ProvenToken
+from outcry.features.states.types.slots import HEAD, Target
 from outcry.node.api.texts import hexed, unknown_symbol
-from outcry.primitives.states.slots import HEAD, Target
 from outcry.primitives.text.wording import suggestion
 
 SHOWN_BLOCKS_MAX: Final = 100  # later ones that are not final are only counted

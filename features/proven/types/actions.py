@@ -8,9 +8,9 @@ from outcry.exchange.types.actions import Action, Lifetime
 from outcry.exchange.types.scopes import Scope
 from outcry.features.proven.types.terms import ProvenTerms, StateAccountNumber
 from outcry.features.staking.types.resolutions import Motion
+from outcry.features.states.types.slots import StateOrder
 from outcry.primitives.bn254.babyjubjub import JubjubKey, JubjubSignature
 from outcry.primitives.codec import Record, Unsigned
-from outcry.primitives.states.slots import StateOrder
 
 _SHOWN_DIGITS: Final = 16  # of a motion's name, which tell terms with the same markets apart
 _HEAD_BYTES: Final = 16

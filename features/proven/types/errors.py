@@ -1,4 +1,4 @@
-"""The errors of proven markets, beside those of `exchange.states.faults`.
+"""The errors of proven markets, beside those of `features.states.types.errors`.
 
 ActionFault
   NoProvenState        E787

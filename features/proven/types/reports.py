@@ -7,11 +7,11 @@ from typing import Annotated, Final, Literal, Self
 
 import msgspec
 
-from outcry.exchange.states.markets import StateTokenNumber
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.proven.types.terms import ProvenCondition, ProvenLocation, StateAccountNumber
+from outcry.features.states.types.markets import StateTokenNumber
+from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.states.slots import Slot, Source, Target
 
 REPORTED_ENTRIES_MAX: Final = 10  # more do not fit into one report
 ENTRIES_AHEAD_MAX: Final = 200  # of the next to be consumed; reports of later ones are ignored

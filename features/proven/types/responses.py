@@ -10,9 +10,9 @@ import msgspec
 
 from outcry.answers.markets import Level
 from outcry.answers.texts import Hex20, Hex32, Number, Side, one_of
-from outcry.exchange.states.markets import StateMarket
 from outcry.features.proven.types.events import ProvenMovement
 from outcry.features.proven.types.terms import ProvenBlockState, ProvenCondition
+from outcry.features.states.types.markets import StateMarket
 
 ProvenOrderState = Literal["open", "closed", ProvenBlockState]
 _BlockState = Annotated[str, one_of(ProvenBlockState)]

@@ -5,8 +5,13 @@ from typing import Annotated, Final, Literal
 import msgspec
 from msgspec.structs import astuple
 
-from outcry.exchange.states.markets import OperatorTerms, StateMarket, StateTokenNumber, StepUnits
 from outcry.exchange.types.genesis import FeePpm, Symbol
+from outcry.features.states.types.markets import (
+    OperatorTerms,
+    StateMarket,
+    StateTokenNumber,
+    StepUnits,
+)
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.hashing import digest
 

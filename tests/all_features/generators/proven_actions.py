@@ -19,9 +19,9 @@ from outcry.features.proven.types.terms import (
     ProvenTerms,
     ProvenToken,
 )
+from outcry.features.states.types.ledger import HISTORY_PLACES
+from outcry.features.states.types.slots import HEAD, TERMS, StateOrder, Target, account_key
 from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.states.ledger import HISTORY_PLACES
-from outcry.primitives.states.slots import HEAD, TERMS, StateOrder, Target, account_key
 from tests.all_features.actions import generates
 from tests.all_features.scenario import ETH, USD, XOM
 from tests.all_features.values import PROVERS, Draw

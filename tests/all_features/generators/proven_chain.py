@@ -17,9 +17,9 @@ from outcry.features.proven.types.reports import (
     ProvenEntry,
     ProvenInboxReport,
 )
+from outcry.features.states.types.blocks import EXTRAS_MAX
+from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.states.blocks import EXTRAS_MAX
-from outcry.primitives.states.slots import Slot, Source, Target
 from tests.all_features.generators.proven_actions import KEYS, STATE_TOKENS, proven_ledger
 from tests.all_features.scenario import OWNERS
 from tests.all_features.values import Draw

@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, Exchange
 from outcry.exchange.snapshots import sections_of, take
-from outcry.exchange.states.netting import BlockDraft
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Event, Transferred
 from outcry.features.proven.rules import Proven
@@ -18,8 +17,9 @@ from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.rules.rewards import PAID_CALLS_ITEMS_MAX
 from outcry.features.proven.types import events
 from outcry.features.proven.types.reports import ProvenBlockReport
-from outcry.primitives.states.blocks import state_domain
-from outcry.primitives.states.slots import Target
+from outcry.features.states.rules.netting import BlockDraft
+from outcry.features.states.types.blocks import state_domain
+from outcry.features.states.types.slots import Target
 from tests.all_features.findings import require
 from tests.all_features.generators.proven_actions import proven_ledger
 from tests.all_features.generators.proven_chain import StateChain

@@ -7,19 +7,19 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client import Wallet
+from outcry.features.states.lib.keys import keep_key, load_key, statement_of
+from outcry.features.states.lib.statements import ExitClaim
+from outcry.features.states.settlement.connection import EvmConnection, StateCall
+from outcry.features.states.settlement.deployment import creation_code
+from outcry.features.states.types.keys import StateKeys
+from outcry.features.states.types.slots import Target
 from outcry.primitives import codec, groth16
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.primitives.states.keys import StateKeys
-from outcry.primitives.states.slots import Target
 from outcry.privacy.ceremony import Ceremony, files, states
 from outcry.privacy.circuit import Statement
 from outcry.privacy.groth16.prover import Prover
-from outcry.privacy.states.keys import keep_key, load_key, statement_of
-from outcry.privacy.states.statements import ExitClaim
 from outcry.settlement import dev_key
 from outcry.settlement.evm import local_chain
-from outcry.settlement.states.connection import EvmConnection, StateCall
-from outcry.settlement.states.deployment import creation_code
 from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE
 from tests.states.world import USD, deployed_world
 

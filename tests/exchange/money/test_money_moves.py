@@ -10,8 +10,8 @@ MOVERS = {
     "exchange/money/accounts.py": "an empty wallet",
     "exchange/matching/engine.py": "a call for each fill would cost a tenth of its speed",
     "exchange/core_state.py": "a wallet as it was in a snapshot",
-    "exchange/states/accounts.py": "a wallet of a proven state as it was stored",
-    "exchange/states/sequencer.py": "a proven state's wallets, whose sums its contract checks",
+    "features/states/rules/accounts.py": "a wallet of a proven state as it was stored",
+    "features/states/rules/sequencer.py": "wallets whose sums a proven state's contract checks",
 }
 
 

@@ -15,8 +15,8 @@ from outcry.devnet.proven.opening import deploy_proven
 from outcry.exchange.envelope import Scope
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.terms import BLOCK_S_MAX
-from outcry.primitives.states.blocks import AGE_S_MAX
-from outcry.primitives.states.keys import development_state_keys
+from outcry.features.states.types.blocks import AGE_S_MAX
+from outcry.features.states.types.keys import development_state_keys
 from outcry.testing import local_node
 from tests.page.browser import DESKTOP, PHONE, serious_faults
 from tests.page.test_money import ROLLUP_MS

@@ -2,16 +2,16 @@
 
 from random import Random
 
-from outcry.exchange.states.markets import StateMarket
 from outcry.exchange.types.actions import Lifetime, Side
 from outcry.features.proven.types.actions import CancelProven, PayProven, PlaceProven, ProvenConsent
+from outcry.features.states.holder.signing import own_key
+from outcry.features.states.types.blocks import state_domain
+from outcry.features.states.types.markets import StateMarket
+from outcry.features.states.types.slots import HEAD, TERMS, StateOrder, Target, account_key
 from outcry.primitives import codec
 from outcry.primitives.bn254.babyjubjub import JubjubKey
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.secp256k1 import EvmKey
-from outcry.primitives.states.blocks import state_domain
-from outcry.primitives.states.slots import HEAD, TERMS, StateOrder, Target, account_key
-from outcry.states.holder.signing import own_key
 from tests.primitives.bn254.signatures import invalid, unreduced, valid
 
 WALLET, DOMAIN = EvmKey(b"\7" * 32), state_domain(1337, b"\xbb" * 20, 3)

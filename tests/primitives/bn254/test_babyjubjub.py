@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from outcry.features.states.lib.signature import check_signature, signature_secrets
 from outcry.primitives.bn254.babyjubjub import (
     BASE,
     IDENTITY,
@@ -17,7 +18,6 @@ from outcry.primitives.bn254.babyjubjub import (
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.privacy.circuit.builder import Circuit
 from outcry.privacy.circuit.witness import solve
-from outcry.privacy.states.signature import check_signature, signature_secrets
 from tests.primitives.bn254.circomlib import MULTIPLES_OF_P, P_PLUS_Q, P, Q
 from tests.primitives.bn254.signatures import GENERATOR, invalid, signed, unreduced, valid
 

@@ -2,10 +2,15 @@
 
 from functools import cache
 
+from outcry.features.states.types.blocks import (
+    AuthorizedSlot,
+    PieceClaim,
+    PieceSecrets,
+    build_block,
+)
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.slots import Slot, Source, StateOrder, Target, account_key
 from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.states.blocks import AuthorizedSlot, PieceClaim, PieceSecrets, build_block
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import Slot, Source, StateOrder, Target, account_key
 
 DOMAIN, NOW = 7, 1_800_000_000
 

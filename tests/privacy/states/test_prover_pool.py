@@ -6,13 +6,13 @@ import msgspec
 import pytest
 import trio
 
+from outcry.features.states.lib.faults import ProversStalled
+from outcry.features.states.lib.keys import load_key
+from outcry.features.states.lib.provers import Provers, _pool, _worker, check_piece
+from outcry.features.states.lib.provers._requests import DONE, LoadKey, ProvePiece
+from outcry.features.states.types.keys import development_state_keys
 from outcry.primitives.runtime.calls import WorkerFailed
-from outcry.primitives.states.keys import development_state_keys
 from outcry.privacy.circuit import Untrue
-from outcry.privacy.states.faults import ProversStalled
-from outcry.privacy.states.keys import load_key
-from outcry.privacy.states.provers import Provers, _pool, _worker, check_piece
-from outcry.privacy.states.provers._requests import DONE, LoadKey, ProvePiece
 from tests.privacy.states.pieces import fills
 from tests.seeding.entropy import seeded
 

@@ -9,11 +9,11 @@ import pytest
 import trio
 
 from outcry.devnet.processes import reserve_port
+from outcry.features.states.lib.faults import ProversUnreachable
+from outcry.features.states.lib.provers import _pool, _starting, open_provers
+from outcry.features.states.types.keys import development_state_keys
 from outcry.primitives import groth16
 from outcry.primitives.runtime.worker import framed
-from outcry.primitives.states.keys import development_state_keys
-from outcry.privacy.states.faults import ProversUnreachable
-from outcry.privacy.states.provers import _pool, _starting, open_provers
 from tests.devnet.lab.simulation.test_dask import DaskCluster, elsewhere
 from tests.privacy.states.pieces import fills
 from tests.waiting import WAIT_S, until

@@ -7,18 +7,25 @@ import pytest
 import trio
 from msgspec.structs import replace
 
-from outcry.primitives import groth16
-from outcry.primitives.states.keys import (
+from outcry.features.states.lib import keys
+from outcry.features.states.lib.faults import StateKeyNotStored, StateKeyUnusable
+from outcry.features.states.lib.keys import (
+    ensure_key,
+    has_key,
+    keep_key,
+    key_file,
+    key_path,
+    load_key,
+)
+from outcry.features.states.lib.statements import EXIT, ExitClaim
+from outcry.features.states.types.keys import (
     DEVELOPMENT_SIZES,
     development_circuits,
     development_state_keys,
 )
-from outcry.primitives.states.ledger import StateLedger
+from outcry.features.states.types.ledger import StateLedger
+from outcry.primitives import groth16
 from outcry.privacy.groth16.prover import Prover
-from outcry.privacy.states import keys
-from outcry.privacy.states.faults import StateKeyNotStored, StateKeyUnusable
-from outcry.privacy.states.keys import ensure_key, has_key, keep_key, key_file, key_path, load_key
-from outcry.privacy.states.statements import EXIT, ExitClaim
 from tests.privacy.proving import tiny_key
 
 EXIT_KEY = development_state_keys().exit

@@ -6,14 +6,19 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from outcry.features.states.lib.statements import EXIT, ExitClaim, piece_statement
+from outcry.features.states.types.blocks import (
+    LARGE_PIECE,
+    SMALL_PIECE,
+    AuthorizedSlot,
+    build_block,
+)
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.slots import WORD, Slot, Source, StateOrder, Target, account_key
 from outcry.primitives.bn254 import babyjubjub
 from outcry.primitives.bn254.babyjubjub import BASE, IDENTITY, JubjubKey, JubjubSignature
 from outcry.primitives.bn254.field import ORDER, unpack_scalars
-from outcry.primitives.states.blocks import LARGE_PIECE, SMALL_PIECE, AuthorizedSlot, build_block
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import WORD, Slot, Source, StateOrder, Target, account_key
 from outcry.privacy.circuit.witness import solve
-from outcry.privacy.states.statements import EXIT, ExitClaim, piece_statement
 
 pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-statements")]
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from outcry.primitives.states.slots import Target
-from outcry.settlement.states.faults import StateLogsIncomplete
-from outcry.settlement.states.follower import StateFollower
+from outcry.features.states.settlement.faults import StateLogsIncomplete
+from outcry.features.states.settlement.follower import StateFollower
+from outcry.features.states.types.slots import Target
 from tests.states.world import HOUR, USD
 
 pytestmark = pytest.mark.long

@@ -7,8 +7,8 @@ import pytest
 
 from outcry.cli.devnet.cluster import UP_DIRECTORY
 from outcry.devnet.layout import ClusterState, Layout
+from outcry.features.states.settlement.deployment import verify_states
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement.states.deployment import verify_states
 from tests.cli.conftest import outcry as outcry
 from tests.states.world import DAY, USD, XOM
 
@@ -21,7 +21,9 @@ def test_a_devnet_needs_no_options(world, outcry, monkeypatch):
         return done.err if done.code else json.loads(done.out)
 
     verified = cache(lambda address: verify_states(world.chain, address))
-    monkeypatch.setattr("outcry.settlement.states.chain.verify_states", lambda _, at: verified(at))
+    monkeypatch.setattr(
+        "outcry.features.states.settlement.chain.verify_states", lambda _, at: verified(at)
+    )
     assert "outcry devnet up" in state("deploy")
     usd, xom = (checksum_address(world.tokens[token]) for token in (USD, XOM))
     UP_DIRECTORY.mkdir(parents=True)

@@ -2,20 +2,20 @@
 
 import pytest
 
-from outcry.primitives.secp256k1 import checksum_address
-from outcry.primitives.states.blocks import build_block
-from outcry.primitives.states.ledger import StateLedger
-from outcry.settlement.deploying.preparation import vault_creation
-from outcry.settlement.deployment import TokenDeployment
-from outcry.settlement.states.connection import COIN, StateCall
-from outcry.settlement.states.faults import (
+from outcry.features.states.settlement.connection import COIN, StateCall
+from outcry.features.states.settlement.faults import (
     QuorumNotGenuine,
     QuorumTermsUnfit,
     StateBlockOutdated,
     StateCallEarly,
 )
-from outcry.settlement.states.quorum import QuorumContract, QuorumPlan, deploy_quorum
-from outcry.settlement.states.state import StateContract
+from outcry.features.states.settlement.quorum import QuorumContract, QuorumPlan, deploy_quorum
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import build_block
+from outcry.features.states.types.ledger import StateLedger
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement.deploying.preparation import vault_creation
+from outcry.settlement.deployment import TokenDeployment
 from tests.states.contracts.quorum_rig import PROVERS, Validators
 from tests.states.world import BOND, DAY, FEE_MAX, PADDING, USD
 

@@ -3,17 +3,17 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.primitives.states.blocks import AuthorizedSlot
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import Source, Target
+from outcry.features.states.settlement import faults
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.connection import StateCall
+from outcry.features.states.settlement.deployment import deploy_states, verify_states
+from outcry.features.states.settlement.messages import open_digest, pull_digest, run_digest
+from outcry.features.states.settlement.state import AuthoredRun
+from outcry.features.states.types.blocks import AuthorizedSlot
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.slots import Source, Target
 from outcry.settlement._sender import Sender
 from outcry.settlement.faults import PreparedUnusable
-from outcry.settlement.states import faults
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.connection import StateCall
-from outcry.settlement.states.deployment import deploy_states, verify_states
-from outcry.settlement.states.messages import open_digest, pull_digest, run_digest
-from outcry.settlement.states.state import AuthoredRun
 from tests.states.world import DAY, ETH, FUNDS, USD
 
 pytestmark = pytest.mark.long

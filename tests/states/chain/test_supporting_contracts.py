@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from outcry.primitives.states.blocks import build_block
-from outcry.primitives.states.ledger import StateLedger
+from outcry.features.states.settlement.connection import COIN, BoundContract, StateCall
+from outcry.features.states.settlement.faults import REASONS
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import build_block
+from outcry.features.states.types.ledger import StateLedger
 from outcry.settlement.artifacts import STATE_CONTRACTS
 from outcry.settlement.compile import source_of
 from outcry.settlement.faults import TransactionReverted
-from outcry.settlement.states.connection import COIN, BoundContract, StateCall
-from outcry.settlement.states.faults import REASONS
-from outcry.settlement.states.state import StateContract
 from tests.states.world import DAY, FUNDS, HOUR, PADDING, TOKEN_FEE, USD, XOM
 
 pytestmark = pytest.mark.long

@@ -1,8 +1,8 @@
 """The lies against `Blocks`, its modules and `Verifier`, and those about sharing."""
 
+from outcry.features.states.types.blocks import AuthorizedSlot
+from outcry.features.states.types.slots import Slot, Source, Target
 from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.states.blocks import AuthorizedSlot
-from outcry.primitives.states.slots import Slot, Source, Target
 from tests.states.contracts.machines import ALICE, BOB, OPERATOR, Contract
 from tests.states.contracts.rig import BOND, FUNDS, A, B, C, credit
 from tests.states.contracts.switches import NO_GAIN, gained, lie

@@ -11,12 +11,12 @@ from eth.vm.execution_context import ExecutionContext
 from eth.vm.spoof import SpoofTransaction
 from eth_utils.abi import get_abi_input_types, get_abi_output_types
 
+from outcry.features.states.settlement.connection import EvmConnection, StateCall
 from outcry.primitives.evm.anchors import keccak, word
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
 from outcry.primitives.secp256k1 import EvmKey
 from outcry.settlement import dev_key
 from outcry.settlement.embedded.chain import _fast_prague
-from outcry.settlement.states.connection import EvmConnection, StateCall
 
 CHAIN_ID = 31_337
 SWITCHES_FROM = 10**9  # a block's gas limit, less this, is the number of the guard that is off

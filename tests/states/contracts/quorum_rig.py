@@ -4,16 +4,16 @@ from functools import cache
 
 from msgspec.structs import astuple, replace
 
+from outcry.features.states.settlement.connection import COIN
+from outcry.features.states.settlement.quorum import credential
+from outcry.features.states.types.commits import CommitStatement
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import data_hash, signers_hash, signers_table, word
 from outcry.primitives.evm.balances import balance_root
 from outcry.primitives.evm.pool_commitment import LaterToken, PoolCommitment, tokens_hash
-from outcry.primitives.states.commits import CommitStatement
 from outcry.settlement import artifacts
 from outcry.settlement.pool import register_call
 from outcry.settlement.rollups import RollupStatement
-from outcry.settlement.states.connection import COIN
-from outcry.settlement.states.quorum import credential
 from tests.states.contracts.machines import CHAIN_ID, OPERATOR, Contract
 from tests.states.contracts.rig import BOND, FEE_MAX, WALLET, RigState
 from tests.states.world import DAY, HOUR

@@ -2,7 +2,7 @@
 
 from unittest.mock import patch
 
-from outcry.settlement.states.connection import COIN
+from outcry.features.states.settlement.connection import COIN
 from tests.states.contracts.machines import ALICE, BOB, Contract
 from tests.states.contracts.rig import WALLET
 from tests.states.contracts.switches import NO_GAIN, gained, lie

@@ -11,28 +11,33 @@ from unittest.mock import patch
 
 from msgspec.structs import replace
 
-from outcry.primitives import groth16
-from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.evm.anchors import keccak, word
-from outcry.primitives.evm.eip712 import contract_separator
-from outcry.primitives.states.blocks import (
+from outcry.features.states.lib.statements import ExitClaim
+from outcry.features.states.settlement.connection import COIN
+from outcry.features.states.settlement.deployment import (
+    CREATED,
+    StatesDeployment,
+    StatesPlan,
+    words_of,
+)
+from outcry.features.states.settlement.history import StateEntry
+from outcry.features.states.settlement.messages import OPEN, PULL, RUN, running_hash
+from outcry.features.states.types.blocks import (
     LARGE_PIECE,
     AuthorizedSlot,
     StateBlock,
     build_block,
     state_domain,
 )
-from outcry.primitives.states.keys import development_state_keys
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import Slot, Source, StateOrder, Target, account_key
-from outcry.privacy.states.statements import ExitClaim
+from outcry.features.states.types.keys import development_state_keys
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.slots import Slot, Source, StateOrder, Target, account_key
+from outcry.primitives import groth16
+from outcry.primitives.bn254.babyjubjub import JubjubKey
+from outcry.primitives.bn254.field import ORDER
+from outcry.primitives.evm.anchors import keccak, word
+from outcry.primitives.evm.eip712 import contract_separator
 from outcry.settlement import artifacts
 from outcry.settlement.compile import compile_contract
-from outcry.settlement.states.connection import COIN
-from outcry.settlement.states.deployment import CREATED, StatesDeployment, StatesPlan, words_of
-from outcry.settlement.states.history import StateEntry
-from outcry.settlement.states.messages import OPEN, PULL, RUN, running_hash
 from tests.seeding.entropy import seeded
 from tests.states.contracts.machines import (
     ALICE,

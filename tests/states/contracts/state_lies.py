@@ -2,9 +2,9 @@
 
 from unittest.mock import patch
 
+from outcry.features.states.settlement.connection import COIN
+from outcry.features.states.types.slots import Slot, Target
 from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.states.slots import Slot, Target
-from outcry.settlement.states.connection import COIN
 from tests.states.contracts.machines import ALICE, BOB, OPERATOR
 from tests.states.contracts.rig import FEE_MAX, FUNDS, A, B, RigBlock, credit
 from tests.states.contracts.switches import NO_GAIN, gained, lie

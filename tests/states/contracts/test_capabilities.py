@@ -5,11 +5,11 @@ from copy import deepcopy
 import eth_abi
 import pytest
 
+from outcry.features.states.settlement.connection import COIN
+from outcry.features.states.types.slots import Target
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.evm.anchors import keccak
-from outcry.primitives.states.slots import Target
 from outcry.privacy.circuit import Untrue
-from outcry.settlement.states.connection import COIN
 from tests.states.contracts.machines import ALICE, BOB, CAROL, OPERATOR, Refused
 from tests.states.contracts.rig import (
     BOND,

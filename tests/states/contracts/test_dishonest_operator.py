@@ -4,15 +4,15 @@ from unittest.mock import patch
 
 import pytest
 
-from outcry.primitives.states.keys import development_state_keys
-from outcry.primitives.states.slots import Target
+from outcry.features.states.lib.statements import ExitClaim
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.follower import StateFollower
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.keys import development_state_keys
+from outcry.features.states.types.slots import Target
 from outcry.privacy.circuit import Statement
 from outcry.privacy.circuit.witness import solve
-from outcry.privacy.states.statements import ExitClaim
 from outcry.settlement.faults import TransactionReverted
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.follower import StateFollower
-from outcry.settlement.states.state import StateContract
 from tests.sizes import sized
 from tests.states.contracts.rig import BURNT, credit
 from tests.states.world import BOND, DAY, ETH, FUNDS, HOUR, USD, XOM, Template, proof_of

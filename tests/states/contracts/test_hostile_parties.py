@@ -4,8 +4,8 @@ from unittest.mock import patch
 
 import pytest
 
+from outcry.features.states.types.blocks import AuthorizedSlot
 from outcry.primitives.bn254.field import ORDER
-from outcry.primitives.states.blocks import AuthorizedSlot
 from outcry.privacy.circuit import Untrue
 from tests.states.contracts.machines import ALICE, BOB, OPERATOR, Refused
 from tests.states.contracts.rig import FUNDS, A, B, RigBlock, RigState, relay

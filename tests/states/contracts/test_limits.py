@@ -4,10 +4,7 @@ import pytest
 
 from benchmarks.states.gas import AIM_GAS, SHAPES, measure
 from outcry.features.proven.cli.operators.sizing import block_gas
-from outcry.primitives.evm.anchors import word
-from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
-from outcry.primitives.secp256k1 import EvmKey
-from outcry.primitives.states.blocks import (
+from outcry.features.states.types.blocks import (
     CLAIM_PAYOUTS_MAX,
     EXTRAS_MAX,
     LARGE_PIECE,
@@ -16,7 +13,10 @@ from outcry.primitives.states.blocks import (
     RUNS_MAX,
     SHARED_PIECES_MAX,
 )
-from outcry.primitives.states.slots import Slot, Source, Target
+from outcry.features.states.types.slots import Slot, Source, Target
+from outcry.primitives.evm.anchors import word
+from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
+from outcry.primitives.secp256k1 import EvmKey
 from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs, forks
 from tests.states.contracts.machines import OPERATOR, RemoteEvm
 from tests.states.contracts.rig import WALLET, Rig, RigState, full_sized_keys, relay

@@ -3,14 +3,14 @@
 import pytest
 
 from outcry.features.proven.cli.operators.sizing import quorum_gas
+from outcry.features.states.settlement.connection import COIN
+from outcry.features.states.settlement.quorum import credential
+from outcry.features.states.types.slots import Slot, account_key
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import entry_accumulator, keccak, rollup_digest, word
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
-from outcry.primitives.states.slots import Slot, account_key
 from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
 from outcry.settlement.artifacts import FIRST_VAULT
-from outcry.settlement.states.connection import COIN
-from outcry.settlement.states.quorum import credential
 from tests.settlement.forks.ethereumjs import CALL_GAS, ethereumjs, forks
 from tests.states.contracts.machines import ALICE, BOB, CHAIN_ID, OPERATOR, Refused, RemoteEvm
 from tests.states.contracts.quorum_rig import LATER, PROVERS, ZERO, QuorumRig, Validators

@@ -7,17 +7,17 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client.faults import AmountOffGrid, RefusedByNode
-from outcry.primitives.states.slots import Target
-from outcry.privacy.states import keys
-from outcry.privacy.states.faults import StateKeyUnusable
-from outcry.settlement.states.faults import StateCallUnfunded, StateLogsIncomplete
-from outcry.states.api import SignedStateOrder
-from outcry.states.holder import faults
-from outcry.states.holder.exits import StateExit
-from outcry.states.holder.folder import StateFolder
-from outcry.states.holder.holder import OrderTerms, StateHolder
-from outcry.states.holder.link import OperatorLink
-from outcry.states.holder.tokens import StateTokens
+from outcry.features.states.api import SignedStateOrder
+from outcry.features.states.holder import faults
+from outcry.features.states.holder.exits import StateExit
+from outcry.features.states.holder.folder import StateFolder
+from outcry.features.states.holder.holder import OrderTerms, StateHolder
+from outcry.features.states.holder.link import OperatorLink
+from outcry.features.states.holder.tokens import StateTokens
+from outcry.features.states.lib import keys
+from outcry.features.states.lib.faults import StateKeyUnusable
+from outcry.features.states.settlement.faults import StateCallUnfunded, StateLogsIncomplete
+from outcry.features.states.types.slots import Target
 from tests.states.operator.rig import MARKET, STEPS, TERMS, Rig
 from tests.states.world import DAY, ETH, FUNDS, HOUR, USD, XOM
 

@@ -2,10 +2,10 @@
 
 import trio
 
-from outcry.exchange.states.markets import OperatorTerms, StateMarket
-from outcry.primitives.states.slots import Source
-from outcry.states.api import SignedStateOrder
-from outcry.states.operator.operator import OperatorSettings, StateOperator
+from outcry.features.states.api import SignedStateOrder
+from outcry.features.states.operator.operator import OperatorSettings, StateOperator
+from outcry.features.states.types.markets import OperatorTerms, StateMarket
+from outcry.features.states.types.slots import Source
 from tests.states.world import USD, XOM, proof_of
 
 MARKET = StateMarket("XOM-USD", XOM, USD, 1_000, 100, 1_000, 2_000, 100)

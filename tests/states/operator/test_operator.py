@@ -3,17 +3,17 @@
 import pytest
 from msgspec.structs import replace
 
-from outcry.exchange.states.faults import StateNumberUsed
 from outcry.exchange.types.actions import Side
-from outcry.primitives.states.blocks import AuthorizedSlot
-from outcry.primitives.states.slots import Slot, Target
-from outcry.privacy.states.faults import BlockUnprovable
+from outcry.features.states.api import StateCancellation
+from outcry.features.states.lib.faults import BlockUnprovable
+from outcry.features.states.operator import calls, faults, operator, store
+from outcry.features.states.settlement import upkeep
+from outcry.features.states.settlement.messages import pull_digest
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import AuthorizedSlot
+from outcry.features.states.types.errors import StateNumberUsed
+from outcry.features.states.types.slots import Slot, Target
 from outcry.settlement.faults import TransactionReverted
-from outcry.settlement.states import upkeep
-from outcry.settlement.states.messages import pull_digest
-from outcry.settlement.states.state import StateContract
-from outcry.states.api import StateCancellation
-from outcry.states.operator import calls, faults, operator, store
 from outcry.storage import DiskFull
 from tests.states.operator.rig import MARKET, STEPS, TERMS
 from tests.states.world import BOND, HOUR, SCALES, USD, XOM

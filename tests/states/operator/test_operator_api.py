@@ -9,12 +9,12 @@ import pytest
 import trio
 
 from outcry.exchange.types.actions import Side
+from outcry.features.states.api import SignedStateOrder, StateCancellation
+from outcry.features.states.operator import server
+from outcry.features.states.operator.faults import OperatorTermsInvalid
+from outcry.features.states.operator.terms import devnet_terms, read_terms
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.server import open_port
-from outcry.states.api import SignedStateOrder, StateCancellation
-from outcry.states.operator import server
-from outcry.states.operator.faults import OperatorTermsInvalid
-from outcry.states.operator.terms import devnet_terms, read_terms
 from tests.states.operator.rig import MARKET
 
 pytestmark = pytest.mark.long

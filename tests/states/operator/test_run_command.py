@@ -11,8 +11,8 @@ import msgspec
 import pytest
 
 from outcry.client import Wallet
-from outcry.primitives.states.slots import Target
-from outcry.states.api import SignedStateOrder
+from outcry.features.states.api import SignedStateOrder
+from outcry.features.states.types.slots import Target
 from tests.states.world import USD
 from tests.waiting import WAIT_S, wait_until
 

@@ -6,15 +6,15 @@ from typing import Any
 
 import pytest
 
-from outcry.exchange.states import faults
-from outcry.exchange.states.accounts import TakenOrder
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.faults.orders import NotFillable
+from outcry.features.states.api import SignedStateOrder, StateCancellation
+from outcry.features.states.operator.desk import check_cancellation
+from outcry.features.states.rules.accounts import TakenOrder
+from outcry.features.states.types import errors as faults
+from outcry.features.states.types.blocks import EXTRAS_MAX
+from outcry.features.states.types.slots import Slot, Source, StateOrder, Target
 from outcry.primitives.faults import RemoteFault
-from outcry.primitives.states.blocks import EXTRAS_MAX
-from outcry.primitives.states.slots import Slot, Source, StateOrder, Target
-from outcry.states.api import SignedStateOrder, StateCancellation
-from outcry.states.operator.desk import check_cancellation
 from tests.sizes import sized
 from tests.states.operator.traffic import DOMAIN, FEE, MARKET, START_S, Traffic, key
 

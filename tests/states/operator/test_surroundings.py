@@ -6,14 +6,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from outcry.exchange.states.faults import StateOrderInvalid
 from outcry.exchange.types.actions import Side
-from outcry.primitives.states.slots import Target
+from outcry.features.states.operator import faults, operator
+from outcry.features.states.operator.store import OperatorStore
+from outcry.features.states.operator.terms import read_terms
+from outcry.features.states.settlement import upkeep
+from outcry.features.states.types.errors import StateOrderInvalid
+from outcry.features.states.types.slots import Target
 from outcry.settlement.faults import TransactionRefused
-from outcry.settlement.states import upkeep
-from outcry.states.operator import faults, operator
-from outcry.states.operator.store import OperatorStore
-from outcry.states.operator.terms import read_terms
 from tests.states.operator.rig import STEPS
 from tests.states.world import HOUR, USD, XOM
 

@@ -4,18 +4,18 @@ from collections import Counter
 from functools import cache
 from typing import Any
 
-from outcry.exchange.states.accounts import TakenOrder
-from outcry.exchange.states.markets import OperatorTerms, StateMarket
-from outcry.exchange.states.netting import BlockDraft, Netting
-from outcry.exchange.states.sequencer import Sequencer
 from outcry.exchange.types.actions import Side
+from outcry.features.states.api import SignedStateOrder, StateLifetime
+from outcry.features.states.lib.statements import piece_statement
+from outcry.features.states.operator.desk import authorize
+from outcry.features.states.rules.accounts import TakenOrder
+from outcry.features.states.rules.netting import BlockDraft, Netting
+from outcry.features.states.rules.sequencer import Sequencer
+from outcry.features.states.types.blocks import EXTRAS_MAX, build_block
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.markets import OperatorTerms, StateMarket
+from outcry.features.states.types.slots import Slot, Source, StateOrder, Target, account_key
 from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.states.blocks import EXTRAS_MAX, build_block
-from outcry.primitives.states.ledger import StateLedger
-from outcry.primitives.states.slots import Slot, Source, StateOrder, Target, account_key
-from outcry.privacy.states.statements import piece_statement
-from outcry.states.api import SignedStateOrder, StateLifetime
-from outcry.states.operator.desk import authorize
 
 DOMAIN, START_S, FEE = 77, 1_000, 3
 MARKET = StateMarket("A-B", 0, 1, 37, 7, 31_000, 73_000, 20)  # so that every fee is rounded

@@ -9,8 +9,8 @@ from outcry.cli.connect import ask
 from outcry.cli.option_groups import App, QueryOptions
 from outcry.cli.options import ConfigOption
 from outcry.cli.output import progress, waiting_may_end
-from outcry.cli.state.options import address_in, show_facts, stake_text
 from outcry.features.proven.cli.operators.opening import PANEL
+from outcry.features.states.cli.options import address_in, show_facts, stake_text
 
 app = App()
 

@@ -6,12 +6,12 @@ from contextlib import contextmanager
 from outcry.client import parse_address
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.proven.types.terms import provers_address
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.connection import EvmConnection
+from outcry.features.states.settlement.deployment import verify_states
+from outcry.features.states.settlement.quorum import QuorumContract
+from outcry.features.states.settlement.state import StateContract
 from outcry.settlement import Web3Signer
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.connection import EvmConnection
-from outcry.settlement.states.deployment import verify_states
-from outcry.settlement.states.quorum import QuorumContract
-from outcry.settlement.states.state import StateContract
 
 Key = bytes | Web3Signer | None
 

@@ -10,14 +10,20 @@ from outcry.cli.connect import as_viewer, open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, JsonOption, TokenArgument, YesOption, chain_endpoints
 from outcry.cli.output import check_target, confirm, counted, progress, say, waiting_may_end, warn
-from outcry.cli.state.options import COIN_DECIMALS, amount_in, amount_text, show_facts, stake_text
+from outcry.features.states.cli.options import (
+    COIN_DECIMALS,
+    amount_in,
+    amount_text,
+    show_facts,
+    stake_text,
+)
 
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer
     from outcry.client.markets.known_tokens import KnownTokens
     from outcry.exchange.types.actions import Action
     from outcry.exchange.types.network import NetworkGenesis
-    from outcry.settlement.states.quorum import QuorumContract
+    from outcry.features.states.settlement.quorum import QuorumContract
 
 PANEL: Final = "For operators of validators"
 BLOCK_S_DEFAULT: Final = 60
@@ -85,9 +91,9 @@ def deploy(
     from outcry.features.proven.cli.operators.contracts import open_states
     from outcry.features.proven.cli.operators.terms_file import TermsFile
     from outcry.features.proven.types.terms import provers_address
+    from outcry.features.states.settlement.quorum import QuorumPlan, deploy_quorum
     from outcry.primitives.evm.anchors import keccak
     from outcry.primitives.runtime.durable import replace_file
-    from outcry.settlement.states.quorum import QuorumPlan, deploy_quorum
 
     wei, (genesis, known) = amount_in(inbox_fee, COIN_DECIMALS), _network(options)
     tokens, secret = range(len(genesis.contracts)), open_wallet(options.wallet).evm.secret
@@ -122,7 +128,7 @@ def list_token(
     """List a token of the vault in the proven state for good, so that terms can name it."""
     from outcry.features.proven.cli.operators.contracts import open_quorum
     from outcry.features.proven.cli.operators.terms_file import TermsFile
-    from outcry.settlement.states.quorum import add_token
+    from outcry.features.states.settlement.quorum import add_token
 
     terms, (genesis, known) = TermsFile.read(file), _network(options)
     wanted, secret = known.find(token)[0], open_wallet(options.wallet).evm.secret
@@ -155,7 +161,7 @@ def vote(
     from outcry.features.proven.cli.operators.terms_file import TermsFile
     from outcry.features.proven.types.actions import OperateState
     from outcry.features.staking.cli.vote import cast_vote
-    from outcry.settlement.states.faults import QuorumTermsUnfit
+    from outcry.features.states.settlement.faults import QuorumTermsUnfit
 
     async def motion(_trader: "Trader") -> "Action":
         return OperateState(terms)

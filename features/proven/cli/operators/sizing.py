@@ -4,7 +4,7 @@ from math import ceil
 from typing import Final, NamedTuple
 
 from outcry.features.proven.types.terms import BACKLOG_SLOTS_MAX, BLOCK_SLOTS_MAX, WAITING_S_MAX
-from outcry.primitives.states.blocks import LARGE_PIECE, SMALL_PIECE
+from outcry.features.states.types.blocks import LARGE_PIECE, SMALL_PIECE
 
 SLOTS_PER_TRADE: Final = 1.06  # after netting
 SLOTS_PER_CORE_S: Final = 3.3 * SLOTS_PER_TRADE

@@ -9,7 +9,6 @@ import msgspec
 
 from outcry.client import AmountOffGrid, amounts, parse_address
 from outcry.client.markets.known_tokens import KnownTokens
-from outcry.exchange.states.markets import STEP_UNITS_MIN
 from outcry.exchange.types.genesis import Market, Token
 from outcry.features.proven.types.terms import (
     BACKLOG_SLOTS_MAX,
@@ -18,12 +17,13 @@ from outcry.features.proven.types.terms import (
     ProvenTerms,
     ProvenToken,
 )
+from outcry.features.states.settlement.quorum import QuorumContract
+from outcry.features.states.types.markets import STEP_UNITS_MIN
 from outcry.primitives.codec import Unsigned
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.mismatch import mismatch, record_mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
-from outcry.settlement.states.quorum import QuorumContract
 
 FILE_BYTES_MAX: Final = 65_536  # a longer file: E793
 

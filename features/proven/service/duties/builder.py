@@ -2,12 +2,12 @@
 
 from collections.abc import Mapping
 
-from outcry.exchange.states.netting import BlockDraft
 from outcry.features.proven.service.duties.views import BuiltHeader
-from outcry.primitives.states.blocks import BuiltBlock, build_block
-from outcry.primitives.states.keys import StateKeys
-from outcry.primitives.states.ledger import StateLedger
-from outcry.settlement.states.history import LoggedBlock, replay
+from outcry.features.states.rules.netting import BlockDraft
+from outcry.features.states.settlement.history import LoggedBlock, replay
+from outcry.features.states.types.blocks import BuiltBlock, build_block
+from outcry.features.states.types.keys import StateKeys
+from outcry.features.states.types.ledger import StateLedger
 
 
 class ProvenBuilder:

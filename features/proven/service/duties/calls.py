@@ -5,12 +5,12 @@ from contextlib import suppress
 from typing import Final
 
 from outcry.features.proven.service.duties.views import HeadView, StateOutline, UnprovedCommit
+from outcry.features.states.settlement.quorum import QuorumContract
+from outcry.features.states.settlement.upkeep import StateUpkeep
+from outcry.features.states.types.blocks import StateBlock
 from outcry.node.settlement.signers import Signers
-from outcry.primitives.states.blocks import StateBlock
 from outcry.settlement import BlockId
 from outcry.settlement.faults import TransactionReverted
-from outcry.settlement.states.quorum import QuorumContract
-from outcry.settlement.states.upkeep import StateUpkeep
 
 PENDING_BLOCKS_MAX: Final = 64  # as in the contract; no more are read
 

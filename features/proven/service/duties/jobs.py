@@ -10,7 +10,7 @@ from outcry.features.proven.service.duties.views import (
     HeadView,
     UnprovedCommit,
 )
-from outcry.primitives.states.blocks import PROVING_S
+from outcry.features.states.types.blocks import PROVING_S
 
 OWN_UNPROVED_BLOCKS_MAX: Final = 2  # then others commit, so that slow provers do not cost the bond
 TURNS_S_MAX: Final = 600  # turns are shortened so that all validators have one in this time

@@ -20,17 +20,17 @@ from outcry.features.proven.service.duties.signatures import CommitSignatures
 from outcry.features.proven.service.duties.views import ConfirmedView, HeadView, LedgerPosition
 from outcry.features.proven.service.duties.worker import MirrorSetup, MirrorWorker, open_worker
 from outcry.features.proven.types.terms import provers_address
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.connection import EvmConnection
+from outcry.features.states.settlement.deployment import verify_states
+from outcry.features.states.settlement.faults import QuorumTermsUnfit
+from outcry.features.states.settlement.quorum import QuorumContract
+from outcry.features.states.settlement.state import StateContract
 from outcry.node.node import Node
 from outcry.node.reading import read
 from outcry.primitives.runtime.threads import in_thread
 from outcry.primitives.runtime.ticks import next_tick
 from outcry.settlement.faults import ChainFault
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.connection import EvmConnection
-from outcry.settlement.states.deployment import verify_states
-from outcry.settlement.states.faults import QuorumTermsUnfit
-from outcry.settlement.states.quorum import QuorumContract
-from outcry.settlement.states.state import StateContract
 
 POLL_MS: Final = 4_000  # between two steps, unless `[evm]` has a fixed `poll_ms`
 IDLE_POLLS: Final = 8  # while nothing is under way, one of so many steps reads the chain

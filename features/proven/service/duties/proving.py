@@ -7,13 +7,13 @@ import trio
 
 from outcry.features.proven.service.duties.health import RESTART_PAUSE_S, DutyHealth
 from outcry.features.proven.service.settings import ProvenSection
+from outcry.features.states.lib.faults import ProversStalled
+from outcry.features.states.lib.keys import ensure_key, has_key, keep_key
+from outcry.features.states.lib.provers import Provers, open_provers
+from outcry.features.states.types.keys import StateKeys, StatementKey
 from outcry.node.config import Config
 from outcry.primitives.faults import LocalFault
 from outcry.primitives.runtime.threads import in_thread
-from outcry.primitives.states.keys import StateKeys, StatementKey
-from outcry.privacy.states.faults import ProversStalled
-from outcry.privacy.states.keys import ensure_key, has_key, keep_key
-from outcry.privacy.states.provers import Provers, open_provers
 
 READY_POLL_S: Final = 0.1
 READY_S_MAX: Final = 120  # a longer wait for a worker is logged as E776

@@ -21,10 +21,10 @@ from outcry.features.proven.service.duties.proving import ValidatorProvers
 from outcry.features.proven.service.duties.signatures import CommitSignatures
 from outcry.features.proven.service.duties.worker import MirrorWorker, StateMirror
 from outcry.features.proven.service.settings import ProvenSection
+from outcry.features.states.settlement.faults import StateBlockOutdated, StateCallEarly
 from outcry.node.node import Node
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.threads import in_thread
-from outcry.settlement.states.faults import StateBlockOutdated, StateCallEarly
 
 log = structlog.get_logger(__name__)
 

@@ -4,7 +4,7 @@ from typing import NamedTuple, Self
 
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.types.reports import ProvenEntry
-from outcry.primitives.states.blocks import AGE_S_MAX, PROVING_S, StateBlock
+from outcry.features.states.types.blocks import AGE_S_MAX, PROVING_S, StateBlock
 
 
 class LedgerPosition(NamedTuple):

@@ -15,7 +15,6 @@ from typing import Final, Literal, NamedTuple, TypeVar, TypeVarTuple, cast
 import structlog
 import trio
 
-from outcry.exchange.states.netting import BlockDraft
 from outcry.features.proven.service.duties.builder import ProvenBuilder
 from outcry.features.proven.service.duties.views import (
     BuiltHeader,
@@ -25,16 +24,17 @@ from outcry.features.proven.service.duties.views import (
     StateOutline,
 )
 from outcry.features.proven.types.reports import ENTRIES_AHEAD_MAX, ProvenEntry
+from outcry.features.states.lib.provers import check_block
+from outcry.features.states.rules.netting import BlockDraft
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.deployment import StatesDeployment
+from outcry.features.states.settlement.faults import StateBlockOutdated
+from outcry.features.states.settlement.follower import StateFollower
+from outcry.features.states.settlement.history import StateHistory
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import BuiltBlock
 from outcry.node.ipc.encoding import decode, encode
 from outcry.primitives.runtime.calls import Child, open_child, serve
-from outcry.primitives.states.blocks import BuiltBlock
-from outcry.privacy.states.provers import check_block
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.deployment import StatesDeployment
-from outcry.settlement.states.faults import StateBlockOutdated
-from outcry.settlement.states.follower import StateFollower
-from outcry.settlement.states.history import StateHistory
-from outcry.settlement.states.state import StateContract
 
 ANSWER_S_MAX: Final = 1_800  # beyond this or the next, the process is replaced
 ANSWER_BYTES_MAX: Final = 16 << 20

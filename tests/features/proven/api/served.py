@@ -7,8 +7,8 @@ from outcry.exchange.types.actions import Side
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.reports import ProvenBlockReport, ProvenInboxReport
+from outcry.features.states.types.slots import Target, account_key
 from outcry.primitives import codec
-from outcry.primitives.states.slots import Target, account_key
 from tests.features.proven.rules.world import ALICE, BOB, KEYS, LOCATION, TERMS, UNITS, ProvenWorld
 from tests.node.api.api_perpetual_world import open_asked
 from tests.node.api.api_world import operator

@@ -9,8 +9,8 @@ from outcry.exchange.types.actions import Side
 from outcry.features.proven.service import HOLDINGS, RECORDERS
 from outcry.features.proven.service.history import order_view
 from outcry.features.proven.types.actions import CancelProven
+from outcry.features.states.types.slots import Target
 from outcry.node.risk.past import Reading
-from outcry.primitives.states.slots import Target
 from outcry.storage import BlockRow, ChainRecord, Index, _pruning
 from tests.all_features.readers import Recorder
 from tests.exchange.world import NETWORK, restored

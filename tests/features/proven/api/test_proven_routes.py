@@ -10,8 +10,8 @@ from outcry.features.proven.service import routes, views
 from outcry.features.proven.types import events
 from outcry.features.proven.types.actions import CancelProven
 from outcry.features.proven.types.reports import ProvenConditionReport
+from outcry.features.states.types.slots import Target
 from outcry.node.api.channels import watched
-from outcry.primitives.states.slots import Target
 from tests.features.proven.api.served import columns, open_served
 from tests.features.proven.rules.world import ALICE, BOB, LOCATION, MARKET, UNITS
 from tests.node.api.api_client import WAIT_S, connected

@@ -9,11 +9,11 @@ from outcry.features.proven.service.duties import jobs, views, worker
 from outcry.features.proven.service.duties.builder import ProvenBuilder
 from outcry.features.proven.service.duties.reports import reports_due
 from outcry.features.proven.types.reports import ProvenBlockReport, ProvenConditionReport
+from outcry.features.states.settlement.history import LoggedBlock
+from outcry.features.states.types.blocks import AGE_S_MAX, PROVING_S
+from outcry.features.states.types.keys import development_state_keys
+from outcry.features.states.types.slots import Target
 from outcry.node.ipc.encoding import encode
-from outcry.primitives.states.blocks import AGE_S_MAX, PROVING_S
-from outcry.primitives.states.keys import development_state_keys
-from outcry.primitives.states.slots import Target
-from outcry.settlement.states.history import LoggedBlock
 from tests.features.proven.rules.world import ALICE, LOCATION, TERMS, ProvenWorld
 
 SENDERS = [bytes([number]) * 20 for number in range(1, 33)]

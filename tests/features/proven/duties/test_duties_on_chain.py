@@ -25,18 +25,18 @@ from outcry.features.proven.service.duties.faults import (
 )
 from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.features.proven.types.actions import OperateState
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.connection import BoundContract
+from outcry.features.states.settlement.faults import QuorumTermsUnfit
+from outcry.features.states.settlement.follower import StateFollower
+from outcry.features.states.settlement.quorum import QuorumContract
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import PROVING_S, build_block
+from outcry.features.states.types.ledger import StateLedger
 from outcry.node.config import load_config
 from outcry.node.keys import load_keys
 from outcry.node.settlement.signers import first_signers
 from outcry.primitives.bls import AnchorKey
-from outcry.primitives.states.blocks import PROVING_S, build_block
-from outcry.primitives.states.ledger import StateLedger
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.connection import BoundContract
-from outcry.settlement.states.faults import QuorumTermsUnfit
-from outcry.settlement.states.follower import StateFollower
-from outcry.settlement.states.quorum import QuorumContract
-from outcry.settlement.states.state import StateContract
 from outcry.testing import _node
 from tests.devnet.test_operations import OF_PROVEN_MARKETS, queries
 from tests.features.proven.nodes import proven_copy

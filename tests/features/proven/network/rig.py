@@ -19,11 +19,11 @@ from outcry.devnet.proven.opening import deploy_proven, open_proven
 from outcry.devnet.traders import running_nodes
 from outcry.devnet.wiring import PROCESSES_VARIABLE, Wiring
 from outcry.features.proven.types.terms import provers_address
+from outcry.features.states.settlement.chain import StatesChain
+from outcry.features.states.settlement.follower import StateFollower
+from outcry.features.states.settlement.quorum import QuorumContract
+from outcry.features.states.settlement.state import StateContract
 from outcry.settlement import dev_key
-from outcry.settlement.states.chain import StatesChain
-from outcry.settlement.states.follower import StateFollower
-from outcry.settlement.states.quorum import QuorumContract
-from outcry.settlement.states.state import StateContract
 from tests.devnet.scenarios import WAIT_S, together, until
 
 MARKET = "XOM-USD"
@@ -76,7 +76,7 @@ class ProvenCluster:
         for node in self.cluster.state.nodes:
             for child in psutil.Process(node.pid).children(recursive=True) if node.pid else ():
                 with suppress(psutil.NoSuchProcess):
-                    if "outcry.privacy.states.provers._worker" in child.cmdline():
+                    if "outcry.features.states.lib.provers._worker" in child.cmdline():
                         child.send_signal(number)
 
 

@@ -14,11 +14,11 @@ import trio
 from outcry.client import RefusedByNode
 from outcry.devnet.proven.opening import BOND
 from outcry.features.proven.client.faults import ProvenOrderEnded
+from outcry.features.states.types.blocks import PROVING_S, AuthorizedSlot, build_block
+from outcry.features.states.types.slots import Source, StateOrder
 from outcry.node.keys import load_keys
 from outcry.primitives import bls, groth16
 from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.states.blocks import PROVING_S, AuthorizedSlot, build_block
-from outcry.primitives.states.slots import Source, StateOrder
 from outcry.privacy.circuit import Statement
 from outcry.privacy.circuit.witness import solve
 from outcry.settlement.faults import TransactionReverted

@@ -18,8 +18,8 @@ from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.queries import STATUS
 from outcry.features.proven.types.terms import provers_address
 from outcry.features.staking.types.resolution_responses import MotionKind
+from outcry.features.states.types.keys import development_state_keys
 from outcry.node.config import load_config
-from outcry.primitives.states.keys import development_state_keys
 from outcry.settlement import dev_key
 from tests.cli.conftest import outcry  # noqa: F401
 from tests.features.proven.nodes import proven_copy

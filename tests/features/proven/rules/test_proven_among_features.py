@@ -4,7 +4,6 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.exchange import BlockInput
-from outcry.exchange.states.sequencer import Sequencer
 from outcry.exchange.types.actions import CancelAll, Lifetime, Pay, Side
 from outcry.exchange.types.events import Transferred
 from outcry.exchange.types.faults import TooManyOrders
@@ -14,7 +13,8 @@ from outcry.features.proven.types.events import ProvenClosed, ProvenFilled, Prov
 from outcry.features.proven.types.terms import provers_address
 from outcry.features.staking.types.actions import RotateKeys
 from outcry.features.staking.types.resolutions import MotionRefused
-from outcry.primitives.states.slots import Target
+from outcry.features.states.rules.sequencer import Sequencer
+from outcry.features.states.types.slots import Target
 from tests.exchange.recovering import Recovering, plant
 from tests.exchange.staking.staking_world import VALIDATORS, make_keys
 from tests.exchange.test_bounds import steps

@@ -5,7 +5,6 @@ from msgspec.structs import replace
 
 from outcry.exchange.protocol import decode_report
 from outcry.exchange.snapshots import take
-from outcry.exchange.states.faults import StateOrderInvalid, StateOrderUnsigned
 from outcry.exchange.types.actions import (
     CancelAfter,
     CancelAll,
@@ -38,8 +37,9 @@ from outcry.features.proven.types.terms import (
     provers_address,
 )
 from outcry.features.staking.types.resolutions import MotionRefused
+from outcry.features.states.types.errors import StateOrderInvalid, StateOrderUnsigned
+from outcry.features.states.types.slots import Target
 from outcry.primitives import codec
-from outcry.primitives.states.slots import Target
 from tests.exchange.world import NETWORK, codes, restored, sell
 from tests.features.proven.rules.world import (
     ALICE,

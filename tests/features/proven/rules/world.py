@@ -14,8 +14,8 @@ from outcry.features.proven.types.terms import (
     ProvenTerms,
     ProvenToken,
 )
+from outcry.features.states.types.slots import Slot, Source, StateOrder, Target, account_key
 from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.states.slots import Slot, Source, StateOrder, Target, account_key
 from tests.exchange.staking.staking_world import StakingWorld
 
 ALICE, BOB = 1, 2

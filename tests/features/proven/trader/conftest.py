@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.settlement.states.deployment import verify_states
+from outcry.features.states.settlement.deployment import verify_states
 from tests.cli.conftest import outcry  # noqa: F401
 
 _VERIFIED = {}
@@ -16,6 +16,6 @@ def _verified_once():
         return _VERIFIED[address]
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("outcry.settlement.states.chain.verify_states", verify)
-        patch.setattr("outcry.states.holder.folder.verify_states", verify)
+        patch.setattr("outcry.features.states.settlement.chain.verify_states", verify)
+        patch.setattr("outcry.features.states.holder.folder.verify_states", verify)
         yield

@@ -6,8 +6,8 @@ from pathlib import Path
 
 from outcry.cli.main import main
 from outcry.features.proven.client.steps import Steps
+from outcry.features.states.settlement.connection import _record
 from outcry.settlement._sender import Sender
-from outcry.settlement.states.connection import _record
 
 PASSED = Path("passed-points")
 

@@ -10,7 +10,7 @@ import pytest
 
 from outcry.devnet.outside.chain import DevChain
 from outcry.features.proven.types.terms import WAITING_S_MAX
-from outcry.primitives.states.blocks import AGE_S_MAX
+from outcry.features.states.types.blocks import AGE_S_MAX
 from outcry.settlement.evm import local_chain
 from tests.features.proven.nodes import proven_copy
 from tests.features.proven.trader import dying

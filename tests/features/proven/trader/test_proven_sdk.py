@@ -8,15 +8,19 @@ import trio
 from msgspec.structs import replace
 
 from outcry.client import Lifetime, Trader, Wallet, faults, moving
-from outcry.exchange.states.faults import StateBalanceShort
 from outcry.features.proven.client.faults import (
     ProvenOrderEnded,
     ProvenStateDoubtful,
     ProvenStepLate,
 )
 from outcry.features.proven.client.viewer import ProvenViewer
-from outcry.states.holder.faults import ExitKeyMissing, OperatorFeeHigh, StateAccountMissing
-from outcry.states.holder.folder import StateFolder
+from outcry.features.states.holder.faults import (
+    ExitKeyMissing,
+    OperatorFeeHigh,
+    StateAccountMissing,
+)
+from outcry.features.states.holder.folder import StateFolder
+from outcry.features.states.types.errors import StateBalanceShort
 from tests.features.proven.nodes import proven_copy
 
 pytestmark = pytest.mark.process

@@ -2,7 +2,7 @@
 
 import re
 
-from outcry.primitives.states import blocks, ledger
+from outcry.features.states.types import blocks, ledger
 from outcry.settlement.compile import source_of
 
 _PENDING = re.search(r"PENDING_MAX: .* = (\d+)", source_of("Blocks").read_text())[1]

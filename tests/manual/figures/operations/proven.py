@@ -3,7 +3,7 @@
 from outcry.features.proven.cli.operators.sizing import SLOTS_PER_TRADE, needs_of
 from outcry.features.proven.service.duties.sending import RESERVED_ROLLUPS_MIN
 from outcry.features.proven.types.terms import BACKLOG_SLOTS_MAX
-from outcry.primitives.states.blocks import CLAIM_PAYOUTS_MAX
+from outcry.features.states.types.blocks import CLAIM_PAYOUTS_MAX
 
 
 def _row(rate):

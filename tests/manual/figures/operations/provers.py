@@ -1,6 +1,6 @@
 """Limits in docs/operations/provers.md."""
 
-from outcry.privacy.states.provers import _pool, _starting
+from outcry.features.states.lib.provers import _pool, _starting
 
 FIGURES = [
     f"for each core, up to {_starting.DEFAULT_PROCESSES_MAX}.",

@@ -1,7 +1,7 @@
 """Limits in docs/operations/states.md."""
 
-from outcry.exchange.states import sequencer
-from outcry.states.operator import calls, operator, server, store
+from outcry.features.states.operator import calls, operator, server, store
+from outcry.features.states.rules import sequencer
 
 FIGURES = [
     f"At most {operator.PENDING_BLOCKS_MAX} blocks",

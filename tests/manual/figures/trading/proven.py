@@ -2,8 +2,8 @@
 
 from outcry.client.pending import KEPT_MS
 from outcry.features.proven.client.money import STEP_S
-from outcry.primitives.states.blocks import AGE_S_MAX
-from outcry.states.holder import signing
+from outcry.features.states.holder import signing
+from outcry.features.states.types.blocks import AGE_S_MAX
 
 FIGURES = [
     f"within {KEPT_MS // 86_400_000} days",

@@ -1,7 +1,7 @@
 """Limits in docs/trading/states.md."""
 
-from outcry.primitives.states.blocks import AGE_S_MAX
-from outcry.states.holder import exits, holder, signing
+from outcry.features.states.holder import exits, holder, signing
+from outcry.features.states.types.blocks import AGE_S_MAX
 
 FIGURES = [
     f"lasts {signing.PAYMENT_S // 60} minutes",

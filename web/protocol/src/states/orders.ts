@@ -1,4 +1,4 @@
-// The orders of a proven state, as in `primitives.states.slots`.
+// The orders of a proven state, as in `features.states.types.slots`.
 
 import { poseidon3 } from "poseidon-lite/poseidon3";
 import { reduced } from "../proving/scalars.ts";

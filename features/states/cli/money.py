@@ -1,0 +1,150 @@
+"""A trader's deposits, payments, keys and exit."""
+
+import re
+from typing import Annotated
+
+import typer
+
+from outcry.cli.option_groups import App
+from outcry.cli.options import TokenArgument
+from outcry.cli.output import print_json, progress, say
+from outcry.features.states.cli.holder_options import (
+    ExitKeyOption,
+    HolderOptions,
+    OperatorOptions,
+    time_text,
+)
+from outcry.features.states.cli.options import address_in
+from outcry.features.states.cli.trading import show_order
+from outcry.primitives.text.human_text import harmless
+
+_Amount = Annotated[str, typer.Argument(help="Amount in tokens, such as 12.5.")]
+_Fee = Annotated[
+    str | None, typer.Option(help="The highest fee, in tokens; default: 1% of the amount.")
+]
+_Label = Annotated[str, typer.Option(help="Any new text, to make an equal payment again.")]
+
+app = App()
+
+
+@app.command("deposit", epilog="Example: outcry state deposit USD 100")
+def deposit(
+    options: HolderOptions,
+    token: TokenArgument,
+    amount: _Amount,
+    new_account: Annotated[
+        bool, typer.Option("--new-account", help="Open another account, which later commands use.")
+    ] = False,
+    exit_key: ExitKeyOption = None,
+) -> None:
+    """Deposit to a proven state, and open your account if you have none.
+
+    First it verifies the contracts, and keeps beside your wallet what an exit needs. If it is
+    interrupted, repeat it: it deposits once.
+    """
+    if new_account and options.account is not None:
+        raise typer.BadParameter("give either --account or --new-account")
+    with options.holder(options.account) as holder:
+        send = holder.open_account if new_account else holder.deposit
+        with progress("keeping the exit's key, and depositing"):
+            deadline_s = send(token, amount, exit_key)
+        options.show({"account": holder.account, "deadline": time_text(deadline_s)})
+        say(f"deposited; back up {holder.folder.path} with your wallet")
+
+
+@app.command("transfer", epilog="Example: outcry state transfer 2 USD 25")
+def transfer(
+    options: HolderOptions,
+    to: Annotated[str, typer.Argument(help="The payee's address, or its account's number.")],
+    token: TokenArgument,
+    amount: _Amount,
+    max_fee: _Fee = None,
+    label: _Label = "",
+) -> None:
+    """Pay another account of the state. If you repeat the command, it still pays once."""
+    with options.holder(options.account) as holder:
+        show_order(options, holder, holder.transfer(to, token, amount, max_fee, label))
+
+
+@app.command("withdraw", epilog="Example: outcry state withdraw USD 25")
+def withdraw(
+    options: HolderOptions,
+    token: TokenArgument,
+    amount: _Amount = "",
+    force: Annotated[
+        bool, typer.Option("--force", help="Demand the whole balance through the contract.")
+    ] = False,
+    max_fee: _Fee = None,
+    label: _Label = "",
+) -> None:
+    """Withdraw to your address on the chain. If you repeat the command, it still pays once."""
+    if force != (amount in ("", "all")):
+        raise typer.BadParameter("give either an amount, or --force for the whole balance")
+    with options.holder(options.account) as holder:
+        if force:
+            with progress("waiting for the chain"):
+                deadline_s = holder.force_withdrawal(token)
+            options.show({"account": holder.account, "deadline": time_text(deadline_s)})
+            say("if you are not paid by then, run: outcry state exit")
+        else:
+            show_order(options, holder, holder.withdraw(token, amount, max_fee, label))
+
+
+@app.command("key", epilog="Example: outcry state key --new")
+def key(
+    options: HolderOptions,
+    new: Annotated[bool, typer.Option("--new", help="Use your wallet's next key.")] = False,
+    broker: Annotated[
+        str, typer.Option(metavar="KEY", help="Use a broker's key, which can only trade.")
+    ] = "",
+    none: Annotated[bool, typer.Option("--none", help="Let no key sign.")] = False,
+) -> None:
+    """Replace your account's key, which ends its signed orders; or show your key as a broker."""
+    point = re.fullmatch(r"0x([0-9a-f]{64})([0-9a-f]{64})", broker)
+    if new + none + bool(broker) > 1:
+        raise typer.BadParameter("give only one of --new, --broker and --none")
+    if broker and not point:
+        raise typer.BadParameter("that is no key; ask the broker to run outcry state key")
+    with options.holder(options.account) as holder:
+        if not (new or none or point):
+            options.show({"key_as_broker": "0x{:064x}{:064x}".format(*holder.broker_key.public)})
+            return
+        with progress("waiting for the chain"):
+            if point:
+                deadline_s = holder.appoint((int(point[1], 16), int(point[2], 16)))
+            else:
+                deadline_s = holder.new_key() if new else holder.remove_key()
+        options.show({"account": holder.account, "deadline": time_text(deadline_s)})
+        say("the old key can sign until a final block has the new one")
+
+
+@app.command("exit", epilog="Example: outcry state exit")
+def leave(
+    options: OperatorOptions,
+    owner: Annotated[str, typer.Argument(help="The owner's address; default: yours.")] = "",
+    everybody: Annotated[bool, typer.Option("--all", help="Act for all owners.")] = False,
+    exit_key: ExitKeyOption = None,
+) -> None:
+    """Take all your money out of a proven state, with only an endpoint of the chain.
+
+    It takes each step that is possible now, and says how long to wait for the next. Repeat it
+    until nothing is left. You pay the gas, and the money always goes to its owner.
+    """
+    if owner and everybody:
+        raise typer.BadParameter("give either an owner or --all")
+    address, steps = address_in(owner) if owner else None, []
+    with options.holder() as holder:
+        from outcry.cli.main import EXIT_NOT_THERE, EXIT_REFUSED
+        from outcry.features.states.holder.exits import StateExit
+
+        if not everybody:
+            address = address or holder.wallet.address
+        for step in StateExit(holder, address, exit_key).steps():
+            typer.echo(harmless(step.text), err=options.as_json)
+            steps.append(step)
+    left = {step.kind for step in steps} & {"failed", "waiting"}
+    if options.as_json:
+        print_json({"done": not left, "steps": [step._asdict() for step in steps]})
+    say("next: repeat this command later" if left else "nothing is left to take out")
+    if left:
+        raise typer.Exit(EXIT_REFUSED if "failed" in left else EXIT_NOT_THERE)

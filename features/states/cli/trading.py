@@ -1,0 +1,132 @@
+"""A trader's orders in a proven state."""
+
+from math import ceil
+from typing import TYPE_CHECKING, Annotated, Any, Literal
+
+import typer
+
+from outcry.cli.option_groups import App
+from outcry.cli.options import LimitOption, span
+from outcry.cli.output import print_json, print_rows, progress, say
+from outcry.features.states.cli.holder_options import ExitKeyOption, HolderOptions, time_text
+
+if TYPE_CHECKING:
+    from outcry.features.states.holder.holder import HeldOrder, StateHolder
+
+app = App()
+
+
+@app.command("order", epilog="Example: outcry state order XOM-USD buy 5 1.05")
+def order(
+    options: HolderOptions,
+    market: Annotated[str, typer.Argument(help="Two tokens of the state, such as XOM-USD.")],
+    side: Annotated[Literal["buy", "sell"], typer.Argument(help="Buy or sell the first token.")],
+    size: Annotated[str, typer.Argument(help="Amount of the first token.")],
+    price: Annotated[str, typer.Argument(help="The worst price, before the fee.")],
+    ioc: Annotated[bool, typer.Option("--ioc", help="Cancel what does not fill at once.")] = False,
+    all_or_none: Annotated[
+        bool, typer.Option("--all-or-none", help="Fill all of it at once, or nothing.")
+    ] = False,
+    expires: Annotated[
+        str, typer.Option(help="Such as 2h; default: a day, or a minute for an immediate order.")
+    ] = "",
+    register: Annotated[
+        bool, typer.Option("--register", help="Give it to the contract, which needs no key.")
+    ] = False,
+    pull: Annotated[
+        bool, typer.Option("--pull", help="Register it, and take what it sells from your wallet.")
+    ] = False,
+    to_wallet: Annotated[
+        bool, typer.Option("--to-wallet", help="Pay what it gets to your wallet.")
+    ] = False,
+    max_fee: Annotated[
+        str | None, typer.Option(help="The highest fee, in percent; default: 1.")
+    ] = None,
+    exit_key: ExitKeyOption = None,
+) -> None:
+    """Place a limit order in a proven state."""
+    expires_s = max(1, ceil(span(expires))) if expires else None
+    with options.holder(options.account) as holder:
+        from outcry.features.states.holder.holder import OrderTerms
+
+        terms = OrderTerms("ioc" if ioc else "gtc", all_or_none, to_wallet, expires_s, max_fee)
+        given = market, side, size, price, terms
+        with progress("placing the order"):
+            if register or pull:
+                held = holder.register(*given, pull=pull, exit_key=exit_key)
+            else:
+                held = holder.order(*given)
+        show_order(options, holder, held)
+
+
+@app.command("orders", epilog="Example: outcry state orders")
+def orders(options: HolderOptions, limit: LimitOption = 20) -> None:
+    """List your open and your newest orders and payments, with what is final of each."""
+    with options.holder(options.account) as holder:
+        found, slots, rows = holder.orders(limit), holder.slots(), []
+        for held in found:
+            got = sum(slot.got for is_final, slot in slots.get(held.order.head, ()) if is_final)
+            final = holder.tokens.text(held.order.buys, got)
+            rows.append(
+                _facts(holder, held) | {"final": final, "ended": holder.has_ended(held.order)}
+            )
+    if options.as_json:
+        print_json(rows)
+        return
+    names = "number", "pays", "for_at_least", "to", "operator_says", "final", "ended"
+    rows = [row | {"ended": "yes" if row["ended"] else "no"} for row in rows]
+    print_rows("Orders and payments", {name: name.replace("_", " ") for name in names}, rows)
+
+
+@app.command("cancel", epilog="Example: outcry state cancel 7")
+def cancel(
+    options: HolderOptions,
+    number: Annotated[int | None, typer.Argument(min=0, help="The order's number.")] = None,
+    binding: Annotated[
+        bool, typer.Option("--binding", help="Pay a fee, so that it holds once it is final.")
+    ] = False,
+    fence: Annotated[
+        bool, typer.Option("--fence", help="Likewise for all your orders and payments.")
+    ] = False,
+    fee_token: Annotated[str, typer.Option(help="The fee's token: a symbol or number.")] = "0",
+    max_fee: Annotated[str, typer.Option(help="The highest fee, in tokens.")] = "0",
+) -> None:
+    """Cancel an order. That is free, but does not bind the operator unless you pay for it."""
+    if fence != (number is None):
+        raise typer.BadParameter("give either an order's number, or --fence for all")
+    with options.holder(options.account) as holder:
+        if number is None:
+            held = holder.fence(fee_token, max_fee)
+        else:
+            held = holder.revoke(number, fee_token, max_fee) if binding else holder.cancel(number)
+        show_order(options, holder, held)
+        if binding or fence:
+            say("the operator is bound once outcry state orders shows an order as ended")
+        else:
+            say("the operator can still fill it; to prevent that, add --binding")
+
+
+def show_order(options: HolderOptions, holder: "StateHolder", held: "HeldOrder") -> None:
+    """Print an order or payment that was sent."""
+    facts = _facts(holder, held) | {"repeated": held.is_repeated}
+    options.show({name: fact for name, fact in facts.items() if fact or options.as_json})
+    if held.is_repeated:
+        say("you have sent this before, and it is executed only once")
+
+
+def _facts(holder: "StateHolder", held: "HeldOrder") -> dict[str, Any]:
+    from outcry.features.states.types.slots import Target
+
+    (signed, said, _), text = held, holder.tokens.text
+    payee = signed.other if signed.target == Target.PAYEE else signed.account
+    matched = said and sum(fill.got for fill in said.fills if fill.state != "void")
+    return {
+        "number": signed.number,
+        "fence": signed.fence,
+        "pays": text(signed.sells, signed.most),
+        "for_at_least": text(signed.buys, signed.least),
+        "to": "wallet" if signed.target == Target.WALLET else f"account {payee}",
+        "expires": time_text(signed.until),
+        "operator_says": said and said.state,
+        "matched": text(signed.buys, matched) if matched else None,
+    }

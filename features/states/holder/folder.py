@@ -1,0 +1,88 @@
+"""A wallet's files for one proven state, in `<wallet>.states/<chain>-<contract>-<state>`."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Self
+
+import msgspec
+
+from outcry.features.states.holder.faults import ExitKeyMissing, StateFolderUnusable
+from outcry.features.states.holder.link import NO_ANSWER, OperatorLink
+from outcry.features.states.lib.faults import StateKeyUnusable
+from outcry.features.states.lib.keys import keep_key, key_path, load_key
+from outcry.features.states.settlement.deployment import StatesDeployment, verify_states
+from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.keys import StatementKey
+from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.secp256k1 import checksum_address
+
+
+class KeptState(msgspec.Struct, frozen=True, tag="outcry/states/kept/1"):
+    """A state whose contracts a wallet has verified."""
+
+    deployment: StatesDeployment
+    number: int
+
+
+def kept_states(wallet: Path | str) -> Iterator[KeptState]:
+    """The states that the wallet in this file has used."""
+    for path in sorted(Path(f"{wallet}.states").glob("*/state.json")):
+        with suppress(OSError, *UNDECODABLE):
+            yield msgspec.json.decode(path.read_bytes(), type=KeptState)
+
+
+class StateFolder:
+    """The files in `path`. None has a secret."""
+
+    def __init__(self, path: Path) -> None:
+        self.path, self.logs, self.journal = path, path / "logs", path / "signed.db"
+        self._state, self._key = path / "state.json", path / "exit.key"
+
+    @classmethod
+    def beside(cls, wallet: Path | str, state: StateContract) -> Self:
+        """The folder that the commands use for the wallet in this file."""
+        contract = checksum_address(state.chain.states.address)
+        return cls(Path(f"{wallet}.states", f"{state.chain.chain_id}-{contract}-{state.number}"))
+
+    def opening(self, earlier: int) -> Path:
+        """The record of the transaction that opens an account after so many `earlier` ones."""
+        return self.path / f"open-{earlier}.json"
+
+    def prepare_exit(self, state: StateContract, link: OperatorLink, file: Path | None) -> None:
+        """Verify the contracts, and keep their address and the exit's proving key.
+
+        Errors: `StatesNotGenuine`, `StateFolderUnusable`, OSError, and those of `exit_key`.
+        """
+        chain, deployment = state.chain, state.chain.deployment
+        if not chain.is_verified and verify_states(chain, chain.states.address) != deployment:
+            raise StateFolderUnusable(f"{self.path} is of an earlier deployment; move it away")
+        chain.is_verified = True
+        content = self.exit_key(deployment.plan.keys.exit, link, file).read_bytes()
+        self.keep(state)
+        replace_file(self._key, content)
+
+    def keep(self, state: StateContract) -> None:
+        """Note a verified state for `kept_states`. Errors: OSError."""
+        self.path.mkdir(parents=True, exist_ok=True)
+        kept = KeptState(state.chain.deployment, state.number)
+        replace_file(self._state, msgspec.json.encode(kept))
+
+    def exit_key(self, key: StatementKey, link: OperatorLink, file: Path | None) -> Path:
+        """A checked file of the proving key: given, kept, cached, derived, or the operator's.
+
+        Errors: `StateKeyUnusable` for a wrong `file`, `ExitKeyMissing`, `StateKeyNotStored`.
+        """
+        if file:
+            load_key(key, file)
+            return file
+        for path in self._key, None:
+            with suppress(StateKeyUnusable):
+                load_key(key, path)
+                return path or key_path(key)
+        try:
+            keep_key(key, link.exit_key())
+        except (StateKeyUnusable, *NO_ANSWER) as fault:
+            raise ExitKeyMissing(f"the exit's proving key is missing: {fault.told()[0]}") from None
+        return key_path(key)

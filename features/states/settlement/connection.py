@@ -1,0 +1,248 @@
+"""Endpoints, contracts by their ABI, and transactions that happen once across a kill."""
+
+import re
+from collections.abc import Sequence
+from contextvars import ContextVar
+from decimal import MAX_PREC, Context, Decimal
+from functools import cache
+from pathlib import Path
+from typing import Any, NamedTuple, cast
+
+import msgspec
+import trio
+from eth_utils.abi import get_abi_output_types
+from web3 import Web3
+
+from outcry.features.states.settlement.faults import StateCallUnfunded, StateRecordUnusable, refusal
+from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.runtime.closing import Closing
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement import Call, artifacts
+from outcry.settlement._endpoints import Endpoints
+from outcry.settlement._reading import (
+    BlockId,
+    RpcRefused,
+    ask,
+    decoded,
+    integer,
+    read_balance,
+    read_block,
+)
+from outcry.settlement._sender import Receipt, Sender, Sent
+from outcry.settlement._signing import TransactionKey
+from outcry.settlement.deploying.discovery import COIN_DECIMALS, token_metadata
+from outcry.settlement.faults import (
+    ChainContradiction,
+    ChainUnreachable,
+    ReadOnlyChain,
+    TransactionRefused,
+    TransactionReplaced,
+    TransactionReverted,
+)
+
+COIN = bytes(20)  # in place of a token's contract
+
+_record: ContextVar[Path | None] = ContextVar("record", default=None)
+
+
+class StateCall(NamedTuple):
+    """A transaction to be sent. It `takes` so much of the token with this address by allowance."""
+
+    to: bytes | None
+    data: bytes
+    value: int = 0
+    takes: tuple[bytes, int] | None = None
+    gas: int = 0  # 0 has it estimated
+
+
+class BoundContract(NamedTuple):
+    """The contract at `address`, with the functions of the artifact `name`."""
+
+    web3: Web3
+    name: str
+    address: bytes
+
+    def call(
+        self, function: str, *arguments: Any, value: int = 0, takes: tuple[bytes, int] | None = None
+    ) -> StateCall:
+        """The call of a function."""
+        data = artifacts.load(self.name).calldata(function, *arguments)
+        return StateCall(self.address, data, value, takes)
+
+    def read(self, function: str, *arguments: Any, at: BlockId | None = None) -> Any:
+        """What a view returns, with addresses as bytes. Errors: `ChainFault`."""
+        data = self.call(function, *arguments).data
+        question = {"to": "0x" + self.address.hex(), "data": "0x" + data.hex()}
+        try:
+            answer = ask(self.web3, "eth_call", [question, at.exactly if at else "latest"], str)
+        except RpcRefused as fault:
+            raise ChainContradiction(f"{self.name} does not answer {function}: {fault}") from None
+        found = _with_bytes(decoded(_outputs(self.name, function), answer))
+        return found if len(found) > 1 else found[0]
+
+
+@cache
+def _outputs(name: str, function: str) -> list[str]:
+    (declared,) = (item for item in artifacts.load(name).abi if item.get("name") == function)
+    return get_abi_output_types(cast(Any, declared))
+
+
+def _in_tokens(amount: int, decimals: int) -> str:
+    return format(Decimal(f"{amount}e-{decimals}").normalize(Context(prec=MAX_PREC)), "f")
+
+
+def _with_bytes(value: Any) -> Any:
+    if isinstance(value, tuple):
+        return tuple(map(_with_bytes, value))
+    return bytes.fromhex(value[2:]) if isinstance(value, str) else value
+
+
+class _RecordingSender(Sender):
+    """A sender that writes each version of a transaction to the disk before any endpoint has it."""
+
+    def _broadcast(self, sent: Sent) -> bool:
+        if path := _record.get():
+            try:
+                path.parent.mkdir(parents=True, exist_ok=True)
+                replace_file(path, msgspec.json.encode(sent))
+            except OSError as error:
+                raise StateRecordUnusable(f"cannot write {path}: {error.strerror}") from None
+        return super()._broadcast(sent)
+
+
+class EvmConnection(Closing):
+    """The endpoints of one chain, and the key that pays, if any. Several threads may use it."""
+
+    def __init__(
+        self,
+        endpoints: Sequence[str],
+        key: bytes | TransactionKey | None = None,
+        chain_id: int | None = None,
+    ) -> None:
+        """Without `chain_id`, an endpoint is asked for it. Errors: `ChainFault`."""
+        self.chain_id = chain_id or _chain_id(endpoints)
+        self._endpoints = Endpoints(endpoints, self.chain_id)
+        self.web3 = self._endpoints.web3()
+        self._sender: Sender | None = None
+        if key:
+            self._sender = _RecordingSender(self._endpoints, key, self.chain_id)
+
+    def share_sender(self, sender: Sender) -> None:
+        """Pay with another connection's account and nonces. Then `send` keeps no file `once`."""
+        self._sender = sender
+
+    def close(self) -> None:
+        """Close the connections."""
+        self._endpoints.close()
+
+    @property
+    def sender(self) -> Sender:
+        """The account that pays. Errors: `ReadOnlyChain`."""
+        if self._sender is None:
+            raise ReadOnlyChain
+        return self._sender
+
+    def head(self) -> BlockId:
+        """The newest block."""
+        return read_block(self.web3)
+
+    def erc20(self, token: bytes) -> BoundContract:
+        """A token's contract."""
+        return BoundContract(self.web3, "TestToken", token)
+
+    def decimals(self, token: bytes) -> int:
+        """The decimals of a token or the `COIN` on the chain."""
+        return COIN_DECIMALS if token == COIN else int(self.erc20(token).read("decimals"))
+
+    def balance(self, token: bytes, holder: bytes) -> int:
+        """What an address has of a token or the `COIN`, in its smallest unit."""
+        if token == COIN:
+            return read_balance(self.web3, checksum_address(holder))
+        return int(self.erc20(token).read("balanceOf", holder))
+
+    def send(self, call: StateCall, once: Path | None = None) -> Receipt:
+        """Allow what the call takes, send it, and wait until it is mined.
+
+        While the file `once` exists, a repetition gives the first transaction's receipt: remove
+        it when you have noted the result. If the transaction has surely failed, it is gone.
+        Errors: `TransactionReverted`, `StateRecordUnusable`, any other `ChainFault`.
+        """
+        sent = _recorded(once, call) if once else None
+        if sent is None and call.to and call.takes:
+            self.allow(call.to, *call.takes)
+        before = _record.set(once)
+        try:
+            if sent is None:
+                sent = self._submit(call)
+            else:
+                self.sender.send(sent)
+            return self.sender.receipt(sent) or trio.run(
+                self.sender.outcome, sent, trio.to_thread.run_sync, trio.Lock()
+            )
+        except TransactionReverted as fault:
+            _remove_record()
+            raise refusal(fault.reason) from None
+        except TransactionReplaced:
+            _remove_record()
+            raise
+        finally:
+            _record.reset(before)
+
+    def gas_of(self, call: StateCall) -> int:
+        """The gas for a call without coin. Errors: `TransactionReverted` also if none suffices."""
+        try:
+            return self.sender.gas_of(Call(call.to, call.data))
+        except TransactionRefused as fault:
+            if re.search("out ?of ?gas|gas required exceeds", fault.sentence.lower()):
+                raise TransactionReverted("it runs out of gas") from None
+            raise
+
+    def allow(self, spender: bytes, token: bytes, amount: int) -> None:
+        """Let a contract take so much. Errors: `StateCallUnfunded`, and those of `send`."""
+        owner, erc20 = self.sender.address, self.erc20(token)
+        if (held := self.balance(token, owner)) < amount:
+            symbol, decimals = token_metadata(self.web3, address := checksum_address(token))
+            raise StateCallUnfunded(
+                f"this takes {_in_tokens(amount, decimals)} {symbol or 'tokens'} ({address}), "
+                f"and {checksum_address(owner)} has {_in_tokens(held, decimals)} on the chain"
+            )
+        if (allowed := erc20.read("allowance", owner, spender)) < amount:
+            if allowed:  # some tokens change an allowance only from 0
+                self.send(erc20.call("approve", spender, 0))
+            self.send(erc20.call("approve", spender, amount))
+
+    def _submit(self, call: StateCall) -> Sent:
+        try:
+            return self.sender.submit(call.to, call.data, call.value, call.gas)
+        except (TransactionRefused, ChainUnreachable):
+            _remove_record()
+            raise
+
+
+def _chain_id(urls: Sequence[str]) -> int:
+    endpoints = Endpoints(urls)
+    try:
+        return integer(ask(endpoints.web3(), "eth_chainId", [], str))
+    except RpcRefused as fault:
+        raise ChainContradiction(f"it names no chain: {fault}") from None
+    finally:
+        endpoints.close()
+
+
+def _remove_record() -> None:
+    if path := _record.get():
+        path.unlink(missing_ok=True)
+
+
+def _recorded(path: Path, call: StateCall) -> Sent | None:
+    try:
+        sent = msgspec.json.decode(path.read_bytes(), type=Sent)
+    except FileNotFoundError:
+        return None
+    except (OSError, *UNDECODABLE):
+        raise StateRecordUnusable(f"cannot read the transaction in {path}") from None
+    wanted = call.to and checksum_address(call.to), "0x" + call.data.hex()
+    if (sent.fields.get("to"), sent.fields.get("data")) != wanted:
+        raise StateRecordUnusable(f"{path} has another transaction, which may still be mined")
+    return sent

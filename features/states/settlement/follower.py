@@ -1,0 +1,199 @@
+"""Follows the logs of one proven state, and checks them against the contracts' roots and counts.
+
+    follower = StateFollower(state, cache=folder / "logs")
+    history = follower.sync(on_progress)
+
+The contracts do not count registered orders, so an endpoint can leave one out unnoticed.
+"""
+
+from bisect import bisect_left
+from contextlib import suppress
+from pathlib import Path
+
+import msgspec
+
+from outcry.features.states.settlement.deployment import Progress
+from outcry.features.states.settlement.faults import StateLogsIncomplete
+from outcry.features.states.settlement.history import EVENTS, StateHistory, expect
+from outcry.features.states.settlement.messages import running_hash
+from outcry.features.states.settlement.state import StateContract
+from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.settlement._inbox import Confirmations
+from outcry.settlement._reading import BlockId, Log, LogReader, read_block
+from outcry.settlement.faults import ChainContradiction
+
+ATTEMPTS_MAX = 4  # of one sync, while the chain moves under it; then E703
+RECENT_BLOCKS = 64  # after reading more, the head is read again: endpoints forget older states
+QUIET_BLOCKS_MAX = 1_000  # so many without a log are saved as read
+
+
+class _Span(msgspec.Struct, frozen=True):
+    """The logs from block `first` to `last` on the chain of `head`. Before them, so many final
+    blocks of the state were `checked`."""
+
+    domain: str
+    first: int
+    last: int
+    head: BlockId
+    checked: int
+    logs: list[Log]
+
+
+class StateFollower:
+    """A reader of one state's `history`, `confirmations` blocks behind the head, for one thread.
+
+    With a `cache` file, a new follower goes on where the last one has ended. It can be deleted.
+    """
+
+    def __init__(
+        self, state: StateContract, cache: Path | None = None, confirmations: Confirmations = 0
+    ) -> None:
+        self._state, self._cache, self._confirmations = state, cache, confirmations
+        self._web3, self._first = state.chain.web3, state.chain.deployment.block
+        contracts = state.chain.states, state.chain.blocks
+        self._reader = LogReader(self._web3, [checksum_address(one.address) for one in contracts])
+        self._spans: list[_Span] = []
+        self._tip: _Span | None = None  # the last that was read, even if it is not worth saving
+        self._trusted = self._applied = self._checked = 0  # spans, spans, final blocks
+        self.history = StateHistory(state.domain)
+        self._load()
+
+    def sync(self, on_progress: Progress | None = None) -> StateHistory:
+        """Read on, and return the checked history: the same object, unless logs were undone.
+
+        Errors: `StateLogsIncomplete`, `StateNotFound`, any other `ChainFault`. After one, do not
+        use the history until a repetition has succeeded.
+        """
+        for attempt in range(ATTEMPTS_MAX):
+            head, known = self._head(), self.history.head
+            if known.hash and (head == known or head.number < known.number):
+                return self.history  # also if the endpoint lags
+            self.history.head = BlockId(known.number, b"")
+            self._undo_forks(head)
+            is_long = self._read(head, on_progress) > RECENT_BLOCKS and attempt == 0
+            if not is_long and self._is_canonical(head, head):
+                self._accept(head)
+                return self.history
+        raise ChainContradiction("its newest blocks keep changing")
+
+    def check_owner(self, account: int) -> None:
+        """Compare an account's owner with the contract's: `sync` only counts them.
+
+        Errors: `StateLogsIncomplete`, after which all logs are read again.
+        """
+        is_right = self._state.owner(account) == self.history.owners[account]
+        if not is_right:
+            self._keep(0)
+        expect("owners", is_right)
+
+    def _head(self) -> BlockId:
+        if self._confirmations == "finalized":
+            return read_block(self._web3, "finalized")
+        head = read_block(self._web3)
+        if not self._confirmations:
+            return head
+        return read_block(self._web3, hex(max(0, head.number - self._confirmations)))
+
+    def _is_canonical(self, block: BlockId, head: BlockId) -> bool:
+        return block.number <= head.number and read_block(self._web3, hex(block.number)) == block
+
+    def _undo_forks(self, head: BlockId) -> None:
+        def is_undone(span: _Span) -> bool:
+            return not self._is_canonical(span.head, head)
+
+        if self._tip and is_undone(self._tip):
+            self._keep(bisect_left(self._spans, True, key=is_undone))
+
+    def _read(self, head: BlockId, on_progress: Progress | None) -> int:
+        """Fetch the logs up to the head, and return of how many blocks."""
+        first = self._tip.last + 1 if self._tip else self._first
+        topics = [[*EVENTS], f"0x{self._state.number:064x}"]
+        for last, logs in self._reader.spans(topics, first, head.number):
+            self._tip = self._span(last, head, logs)
+            if logs or last - self._tip.first >= QUIET_BLOCKS_MAX:
+                self._save(self._tip)
+            if on_progress:
+                on_progress(last - first + 1, head.number - first + 1)
+        return head.number - first + 1
+
+    def _accept(self, head: BlockId) -> None:
+        try:
+            self._apply()
+            self._check(head)
+        except StateLogsIncomplete:
+            self._keep(self._trusted)
+            self._trusted = 0  # if it fails again, everything is read again
+            raise
+        if self._spans[-1].checked < self._checked:
+            self._save(self._span(head.number, head, []))
+        self._trusted, self.history.head = len(self._spans), head
+
+    def _apply(self) -> None:
+        spans, self._applied = self._spans[self._applied :], len(self._spans)
+        try:
+            for span in spans:
+                for log in span.logs:
+                    self.history.apply(log)
+        except ChainContradiction:
+            raise StateLogsIncomplete("a log of the state cannot be read") from None
+
+    def _check(self, head: BlockId) -> None:
+        state, history, standing = self._state, self.history, self._state.standing(head)
+        expect("accounts", len(history.owners) == standing.accounts)
+        expect("inbox entries", len(history.inbox) == standing.entries)
+        expect("closings", history.is_closed == standing.is_closed)
+        expect("tokens", history.token_ids == state.token_ids(head))
+        expect("blocks", len(history.blocks) == state.last(head))
+        expect("proofs", history.final == state.final(head))
+        root = state.final_root(head)
+        expect("balances", history.ledger.root == root)
+        for logged in history.blocks[self._checked : history.final] + history.pending[-1:]:
+            record, block = state.block(logged.number, head), logged.block
+            expect("blocks", (block.root, block.time_s) == (record.root, record.time_s))
+            expect("payouts", running_hash(logged.payouts) == record.payouts)
+            self._checked = min(logged.number, history.final)
+
+    def _keep(self, count: int) -> None:
+        """Forget all but the first spans."""
+        if count < len(self._spans):
+            del self._spans[count:]
+            self.history, self._applied = StateHistory(self._state.domain), 0
+            if self._cache:
+                with suppress(OSError):
+                    replace_file(self._cache, b"".join(map(_line, self._spans)))
+        self._tip = self._spans[-1] if self._spans else None
+        self._checked = self._tip.checked if self._tip else 0
+        self._trusted = min(self._trusted, count)
+
+    @property
+    def _next(self) -> tuple[str, int]:
+        """The domain and the first block of the next span."""
+        return hex(self._state.domain), self._spans[-1].last + 1 if self._spans else self._first
+
+    def _span(self, last: int, head: BlockId, logs: list[Log]) -> _Span:
+        return _Span(*self._next, last, head, self._checked, logs)
+
+    def _save(self, span: _Span) -> None:
+        self._spans.append(span)
+        if self._cache:
+            with suppress(OSError):  # a full disk must not prevent an exit
+                self._cache.parent.mkdir(parents=True, exist_ok=True)
+                with self._cache.open("ab") as file:
+                    file.write(_line(span))
+
+    def _load(self) -> None:
+        """Take the cache's spans that follow each other; a kill may have torn one."""
+        if self._cache:
+            with suppress(OSError), self._cache.open("rb") as file:
+                for line in file:
+                    with suppress(*UNDECODABLE):
+                        span = msgspec.json.decode(line, type=_Span)
+                        if (span.domain, span.first) == self._next:
+                            self._spans.append(span)
+        self._keep(len(self._spans))
+
+
+def _line(span: _Span) -> bytes:
+    return b"\n" + msgspec.json.encode(span)

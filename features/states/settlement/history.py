@@ -1,0 +1,178 @@
+"""A proven state as its logs give it. No I/O."""
+
+from collections.abc import Callable
+from copy import deepcopy
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from outcry.features.states.settlement.chain import OPENED
+from outcry.features.states.settlement.faults import StateLogsIncomplete
+from outcry.features.states.types.blocks import AuthorizedSlot, StateBlock
+from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.slots import Slot, Source, StateOrder, Target
+from outcry.settlement._reading import BlockId, Event, Log, decoded
+
+_BLOCK = "uint256", "uint256", "uint256", "uint256[]", "uint256[]", "uint256[2][]"
+
+
+class StateEntry(NamedTuple):
+    """An inbox entry, with the new `key` if it changes one. Its deadline is `slot.number`."""
+
+    slot: Slot
+    key: int
+
+    def authorized(self, ledger: StateLedger) -> AuthorizedSlot:
+        """The slot that consumes it, if that is the ledger's next."""
+        if self.slot.target != Target.WALLET:
+            return AuthorizedSlot(self.slot, self.key)
+        units = ledger.account(self.slot.account).balances[self.slot.sells]
+        return AuthorizedSlot(self.slot._replace(sold=units, got=units))
+
+
+@dataclass
+class LoggedBlock:
+    """A committed block, with which so many inbox entries are `consumed` in all.
+
+    A payout is the word of a credit to an account's owner; with another target it is the burner's.
+    """
+
+    number: int
+    block: StateBlock
+    consumed: int
+    payouts: list[int] = field(default_factory=list)
+    committer: bytes = b""
+    prover: bytes = b""
+
+    @property
+    def is_proved(self) -> bool:
+        """Whether anybody has sent its proofs."""
+        return bool(self.prover)
+
+
+class StateHistory:
+    """A state up to the chain's block `head`.
+
+    token_ids  the registry's id of each token
+    owners     of each account
+    inbox      all entries
+    orders     the registered ones whose hash is right, by head
+    blocks     all that are not reverted; the one with the number 1 is the first
+    final      how many of them are final
+    ledger     the accounts after those; do not change it
+    reverts    how many there were
+    """
+
+    def __init__(self, domain: int) -> None:
+        self.domain, self.head = domain, BlockId(0, b"")
+        self.token_ids: list[int] = []
+        self.owners: list[bytes] = []
+        self.inbox: list[StateEntry] = []
+        self.orders: dict[int, StateOrder] = {}
+        self.blocks: list[LoggedBlock] = []
+        self.ledger = StateLedger()
+        self.final = self.reverts = 0
+        self.is_closed = False
+
+    @property
+    def pending(self) -> list[LoggedBlock]:
+        """The blocks that are not final."""
+        return self.blocks[self.final :]
+
+    @property
+    def consumed(self) -> int:
+        """How many inbox entries are in committed blocks."""
+        return self.blocks[-1].consumed if self.blocks else 0
+
+    @property
+    def finally_consumed(self) -> int:
+        """How many inbox entries are in final blocks."""
+        return self.blocks[self.final - 1].consumed if self.final else 0
+
+    def accounts_of(self, owner: bytes) -> list[int]:
+        """The numbers of an owner's accounts."""
+        return [number for number, one in enumerate(self.owners) if one == owner]
+
+    def committed_ledger(self) -> StateLedger:
+        """A new ledger after all blocks. Pending ones may be false, and have other roots."""
+        ledger = deepcopy(self.ledger)
+        replay(ledger, self.pending)
+        return ledger
+
+    def apply(self, log: Log) -> None:
+        """Take the state's next log. Errors: `StateLogsIncomplete`, `ChainContradiction`."""
+        expect("events", bool(log.topics) and log.topics[0] in EVENTS)
+        event, handle = EVENTS[log.topics[0]]
+        handle(self, *event.read(log)[1:])
+
+    def _on_token(self, _token: int, token_id: int) -> None:
+        self.token_ids.append(token_id)
+
+    def _on_account(self, owner: str, account: int) -> None:
+        expect("accounts", account == len(self.owners))
+        self.owners.append(bytes.fromhex(owner[2:]))
+
+    def _on_entry(self, index: int, word: int, key: int) -> None:
+        expect("inbox entries", index == len(self.inbox))
+        self.inbox.append(StateEntry(Slot.of(word), key))
+
+    def _on_order(self, head: int, terms: int, order_hash: int) -> None:
+        order = StateOrder.of(head, terms)
+        if (order.head, order.hash(self.domain)) == (head, order_hash):
+            self.orders[head] = order
+
+    def _on_closed(self) -> None:
+        self.is_closed = True
+
+    def _on_committed(self, number: int, sender: str, data: bytes) -> None:
+        domain, time_s, parent, words, extras, ends = decoded(_BLOCK, data.hex())
+        slots = [*map(Slot.of, words)]
+        expect("blocks", number == len(self.blocks) + 1 and bool(ends))
+        expect("second words", sum(slot.has_extra for slot in slots) <= len(extras))
+        block = StateBlock(domain, time_s, parent, [*words], [*extras], [*ends])
+        entries = sum(slot.source == Source.INBOX for slot in slots)
+        consumed, committer = self.consumed + entries, bytes.fromhex(sender[2:])
+        self.blocks.append(LoggedBlock(number, block, consumed, committer=committer))
+
+    def _on_payout(self, word: int) -> None:
+        expect("blocks", bool(self.pending))
+        self.blocks[-1].payouts.append(word)
+
+    def _on_proved(self, number: int, final: int, sender: str) -> None:
+        expect("blocks", self.final < number <= len(self.blocks) and final <= len(self.blocks))
+        self.blocks[number - 1].prover = bytes.fromhex(sender[2:])
+        replay(self.ledger, self.blocks[self.final : final])
+        self.final = final
+
+    def _on_reverted(self, number: int, _operator: str) -> None:
+        expect("proofs", number == self.final + 1)
+        del self.blocks[self.final :]
+        self.reverts += 1
+
+
+def expect(what: str, is_right: bool) -> None:
+    """Raise `StateLogsIncomplete` unless the logs are right in this."""
+    if not is_right:
+        raise StateLogsIncomplete(f"the endpoint's logs have other {what} than the contracts")
+
+
+def replay(ledger: StateLedger, blocks: list[LoggedBlock]) -> None:
+    """Apply the words of blocks to a ledger."""
+    for logged in blocks:
+        for slot, extra in logged.block.slots():
+            ledger.apply(slot, extra)
+
+
+_HANDLERS: dict[Event, Callable[..., None]] = {
+    Event("TokenListed(uint256 indexed,uint256,uint256)"): StateHistory._on_token,
+    OPENED: StateHistory._on_account,
+    Event("Entered(uint256 indexed,uint256,uint256,uint256)"): StateHistory._on_entry,
+    Event("OrderRegistered(uint256 indexed,uint256,uint256,uint256)"): StateHistory._on_order,
+    Event("Closed(uint256 indexed)"): StateHistory._on_closed,
+    Event(
+        "Committed(uint256 indexed,uint256 indexed,address indexed,bytes)"
+    ): StateHistory._on_committed,
+    Event("Payout(uint256 indexed,uint256)"): StateHistory._on_payout,
+    Event("Proved(uint256 indexed,uint256,uint256,address)"): StateHistory._on_proved,
+    Event("Reverted(uint256 indexed,uint256,address)"): StateHistory._on_reverted,
+}
+EVENTS = {event.topic: (event, handle) for event, handle in _HANDLERS.items()}
