@@ -1,6 +1,6 @@
 """Lists every fault that can reach a person, from the classes that declare a code.
 
-    python scripts/errors.py            # writes docs/errors.md, and prints the next free code
+    python scripts/errors.py            # writes docs/reference/errors.md; prints a free code
     python scripts/errors.py --table    # writes node/api/meanings.json, for `scripts/generate`
 
 It reads these classes and imports none, so a wheel can be built without the packages of a node.
@@ -24,7 +24,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
-PAGE = ROOT / "docs" / "errors.md"
+PAGE = ROOT / "docs" / "reference" / "errors.md"
 TABLE = ROOT / "node" / "api" / "meanings.json"
 INSTALLING = runpy.run_path(str(ROOT / "primitives" / "runtime" / "installing.py"))
 
@@ -43,7 +43,7 @@ LOADED_BY = {
 # No API of a node has their faults.
 NOT_OF_NODES = ("client", "routing", "states", "cli", "devnet", "testing")
 INTRODUCTION = """\
-# Errors
+# Error codes
 
 Every refusal carries a code that never changes. An asterisk marks a fault of the program that
 reports it, or of its files, keys or settings. All other faults concern a message or a request, and
@@ -168,7 +168,7 @@ def _row(fault: Declared) -> str:
 
 
 def page() -> str:
-    """The whole of docs/errors.md."""
+    """The whole of docs/reference/errors.md."""
     parts = [INTRODUCTION]
     head = "| code and class | meaning | next step |\n|---|---|---|"
     for hundred, group in groupby(faults(), lambda fault: fault.code[:2]):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Write the reference in docs/programming/sdk.md from the SDK's classes.
+"""Write docs/reference/sdk.md from the SDK's classes.
 
 With `--types`, which `scripts/generate` gives, write the stubs in `client/` instead.
 """
@@ -27,9 +27,21 @@ from outcry.routing.session import Routing
 ROOT = Path(__file__).resolve().parent.parent
 TYPES = ROOT / "client" / "synchronous.pyi"
 FEATURE_TYPES = ROOT / "client" / "_features.pyi"
-PAGE = ROOT / "docs" / "programming" / "sdk.md"
-BEGIN = "<!-- reference: made by scripts/sdk.py -->\n"
-END = "<!-- /reference -->\n"
+PAGE = ROOT / "docs" / "reference" / "sdk.md"
+INTRODUCTION = """\
+# SDK reference
+
+The [SDK guide](../programming/sdk.md) explains installation, the types of arguments, and the errors
+that many calls share.
+
+In plain Python, leave out `await`, and write `with` for `async with`. Calls without an address,
+such as `orders()`, concern the trader's own account. Methods that send actions return a
+`Submission`, for `confirm`; those that make one, such as `order`, return it for `batch`. The
+reference also leaves out results that have the fields of the [API](../programming/api.md)'s
+answers.
+
+Made by `python scripts/sdk.py` from the docstrings; do not edit.
+"""
 BASES = {Viewer: ViewerFeatures, Trader: TraderFeatures}
 NAMESPACES = {  # each class with the attribute by which programs reach it
     member.kind: name
@@ -274,7 +286,7 @@ def reference() -> str:
                 parts.get(method.owner.__name__, parts[real.__name__]).append(entry)
             entry.append(method)
     found = [
-        f"### {heading}\n\n" + "\n\n".join(map(_entry, parts[name]))
+        f"## {heading}\n\n" + "\n\n".join(map(_entry, parts[name]))
         for name, heading in HEADINGS.items()
     ]
     return "\n\n".join(found)
@@ -355,11 +367,9 @@ def _shown(default: object) -> str:
     return f"bytes({len(default)})" if default == bytes(20) else repr(default).replace("'", '"')
 
 
-def page_with_reference(text: str) -> str:
-    """docs/programming/sdk.md with the reference as it has to be."""
-    before, _, rest = text.partition(BEGIN)
-    after = rest.partition(END)[2]
-    return f"{before}{BEGIN}\n{reference()}\n\n{END}{after}"
+def page() -> str:
+    """Return the whole of docs/reference/sdk.md."""
+    return f"{INTRODUCTION}\n{reference()}\n"
 
 
 def write_types() -> None:
@@ -371,7 +381,7 @@ def main() -> None:
     if "--types" in sys.argv[1:]:
         write_types()
     else:
-        PAGE.write_text(page_with_reference(PAGE.read_text()))
+        PAGE.write_text(page(), encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Every fault has a stable code, a row in docs/errors.md, and a test."""
+"""Every fault has a stable code, a row in docs/reference/errors.md, and a test."""
 
 import ast
 import importlib.util
@@ -97,7 +97,7 @@ def test_every_fault_says_what_to_do_next(faults: list[ERRORS.Declared]) -> None
 
 
 def test_the_page_is_what_the_classes_say() -> None:
-    page = ROOT / "docs" / "errors.md"
+    page = ROOT / "docs" / "reference" / "errors.md"
     assert page.read_text() == ERRORS.page(), "run: .venv/bin/python scripts/errors.py"
 
 

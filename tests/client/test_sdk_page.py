@@ -1,4 +1,4 @@
-"""docs/programming/sdk.md has every method of the SDK, with what its docstring says."""
+"""docs/reference/sdk.md has every method of the SDK, with what its docstring says."""
 
 import re
 
@@ -16,11 +16,11 @@ from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT
 
-PAGE = (ROOT / "docs" / "programming" / "sdk.md").read_text()
+PAGE = (ROOT / "docs" / "reference" / "sdk.md").read_text()
 
 
 def test_the_reference_is_fresh(sdk_script) -> None:
-    assert sdk_script.page_with_reference(PAGE) == PAGE, "run: python scripts/sdk.py"
+    assert sdk_script.page() == PAGE, "run: python scripts/sdk.py"
 
 
 @pytest.mark.parametrize("real", [Trader, Chain, Private, ShieldedWallet])
@@ -34,12 +34,6 @@ def test_the_reference_has_every_public_method(real: type) -> None:
     entries = " ".join(line for line in PAGE.splitlines() if line.startswith("- `"))
     calls = re.findall(r"`(?:await |async with |with )?([\w.]+)[( `]", entries)
     assert public - set(calls) == set()
-
-
-def test_a_method_without_an_entry_is_noticed(sdk_script) -> None:
-    entry = PAGE.index("\n- `await cancel_all(")
-    shortened = PAGE[:entry] + PAGE[PAGE.index("\n- `", entry + 1) :]
-    assert sdk_script.page_with_reference(shortened) == PAGE
 
 
 DAY_MS = 86_400_000

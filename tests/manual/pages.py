@@ -7,7 +7,7 @@ from tests.test_tidy import FILES, ROOT
 BLOCK = re.compile(r"^ *```.*?^ *```$", re.M | re.S)
 COMMENT = re.compile(r"<!--.*?-->", re.S)
 # Pages, and parts of pages, that a script writes from the program.
-GENERATED = {"docs/errors.md"}
+GENERATED = {"docs/reference/errors.md", "docs/reference/sdk.md"}
 GENERATED_PART = re.compile(r"<!-- (\w+): made by .*?<!-- /\1 -->", re.S)
 
 PAGES = {str(path): (ROOT / path).read_text() for path in FILES if path.suffix == ".md"}

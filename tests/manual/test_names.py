@@ -12,7 +12,7 @@ from outcry.node.config import Config
 from tests.manual.pages import GENERATED, PAGES, prose
 from tests.test_tidy import FILES, PACKAGES, PRODUCT, ROOT
 
-ERRORS = PAGES["docs/errors.md"]
+ERRORS = PAGES["docs/reference/errors.md"]
 CODES = set(re.findall(r"^\| `(E\d{3})` `", ERRORS, re.MULTILINE))
 VARIABLES = {
     name

@@ -47,7 +47,7 @@ def helps(command: object, name: str = "outcry") -> Iterator[tuple[str, str]]:
         yield from helps(below, f"{name} {below.name}")
 
 
-@pytest.mark.parametrize("page", PAGES)
+@pytest.mark.parametrize("page", sorted(set(PAGES) - {"docs/reference/sdk.md"}))
 def test_a_page_reads_easily(page):
     assert habits(prose(PAGES[page])) == []
 

@@ -1,6 +1,6 @@
 """What a fault says of a limit is the limit.
 
-`docs/errors.md` is made from the docstrings of faults, which cannot name constants.
+`docs/reference/errors.md` is made from the docstrings of faults, which cannot name constants.
 """
 
 import pytest
