@@ -20,6 +20,7 @@ from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX, PLACES_PER_MAR
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
 from outcry.exchange.types.network import NODE_RECORD_BYTES_MAX
+from outcry.exchange.types.resolutions import NOTICE_DAYS_MIN
 from outcry.exchange.work.meter import ENVELOPE_STEPS_MAX
 from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.credentials.types.actions import ShowCredential
@@ -30,7 +31,6 @@ from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.pricing.types.actions import BuySubscription
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
-from outcry.features.staking.types.resolutions import NOTICE_DAYS_MIN
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.notes.cover import STANDARD_DIGITS
 from outcry.primitives.runtime.installing import EXTRAS

@@ -18,6 +18,7 @@ from benchmarks.work.world import PRICE, WEALTH_UNITS, LargeWorld
 from outcry.exchange.types import actions as core
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, Lifetime, Side, Together
 from outcry.exchange.types.genesis import MarketRules, Token
+from outcry.exchange.types.resolutions import Suspend
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
 from outcry.exchange.types.tokens import AdmittedToken
@@ -37,7 +38,6 @@ from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.terms import ProvenMarket, ProvenTerms, ProvenToken
 from outcry.features.rooms.types import SetRoom
-from outcry.features.staking.types.resolutions import Suspend
 from outcry.features.tokens.types.actions import ListPerpetual, ProposeToken
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.liquidity.arithmetic import root_of, tick_at

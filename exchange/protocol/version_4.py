@@ -2,9 +2,9 @@
 
 from typing import Final
 
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.protocol.rules import Rules
 from outcry.features.notes.rules import Notes
-from outcry.features.staking.rules.resolutions import Resolutions
 
 RULES: Final = Rules(
     4,

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from outcry.exchange.governance.resolutions import ResumeVotes
 from outcry.exchange.matching.halts import NoBandsWhenClosed
 from outcry.exchange.money.minimums import Minimums
 from outcry.exchange.money.sequences import BoundedSequences
@@ -14,7 +15,6 @@ from outcry.features.loans.rules.sale import BidSizeClasses
 from outcry.features.loans.rules.spare import SpareForExits
 from outcry.features.perpetuals.rules.atomic_orders import AtomicOrders
 from outcry.features.perpetuals.rules.safeguards import PerpetualSafeguards
-from outcry.features.staking.rules.resolutions import ResumeVotes
 
 RULES: Final = Rules(
     6,

@@ -30,6 +30,7 @@ from sortedcontainers import SortedList
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.features.leases.types import (
     EndLease,
@@ -41,7 +42,6 @@ from outcry.features.leases.types import (
     LeasesFull,
     UnknownLease,
 )
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.hashing import digest

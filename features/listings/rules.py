@@ -26,6 +26,7 @@ from outcry.exchange.loops import endless
 from outcry.exchange.matching.book import Book
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX, CancelAll
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import StateCorrupt
@@ -41,7 +42,6 @@ from outcry.features.listings.types import (
     check_terms,
 )
 from outcry.features.names.types import NotMainAccount
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form

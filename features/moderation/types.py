@@ -11,8 +11,8 @@ from outcry.exchange.types.actions import Action
 from outcry.exchange.types.events.account_event import AccountEvent
 from outcry.exchange.types.faults.orders import ActionFault
 from outcry.exchange.types.reports import ValidatorReport
+from outcry.exchange.types.resolutions import Motion, MotionRefused
 from outcry.exchange.types.scopes import Scope
-from outcry.features.staking.types.resolutions import Motion, MotionRefused
 from outcry.primitives.codec import Unsigned
 
 REPORT_REMARK_CHARS_MAX: Final = 280  # more: refused with E101

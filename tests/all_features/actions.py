@@ -18,6 +18,7 @@ from outcry.exchange.orders.brackets import order_of
 from outcry.exchange.orders.commitments import commitment, least_bonds
 from outcry.exchange.orders.offers import Offers
 from outcry.exchange.types import actions as core
+from outcry.exchange.types import resolutions
 from outcry.exchange.types.actions import Action, Lifetime, Side, Trigger
 from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.leases.types import EndLease, Lease
@@ -29,7 +30,6 @@ from outcry.features.names.types import TakeName
 from outcry.features.notes.types import actions as notes
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.rooms.types import CloseRoom, SetRoom
-from outcry.features.staking.types import resolutions
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import AMOUNT_MAX

@@ -8,8 +8,8 @@ import pytest
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import CancelAll
 from outcry.features.proven.rules import Proven
+from outcry.features.proven.rules.pending_reports import Tally
 from outcry.features.proven.rules.rewards import ProverRewards
-from outcry.features.proven.rules.tally import Tally
 from outcry.features.states.rules.netting import Netting
 from outcry.features.states.rules.sequencer import Sequencer
 from outcry.features.states.types.slots import Source

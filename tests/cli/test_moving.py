@@ -14,7 +14,7 @@ from msgspec import structs
 from outcry.client import Trader, Wallet, moving
 from outcry.exchange.types.genesis import OperatorGenesis
 from outcry.exchange.types.network import EPOCH_MS_MIN
-from outcry.features.staking.types.resolutions import Moving
+from outcry.exchange.types.resolutions import Moving
 from outcry.privacy.keys import ProvingKeys
 from outcry.settlement.evm import local_chain
 from tests.client.single_node import STAKING, SingleNode, running_validator

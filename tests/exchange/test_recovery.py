@@ -36,11 +36,11 @@ from outcry.exchange.types.events import Closed, Disarmed, Filled, Withdrawn
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Budget, Market, MarketRules
 from outcry.exchange.types.pauses import Paused, Resumed
+from outcry.exchange.types.resolutions import Resume
 from outcry.exchange.types.tokens import TrialReport
 from outcry.features.staking.rules.convictions import Convictions
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.events import Slashed
-from outcry.features.staking.types.resolutions import Resume
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
 from outcry.node.faults import TrialLost
 from tests.exchange.loan_world import LoanWorld

@@ -13,11 +13,14 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.reports import ValidatorReport
+from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.credentials.rules.showings import Showing
 from outcry.features.credentials.types.actions import (
     AdmitIssuer,
@@ -42,9 +45,6 @@ from outcry.features.credentials.types.reports import ShowingReport
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.pricing.rules import Pricing
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.rules.staked_feature import StakedFeature
-from outcry.features.staking.types.resolutions import MotionRefused
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 

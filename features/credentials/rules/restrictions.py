@@ -10,6 +10,7 @@ from functools import partial
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.actions import Action, Cancel, CancelAll, CancelClient, MarketId
 from outcry.features.amm.types.actions import SetCover
 from outcry.features.credentials.rules.feature import Credentials
@@ -18,7 +19,6 @@ from outcry.features.credentials.types.errors import RoomExists
 from outcry.features.credentials.types.requirements import ClaimRequirement
 from outcry.features.listings.types import CloseMarket
 from outcry.features.rooms.rules import Room, Rooms
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Record
 from outcry.primitives.sections import Form
 

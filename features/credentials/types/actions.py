@@ -7,6 +7,7 @@ import msgspec
 
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.actions import Action
+from outcry.exchange.types.resolutions import Motion
 from outcry.exchange.types.scopes import Scope
 from outcry.features.amm.types.actions import OpenMarketWithPoolFee
 from outcry.features.credentials.types.requirements import (
@@ -18,7 +19,6 @@ from outcry.features.credentials.types.requirements import (
 from outcry.features.leases.types import BinaryCid
 from outcry.features.listings.types import OpenMarket
 from outcry.features.rooms.types import SetRoom
-from outcry.features.staking.types.resolutions import Motion
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.hashing import digest

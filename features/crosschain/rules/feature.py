@@ -8,6 +8,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS, Locks
 from outcry.features.crosschain.types.actions import (
@@ -31,7 +32,6 @@ from outcry.features.crosschain.types.terms import (
 )
 from outcry.features.names.types import NotMainAccount
 from outcry.features.pricing.rules import Pricing
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.evm.eip712 import Domain
 
 CLOCK_STEP_MS_MAX: Final = 60_000  # for one block; a network at rest makes one every 20 s

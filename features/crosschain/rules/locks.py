@@ -18,6 +18,7 @@ from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.faults import AccountBound, ActionFault, StateCorrupt
 from outcry.features.crosschain.rules.solvers import Solvers, SwapOutcome
 from outcry.features.crosschain.rules.table import LockTable
@@ -26,7 +27,6 @@ from outcry.features.crosschain.types.errors import LockStepRefused, OutOfTurn, 
 from outcry.features.crosschain.types.events import LockChanged
 from outcry.features.crosschain.types.locks import COUNTER, LockStatus, SolverRecord, SwapLock
 from outcry.features.crosschain.types.quotes import QuoteSheet
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.amm.rules import Amm
@@ -12,7 +13,6 @@ from outcry.features.funds.types.actions import AppointTreasury, OpenFund
 from outcry.features.funds.types.errors import FundRefused, NotTreasury
 from outcry.features.funds.types.terms import fund_address, standard_range
 from outcry.features.notes.rules.feature import Notes
-from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.primitives.codec import Bytes20, Record
 from outcry.primitives.notes.entries import FundOpening
 from outcry.primitives.sections import Form

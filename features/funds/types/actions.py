@@ -7,11 +7,11 @@ import msgspec
 
 from outcry.exchange.types.actions import Action, GenesisTokenId, MarketId
 from outcry.exchange.types.genesis import Units
+from outcry.exchange.types.resolutions import Motion
 from outcry.exchange.types.scopes import Scope
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.funds.types.terms import FUNDS_MAX, RANGE_DOUBLINGS_MAX, PrivacyLevel
 from outcry.features.notes.types.actions import Spend
-from outcry.features.staking.types.resolutions import Motion
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Unsigned
 from outcry.primitives.notes.claims import TransactionClaim, narrowed_context

@@ -9,6 +9,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.faults import AccountBound, StateCorrupt
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.listings.rules import NO_SOURCE
@@ -38,7 +39,6 @@ from outcry.features.marketplace.types.actions import (
 from outcry.features.marketplace.types.reports import ReviewKeyReport
 from outcry.features.marketplace.types.terms import DAY_MS
 from outcry.features.names.types import NotMainAccount
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.sections import Form
 
 GRACE_MS: Final = 3 * DAY_MS  # after a pause, before any deadline of a purchase passes

@@ -15,6 +15,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.events import Event
 from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.marketplace.rules.feature import Marketplace
@@ -32,7 +33,6 @@ from outcry.features.marketplace.types.featured import (
 from outcry.features.marketplace.types.terms import Category
 from outcry.features.pricing.rules import Pricing
 from outcry.features.pricing.types.terms import dollars
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.liquidity.arithmetic import ceil_div
 from outcry.primitives.sections import Form

@@ -11,6 +11,7 @@ from outcry.exchange.deadlines import Deadlines
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.resolutions import NoVote
 from outcry.features.marketplace.rules.arbiters import Arbiters
 from outcry.features.marketplace.rules.custody import ShopCustody, check_size
 from outcry.features.marketplace.rules.state import PurchasedItem, ShopListing
@@ -24,7 +25,6 @@ from outcry.features.marketplace.types.errors import (
 )
 from outcry.features.marketplace.types.events import DelistingVoted, ListingEnded, ListingSet
 from outcry.features.marketplace.types.terms import DAY_MS, ListingState
-from outcry.features.staking.types.resolutions import NoVote
 from outcry.primitives.liquidity.arithmetic import PPM, ceil_div
 
 LISTINGS_ITEMS_MAX: Final = 200_000  # one more: E370

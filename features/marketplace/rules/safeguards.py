@@ -1,8 +1,8 @@
 """The corrections of version 8 to the rules of the marketplace."""
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.features.marketplace.rules.feature import Marketplace
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 

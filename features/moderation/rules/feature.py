@@ -1,7 +1,9 @@
 """The feature that takes reports of listings, and holds the terms of the marketplace."""
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.moderation.rules.reports import ReportedListing, ReportQueue
@@ -12,8 +14,6 @@ from outcry.features.moderation.types import (
     ReportsDismissed,
     SetShopTerms,
 )
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 

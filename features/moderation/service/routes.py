@@ -4,13 +4,13 @@ from itertools import islice
 from typing import Final
 
 from outcry.answers.queries import Nothing
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.features.marketplace.rules.state import ShopListing
 from outcry.features.marketplace.service.service import marketplace_of
 from outcry.features.moderation import types
 from outcry.features.moderation.rules import Moderation
 from outcry.features.moderation.rules.reports import ReportedListing
 from outcry.features.moderation.service.default_terms import DEFAULT_TERMS
-from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed, unhexed

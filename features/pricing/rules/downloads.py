@@ -5,12 +5,12 @@ from typing import Final
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.faults import UnknownRecipient
 from outcry.exchange.types.service_prices import GB
 from outcry.features.pricing.rules.feature import Pricing
 from outcry.features.pricing.types.actions import BuyDownloads
 from outcry.features.pricing.types.events import DownloadsBought
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 

@@ -8,6 +8,7 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.events import Event, Filled
 from outcry.exchange.types.service_prices import MONTH_MS
 from outcry.features.leases.types import Leased
@@ -16,7 +17,6 @@ from outcry.features.pricing.types.actions import MONTHS_MAX, BuySubscription
 from outcry.features.pricing.types.errors import FeeAboveBound, ServiceRefused
 from outcry.features.pricing.types.events import ServicePaid, SubscriptionExtended
 from outcry.features.pricing.types.terms import PaidService, Plan, units_for
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.events import EpochClosed
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned

@@ -3,12 +3,12 @@
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.volumes import DAY_MS
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.features.leases.rules import Leases
 from outcry.features.pricing.rules.feature import Pricing
 from outcry.features.pricing.types.actions import LEASE_DAYS_MAX, BuyLease
 from outcry.features.pricing.types.errors import ServiceRefused
 from outcry.features.pricing.types.terms import lease_cost
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

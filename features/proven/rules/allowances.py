@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator, Sequence
 
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.events import Event, RollupCut
 from outcry.exchange.work.allowances import Allowances
 from outcry.features.proven.rules.feature import Proven
 from outcry.features.proven.types.events import ProvenFilled, ProvenMoved
-from outcry.features.staking.rules.staked_feature import StakedFeature
 
 
 class ProvenAllowances(StakedFeature):

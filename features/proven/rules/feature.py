@@ -8,10 +8,12 @@ from msgspec.structs import astuple
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.matching.fillability import RESTING
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.actions import Lifetime
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.faults import ActionFault, TooManyOrders, UnknownOrder
@@ -19,8 +21,8 @@ from outcry.exchange.types.pauses import ActionPaused
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.proven.rules.ledger import ProvenLedger, ProvenLedgerRecord
 from outcry.features.proven.rules.motions import check_succession, check_terms
+from outcry.features.proven.rules.pending_reports import Tally, Votes
 from outcry.features.proven.rules.rewards import ProverRewards
-from outcry.features.proven.rules.tally import Tally, Votes
 from outcry.features.proven.types.actions import (
     CancelProven,
     OperateState,
@@ -42,8 +44,6 @@ from outcry.features.proven.types.reports import (
     ProvenInboxReport,
 )
 from outcry.features.proven.types.terms import OPERATED, ProvenCondition, ProvenTerms
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.states.rules.accounts import TakenOrder
 from outcry.features.states.types.errors import StateOrderInvalid
 from outcry.features.states.types.slots import Target

@@ -1,8 +1,8 @@
 """The checks of the terms that operators vote for."""
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.proven.types.terms import ProvenTerms
-from outcry.features.staking.types.resolutions import MotionRefused
 
 
 def check_terms(context: ExchangeContext, terms: ProvenTerms) -> None:

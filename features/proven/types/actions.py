@@ -5,9 +5,9 @@ from typing import Annotated, Final, Self
 import msgspec
 
 from outcry.exchange.types.actions import Action, Lifetime
+from outcry.exchange.types.resolutions import Motion
 from outcry.exchange.types.scopes import Scope
 from outcry.features.proven.types.terms import ProvenTerms, StateAccountNumber
-from outcry.features.staking.types.resolutions import Motion
 from outcry.features.states.types.slots import StateOrder
 from outcry.primitives.bn254.babyjubjub import JubjubKey, JubjubSignature
 from outcry.primitives.codec import Record, Unsigned

@@ -66,7 +66,7 @@ def pool(
     change afterwards. Repeat an option for each token; docs/operations/own-network.md has the
     defaults.
     """
-    from outcry.features.staking.types.resolutions import OpenPool
+    from outcry.exchange.types.resolutions import OpenPool
     from outcry.node.genesis.pool import pool_terms
 
     async def motion(trader: "Trader") -> "Action":
@@ -113,7 +113,7 @@ def move(
     Operators with four fifths of the power have to give the same URL, genesis and days. No money
     moves: each trader decides that with outcry move.
     """
-    from outcry.features.staking.types.resolutions import Move
+    from outcry.exchange.types.resolutions import Move
     from outcry.node.genesis.document import load_genesis
 
     new_genesis, url = load_genesis(genesis), successor.strip().rstrip("/")
@@ -165,7 +165,7 @@ def pause(
     at once, and ends with the first epoch after that time. Orders can be paused only by market, and
     withdrawals not at all.
     """
-    from outcry.features.staking.types.resolutions import PAUSE_HOURS_MAX, Suspend
+    from outcry.exchange.types.resolutions import PAUSE_HOURS_MAX, Suspend
 
     async def motion(_trader: "Trader") -> "Action":
         return Suspend(part, name.strip().upper() if part == "market" else name.strip(), hours)
@@ -187,7 +187,7 @@ def resume(
     If operators with four fifths of the power agree, they end when the next epoch begins. If their
     cause is still there, the next block that meets it brings another recovery.
     """
-    from outcry.features.staking.types.resolutions import Resume
+    from outcry.exchange.types.resolutions import Resume
 
     async def motion(trader: "Trader") -> "Action":
         status = await trader.status()
@@ -299,7 +299,7 @@ def remove_issuer(
 @app.command("abstain", epilog="Example: outcry vote abstain")
 def abstain(options: OwnerOptions) -> None:
     """Take back your votes for what is not resolved yet."""
-    from outcry.features.staking.types.resolutions import Abstain
+    from outcry.exchange.types.resolutions import Abstain
 
     async def motion(_trader: "Trader") -> "Action":
         return Abstain()
@@ -312,8 +312,8 @@ app.add_commands(admission.app)
 
 def cast_vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:
     """Have the operator's vote executed, and show where things stand then."""
+    from outcry.exchange.types.resolutions import Motion
     from outcry.features.staking.cli.shared import allow_staking
-    from outcry.features.staking.types.resolutions import Motion
 
     async def work(trader: "Trader") -> "tuple[dict[str, Any], ResolutionsView]":
         action = await motion(trader)

@@ -5,13 +5,13 @@ third of the power could keep out a member that it has had jailed by censorship.
 """
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.registration import RegistrationView
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.rules.staked_feature import StakedFeature
+from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
-from outcry.features.staking.types.resolutions import MotionRefused
 from outcry.primitives.codec import Bytes20, Record
 from outcry.primitives.sections import Form
 

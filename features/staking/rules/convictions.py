@@ -16,8 +16,8 @@ from msgspec import field
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput, Observation
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives import later_fields
 from outcry.primitives.codec import Record, Unsigned

@@ -5,13 +5,13 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses, action_pause, feature_pause, market_pause
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.pauses import Pause
+from outcry.exchange.types.resolutions import MotionRefused, Suspend
 from outcry.exchange.types.scopes import Scope
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.rules.staked_feature import StakedFeature
-from outcry.features.staking.types.resolutions import MotionRefused, Suspend
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 

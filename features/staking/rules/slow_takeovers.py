@@ -1,6 +1,6 @@
 """The protocol change that limits changes of the validator set by days instead of epochs."""
 
-from outcry.features.staking.rules.staked_feature import StakedFeature
+from outcry.exchange.staked_feature import StakedFeature
 
 
 class SlowTakeovers(StakedFeature):

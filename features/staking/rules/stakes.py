@@ -26,6 +26,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput, VerdictInput
 from outcry.exchange.types.faults import EpochInvalid, InsufficientFunds, StateCorrupt
 from outcry.exchange.types.genesis import PPM
@@ -34,7 +35,6 @@ from outcry.exchange.types.registration import Registration, RegistrationView
 from outcry.exchange.validators import ValidatorRegistry
 from outcry.features.staking.rules.registry import Registrant, Registry, RegistryRecord, view
 from outcry.features.staking.rules.rewards import Rewards
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.errors import (
     AlreadyRegistered,

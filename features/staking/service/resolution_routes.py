@@ -1,14 +1,14 @@
 """The route about what the operators of validators vote on."""
 
 from outcry.answers.queries import Nothing
-from outcry.features.staking.rules.resolutions import Resolutions, Support
+from outcry.exchange.governance.resolutions import Resolutions, Support
+from outcry.exchange.types.resolutions import Motion, Move, Moving, OpenPool, Resume
 from outcry.features.staking.types import queries
 from outcry.features.staking.types.resolution_responses import (
     MotionView,
     MovingView,
     ResolutionsView,
 )
-from outcry.features.staking.types.resolutions import Motion, Move, Moving, OpenPool, Resume
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
 

@@ -6,8 +6,8 @@ from msgspec.structs import replace
 
 from outcry.answers.node import OwnView, Status
 from outcry.consensus.participation import SCORE_ONE
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.features.staking.rules.convictions import Convictions
-from outcry.features.staking.rules.resolutions import Resolutions
 from outcry.features.staking.service.directory import Validators
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric

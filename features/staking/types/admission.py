@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from outcry.features.staking.types.resolutions import Motion
+from outcry.exchange.types.resolutions import Motion
 from outcry.primitives.codec import Bytes20
 
 ADMISSION_MAJORITY_PPM: Final = 666_667  # more than two thirds of the power

@@ -14,19 +14,19 @@ from typing import Final
 from msgspec.structs import astuple, replace
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport
 from outcry.exchange.work.meter import LOOKS_PER_UNIT
 from outcry.features.listings.rules import NO_SOURCE
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.rules.staked_feature import StakedFeature
 from outcry.features.tokens.rules.proposals import Outcome, Proposal
 from outcry.features.tokens.rules.symbols import check_symbol, comparison_work
 from outcry.features.tokens.types.actions import AdmitToken, ProposeToken, proposal_fee

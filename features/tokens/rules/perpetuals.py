@@ -8,13 +8,13 @@ from functools import partial
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
+from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.terms import Terms, listed_terms, terms_of
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.rules.staked_feature import StakedFeature
-from outcry.features.staking.types.resolutions import MotionRefused
 from outcry.features.tokens.rules.symbols import check_symbol, comparison_work
 from outcry.features.tokens.types.actions import ListPerpetual
 from outcry.features.tokens.types.events import PerpetualListed

@@ -7,9 +7,9 @@ import msgspec
 
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.genesis import StakingGenesis, Units
+from outcry.exchange.types.resolutions import Motion
 from outcry.exchange.types.scopes import Scope
 from outcry.features.listings.types import StepUnits
-from outcry.features.staking.types.resolutions import Motion
 from outcry.primitives.codec import Bytes20, Unsigned
 
 SYMBOL_CHARS_MAX: Final = 10  # leaves room for a number in a market's name; more: E101

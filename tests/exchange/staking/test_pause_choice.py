@@ -19,9 +19,9 @@ from outcry.exchange.types.actions import (
 )
 from outcry.exchange.types.events import Withdrawn
 from outcry.exchange.types.pauses import Paused, Resumed
+from outcry.exchange.types.resolutions import Resume, Suspend
 from outcry.exchange.types.scopes import SCOPE_ALL
 from outcry.features.staking.rules.pause_votes import HOUR_MS, PauseVotes
-from outcry.features.staking.types.resolutions import Resume, Suspend
 from tests.exchange.perpetual_world import of
 from tests.exchange.recovering import plant
 from tests.exchange.test_recovery import FATAL_PRICE, SECOND, TRANSFER, Governed, Network

@@ -3,12 +3,11 @@
 import pytest
 from msgspec import msgpack, structs
 
+from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.genesis import PoolTerms
-from outcry.features.notes.types.errors import TermsRefused
-from outcry.features.staking.rules.resolutions import Resolutions
-from outcry.features.staking.types.resolutions import (
+from outcry.exchange.types.resolutions import (
     MOVED,
     NOTICE_DAYS_MIN,
     Abstain,
@@ -18,6 +17,7 @@ from outcry.features.staking.types.resolutions import (
     NoVote,
     OpenPool,
 )
+from outcry.features.notes.types.errors import TermsRefused
 from outcry.primitives.notes.development import development_keys
 from tests.exchange.staking.staking_world import VAULT, StakingWorld
 from tests.exchange.world import NETWORK, QUOTE, codes, restored

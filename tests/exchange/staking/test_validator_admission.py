@@ -2,10 +2,10 @@
 
 import pytest
 
-from outcry.features.staking.rules.resolutions import Resolutions
+from outcry.exchange.governance.resolutions import Resolutions
+from outcry.exchange.types.resolutions import MotionRefused, NoVote
 from outcry.features.staking.types.actions import Join, Leave
 from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
-from outcry.features.staking.types.resolutions import MotionRefused, NoVote
 from tests.exchange.staking.staking_world import OPERATORS, STAKE_MIN, StakingWorld, make_keys
 from tests.exchange.world import codes, restored
 

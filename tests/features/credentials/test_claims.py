@@ -5,6 +5,7 @@ from datetime import date
 import pytest
 from msgspec.structs import replace
 
+from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.credentials.rules import Credentials, feature
 from outcry.features.credentials.types.actions import (
     CALENDAR_DAYS_MAX,
@@ -15,7 +16,6 @@ from outcry.features.credentials.types.actions import (
 from outcry.features.credentials.types.errors import ShowingRefused, ShowingsFull, UnknownIssuer
 from outcry.features.credentials.types.reports import ShowingReport
 from outcry.features.credentials.types.requirements import ClaimRequirement
-from outcry.features.staking.types.resolutions import MotionRefused
 from tests.exchange.world import BASE, codes, restored
 from tests.features.credentials.world import ISSUER, IssuerWorld
 

@@ -8,9 +8,9 @@ from outcry.exchange.pauses import action_pause, feature_pause
 from outcry.exchange.snapshots import take as snapshot
 from outcry.exchange.types.actions import CancelAll, Conditional, Side, Trigger
 from outcry.exchange.types.events import Closed, Halted, Reopened, Triggered
+from outcry.exchange.types.resolutions import Suspend
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.types.actions import RemoveLiquidity
-from outcry.features.staking.types.resolutions import Suspend
 from outcry.primitives.liquidity.lots import NO_KEY
 from tests.exchange.world import buy, codes, place, restored, sell
 from tests.features.amm.rules.world import HALTING, PRICE, LiquidityWorld, add, events, fills, take

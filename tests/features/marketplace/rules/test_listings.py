@@ -5,6 +5,7 @@ from msgspec.structs import replace
 
 from outcry.exchange.types.actions import CloseAccount
 from outcry.exchange.types.faults import UnknownToken
+from outcry.exchange.types.resolutions import NoVote
 from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.leases import rules as leases
 from outcry.features.leases.types import EndLease, Lease, LeasesFull, UnknownLease
@@ -13,7 +14,6 @@ from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types import errors
 from outcry.features.marketplace.types.featured import BidForPlacement
 from outcry.features.marketplace.types.terms import DAY_MS
-from outcry.features.staking.types.resolutions import NoVote
 from tests.exchange.world import codes
 from tests.features.marketplace.rules.world import PRICE, XOM, file, order
 

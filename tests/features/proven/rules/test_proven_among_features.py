@@ -8,11 +8,11 @@ from outcry.exchange.types.actions import CancelAll, Lifetime, Pay, Side
 from outcry.exchange.types.events import Transferred
 from outcry.exchange.types.faults import TooManyOrders
 from outcry.exchange.types.pauses import ActionPaused, Pause
+from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.proven.rules import Proven, feature
 from outcry.features.proven.types.events import ProvenClosed, ProvenFilled, ProvenMoved
 from outcry.features.proven.types.terms import provers_address
 from outcry.features.staking.types.actions import RotateKeys
-from outcry.features.staking.types.resolutions import MotionRefused
 from outcry.features.states.rules.sequencer import Sequencer
 from outcry.features.states.types.slots import Target
 from tests.exchange.recovering import Recovering, plant

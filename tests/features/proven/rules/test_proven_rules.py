@@ -14,6 +14,7 @@ from outcry.exchange.types.actions import (
     Together,
 )
 from outcry.exchange.types.events import Transferred
+from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.proven.rules import feature
 from outcry.features.proven.types import errors
 from outcry.features.proven.types.actions import CancelProven, PayProven, PlaceProven
@@ -36,7 +37,6 @@ from outcry.features.proven.types.terms import (
     ProvenToken,
     provers_address,
 )
-from outcry.features.staking.types.resolutions import MotionRefused
 from outcry.features.states.types.errors import StateOrderInvalid, StateOrderUnsigned
 from outcry.features.states.types.slots import Target
 from outcry.primitives import codec

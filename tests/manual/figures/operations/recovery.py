@@ -3,7 +3,7 @@
 from outcry.exchange import recovery
 from outcry.exchange.pauses import feature_pause
 from outcry.exchange.protocol import VERSIONS
-from outcry.features.staking.types.resolutions import PAUSE_HOURS_MAX
+from outcry.exchange.types.resolutions import PAUSE_HOURS_MAX
 
 SHARED = recovery.shared_features([kind for rules in VERSIONS for kind in rules.features])
 FIGURES = [

@@ -1,5 +1,5 @@
 """The motions that validators' operators vote on, and their events. See
-`features.staking.rules.resolutions`."""
+`exchange.governance.resolutions`."""
 
 from typing import Annotated, ClassVar, Final, Literal, TypeAlias
 

@@ -23,11 +23,10 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
+from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM
-from outcry.features.notes.rules import Notes
-from outcry.features.staking.rules.staked_feature import StakedFeature
-from outcry.features.staking.types.resolutions import (
+from outcry.exchange.types.resolutions import (
     MOVED,
     NOTICE_DAYS_MIN,
     Abstain,
@@ -42,6 +41,7 @@ from outcry.features.staking.types.resolutions import (
     Resume,
     Voted,
 )
+from outcry.features.notes.rules import Notes
 from outcry.primitives.codec import Bytes20, Record
 from outcry.primitives.sections import Form
 

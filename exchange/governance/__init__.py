@@ -1,0 +1,5 @@
+"""Governance: the decisions that validators and their operators make by voting power.
+
+resolutions  counts operators' votes on the motions of all features
+quorum       counts validators' reports, and defines the quorum of more than two thirds
+"""
