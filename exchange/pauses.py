@@ -26,6 +26,7 @@ from outcry.exchange.due import NEVER
 from outcry.exchange.feature import Feature
 from outcry.exchange.types.actions import Action, Cancel, CancelAll, CancelClient, market_of
 from outcry.exchange.types.block import EpochInput, VerdictInput
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.pauses import ActionPaused, Pause, Paused, Resumed, TransactionPaused
 from outcry.exchange.types.scopes import NOBODY
 from outcry.primitives.codec import Record, Unsigned
@@ -153,7 +154,7 @@ class Pauses(Feature):
     def _announce(self, event: type[Paused], pauses: Iterable[Pause]) -> None:
         for pause in pauses:
             self.context.engine.emit(
-                event(bytes(32), pause.owner or NOBODY, pause.kind, pause.name)
+                event(NO_SOURCE, pause.owner or NOBODY, pause.kind, pause.name)
             )
 
     def _change(self, in_force: list[PauseRecord]) -> None:

@@ -11,6 +11,9 @@ service  its part of a node: `SERVICES`, `RECORDERS`, `ROUTES`, `CHANNELS`, `ACC
 client   its namespace in the SDK: `LoansViewer` and `LoansTrader` for `loans`
 cli      its `COMMANDS`
 
+`REQUIRES` in a feature's `__init__.py` names the features that its types and rules import. These
+dependencies have no cycle.
+
 Each layer loads only its own part. docs/architecture.md walks through adding a feature.
 """
 

@@ -12,6 +12,7 @@ validators have named it, and promises a time until which they can leave in the 
 move can name another successor, but never an earlier time.
 """
 
+from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from typing import TypeVar
@@ -19,13 +20,14 @@ from typing import TypeVar
 from msgspec.structs import astuple
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.feature import Feature
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
-from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM, PoolTerms
 from outcry.exchange.types.resolutions import (
     MOVED,
     NOTICE_DAYS_MIN,
@@ -41,7 +43,6 @@ from outcry.exchange.types.resolutions import (
     Resume,
     Voted,
 )
-from outcry.features.notes.rules import Notes
 from outcry.primitives.codec import Bytes20, Record
 from outcry.primitives.sections import Form
 
@@ -62,6 +63,22 @@ class Support:
     motion: Motion
     operators: tuple[bytes, ...]
     ppm: int
+
+
+class PoolMotions(Feature, ABC):
+    """The interface of the feature that carries out `OpenPool`.
+
+    Other features bring their own motions, and call `Resolutions.vote`. This one remains an action
+    of `Resolutions`, because released protocol versions store and pause it with that feature.
+    """
+
+    @abstractmethod
+    def check_terms(self, terms: PoolTerms) -> None:
+        """Raise an `ActionFault` unless the shielded pool could open on these terms."""
+
+    @abstractmethod
+    def open(self, terms: PoolTerms) -> None:
+        """Open the shielded pool."""
 
 
 class Resolutions(StakedFeature):
@@ -90,7 +107,7 @@ class Resolutions(StakedFeature):
         From: the operator of a validator in the set, with scope STAKE.
         Checks: the motion could be carried out now.
         Effects: `Voted`, and with four fifths of the power what the motion says; or `Abstained`.
-        Errors: `NoVote`, `MotionRefused`, those of `Notes.check_terms`; then nothing changed.
+        Errors: `NoVote`, `MotionRefused`, those of `PoolMotions`; then nothing changed.
         """
         operator, motion = request.account.address, request.action
         if isinstance(motion, AnyMotion):
@@ -140,10 +157,10 @@ class Resolutions(StakedFeature):
             raise NoVote(f"0x{operator.hex()} operates no validator of this epoch; {NoVote.advice}")
 
     def _check(self, motion: AnyMotion) -> None:
-        """Errors: `MotionRefused`, those of `Notes.check_terms`."""
+        """Raise an `ActionFault` unless the motion could be carried out now."""
         context = self.context
         if isinstance(motion, OpenPool):
-            self._notes().check_terms(motion.terms)
+            self._pool().check_terms(motion.terms)
         elif isinstance(motion, Resume):
             pauses = context.the(Pauses).in_force
             if not any(one.height == motion.height and not one.is_ending for one in pauses):
@@ -159,16 +176,16 @@ class Resolutions(StakedFeature):
         ):
             raise MotionRefused(f"owners need time to leave; give {NOTICE_DAYS_MIN} days or more")
 
-    def _notes(self) -> Notes:
-        """Errors: `MotionRefused`."""
-        notes = self.context.get(Notes)
-        if notes is None:
-            raise MotionRefused("this network's vault cannot pay notes; move to a new vault first")
-        return notes
+    def _pool(self) -> PoolMotions:
+        """Return the feature of the shielded pool, or raise `MotionRefused` if there is none."""
+        for feature in self.context.features.values():
+            if isinstance(feature, PoolMotions):
+                return feature
+        raise MotionRefused("this network's vault cannot pay notes; move to a new vault first")
 
     def _carry_out(self, motion: AnyMotion) -> None:
         if isinstance(motion, OpenPool):
-            self._notes().open(motion.terms)
+            self._pool().open(motion.terms)
         elif isinstance(motion, Resume):
             self.context.the(Pauses).end_with_epoch(motion.height)
         else:

@@ -1,1 +1,3 @@
 """Liquidity pools inside the order books, conversions, and flash loans."""
+
+REQUIRES = ("listings", "pricing")

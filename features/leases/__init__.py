@@ -1,1 +1,3 @@
 """Files that validators store for a fee (docs/trading/files.md)."""
+
+REQUIRES = ("staking",)

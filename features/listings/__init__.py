@@ -1,1 +1,3 @@
 """Spot markets that anyone opens and closes (docs/trading/markets.md)."""
+
+REQUIRES = ("names", "staking")

@@ -29,6 +29,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX, CancelAll
 from outcry.exchange.types.block import EpochInput
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market, MarketRules
 from outcry.features.listings.types import (
@@ -46,7 +47,6 @@ from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
-NO_SOURCE: Final = bytes(32)  # the source of what happens by itself
 CANCELLED_PER_BLOCK_ITEMS_MAX: Final = 20_000  # orders of closed markets; then the next block
 
 

@@ -1,1 +1,3 @@
 """Loans against private positions (docs/trading/loans.md)."""
+
+REQUIRES = ("notes", "perpetuals", "staking")

@@ -2,3 +2,5 @@
 
 See docs/operations/moderation.md.
 """
+
+REQUIRES = ("leases", "marketplace")

@@ -1,1 +1,3 @@
 """Private payments with the notes of a shielded pool (docs/trading/private-payments.md)."""
+
+REQUIRES = ("leases",)

@@ -1,1 +1,3 @@
 """Perpetual futures and their price oracle (docs/trading/perpetuals.md)."""
+
+REQUIRES = ("listings", "notes")

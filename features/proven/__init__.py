@@ -1,1 +1,3 @@
 """Proven markets: the validators operate a proven state; see docs/internals/proven.md."""
+
+REQUIRES = ("states",)

@@ -1,1 +1,3 @@
 """Community chat rooms, with an owner and moderators (docs/trading/chat.md)."""
+
+REQUIRES = ("names", "staking")

@@ -1,1 +1,3 @@
 """Tokens and perpetual markets that operators add to a network (docs/operations/tokens.md)."""
+
+REQUIRES = ("listings", "perpetuals")

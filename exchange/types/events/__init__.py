@@ -9,6 +9,7 @@ from outcry.exchange.types.actions import Action, AtMarket, Bracket, CancelClien
 from outcry.exchange.types.events.account_event import AccountEvent as AccountEvent
 from outcry.exchange.types.events.accounts import AccountClosed as AccountClosed
 from outcry.exchange.types.events.accounts import Transferred as Transferred
+from outcry.exchange.types.events.base import NO_SOURCE as NO_SOURCE
 from outcry.exchange.types.events.base import Event as Event
 from outcry.exchange.types.events.fees import FeeShared as FeeShared
 from outcry.exchange.types.events.fees import Referred as Referred

@@ -1,10 +1,13 @@
 """The base of all events, which are the exchange's only output besides its state root."""
 
-from typing import NamedTuple, Self
+from typing import Final, NamedTuple, Self
 
 from outcry.exchange.money.system_accounts import insurance_address
 from outcry.exchange.types.genesis import ExchangeGenesis, margin_token
 from outcry.primitives.codec import Record
+
+NO_SOURCE: Final = bytes(32)
+"""The `source` of an event that no transaction has caused."""
 
 Posting = tuple[bytes, int, int]
 """An account, a token, and the units that the account gets or, below zero, gives."""

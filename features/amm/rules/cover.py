@@ -11,8 +11,9 @@ from typing import NamedTuple
 from outcry.exchange.counting import count
 from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.features.amm.rules.claims import Position
-from outcry.features.amm.rules.custody import NO_SOURCE, Custody
+from outcry.features.amm.rules.custody import Custody
 from outcry.features.amm.rules.deposits import check_size
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.types import terms

@@ -21,8 +21,6 @@ from outcry.primitives.liquidity.arithmetic import PPM
 
 CLAIM_WORK: Final = 2  # for valuing a position or a reward, beside a unit for each counter
 
-NO_SOURCE: Final = bytes(32)  # the source of what happens by itself
-
 
 class Custody:
     """The pools' `account`, and the claims of other accounts on it."""

@@ -10,10 +10,10 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.events import Event, RollupCut
+from outcry.exchange.types.events import NO_SOURCE, Event, RollupCut
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.amm.rules.cover import Cover
-from outcry.features.amm.rules.custody import NO_SOURCE, Custody
+from outcry.features.amm.rules.custody import Custody
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.rules.positions import Positions
 from outcry.features.amm.rules.quoting import QuoteGuard

@@ -9,8 +9,9 @@ from operator import attrgetter
 
 from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.features.amm.rules.claims import Reward
-from outcry.features.amm.rules.custody import NO_SOURCE, Custody
+from outcry.features.amm.rules.custody import Custody
 from outcry.features.amm.rules.deposits import check_size, size_of
 from outcry.features.amm.rules.pool import Pool
 from outcry.features.amm.types.actions import FundReward

@@ -19,6 +19,7 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.resolutions import MotionRefused
 from outcry.features.credentials.rules.showings import Showing
@@ -43,7 +44,6 @@ from outcry.features.credentials.types.events import (
 )
 from outcry.features.credentials.types.reports import ShowingReport
 from outcry.features.credentials.types.requirements import ClaimRequirement
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.pricing.rules import Pricing
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form

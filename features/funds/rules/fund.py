@@ -13,10 +13,10 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.pauses import Pauses
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.faults import ActionFault, StateCorrupt
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.rules.claims import Position
-from outcry.features.amm.rules.custody import NO_SOURCE
 from outcry.features.amm.rules.deposits import check_addition, check_size
 from outcry.features.funds.types.actions import RedeemShares
 from outcry.features.funds.types.assets import FundAssets, Pair

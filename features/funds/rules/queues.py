@@ -11,8 +11,8 @@ from outcry.exchange.due import NEVER
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.faults import ActionFault
-from outcry.features.amm.rules.custody import NO_SOURCE
 from outcry.features.amm.rules.deposits import size_of
 from outcry.features.funds.rules.feature import FundFeature, Funds
 from outcry.features.funds.rules.fund import Fund

@@ -12,9 +12,9 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.faults import UnknownToken
 from outcry.exchange.types.genesis import margin_token
-from outcry.features.amm.rules.custody import NO_SOURCE
 from outcry.features.funds.rules.feature import FundFeature, Funds
 from outcry.features.funds.rules.fund import check_standard
 from outcry.features.funds.rules.tickets import QueueId, QueueTicket

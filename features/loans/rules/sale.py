@@ -18,8 +18,8 @@ from msgspec.structs import replace
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.genesis import PPM
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.loans.rules.lenders import Lenders
 from outcry.features.loans.rules.quotes import Quotes
 from outcry.features.loans.rules.terms import LoanFeature, LoanTerms

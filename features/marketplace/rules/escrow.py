@@ -7,7 +7,7 @@ from typing import Final
 
 from outcry.exchange.due import NOW
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.features.listings.rules import NO_SOURCE
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.features.marketplace.rules.purchases import Purchases
 from outcry.features.marketplace.rules.state import ShopPurchase
 from outcry.features.marketplace.types import actions, terms

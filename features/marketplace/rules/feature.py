@@ -10,9 +10,9 @@ from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.faults import AccountBound, StateCorrupt
 from outcry.exchange.types.reports import ValidatorReport
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.marketplace.rules.arbiters import Arbiters
 from outcry.features.marketplace.rules.buying import buy
 from outcry.features.marketplace.rules.custody import ShopCustody

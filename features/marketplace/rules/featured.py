@@ -16,8 +16,7 @@ from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.events import Event
-from outcry.features.listings.rules import NO_SOURCE
+from outcry.exchange.types.events import NO_SOURCE, Event
 from outcry.features.marketplace.rules.feature import Marketplace
 from outcry.features.marketplace.rules.state import ShopListing
 from outcry.features.marketplace.types.events import ListingEnded, ListingSet

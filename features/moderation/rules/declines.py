@@ -10,9 +10,9 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.leases.rules import Leases
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.moderation.types import DeclineChanged, DeclineReport
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form

@@ -21,7 +21,7 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
-from outcry.exchange.feature import Feature
+from outcry.exchange.governance.resolutions import PoolMotions
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
@@ -88,7 +88,7 @@ class NotesRecord(Record):
     annex: PoolCommitment | None
 
 
-class Notes(Feature):
+class Notes(PoolMotions):
     """The feature of the shielded pool, which is open once it has `terms`. `features.loans.rules`
     builds on its public face."""
 

@@ -26,7 +26,6 @@ MARGIN_WORK: Final = 10  # for valuing a margin
 POSITION_WORK: Final = 4  # for each of its positions
 ORDERS_PER_UNIT: Final = 12  # of work, for adding up the open orders of an account
 INSURANCE_SHARE_PPM: Final = 100_000  # of each fee, rounded down; the fee collector gets the rest
-NO_SOURCE: Final = bytes(32)  # the source of what the exchange does by itself
 
 
 def in_order(margins: Iterable[Margin]) -> list[Margin]:

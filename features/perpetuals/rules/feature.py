@@ -27,7 +27,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
-from outcry.exchange.types.events import Event, RollupCut
+from outcry.exchange.types.events import NO_SOURCE, Event, RollupCut
 from outcry.exchange.types.faults import AccountBound, ActionFault, StateCorrupt
 from outcry.exchange.types.genesis import (
     DEVELOPMENT_CHAINS,
@@ -39,7 +39,7 @@ from outcry.exchange.types.genesis import (
 from outcry.features.perpetuals.rules import records
 from outcry.features.perpetuals.rules.alarms import Alarms, slack_of
 from outcry.features.perpetuals.rules.backstops import LOOKS_PER_BLOCK_MAX, Backstops
-from outcry.features.perpetuals.rules.clearinghouse import NO_SOURCE, Clearinghouse, in_order
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.departures import Departures
 from outcry.features.perpetuals.rules.funding import Funding
 from outcry.features.perpetuals.rules.funds import Funds

@@ -18,8 +18,9 @@ from outcry.exchange.orders.brackets import check_exits
 from outcry.exchange.orders.places import check_room
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import Bracket
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subaccount_address
-from outcry.features.perpetuals.rules.clearinghouse import NO_SOURCE, Clearinghouse, in_order
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.funds import Funds
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.order_entry import OrderEntry

@@ -18,9 +18,9 @@ from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX, taken
 from outcry.exchange.matching.fillability import RESTING, check_lifetime
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.actions import Lifetime, Place, Reduce, Side
-from outcry.exchange.types.events import Closed, Filled, Placed
+from outcry.exchange.types.events import NO_SOURCE, Closed, Filled, Placed
 from outcry.exchange.types.faults import InvalidOrder, NotFillable, TooManyOrders
-from outcry.features.perpetuals.rules.clearinghouse import NO_SOURCE, Clearinghouse
+from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.margin import Contract, Margin
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.features.perpetuals.rules.plan import (

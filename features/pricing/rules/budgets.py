@@ -6,8 +6,8 @@ from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.transfers import Transfers
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.genesis import ExchangeGenesis
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 

@@ -5,9 +5,8 @@ from dataclasses import dataclass
 from typing import Self
 
 from outcry.exchange.due import NEVER
-from outcry.exchange.types.events import Event
+from outcry.exchange.types.events import NO_SOURCE, Event
 from outcry.exchange.types.scopes import NOBODY
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.proven.types.actions import PackedSignature, pack_signature, unpack_signature
 from outcry.features.proven.types.events import ProvenBlockChanged
 from outcry.features.proven.types.terms import BLOCK_S_MAX, ProvenBlockState

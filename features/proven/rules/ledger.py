@@ -7,10 +7,9 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 
 from outcry.exchange.types.actions import Lifetime
-from outcry.exchange.types.events import Event
+from outcry.exchange.types.events import NO_SOURCE, Event
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.scopes import NOBODY
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.proven.rules.backlog import Backlog, BacklogRecord, PendingBlock, SlotRecord
 from outcry.features.proven.types.events import (
     ProvenClosed,

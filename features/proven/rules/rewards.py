@@ -8,7 +8,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
-from outcry.features.listings.rules import NO_SOURCE
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.features.proven.rules.backlog import PendingBlock
 from outcry.features.proven.types.terms import provers_address
 

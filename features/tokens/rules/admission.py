@@ -22,11 +22,11 @@ from outcry.exchange.money.system_accounts import burn_address
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
+from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.tokens import FIRST_FUND_ID, AdmittedToken, TrialReport
 from outcry.exchange.work.meter import LOOKS_PER_UNIT
-from outcry.features.listings.rules import NO_SOURCE
 from outcry.features.tokens.rules.proposals import Outcome, Proposal
 from outcry.features.tokens.rules.symbols import check_symbol, comparison_work
 from outcry.features.tokens.types.actions import AdmitToken, ProposeToken, proposal_fee
