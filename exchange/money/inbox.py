@@ -17,6 +17,7 @@ from dataclasses import dataclass
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.feature import Feature
+from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.block import Entry, EntryKind, EpochInput, Observation
 from outcry.exchange.types.faults import EntryMismatch
 from outcry.primitives.codec import Bytes32, Record, Unsigned
@@ -84,7 +85,7 @@ class Inbox(Feature):
         powers = context.genesis.powers
         self._holders = context.genesis.holders()  # by place, as are the powers
         self._powers = tuple(powers)
-        self._quorum_above = 2 * sum(powers)
+        self._power_total = sum(powers)
         # By validator: entries next_index, next_index + 1, ... without a gap.
         self._reported: list[list[Entry]] = [[] for _ in powers]
         self._rollups = [0] * len(powers)
@@ -120,7 +121,7 @@ class Inbox(Feature):
         self._rollups = [self._rollups[place] if stays else 0 for place, stays in enumerate(kept)]
         self._holders = list(holders)
         self._powers = tuple(powers)
-        self._quorum_above = 2 * sum(powers)
+        self._power_total = sum(powers)
 
     def observe(self, validator: int, observation: Observation) -> None:
         """Take over what a validator reports.
@@ -149,7 +150,7 @@ class Inbox(Feature):
         seen = 0
         for known, power in sorted(zip(self._rollups, self._powers, strict=True), reverse=True):
             seen += power
-            if 3 * seen > self._quorum_above:
+            if is_quorum(seen, self._power_total):
                 self.settled = max(self.settled, known)
                 return
 
@@ -210,7 +211,7 @@ class Inbox(Feature):
         self.settled, self._refused, self._early = record.settled, record.refused, record.early
         self._holders = [item.holder for item in reporters] if record.has_holders else None
         self._powers = tuple(item.power for item in reporters)
-        self._quorum_above = 2 * sum(self._powers)
+        self._power_total = sum(self._powers)
         self._reported = [list(item.entries) for item in reporters]
         self._rollups = [item.rollup for item in reporters]
 
@@ -241,7 +242,7 @@ class Inbox(Feature):
         for reported, weight in zip(self._reported, self._powers, strict=True):
             if reported:
                 total = power[reported[0]] = power.get(reported[0], 0) + weight
-                if 3 * total > self._quorum_above:
+                if is_quorum(total, self._power_total):
                     return reported[0]
         return None
 

@@ -24,6 +24,7 @@ import trio
 
 from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Accusation, SignedRollup
+from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.flush import ROLLUP_KIND
 from outcry.node.agreement.interface import PeerNetwork
@@ -97,7 +98,7 @@ class PendingRollup:
     def has_quorum(self) -> bool:
         """Whether more than two thirds of the power have signed."""
         power = sum(self.signers[place][1] for place in self.signatures)
-        return 3 * power > 2 * sum(power for _, power in self.signers)
+        return is_quorum(power, sum(power for _, power in self.signers))
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ import pytest
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import CancelAll
 from outcry.features.proven.rules import Proven
-from outcry.features.proven.rules.pending_reports import Tally
+from outcry.features.proven.rules.pending_reports import PendingReports
 from outcry.features.proven.rules.rewards import ProverRewards
 from outcry.features.states.rules.netting import Netting
 from outcry.features.states.rules.sequencer import Sequencer
@@ -74,7 +74,7 @@ def first_finding(plant):
 MISTAKES = {  # by their findings
     "other balances than its events": changed(Sequencer, "undo", keeps_deposits),
     "the chain has not|not the next entry|another owner|other balances": changed(
-        Tally, "take", believes_the_first
+        PendingReports, "take", believes_the_first
     ),
     "a revert has changed": changed(Proven, "_follow_blocks", cancels_signed_orders),
     "provers are not paid": changed(ProverRewards, "count", pays_for_commits_only),

@@ -136,7 +136,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Lenders.settle, "min(self.reserve, up(missing * supply, value))", "0")),
     ("opened-by-a-majority", "Half of the power opens a position.",
      Story(watch.test_a_position_is_opened_once_more_than_two_thirds_can_read_it),
-     (Watch.is_quorum, "3 * power > 2 *", "2 * power >")),
+     (Watch.is_quorum, "is_quorum(power,", "is_quorum(power * 4 / 3,")),
     ("opened-with-a-pledge", "Validators vouch for a position that begins with money.",
      Story(watch.test_nobody_vouches_for_a_position_that_is_unreadable_or_not_empty,
            arguments=("pledge",)),

@@ -136,7 +136,7 @@ def keep_reports_by_place() -> AbstractContextManager[None]:
         self._reported = [*self._reported, *([] for _ in range(missing))][: len(holders)]
         self._rollups = [*self._rollups, *([0] * missing)][: len(holders)]
         self._holders, self._powers = list(holders), tuple(powers)
-        self._quorum_above = 2 * sum(powers)
+        self._power_total = sum(powers)
 
     return patched((Inbox, "begin_epoch", begin_epoch))
 

@@ -1,11 +1,11 @@
 """A showing of a credential, and what validators' reports on it add up to."""
 
-from collections import Counter
 from collections.abc import Mapping
 from typing import Self
 
 from msgspec.structs import replace
 
+from outcry.exchange.governance.quorum import QuorumTally
 from outcry.features.credentials.types.actions import Claim
 from outcry.features.credentials.types.queries import ShowingState
 from outcry.features.credentials.types.reports import ShowingVerdict
@@ -31,12 +31,10 @@ class Showing(Record):
     def after(self, operator: bytes, verdict: ShowingVerdict, powers: Mapping[bytes, int]) -> Self:
         """The showing with an operator's newest report, counted by the present `powers`."""
         reports = {who: old for who, old in self.reports if who in powers} | {operator: verdict}
-        total, tally = sum(powers.values()), Counter[ShowingVerdict]()
-        for who, said in reports.items():
-            tally[said] += powers[who]
-        if 3 * tally.pop("valid", 0) > 2 * total:
+        tally = QuorumTally(reports.items(), powers)
+        if tally.winner() == "valid":
             return replace(self, reports=[], state="accepted", obstacle=None)
-        obstacle = tally.most_common(1)[0][0] if tally and 3 * tally.total() >= total else None
-        if 3 * (tally["invalid"] + tally["missing"]) >= total:
+        obstacle = tally.objection(lambda said: said != "valid")
+        if tally.objection(lambda said: said in ("invalid", "missing")):
             return replace(self, reports=[], state="refused", obstacle=obstacle)
         return replace(self, reports=list(reports.items()), obstacle=obstacle)

@@ -17,6 +17,7 @@ from typing import Final
 import msgspec
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.money.inbox import Inbox
 from outcry.features.loans.types.actions import Enlist, Expose, HandKey, Vouch
 from outcry.features.loans.types.errors import NotWatched, NoWatcher
@@ -112,7 +113,7 @@ class Watch:
     def is_quorum(self, accounts: Iterable[bytes], members: Counter[bytes]) -> bool:
         """Whether these different accounts have more than two thirds of all power."""
         power = sum(members[account] for account in accounts)
-        return 3 * power > 2 * sum(self._context.the(Inbox).powers)
+        return is_quorum(power, sum(self._context.the(Inbox).powers))
 
     @property
     def public(self) -> bytes | None:

@@ -15,6 +15,7 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
+from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.types.block import EpochInput, Reported
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, PPM
@@ -107,7 +108,7 @@ class Oracle(Feature):
         )
         total, reporting = sum(powers), sum(power for _, power in reports)
         part = reporting * PPM // total
-        if 3 * reporting <= 2 * total:
+        if not is_quorum(reporting, total):
             return Reading(STALE, 0, part)
         index = median(reports)
         low, high = _reaching(reports, total, 3), _reaching(reversed(reports), total, 3)

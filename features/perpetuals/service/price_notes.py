@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.views import PerpetualView
 
@@ -34,7 +35,7 @@ def price_note(market: PerpetualView) -> str:
     if market.state == "ended":
         return _ENDED
     if market.state == "halted":
-        too_few = 3 * market.reporting_ppm <= 2 * PPM
+        too_few = not is_quorum(market.reporting_ppm, PPM)
         why = _HALTS.get(market.reason, "The market is halted.")
         sentences = [why, _reporting(market) if too_few else "", _HALTED]
     else:

@@ -21,7 +21,7 @@ from outcry.exchange.types.pauses import ActionPaused
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.features.proven.rules.ledger import ProvenLedger, ProvenLedgerRecord
 from outcry.features.proven.rules.motions import check_succession, check_terms
-from outcry.features.proven.rules.pending_reports import Tally, Votes
+from outcry.features.proven.rules.pending_reports import PendingReports, Votes
 from outcry.features.proven.rules.rewards import ProverRewards
 from outcry.features.proven.types.actions import (
     CancelProven,
@@ -92,9 +92,9 @@ class Proven(StakedFeature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         self.ledger: ProvenLedger | None = None
-        self.entries = Tally[ProvenEntry]()
-        self.blocks = Tally[ProvenBlockReport]()
-        self.conditions = Tally[ProvenCondition]()
+        self.entries = PendingReports[ProvenEntry]()
+        self.blocks = PendingReports[ProvenBlockReport]()
+        self.conditions = PendingReports[ProvenCondition]()
         self.rewards = ProverRewards(context)
         self._has_news = False
         self._height = 0
@@ -274,7 +274,7 @@ class Proven(StakedFeature):
             old.clear_books("new terms", source)
             new.restore(old.record())
         else:
-            self.entries, self.conditions = Tally(), Tally()
+            self.entries, self.conditions = PendingReports(), PendingReports()
         new.advance(self.context.time_ms)
         self.rewards.open_account()
 
@@ -307,8 +307,8 @@ class Proven(StakedFeature):
         self.context.the(Resolutions).restore_votes(record.votes)
         if record.ledger is not None:
             self._open_ledger(record.ledger.terms).restore(record.ledger)
-        self.entries, self.blocks = Tally(record.entries), Tally(record.blocks)
-        self.conditions = Tally(record.conditions)
+        self.entries, self.blocks = PendingReports(record.entries), PendingReports(record.blocks)
+        self.conditions = PendingReports(record.conditions)
         self.rewards.work.extend(record.work)
         self._height = record.height
 

@@ -1,9 +1,9 @@
 """What validators have reported, until more than two thirds of the power agree."""
 
-from collections import Counter
 from collections.abc import Collection, Hashable, Iterable, Mapping
 from typing import Generic, TypeVar
 
+from outcry.exchange.governance.quorum import QuorumTally
 from outcry.primitives.codec import Bytes20, Unsigned
 
 T = TypeVar("T", bound=Hashable)
@@ -11,7 +11,7 @@ T = TypeVar("T", bound=Hashable)
 Votes = list[tuple[Unsigned, Bytes20, T]]
 
 
-class Tally(Generic[T]):
+class PendingReports(Generic[T]):
     """The newest report of each operator on numbered subjects. The caller limits the subjects."""
 
     def __init__(self, votes: Iterable[tuple[int, bytes, T]] = ()) -> None:
@@ -29,21 +29,18 @@ class Tally(Generic[T]):
 
     def take(self, subject: int, powers: Mapping[bytes, int]) -> T | None:
         """What a quorum reports, if anything. Then all reports on the subject are forgotten."""
-        support, total = Counter[T](), sum(powers.values())
-        for operator, value in self._votes.get(subject, {}).items():
-            support[value] += powers.get(operator, 0)
-            if 3 * support[value] > 2 * total:
-                self.forget(subject)
-                return value
-        return None
+        value = QuorumTally(self._votes.get(subject, {}).items(), powers).winner()
+        if value is not None:
+            self.forget(subject)
+        return value
 
     def forget(self, subject: int) -> None:
         """Drop all reports on a subject."""
         self._votes.pop(subject, None)
 
-    def among(self, operators: Collection[bytes]) -> "Tally[T]":
+    def among(self, operators: Collection[bytes]) -> "PendingReports[T]":
         """The reports of these operators."""
-        return Tally(vote for vote in self.votes() if vote[1] in operators)
+        return PendingReports(vote for vote in self.votes() if vote[1] in operators)
 
     def votes(self) -> Votes[T]:
         """All reports, each after its subject and operator."""

@@ -1,9 +1,9 @@
 """A proposed token, and what its validators' reports add up to."""
 
-from collections import Counter
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from outcry.exchange.governance.quorum import QuorumTally
 from outcry.exchange.types.tokens import TrialReport
 from outcry.features.tokens.types.actions import ProposeToken
 from outcry.features.tokens.types.queries import TrialState
@@ -17,6 +17,13 @@ class Outcome(NamedTuple):
     reason: str = ""
     scale: int = 0
 
+    @classmethod
+    def of(cls, report: TrialReport) -> "Outcome":
+        """Return the outcome that one validator's report supports."""
+        if report.verdict == "sound":
+            return cls("passed", scale=report.scale)
+        return cls("refused" if report.verdict == "unsound" else "waiting", report.reason)
+
 
 class Proposal(Record):
     """A proposal that is open until block time `until_ms`, with each operator's newest report."""
@@ -29,19 +36,10 @@ class Proposal(Record):
 
     def outcome(self, powers: Mapping[bytes, int]) -> Outcome:
         """Passed if more than two thirds of the power agree; refused if a third is against."""
-        scales, flaws, obstacles = Counter[int](), Counter[str](), Counter[str]()
-        for operator, report in self.reports:
-            power = powers.get(operator, 0)
-            if report.verdict == "sound":
-                scales[report.scale] += power
-            else:
-                (flaws if report.verdict == "unsound" else obstacles)[report.reason] += power
-        total = sum(powers.values())
-        for scale, power in scales.items():
-            if 3 * power > 2 * total:
-                return Outcome("passed", scale=scale)
-        if 3 * flaws.total() >= total:
-            return Outcome("refused", flaws.most_common(1)[0][0])
-        if 3 * obstacles.total() >= total:
-            return Outcome("waiting", obstacles.most_common(1)[0][0])
-        return Outcome("waiting", "too few validators have tried it yet")
+        tally = QuorumTally(((who, Outcome.of(report)) for who, report in self.reports), powers)
+        return (
+            tally.winner()
+            or tally.objection(lambda outcome: outcome.state == "refused")
+            or tally.objection(lambda outcome: outcome.state == "waiting")
+            or Outcome("waiting", "too few validators have tried it yet")
+        )

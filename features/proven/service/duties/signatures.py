@@ -12,6 +12,7 @@ from typing import Annotated, Final
 import msgspec
 import trio
 
+from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.network import AnchorPublic
 from outcry.features.proven.service.duties.faults import CommitUnsigned
 from outcry.node.agreement.interface import PeerNetwork
@@ -116,4 +117,4 @@ class CommitSignatures:
 
 def _has_quorum(signers: Signers, checked: dict[bytes, bytes]) -> bool:
     signed = sum(power for key, power in signers if key in checked)
-    return 3 * signed > 2 * sum(power for _, power in signers)
+    return is_quorum(signed, sum(power for _, power in signers))
