@@ -189,8 +189,8 @@ class Exchange(Queries):
                 item if item.version <= self.version else by_rules_of(self.version, item)
                 for item in transactions
             ]
-        for hear in hooks.hear_transactions:
-            hear(transactions)
+        for hook in hooks.on_transactions:
+            hook(transactions)
         scheduler.begin_block(block)
         if context.cancels_first:
             batch = self._cancel_first(transactions)
@@ -213,8 +213,8 @@ class Exchange(Queries):
         rollup = self.rollups.cut() if self.rollups.is_due() or block.epoch is not None else None
         leaves = {account.index: context.accounts.leaf(account) for account in context.touched}
         events = context.engine.drain()
-        for look_back in hooks.look_back:
-            look_back(events)
+        for after_block in hooks.after_block:
+            after_block(events)
         self._tree.update(leaves)
         self._history = digest(
             _HISTORY, self.network, self._history, codec.encode(self._history_fields(block, events))
@@ -237,8 +237,8 @@ class Exchange(Queries):
             self._carry_over.beacon = beacon
 
     def _use_beacon(self, beacon: bytes) -> None:
-        for hear in self._hooks.hear_beacon:
-            hear(beacon)
+        for hook in self._hooks.on_beacon:
+            hook(beacon)
 
     def due_ms(self) -> int | None:
         """The block time up to which it needs no empty block; None if its version needs all."""
@@ -296,7 +296,7 @@ class Exchange(Queries):
             fields = (*fields, block.epoch)
         if block.version > 1:
             fields = (*fields, block.version)
-        return (*fields, block.prices) if self._hooks.hear_prices else fields
+        return (*fields, block.prices) if self._hooks.on_prices else fields
 
     def _observe(self, observations: Iterable[tuple[int, Observation]]) -> None:
         """Take over what validators saw on the EVM chain, and whom they accuse."""
@@ -311,12 +311,12 @@ class Exchange(Queries):
 
     def _hear(self, block: BlockInput) -> None:
         """Take over validators' prices, and their reports to features."""
-        for hear in self._hooks.hear_prices:
+        for hook in self._hooks.on_prices:
             for reported in block.prices:
-                hear(reported)
-        for hear in self._hooks.hear_report:
+                hook(reported)
+        for hook in self._hooks.on_report:
             for validator, report in block.reports:
-                hear(validator, report)
+                hook(validator, report)
 
     def _take_entries(self) -> list[Entry]:
         """Credit the deposits that two thirds have seen; the requests among the entries."""

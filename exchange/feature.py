@@ -8,8 +8,8 @@
         def record(self) -> NamesRecord: ...
         def restore(self, record: NamesRecord) -> None: ...
 
-`Exchange.apply` walks all of them in one order, that of `exchange.protocol`, and asks each for what
-it has to do at that point of the block. What a feature has no rules for, it leaves out.
+At each stage of a block, `Exchange.apply` calls that stage's hook on all features, in the order in
+which `exchange.protocol` lists them. A feature overrides only the hooks that it needs.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from outcry.aliases import RENAMED_HOOKS
 from outcry.exchange.due import NEVER
 
 if TYPE_CHECKING:
@@ -37,22 +38,22 @@ if TYPE_CHECKING:
 
 
 class Feature:
-    """One part of an exchange, made when this begins, or when a version of the protocol brings it.
+    """A part of the state machine, created at genesis or by the protocol upgrade that adds it.
 
-    actions  what it carries out; the class of each says what a key needs for it
-    reports  what validators can report to it
-    form     how its state is kept; None if all that it knows follows from other parts
+    actions          the action types that it executes; each declares the key scope that it needs
+    reports          the types of validators' reports that it handles
+    form             the format of its state in snapshots; None if it has no state of its own
+    defines_markets  it defines tokens or terms of markets, so it is restored before the books
 
-    If it `defines_markets`, by their tokens or terms, it is restored before the books.
+    These attributes control how it is paused when a block fails (see `exchange.recovery`):
 
-    How it is paused if a block fails (`exchange.recovery`):
-
-    needs             the names of the features and last resorts whose pause is its own, too
-    exits             actions with which traders get their money out; these are paused last
-    coupled           actions that stop only with the whole feature, or somebody would lose money
-    paused_by_owner   those of them that can still be paused for a single owner
-    is_shared         several markets depend on it, so one market is paused first
-    sees_every_epoch  `begin_epoch` is called even while it is paused
+    needs             the names of the features and core functions whose pause also pauses it
+    exits             the actions with which traders get their money out; they are paused last
+    coupled           the actions that are paused only with the whole feature, because pausing
+                      one of them alone would cost somebody money
+    paused_by_owner   the coupled actions that can still be paused for a single owner
+    is_shared         several markets depend on it, so a single market is paused first
+    sees_every_epoch  `begin_epoch` is called even while the feature is paused
     """
 
     actions: ClassVar[tuple[type[Action], ...]] = ()
@@ -69,139 +70,169 @@ class Feature:
     def __init__(self, context: ExchangeContext) -> None:
         self.context = context
 
+    def __init_subclass__(cls) -> None:
+        super().__init_subclass__()
+        for released, present in RENAMED_HOOKS.items():
+            if released in vars(cls):
+                setattr(cls, present, vars(cls)[released])
+
     @classmethod
     def is_in(cls, _genesis: ExchangeGenesis) -> bool:
-        """Whether a network that began so has this feature."""
+        """Return whether a network with this genesis has the feature."""
         return True
 
     @classmethod
     def ordinary_actions(cls) -> list[type[Action]]:
-        """The actions that can be paused for everybody without locking or risking any money."""
+        """Return the actions that can be paused for everybody without locking or risking money."""
         return [action for action in cls.actions if action not in (*cls.exits, *cls.coupled)]
 
     @classmethod
     def refusal(cls) -> ActionFault:
-        """The error for one of its `actions` in a network that does not have it."""
+        """Return the error that rejects the feature's actions in a network that lacks it."""
         raise AssertionError(f"every network has {cls.__name__}")
 
-    # ---- what happens in a block, in this order ------------------------------------------------
+    # ---- the stages of a block, in their order -------------------------------------------------
 
     def begin_epoch(self, epoch: EpochInput) -> None:
-        """An epoch begins with this block."""
+        """Handle the start of an epoch. This is called in the first block of the epoch."""
 
     def observe(self, validator: int, observation: Observation) -> None:
-        """Take over what the validator at a place reports."""
+        """Record what a validator has observed on the settlement chain.
 
-    def hear_prices(self, reported: Reported) -> None:
-        """Take over the prices that a validator reports."""
+        Here and in the next two hooks, a validator is identified by its index in the current set.
+        """
 
-    def hear_report(self, validator: int, report: ValidatorReport) -> None:
-        """Take over what the validator at a place reports, if it is one of its `reports`."""
+    def on_prices(self, reported: Reported) -> None:
+        """Record the oracle prices that a validator has reported."""
+
+    def on_report(self, validator: int, report: ValidatorReport) -> None:
+        """Record a validator's report. Ignore it unless its type is listed in `reports`."""
 
     def begin_block(self) -> None:
-        """Do what is due before anybody acts."""
+        """Run the scheduled work that precedes the block's transactions."""
 
-    def hear_transactions(self, transactions: Sequence[Admitted | Refused]) -> None:
-        """Use what the block's transactions make public, before any is accepted or rejected."""
+    def on_transactions(self, transactions: Sequence[Admitted | Refused]) -> None:
+        """Inspect the block's transactions before any of them is accepted or rejected.
+
+        Use this for data that a transaction makes public even if it is rejected.
+        """
 
     def resume(self) -> None:
-        """Go on with what the block before has left over; signatures are checked by now."""
+        """Continue the work that the previous block left unfinished.
+
+        The signatures of this block's transactions have been checked by now.
+        """
 
     def act(self, request: ActionContext) -> None:
-        """Carry out one of the `actions`.
+        """Execute an action whose type is listed in `actions`.
 
-        Errors: an `ActionFault`; then nothing changed.
+        To reject it, raise an `ActionFault` before changing any state.
         """
         raise AssertionError(f"{type(self).__name__} does not carry out {request.action}")
 
     def leave(self, account: Account, source: bytes) -> None:
-        """An account is closed by the transaction `source`: end what is kept for it here, with a
-        main account what is kept for its owner."""
+        """Remove the feature's state for an account that the transaction `source` closes.
+
+        If it is a main account, also remove the state that belongs to its owner.
+        """
 
     def end_block(self) -> None:
-        """Do what follows from all that was asked for."""
+        """Run the work that follows the block's transactions."""
 
-    def look_back(self, events: Sequence[Event]) -> None:
-        """Learn from what has happened in the block; nothing more happens in it."""
+    def after_block(self, events: Sequence[Event]) -> None:
+        """Update the feature's state from all events of the block. This must not emit events."""
 
-    def hear_beacon(self, beacon: bytes) -> None:
-        """Use randomness that no action so far could foresee. It comes once in an epoch. Before
-        version 8 that is between two blocks, so it must emit no event and make no payment."""
+    def on_beacon(self, beacon: bytes) -> None:
+        """Use the epoch's random seed, which no earlier action could predict.
+
+        This is called once per epoch. Before protocol version 8 it is called between two blocks, so
+        it must neither emit events nor move money.
+        """
 
     def due_ms(self) -> int:
-        """The block time from which on it has work even in an empty block; `NOW`, or `NEVER`.
+        """Return the block time at which the feature next has work, even in an empty block.
 
-        Until then the network may rest. Too early only costs blocks. It must change nothing.
+        `NOW` and `NEVER` are valid results. An idle network produces no blocks until that time, so
+        a time that is too early only costs empty blocks. This must not change any state.
         """
         return NEVER
 
     def other_funds(self) -> Iterable[tuple[bytes, int, int]]:
-        """Money that refills an account's allowance of work although no rollup block lists it as
-        that account's: (address, token, units). Balances that have become empty are included."""
+        """Return the balances that refill a work allowance but are not listed in rollup blocks.
+
+        Each is a tuple of address, token and units. Include balances that have dropped to zero.
+        """
         return ()
 
     def open_market(self, number: int, market: Market) -> None:
-        """There is one more market, behind all others; its book is there."""
+        """Handle a newly listed market. It has the highest number, and its order book exists."""
 
     def add_token(self) -> None:
-        """There is one more token: `ExchangeContext.widen` the lists that are by token."""
+        """Handle a newly listed token: call `ExchangeContext.widen` on lists indexed by token."""
 
     # ---- pauses, see `exchange.pauses` ---------------------------------------------------------
 
     def own_markets(self) -> Iterable[int]:
-        """The markets that cannot trade without its scheduled work."""
+        """Return the markets that cannot trade while this feature is paused."""
         return ()
 
     def pause_market(self, number: int) -> None:
-        """A market is paused from this block on."""
+        """Handle the pause of a market, which begins with this block."""
 
     def resume_market(self, number: int) -> None:
-        """A market's pause has ended with this block."""
+        """Handle the end of a market's pause. The market trades again from this block on."""
 
-    def hear_pauses(self) -> None:
-        """Other pauses may be in force from this block on. Paused features hear this, too."""
+    def on_pauses_changed(self) -> None:
+        """Handle a possible change of the pauses in force. Paused features are called, too."""
 
-    # ---- what must hold ------------------------------------------------------------------------
+    # ---- invariants ----------------------------------------------------------------------------
 
     def count_held(self, held: list[int]) -> None:
-        """Add to `held`, by token, by how much the units have changed that are in no wallet but in
-        this feature's care, since they were counted last.
+        """Add the change in the feature's custody since the last call to `held`, by token.
 
-        Errors: `StateCorrupt`.
+        The exchange uses this to check after each block that no money was created or lost. Raise
+        `StateCorrupt` if the feature's own records do not add up.
         """
 
-    def in_care(self) -> Counter[int]:
-        """All such units by token, but for stakes, which accounts know themselves."""
+    def custodied_units(self) -> Counter[int]:
+        """Return the units of each token that the feature holds outside of all wallets.
+
+        Stakes are excluded, because accounts keep track of those themselves.
+        """
         return Counter()
 
     def bonds(self) -> Counter[tuple[Account, int]]:
-        """The units that stay reserved whatever orders an account cancels, by account and token."""
+        """Return the units, by account and token, that cancelling orders does not release."""
         return Counter()
 
     def reserved(self) -> Counter[tuple[Account, int]]:
-        """All units that it has reserved, by account and token."""
+        """Return all units that the feature has reserved, by account and token."""
         return self.bonds()
 
     def audit(self) -> None:
-        """Count everything again from nothing. Errors: `StateCorrupt`."""
+        """Recompute the feature's totals from scratch, and raise `StateCorrupt` on a mismatch."""
 
     def counters(self) -> tuple[object, ...]:
-        """What the state root binds of it, beside accounts and events."""
+        """Return the values that the state root commits to, in addition to accounts and events."""
         return ()
 
-    # ---- what is kept --------------------------------------------------------------------------
+    # ---- snapshots -----------------------------------------------------------------------------
 
     def record(self) -> Any:
-        """All that it remembers after a block, as `form` says; None if there is nothing."""
+        """Return the feature's state for a snapshot, as declared by `form`, or None if empty."""
         raise AssertionError(f"{type(self).__name__} remembers nothing")
 
     def attachments(self) -> dict[str, Buffer]:
-        """What it remembers beside its record, by name; `restore` finds it in the context.
+        """Return the large buffers that a snapshot stores beside the record, by name.
 
-        Only append to these buffers: a snapshot reads them while later blocks are executed.
+        `restore` finds them in `context.attachments`. Only append to them, because a snapshot reads
+        them while later blocks are executed.
         """
         return {}
 
     def restore(self, record: Any) -> None:
-        """Remember what a record says. Accounts, books and the features before it are there."""
+        """Load the feature's state from a snapshot's record.
+
+        Accounts, order books and all earlier features have been restored already.
+        """
         raise AssertionError(f"{type(self).__name__} remembers nothing of {record}")

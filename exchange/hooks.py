@@ -13,13 +13,13 @@ from outcry.exchange.types.pauses import EPOCHS
 SCHEDULED: Final = (
     "begin_epoch",
     "observe",
-    "hear_prices",
-    "hear_report",
+    "on_prices",
+    "on_report",
     "begin_block",
-    "hear_transactions",
+    "on_transactions",
     "resume",
     "end_block",
-    "look_back",
+    "after_block",
 )
 """The hooks that a feature's pause leaves out."""
 
@@ -36,14 +36,14 @@ class Hooks:
         first = [one for kind in _COUNTED_FIRST for one in features if type(one) is kind]
         self.begin_epoch = _methods("begin_epoch", running if EPOCHS in pauses else current)
         self.observe = _methods("observe", running)
-        self.hear_prices = _methods("hear_prices", running)
-        self.hear_report = _methods("hear_report", running)
-        self.hear_beacon = _methods("hear_beacon", running)
+        self.on_prices = _methods("on_prices", running)
+        self.on_report = _methods("on_report", running)
+        self.on_beacon = _methods("on_beacon", running)
         self.begin_block = _methods("begin_block", running)
-        self.hear_transactions = _methods("hear_transactions", running)
+        self.on_transactions = _methods("on_transactions", running)
         self.resume = _methods("resume", running)
         self.end_block = _methods("end_block", running)
-        self.look_back = _methods("look_back", running)
+        self.after_block = _methods("after_block", running)
         self.due_ms = _methods("due_ms", running)
         self.count_held = _methods("count_held", features)
         self.counters = _methods("counters", dict.fromkeys([*first, *features]))

@@ -165,7 +165,7 @@ class Pauses(Feature):
             for feature in self.context.features.values():
                 (feature.resume_market if number in before else feature.pause_market)(number)
         for feature in self.context.features.values():
-            feature.hear_pauses()
+            feature.on_pauses_changed()
 
     # ---- what is kept -------------------------------------------------------------------------
 

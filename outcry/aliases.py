@@ -154,6 +154,16 @@ MOVED_NAMES: Final = {
 }
 """The names that have left a released module, by the module that has them now."""
 
+RENAMED_HOOKS: Final = {
+    "hear_beacon": "on_beacon",
+    "hear_prices": "on_prices",
+    "hear_report": "on_report",
+    "hear_transactions": "on_transactions",
+    "in_care": "custodied_units",
+    "look_back": "after_block",
+}
+"""The released names of `Feature` hooks, which a subclass can still override."""
+
 _PREFIX: Final = "outcry."
 
 

@@ -1,7 +1,7 @@
 """Opening auctions, and halts where a market would trade too far from its last trades.
 
     halts.end_block()              # after the transactions of a block
-    halts.look_back(events)        # once all that happened in it is known
+    halts.after_block(events)        # once all that happened in it is known
 
 A market may begin with a *call*: orders only wait, until an auction lets them all meet at one price
 and trading goes on continuously. And it may have a *band* around a reference price. No trade is
@@ -184,7 +184,7 @@ class Halts(Feature):
         market.halts_ms = time_ms + OPEN_RATIO * halt_ms
         market.draw()
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         """Move the bands by what was traded, and say when the calls end that have begun."""
         before_ms, time_ms = self.context.before_ms, self.context.time_ms
         paused = self.context.the(Pauses).markets

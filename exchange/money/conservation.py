@@ -72,13 +72,13 @@ class Conservation:
         accounts, supply = self._context.accounts.by_index, self._context.supply
         staking = self._context.genesis.staking
         bonds: Counter[tuple[Account, int]] = Counter()
-        in_care: Counter[int] = Counter()
+        custodied_units: Counter[int] = Counter()
         for feature in features:
             bonds.update(feature.reserved())
-            in_care.update(feature.in_care())
+            custodied_units.update(feature.custodied_units())
         for token, units in enumerate(supply):
             wallets = [account.wallets[token] for account in accounts]
-            held = in_care[token] + sum(wallet.free + wallet.reserved for wallet in wallets)
+            held = custodied_units[token] + sum(wallet.free + wallet.reserved for wallet in wallets)
             if staking is not None and token == staking.token:
                 held += sum(item.bonded + item.unbonding for item in accounts)
             if held != units:

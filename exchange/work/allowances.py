@@ -61,14 +61,14 @@ class Allowances(Feature):
         tokens = range(len(context.genesis.tokens))
         self.table = AllowanceTable([context.size_units(token) for token in tokens])
         self.billing = Billing(self.table, context.engine.meter)
-        self.hear_pauses()
+        self.on_pauses_changed()
         self._count_published(context.accounts.by_index)
         context.the(Rollups).on_published = self._count_published
         context.the(Deposits).on_credited = self.count_deposit
         context.the(Fees).on_collected = self.billing.credit_fee
         context.the(Parents).is_overdrawn = self.is_overdrawn
 
-    def hear_pauses(self) -> None:
+    def on_pauses_changed(self) -> None:
         self.context.engine.meter.is_enforced = self not in self.context.the(Pauses).features
 
     def is_overdrawn(self, account: Account) -> bool:
@@ -121,7 +121,7 @@ class Allowances(Feature):
         if funds != allowance.funds:
             allowance.set_funds(min(funds, AMOUNT_MAX), self.context.time_ms)
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         context = self.context
         self.table.credit_trades(events, context.accounts, context.engine.books, context.time_ms)
 
@@ -148,7 +148,7 @@ class Allowances(Feature):
             _fill(kept.buckets, one.exits, one.signed)
         _fill(record.buckets, table.bursts, table.exits)
         table.funds = sum(kept.funds for kept in record.owners)
-        self.hear_pauses()
+        self.on_pauses_changed()
 
 
 def _levels(*buckets: Bucket) -> Levels:

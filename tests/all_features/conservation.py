@@ -20,8 +20,8 @@ def check_conservation(exchange: Exchange, supply: Sequence[int]) -> None:
             held[token] += wallet.free + wallet.reserved
     if exchange.staking is not None:
         held[exchange.staking.token] += sum(one.bonded + one.unbonding for one in accounts)
-    for feature in _keepers(exchange, "in_care"):
-        for token, units in feature.in_care().items():
+    for feature in _keepers(exchange, "custodied_units"):
+        for token, units in feature.custodied_units().items():
             held[token] += units
     require(held == supply, f"the exchange holds {held}, and should hold {supply}")
 

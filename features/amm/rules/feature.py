@@ -113,7 +113,7 @@ class Amm(Custodian):
             return side.best_key
         return None if side.best is None else side.best.key
 
-    def hear_pauses(self) -> None:
+    def on_pauses_changed(self) -> None:
         for pool in self.pools.values():
             pool.republish()
 
@@ -145,7 +145,7 @@ class Amm(Custodian):
             self.cover.offer(sponsor, pool, 0, NO_SOURCE)
         pool.book.pool = None
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         self.guard.review()
         if events and type(events[-1]) is RollupCut:
             self.custody.note_published()

@@ -1,7 +1,7 @@
 """Claims: operators admit issuers, a holder shows a credential, and validators check the proof.
 
     credentials.act(ActionContext(account, ShowCredential(claim, cid, fee_max), source, position))
-    credentials.hear_report(place, ShowingReport(1, "valid"))
+    credentials.on_report(place, ShowingReport(1, "valid"))
     credentials.check(account, ClaimRequirement(18, ["DE"], []))
 
 A proof is too large and too slow for a block, so the state has only its CID. Claims and showings
@@ -185,7 +185,7 @@ class Credentials(StakedFeature):
         else:
             self._undecided.pop(showing.number, None)
 
-    def hear_report(self, validator: int, report: ValidatorReport) -> None:
+    def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Count a validator's report on a showing. Effects: `ShowingChecked` if it is new."""
         if not isinstance(report, ShowingReport):
             return

@@ -65,7 +65,7 @@ class Locks(StakedFeature, Custodian):
 
     # ---- takes --------------------------------------------------------------------------------
 
-    def hear_transactions(self, transactions: Sequence[Admitted | Refused]) -> None:
+    def on_transactions(self, transactions: Sequence[Admitted | Refused]) -> None:
         """Carry out all valid takes, even in envelopes that are rejected: the shares are public."""
         self._disproved.clear()
         for item in transactions if self.table.open else ():

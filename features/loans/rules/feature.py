@@ -87,7 +87,7 @@ class Loans(LoanFeature):
     def _is_paused(self) -> bool:
         return self in self.context.the(Pauses).features
 
-    def hear_pauses(self) -> None:
+    def on_pauses_changed(self) -> None:
         if self._was_paused and not self._is_paused:
             self.deals.resume()
         self._was_paused = self._is_paused
@@ -158,7 +158,7 @@ class Loans(LoanFeature):
             held[token] += units
         self._counted = owned
 
-    def in_care(self) -> Counter[int]:
+    def custodied_units(self) -> Counter[int]:
         return Counter(dict(enumerate(self.owned())))
 
     def bonds(self) -> Counter[tuple[Account, int]]:

@@ -113,11 +113,11 @@ class Marketplace(StakedFeature, Custodian):
 
     # ---- blocks -------------------------------------------------------------------------------
 
-    def hear_report(self, _validator: int, report: ValidatorReport) -> None:
+    def on_report(self, _validator: int, report: ValidatorReport) -> None:
         if isinstance(report, ReviewKeyReport):
             self.reviews.publish(report.purchase, report.key, NO_SOURCE)
 
-    def hear_beacon(self, beacon: bytes) -> None:
+    def on_beacon(self, beacon: bytes) -> None:
         self.escrows.draw(beacon)
 
     def due_ms(self) -> int:

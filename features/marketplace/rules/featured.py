@@ -182,7 +182,7 @@ class Placements(StakedFeature):
         ends = (one.until_ms for one in (*self.places.values(), *self.bids.values()))
         self._due_ms = min(ends, default=NEVER)
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         """Ask for a block if a listing with a place or a bid has changed."""
         for event in events if self.places else ():
             if (type(event) is ListingEnded or type(event) is ListingSet) and (

@@ -61,7 +61,7 @@ class LeaseDeclines(StakedFeature):
         decline = self._by_operator.get(operator, {}).get(number)
         return decline is not None and decline.epoch < self._leases.epoch
 
-    def hear_report(self, validator: int, report: ValidatorReport) -> None:
+    def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Take those declines and withdrawals that are allowed. Effects: `DeclineChanged`."""
         if not isinstance(report, DeclineReport) or validator >= len(self._inbox.holders):
             return

@@ -371,7 +371,7 @@ class Notes(PoolMotions):
             held[token] += units - self._counted[token]
             self._counted[token] = units
 
-    def in_care(self) -> Counter[int]:
+    def custodied_units(self) -> Counter[int]:
         return Counter(dict(enumerate(self.log.hidden)))
 
     def audit(self) -> None:

@@ -54,7 +54,7 @@ class KeyLease(Feature):
         """The files that may have the keys, the likeliest first."""
         return [self.file] if self.file else [file for file, _ in self._powers().most_common()]
 
-    def hear_report(self, validator: int, report: ValidatorReport) -> None:
+    def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Count an operator's first report: each further one would cost all nodes a download."""
         if not isinstance(report, ProvingKeysReport) or self.file or not self.is_wanted:
             return

@@ -216,7 +216,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         if self._isolation.accounts:
             self._isolation.end_block()
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         """Note the marks at which a rollup block has valued the positions."""
         if events and isinstance(events[-1], RollupCut):
             for market in self._markets.values():
@@ -359,7 +359,7 @@ class Perpetuals(PerpetualQueries, Custodian):
     def count_held(self, held: list[int]) -> None:
         self.clearing.count_held(held)
 
-    def in_care(self) -> Counter[int]:
+    def custodied_units(self) -> Counter[int]:
         found = Counter({self.clearing.token: self.clearing.held})
         for contract in self.clearing.contracts.values():
             if (collateral := contract.terms.collateral) is not None:

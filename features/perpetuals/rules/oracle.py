@@ -1,6 +1,6 @@
 """A market's index price: the validators' reports of outside prices, weighted by power.
 
-    oracle.hear_prices(reported)         # from a committed report link
+    oracle.on_prices(reported)         # from a committed report link
     oracle.read(market)                  # Reading("good", index=600_000, reporting_ppm=800_000)
 
 The index is the lowest price at which half of the reporting power is reached. More than two thirds
@@ -88,7 +88,7 @@ class Oracle(Feature):
             for place in reports.keys() - kept:
                 del reports[place]
 
-    def hear_prices(self, reported: Reported) -> None:
+    def on_prices(self, reported: Reported) -> None:
         """Take over a validator's prices. A clock that is ahead does not make them last longer."""
         markets, place = self.context.markets, reported.validator
         if place >= len(self._inbox.powers):

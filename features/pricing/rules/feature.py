@@ -141,7 +141,7 @@ class Pricing(StakedFeature):
 
     # ---- blocks, and what is kept -------------------------------------------------------------
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         for event in events:
             if type(event) is Filled and self.prices is self.hourly_prices:
                 self.hourly_prices.count(event)

@@ -103,7 +103,7 @@ class ReferencePrices(Feature):
 
     # ---- blocks -------------------------------------------------------------------------------
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         """End periods with a new hour, read the oracle, and count the block's trades."""
         context = self.context
         if context.before_ms // HOUR_MS < self._hour:

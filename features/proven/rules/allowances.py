@@ -20,7 +20,7 @@ class ProvenAllowances(StakedFeature):
             for number, token in enumerate(ledger.terms.tokens):
                 yield owner, token.token, balances[number]
 
-    def look_back(self, events: Sequence[Event]) -> None:
+    def after_block(self, events: Sequence[Event]) -> None:
         context = self.context
         if context.the(Proven).ledger is None:
             return

@@ -117,7 +117,7 @@ class Proven(StakedFeature):
         self._has_news = True
         self.rewards.pay()
 
-    def hear_report(self, validator: int, report: ValidatorReport) -> None:
+    def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Note a validator's report, unless it is out of date or too far ahead."""
         ledger, holders = self.ledger, self.context.the(Inbox).holders
         if ledger is None or validator >= len(holders) or not (operator := holders[validator]):

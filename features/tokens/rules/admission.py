@@ -1,7 +1,7 @@
 """New tokens: anybody proposes one, validators try its contract, and operators admit it.
 
     tokens.act(ActionContext(account, ProposeToken("LINK", contract, 6), source, position))
-    tokens.hear_report(place, TrialReport(1, "sound", scale))
+    tokens.on_report(place, TrialReport(1, "sound", scale))
     tokens.act(ActionContext(operator, AdmitToken(1, "LINK", contract, 1_000), source, position))
 
 A trial is not enough, because ids never come back, and no trial sees what a contract does later.
@@ -74,7 +74,7 @@ class Tokens(StakedFeature):
         inbox = self.context.the(Inbox)
         return proposal.outcome(dict(zip(inbox.holders, inbox.powers, strict=True)))
 
-    def hear_report(self, validator: int, report: ValidatorReport) -> None:
+    def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Replace a validator's report on an open proposal. Effects: `TokenTried` if it is new."""
         if not isinstance(report, TrialReport):
             return

@@ -169,7 +169,7 @@ def test_a_recovery_finds_the_failing_action_in_the_carry_over(monkeypatch):
 
 
 def test_a_defect_in_the_work_after_a_beacon_is_recovered_from(monkeypatch):
-    plant(monkeypatch, Offers, "hear_beacon")
+    plant(monkeypatch, Offers, "on_beacon")
     world = RecoveringWorld()
     world.exchange.hear_beacon(bytes(32))
     assert world.exchange.due_ms() == NOW
