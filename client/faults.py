@@ -458,3 +458,15 @@ class DeviceInUse(LocalFault, code="E468"):
             f"process {process} has {path} open, and only one program at a time can use it; end "
             "that program first"
         )
+
+
+class AlreadyRunning(ClientFault, code="E570"):
+    """Another program of this wallet is carrying out the same work."""
+
+    advice = "wait for it, or end it first"
+
+
+class RecordUnusable(ClientFault, code="E571"):
+    """The record of a payment or swap cannot be read or written, so nothing more is sent."""
+
+    advice = "free some disk space, or restore the file and its permissions"

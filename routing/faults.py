@@ -1,5 +1,6 @@
 """The errors of swaps. Venues, contracts and wallets have further ones."""
 
+from outcry.client.faults import AlreadyRunning as AlreadyRunning
 from outcry.client.faults import (
     ChainRefused,
     ChainUnreachable,
@@ -8,6 +9,7 @@ from outcry.client.faults import (
     NodeUnreachable,
     Reverted,
 )
+from outcry.client.faults import RecordUnusable as RecordUnusable
 
 
 class InvalidIntent(ClientFault, code="E560"):
@@ -68,18 +70,6 @@ class UnknownSwap(ClientFault, code="E569"):
     """This wallet has no swap with that id on this chain."""
 
     advice = "list the swaps with outcry swap status"
-
-
-class AlreadyRunning(ClientFault, code="E570"):
-    """Another program of this wallet is carrying out the same work."""
-
-    advice = "wait for it, or end it first"
-
-
-class RecordUnusable(ClientFault, code="E571"):
-    """The record of a swap cannot be read or written, so the swap does not go on."""
-
-    advice = "free some disk space, or restore the file and its permissions"
 
 
 class BalanceTooLow(ClientFault, code="E572"):

@@ -13,6 +13,7 @@ from typing import Self
 import trio
 
 from outcry.client.evm.rpc import Rpc
+from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.wallet import Wallet, parse_address
 from outcry.routing import faults
@@ -31,7 +32,6 @@ from outcry.routing.gas import GasOracle
 from outcry.routing.intent import Intent
 from outcry.routing.protection import LEVELS
 from outcry.routing.quoting import SwapQuote, VenueReader, VenueSnapshot
-from outcry.routing.records import Records
 from outcry.routing.router.search import SplitRouter, impact_ppm
 from outcry.routing.settings import RoutingSettings
 from outcry.routing.tokens import ChainToken, TokenList
@@ -50,7 +50,7 @@ class Routing:
         self,
         settings: RoutingSettings,
         wallet: Wallet,
-        records: Records,
+        records: RecordStore,
         chain: ChainReader,
         private: ChainReader | None = None,
         trader: Trader | None = None,
@@ -103,7 +103,7 @@ class Routing:
         def reader(endpoints: Sequence[str]) -> ChainReader:
             return ChainReader(Rpc(endpoints, settings.chain_id), settings.chain_id, clock)
 
-        records = Records(Path(folder, f"{settings.chain_id}-{wallet.address}"))
+        records = RecordStore(Path(folder, f"{settings.chain_id}-{wallet.address}"))
         chain = reader(settings.endpoints)
         private = reader(settings.private_endpoints) if settings.private_endpoints else None
         try:

@@ -9,6 +9,7 @@ from secrets import token_hex
 import trio
 
 from outcry.client.faults import ClientFault
+from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.routing.bots.account import BotAccount
 from outcry.routing.bots.faults import InvalidBotFile
@@ -17,7 +18,6 @@ from outcry.routing.bots.rounds import EventSink, repeat
 from outcry.routing.bots.settings import BotSettings
 from outcry.routing.bots.strategies import BotStrategy
 from outcry.routing.faults import BalanceTooLow
-from outcry.routing.records import Records
 
 FINISH_S_MAX = 20  # then orders are left to expire, and a hedge to the next start
 
@@ -34,7 +34,7 @@ async def open_account(
     reset: bool = False,
 ) -> AsyncIterator[BotAccount]:
     """The account of the bot with this name. Errors: `AlreadyRunning`, `InvalidBotFile`."""
-    records = Records(folder / f"{trader.network.hex()[:16]}-0x{trader.address.hex()}")
+    records = RecordStore(folder / f"{trader.network.hex()[:16]}-0x{trader.address.hex()}")
     purpose = f"{settings.__struct_config__.tag} in {trader.grid(settings.market).symbol}"
     key = f"bots/{name}"
     async with nullcontext() if dry_run else records.lock(key):

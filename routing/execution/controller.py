@@ -9,6 +9,7 @@ import msgspec
 import trio
 
 from outcry.client.faults import ClientFault
+from outcry.client.store import RecordStore
 from outcry.routing import faults
 from outcry.routing.chain import ChainReader
 from outcry.routing.execution.controls import Controls
@@ -20,7 +21,6 @@ from outcry.routing.execution.swap import Place, Swap, SwapPart, SwapState
 from outcry.routing.intent import SwapOrder, SwapTerms
 from outcry.routing.protection import LEVELS
 from outcry.routing.quoting import VenueReader, VenueSnapshot
-from outcry.routing.records import Records
 from outcry.routing.router.route import SwapRoute
 from outcry.routing.wallets.manager import Wallets
 
@@ -53,7 +53,7 @@ class SwapController:
     outbox: Outbox
     executors: Mapping[Place, PartExecutor]
     controls: Controls
-    records: Records
+    records: RecordStore
     rng: Random
     retry_s: float
 

@@ -3,12 +3,12 @@
 Stop and pause are records, so they reach the swaps of other programs, and outlast a restart.
 """
 
+from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.routing.execution.swap import Swap
 from outcry.routing.faults import LimitExceeded, SwapEnding, SwapsPaused
 from outcry.routing.quoting import SwapQuote
-from outcry.routing.records import Records
 from outcry.routing.settings import SwapLimits
 from outcry.routing.tokens import ChainToken, TokenList
 
@@ -18,7 +18,7 @@ PPM_PER_PERCENT = 10_000
 class Controls:
     """Decides whether a swap may begin, and whether it may sign."""
 
-    def __init__(self, records: Records, limits: SwapLimits, tokens: TokenList) -> None:
+    def __init__(self, records: RecordStore, limits: SwapLimits, tokens: TokenList) -> None:
         self._records, self._limits = records, limits
         self._tokens = {tokens.find(name) for name in limits.tokens}
         self._receivers = set(map(parse_address, limits.receivers))

@@ -13,6 +13,7 @@ import trio
 
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS
 from outcry.client.faults import ClientFault, NodeUnreachable, RefusedByNode
+from outcry.client.store import RecordStore
 from outcry.client.transport.http import BUSY
 from outcry.client.views import EnvelopeView, OrderView
 from outcry.exchange.envelope import envelope_id, sign_envelope
@@ -33,7 +34,6 @@ from outcry.routing.faults import (
     TradePending,
 )
 from outcry.routing.intent import SwapOrder
-from outcry.routing.records import Records
 from outcry.routing.venues.outcry import OutcryVenue
 
 PATIENCE_S = 120.0  # without an outcome; then the swap stays open
@@ -57,7 +57,7 @@ class SignedConversion(msgspec.Struct, frozen=True):
 class OutcryExecutor:
     """Trades from the free balance of the trader's account."""
 
-    def __init__(self, venue: OutcryVenue, records: Records) -> None:
+    def __init__(self, venue: OutcryVenue, records: RecordStore) -> None:
         self._venue, self._records = venue, records
         self._trader = trader = venue.trader
         self._signer = trader.network, trader.address, trader.wallet.trading.public

@@ -17,6 +17,7 @@ import trio
 from outcry.client.evm.chain import COIN
 from outcry.client.evm.rpc import SEND, integer
 from outcry.client.faults import ClientFault
+from outcry.client.store import RecordStore
 from outcry.primitives.evm.gas import gas_limit
 from outcry.primitives.evm.refusals import is_nonce_taken
 from outcry.primitives.evm.sending import FEE, REPLACEMENT_PERCENT, TIP
@@ -31,7 +32,6 @@ from outcry.routing.faults import (
     TradePending,
 )
 from outcry.routing.gas import GasOracle, Urgency, access_list
-from outcry.routing.records import Records
 from outcry.routing.settings import RoutingSettings
 from outcry.routing.wallets.signers import TransactionSigner
 
@@ -73,7 +73,7 @@ class Outbox:
         chain: ChainReader,
         private: ChainReader | None,
         gas: GasOracle,
-        records: Records,
+        records: RecordStore,
         settings: RoutingSettings,
     ) -> None:
         self._chain, self._private, self._gas = chain, private, gas

@@ -12,6 +12,7 @@ import msgspec
 import trio
 
 from outcry.client.faults import Reverted
+from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing import faults, safe
@@ -21,7 +22,6 @@ from outcry.routing.execution.outbox import PATIENCE_S, POLL_S_MAX, Delivery, Dr
 from outcry.routing.execution.place import PartContext
 from outcry.routing.execution.swap import SwapFill, SwapPart
 from outcry.routing.protection import LEVELS
-from outcry.routing.records import Records
 from outcry.routing.safe import SafeContract, SafeProposal, SafeState
 from outcry.routing.settings import RoutingSettings
 
@@ -36,7 +36,7 @@ class _Proposed(msgspec.Struct, frozen=True):
     nonce: int
 
 
-def proposal_file(records: Records, part: SwapPart) -> Path:
+def proposal_file(records: RecordStore, part: SwapPart) -> Path:
     """The file that owners sign. Copies beside it count if their names begin like its own."""
     name = part.key.rpartition("-")[0].replace("/", "-")  # the swap's id, and the attempt
     return records.folder.absolute() / "proposals" / f"{name}-safe.json"
@@ -46,7 +46,7 @@ class SafeExecutor:
     """Trades the Safe's tokens. The wallet's main address pays for gas."""
 
     def __init__(
-        self, on_chain: ChainExecutor, records: Records, settings: RoutingSettings
+        self, on_chain: ChainExecutor, records: RecordStore, settings: RoutingSettings
     ) -> None:
         assert settings.safe is not None
         self._on_chain, self._chain, self._outbox = on_chain, on_chain.chain, on_chain.outbox

@@ -6,10 +6,10 @@ from itertools import combinations, pairwise
 from math import sqrt
 from typing import Any, ClassVar, NamedTuple
 
+from outcry.client.store import RecordStore
 from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, EvmLog, to_hex
 from outcry.routing.multicall import address_in, array_in, read_groups, to_word, view, words_of
-from outcry.routing.records import Records
 from outcry.routing.settings import VenueSettings
 from outcry.routing.venues.balancer_curves import (
     AMPLIFICATION_UNIT,
@@ -86,7 +86,7 @@ class BalancerVenue(FactoryVenue):
     swap_event = "Swap(bytes32,address,address,uint256,uint256)"
     parameters: ClassVar[str]
 
-    def __init__(self, settings: VenueSettings, chain: ChainReader, records: Records) -> None:
+    def __init__(self, settings: VenueSettings, chain: ChainReader, records: RecordStore) -> None:
         super().__init__(settings, chain, records)
         self._discovery = PoolDiscovery(settings, chain, records)
 

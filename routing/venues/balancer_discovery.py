@@ -8,11 +8,11 @@ from collections.abc import Sequence
 
 import msgspec
 
+from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing.chain import ChainReader, EvmBlock, to_hex
 from outcry.routing.multicall import address_in, array_in, read_groups, to_word, view
-from outcry.routing.records import Records
 from outcry.routing.settings import VenueSettings
 from outcry.routing.venues.factory import event_topic
 from outcry.routing.venues.faults import DiscoveryUnfinished
@@ -34,7 +34,7 @@ class DiscoveredPools(msgspec.Struct):
 class PoolDiscovery:
     """The search for the pools of one factory."""
 
-    def __init__(self, settings: VenueSettings, chain: ChainReader, records: Records) -> None:
+    def __init__(self, settings: VenueSettings, chain: ChainReader, records: RecordStore) -> None:
         self._factory, self._first_block = parse_address(settings.factory), settings.first_block
         self._chain, self._records = chain, records
         self._key = f"pools/{self._factory.hex()}-{settings.first_block}"

@@ -4,11 +4,11 @@ from abc import abstractmethod
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar
 
+from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing.chain import ChainReader, EvmBlock, EvmLog, from_hex, to_hex
 from outcry.routing.multicall import WORD_BYTES, address_in, read_groups, view
-from outcry.routing.records import Records
 from outcry.routing.settings import VenueSettings
 from outcry.routing.venues.base import Venue, VenuePool
 from outcry.routing.venues.faults import UnexpectedFactory
@@ -24,7 +24,7 @@ class FactoryVenue(Venue):
 
     swap_event: ClassVar[str]
 
-    def __init__(self, settings: VenueSettings, chain: ChainReader, records: Records) -> None:
+    def __init__(self, settings: VenueSettings, chain: ChainReader, records: RecordStore) -> None:
         self.name, self.factory = settings.name, parse_address(settings.factory)
         self.settings, self.chain, self.records = settings, chain, records
         self._is_verified = False

@@ -2,15 +2,15 @@
 
 from collections.abc import Callable
 
+from outcry.client.store import RecordStore
 from outcry.routing.chain import ChainReader
-from outcry.routing.records import Records
 from outcry.routing.settings import RoutingSettings, VenueSettings
 from outcry.routing.venues.balancer import BalancerStable, BalancerWeighted
 from outcry.routing.venues.base import Venue
 from outcry.routing.venues.uniswap_v2 import UniswapV2
 from outcry.routing.venues.uniswap_v3 import UniswapV3
 
-KINDS: dict[str, Callable[[VenueSettings, ChainReader, Records], Venue]] = {
+KINDS: dict[str, Callable[[VenueSettings, ChainReader, RecordStore], Venue]] = {
     "uniswap-v2": UniswapV2,
     "uniswap-v3": UniswapV3,
     "balancer-weighted": BalancerWeighted,
@@ -18,6 +18,6 @@ KINDS: dict[str, Callable[[VenueSettings, ChainReader, Records], Venue]] = {
 }
 
 
-def open_venues(settings: RoutingSettings, chain: ChainReader, records: Records) -> list[Venue]:
+def open_venues(settings: RoutingSettings, chain: ChainReader, records: RecordStore) -> list[Venue]:
     """The venues of checked settings. Nothing is read yet."""
     return [KINDS[venue.kind](venue, chain, records) for venue in settings.venues]

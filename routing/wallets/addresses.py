@@ -3,13 +3,13 @@
 from collections.abc import Collection, Iterable
 
 from outcry.client.evm.chain import BALANCE_OF, COIN
+from outcry.client.store import RecordStore
 from outcry.client.wallet import Wallet, parse_address
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.routing.chain import ChainReader, EvmBlock
 from outcry.routing.faults import InvalidRoutingSettings
 from outcry.routing.multicall import call_many, view
 from outcry.routing.protection import AddressKind
-from outcry.routing.records import Records
 from outcry.routing.settings import ROTATING_ITEMS_MAX, RoutingSettings
 from outcry.routing.tokens import ChainToken
 from outcry.routing.wallets.faults import ForeignAddress, WouldLink
@@ -23,10 +23,10 @@ AddressBalances = dict[bytes, dict[ChainToken, int]]
 
 
 class OwnAddresses:
-    """The addresses of one wallet on one chain. Records only spare a `search`."""
+    """The addresses of one wallet on one chain. RecordStore only spare a `search`."""
 
     def __init__(
-        self, wallet: Wallet, settings: RoutingSettings, chain: ChainReader, records: Records
+        self, wallet: Wallet, settings: RoutingSettings, chain: ChainReader, records: RecordStore
     ) -> None:
         self._settings, self._chain, self._records = settings, chain, records
         self.keys = DerivedKeys(wallet.evm.secret, settings.chain_id)

@@ -5,6 +5,7 @@ from functools import cached_property
 from itertools import product
 
 from outcry.client.evm.chain import COIN
+from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.wallet import Wallet
 from outcry.primitives.secp256k1 import checksum_address
@@ -15,7 +16,6 @@ from outcry.routing.faults import BalanceTooLow
 from outcry.routing.gas import GasOracle
 from outcry.routing.intent import SwapTerms
 from outcry.routing.protection import LEVELS
-from outcry.routing.records import Records
 from outcry.routing.settings import RoutingSettings
 from outcry.routing.tokens import ChainToken, TokenList
 from outcry.routing.wallets.addresses import AddressBalances, OwnAddresses
@@ -39,7 +39,7 @@ class Wallets:
         chain: ChainReader,
         gas: GasOracle,
         outbox: Outbox,
-        records: Records,
+        records: RecordStore,
         trader: Trader | None = None,
     ) -> None:
         self._settings, self._chain, self._records = settings, chain, records

@@ -4,13 +4,13 @@ from dataclasses import dataclass
 
 import msgspec
 
+from outcry.client.store import RecordStore
 from outcry.primitives.liquidity.arithmetic import ceil_div
 from outcry.routing.chain import ChainReader, EvmBlock
 from outcry.routing.execution.place import PartContext
 from outcry.routing.faults import BalanceTooLow
 from outcry.routing.intent import SwapTerms
 from outcry.routing.protection import LEVELS
-from outcry.routing.records import Records
 from outcry.routing.settings import WalletSettings
 from outcry.routing.tokens import ChainToken
 from outcry.routing.wallets.addresses import OwnAddresses
@@ -34,7 +34,7 @@ class RotatingPayers:
 
     addresses: OwnAddresses
     chain: ChainReader
-    records: Records
+    records: RecordStore
     settings: WalletSettings
     coin: ChainToken
 

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from outcry.client import faults as client
+from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
 from outcry.features.notes.client.faults import LogUnproven, Unsettled
 from outcry.routing.chain import ContractCall, EvmBlock
@@ -12,7 +13,6 @@ from outcry.routing.execution.place import PartContext
 from outcry.routing.execution.swap import Swap
 from outcry.routing.faults import BalanceTooLow, TradePending
 from outcry.routing.intent import SwapTerms
-from outcry.routing.records import Records
 from outcry.routing.tokens import ChainToken
 from outcry.routing.wallets.addresses import OwnAddresses
 from outcry.routing.wallets.faults import TransferOpen
@@ -46,7 +46,7 @@ class StealthLeases:
     """Which swap has each stealth address that has not traded yet."""
 
     addresses: OwnAddresses
-    records: Records
+    records: RecordStore
 
     async def retire(self, address: bytes) -> None:
         """Let no swap use an address. Errors: `TransferOpen` if one is about to."""
@@ -96,7 +96,7 @@ class StealthPayers:
     leases: StealthLeases
     pool: "ShieldedFunds"
     sender: CallSender
-    records: Records
+    records: RecordStore
     coin: ChainToken
     announcer: str
 

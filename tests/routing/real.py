@@ -16,13 +16,13 @@ from functools import cache, cached_property
 from eth_abi.abi import encode
 
 from outcry.client.faults import Reverted
+from outcry.client.store import RecordStore
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.liquidity.arithmetic import amounts_of, liquidity_for, root_of
 from outcry.routing.chain import ContractCall, from_hex, to_hex
 from outcry.routing.contracts.aggregator import HopCall, SwapCall
 from outcry.routing.contracts.simulation import balance_changes
-from outcry.routing.records import Records
 from outcry.routing.settings import VenueSettings
 from outcry.routing.venues.base import PoolCall, SwapInterface
 from outcry.routing.venues.kinds import KINDS
@@ -248,7 +248,7 @@ class RealView:
 
     def __init__(self, real, chain, tokens):
         self.real, self.chain, self.tokens = real, chain, tokens
-        records = Records(real.world.folder / "records")
+        records = RecordStore(real.world.folder / "records")
         self.venues = [KINDS[one.kind](one, chain, records) for one in real.venues]
 
     async def pools(self):

@@ -7,10 +7,10 @@ from itertools import count
 import pytest
 
 from outcry.client.evm import rpc
+from outcry.client.store import RecordStore
 from outcry.routing import faults
 from outcry.routing.chain import to_hex
 from outcry.routing.execution import finality, outbox
-from outcry.routing.records import Records
 from outcry.routing.settings import WalletSettings
 from tests import providers
 from tests.providers import SEND, Manners, Silence, Told
@@ -77,7 +77,7 @@ async def test_a_swap_waits_for_an_endpoint_that_lags_behind_its_approval(scene)
 
 @pytest.mark.parametrize("strategy", sized(["vwap"], ["twap", "vwap", "adaptive"]))
 async def test_a_swap_survives_a_kill_before_and_after_each_record(scene, monkeypatch, strategy):
-    put, deaths = Records.put, []
+    put, deaths = RecordStore.put, []
 
     def die_once(*moment):
         if moment not in deaths:
@@ -91,7 +91,7 @@ async def test_a_swap_survives_a_kill_before_and_after_each_record(scene, monkey
         put(records, key, record)
         die_once("after", step)
 
-    monkeypatch.setattr(Records, "put", dying_put)
+    monkeypatch.setattr(RecordStore, "put", dying_put)
     async with scene.routing() as routing:
         quote, swap = await routing.quote(intent(strategy=strategy, slices=2)), None
     while swap is None:

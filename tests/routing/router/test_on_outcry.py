@@ -10,13 +10,13 @@ import trio
 from outcry.client import Trader, Wallet
 from outcry.client.envelopes.nonces import Nonces
 from outcry.client.faults import NodeUnreachable, RefusedByNode
+from outcry.client.store import RecordStore
 from outcry.routing import faults
 from outcry.routing.execution import on_outcry
 from outcry.routing.execution.on_outcry import OutcryExecutor
 from outcry.routing.execution.place import PartContext
 from outcry.routing.execution.swap import SwapPart
 from outcry.routing.intent import Intent, SwapOrder
-from outcry.routing.records import Records
 from outcry.routing.router.search import SplitRouter
 from outcry.routing.settings import RoutingSettings
 from outcry.routing.tokens import TokenList
@@ -60,7 +60,7 @@ class Program:
         self.trader, self.tokens = trader, TokenList.load(settings, trader)
         self.xom, self.usd = map(self.tokens.find, ("XOM", "USD"))
         self.venue = OutcryVenue(trader, self.tokens)
-        self.executor = OutcryExecutor(self.venue, Records(folder))
+        self.executor = OutcryExecutor(self.venue, RecordStore(folder))
 
     def context(self, key="swap/1", order=None):
         part = SwapPart(key, "outcry", order or SwapOrder(self.xom, self.usd, ONE, 1))
@@ -221,7 +221,7 @@ async def test_an_unsent_envelope_of_a_stopped_swap_can_never_trade(start, tmp_p
         for one in replace(context, check=stopped), context:
             with pytest.raises(faults.TradeFailed, match="taken its nonce"):
                 await program.executor.trade(one)
-        signed = Records(tmp_path).get("envelopes/swap/1", on_outcry.SignedConversion)
+        signed = RecordStore(tmp_path).get("envelopes/swap/1", on_outcry.SignedConversion)
         assert (await program.trader.send_many([signed.wire]))[0].code == "E104"
 
 

@@ -15,11 +15,11 @@ from typing import TypeVar
 import msgspec
 import trio
 
+from outcry.client.faults import AlreadyRunning, RecordUnusable
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.formats import WRITTEN_LATER, is_later
 from outcry.primitives.runtime.durable import replace_file, sync_directory
 from outcry.primitives.runtime.locking import try_lock, unlock_and_close
-from outcry.routing.faults import AlreadyRunning, RecordUnusable
 
 FORMAT = "outcry/routing-record/1"
 LOCK_POLL_S = 0.05
@@ -32,7 +32,7 @@ class _File(msgspec.Struct):
     record: msgspec.Raw
 
 
-class Records:
+class RecordStore:
     """The records of one wallet on one chain. Errors of all methods: `RecordUnusable`."""
 
     def __init__(self, folder: Path) -> None:
