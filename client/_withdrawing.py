@@ -18,7 +18,7 @@ from outcry.client._renewal import Renewing
 from outcry.client.envelopes.sent import Sent
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
 from outcry.client.faults import OrderRejected, RefusedByNode
-from outcry.client.pending import Note
+from outcry.client.pending import PendingTransaction
 from outcry.client.views import EnvelopeView, Status
 from outcry.exchange.envelope import (
     ENVELOPE_BYTES_MAX,
@@ -76,7 +76,9 @@ class Withdrawing(Owner, Renewing):
         finally:
             notes.release(note)
 
-    async def _resume_withdrawal(self, note: Note, action: Withdraw, status: Status) -> Submission:
+    async def _resume_withdrawal(
+        self, note: PendingTransaction, action: Withdraw, status: Status
+    ) -> Submission:
         """The signature of an earlier call that was executed, or else one with its nonce that is
         accepted now."""
         states: set[str] = set()

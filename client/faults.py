@@ -32,6 +32,8 @@ RemoteFault
     NoPrice             E469  the market has no price to follow
     InvalidKey          E463  not a private key, or not an address
     InvalidPhrase       E180  not a recovery phrase
+    AlreadyRunning      E570  another program of this wallet is doing the same work
+    RecordUnusable      E571  a record beside the wallet cannot be read or written
 LocalFault
   WalletInvalid         E462  there is no wallet in that file
   WalletExists          E465  a wallet would be overwritten

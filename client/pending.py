@@ -1,53 +1,51 @@
-"""A wallet's transactions without a known outcome, even after a program was killed.
+"""A wallet's transactions without a known outcome, which outlast a program that is killed.
 
-    note = notes.begin("deposit ...", raw)      # written down before it is sent
-    note = notes.left("deposit ...")            # what an earlier call has left, in any process
-    notes.end(note)                             # its outcome is known
+    record = pending.begin("deposit ...", raw)      # stored before it is sent, or it raises
+    record = pending.left("deposit ...")            # what an earlier call has left, in any process
+    pending.end(record)                             # its outcome is known
 
-Each is a file of its own in a folder beside the wallet's, so programs that use it at the same time
-are not in each other's way. A wallet without a file remembers as long as it lives.
+A damaged record may be that of any payment, so it stops all of them with `RecordUnusable`.
 """
 
-import os
 import time
 from collections.abc import Iterator
-from contextlib import suppress
-from pathlib import Path
+from contextlib import ExitStack, suppress
 
 import msgspec
 
-from outcry.client.logs import get_logger
-from outcry.primitives.codec import UNDECODABLE
+from outcry.client.faults import RecordUnusable
+from outcry.client.store import RecordStore, wallet_store
 from outcry.primitives.evm.anchors import keccak
-from outcry.primitives.runtime.durable import replace_file
-from outcry.primitives.runtime.locking import try_lock, unlock_and_close
+from outcry.primitives.formats import WRITTEN_LATER, is_later
 
-log = get_logger(__name__)
-
-NOTES_ITEMS_MAX = 256  # more in a folder are not read
-NOTE_BYTES_MAX = 1 << 20  # a larger file is none of ours
-SIGNATURES_KEPT_ITEMS_MAX = 4  # in a locked note: the first, and the newest
+PENDING_ITEMS_MAX = 4_096  # with so many records, a further payment is refused with E571
+SIGNATURES_KEPT_ITEMS_MAX = 4  # in a locked record: the first, and the newest
 KEPT_MS = 30 * 86_400_000  # what nobody has asked for since is forgotten
 _FORMAT = "outcry/under-way/1"
-_FOLDER = ".under-way"
+_ADVICE = (
+    "make the folder writable. If a record is damaged, check whether your last payment was made, "
+    "then move the file away. To send anyway, at the risk of paying twice: outcry "
+    "--allow-unrecorded COMMAND"
+)
 
 
-class Note(msgspec.Struct, eq=False):
-    """A pending call to the EVM chain, and the transactions that were signed for it.
+class PendingTransaction(msgspec.Struct, eq=False):
+    """A payment without a known outcome, and all versions of it that were `signed`.
 
-    All of them have the same nonce, so the chain takes one of them at most. `wanted` tells it from
-    everything else that may be wanted.
+    They have the same nonce, so at most one is executed. `wanted` is the same text whenever the
+    same payment is requested. Releases up to 0.3.0 wrote no `checksum`.
     """
 
     wanted: str
     since_ms: int
     signed: list[bytes]
     format: str = _FORMAT
+    checksum: str = ""
 
     @property
-    def name(self) -> str:
-        """The name of its file; it stays when another transaction is signed."""
-        return f"{keccak(self.signed[0]).hex()}.json"
+    def key(self) -> str:
+        """Its key in the store, which stays the same when another version is signed."""
+        return keccak(self.signed[0]).hex()
 
     @property
     def hashes(self) -> list[bytes]:
@@ -55,210 +53,194 @@ class Note(msgspec.Struct, eq=False):
         return [keccak(raw) for raw in reversed(self.signed)]
 
 
-class Notes:
-    """The pending EVM calls of one wallet; those that still run in this process are `held`."""
+class PendingTransactions:
+    """The pending payments of one wallet. Errors of reading and writing: `RecordUnusable`."""
 
-    def __init__(self, wallet: Path | None = None) -> None:
-        self._folder: Path | None = None
-        self._kept: dict[str, Note] = {}
+    def __init__(self, store: RecordStore | None = None) -> None:
+        self._store = (store or wallet_store(None, "under-way")).raising(_unusable)
+        self._kept: dict[str, PendingTransaction] = {}
         self._held: set[str] = set()
-        if wallet is not None:
-            self.keep_beside(wallet)
 
-    def keep_beside(self, wallet: Path) -> None:
-        """The wallet has a file now, or another one."""
-        self._folder = wallet.with_name(wallet.name + _FOLDER)
-        for note in list(self._kept.values()):
-            self._write(note)
+    def move_to(self, store: RecordStore) -> None:
+        """Use another store, and copy to it the records that this process has in memory."""
+        store = store.raising(_unusable)
+        for record in list(self._kept.values() if self._store.folder else self._all()):
+            _write(store, record, record.signed)
+        self._store = store
 
     @property
-    def held(self) -> list[Note]:
-        """The notes of calls that still run in this process."""
-        return [note for name, note in self._kept.items() if name in self._held]
+    def held(self) -> list[PendingTransaction]:
+        """The records of calls that still run in this process."""
+        return [record for key, record in self._kept.items() if key in self._held]
 
     def has(self, wanted: str) -> bool:
-        """Whether an earlier call has left one."""
-        return any(note.wanted == wanted and note.name not in self._held for note in self._all())
+        """Whether an earlier call has left a record of this payment."""
+        return any(one.wanted == wanted and one.key not in self._held for one in self._all())
 
-    def left(self, wanted: str) -> Note | None:
-        """The oldest that an earlier call has left behind; it is held from now on."""
-        found = [note for note in self._all() if note.wanted == wanted]
-        for note in sorted(found, key=lambda one: one.since_ms):
-            if self._is_left(note):
-                self._kept[note.name] = note
-                self._held.add(note.name)
-                return note
+    def left(self, wanted: str) -> PendingTransaction | None:
+        """The oldest record that an earlier call has left behind; it is held from now on."""
+        found = [record for record in self._all() if record.wanted == wanted]
+        for record in sorted(found, key=lambda one: one.since_ms):
+            if record.key not in self._held and self._resume(record):
+                return record
         return None
 
-    def begin(self, wanted: str, raw: bytes) -> Note:
-        """Remember a signed transaction before it is sent."""
-        note = Note(wanted, _now_ms(), [raw])
-        self._kept[note.name] = note
-        self._held.add(note.name)
-        self._write(note)
-        return note
+    def begin(self, wanted: str, raw: bytes) -> PendingTransaction:
+        """Store a signed transaction before it is sent, and hold its record."""
+        if len(self._store.names()) >= PENDING_ITEMS_MAX and not self._store.allow_unrecorded:
+            raise RecordUnusable(
+                f"the wallet has {PENDING_ITEMS_MAX} unfinished payments; repeat them to finish "
+                "them, or send this with: outcry --allow-unrecorded COMMAND"
+            )
+        record = PendingTransaction(wanted, _now_ms(), [raw])
+        self._hold(record)
+        try:
+            _write(self._store, record, [raw])
+        except RecordUnusable:
+            self._kept.pop(record.key, None)
+            self.release(record)
+            raise
+        return record
 
-    def add(self, note: Note, raw: bytes) -> None:
-        """Remember another transaction with the same nonce, before it is sent."""
-        self.catch_up(note)
-        if raw not in note.signed:
-            note.signed.append(raw)
-            self._write(note)
+    def add(self, record: PendingTransaction, raw: bytes) -> None:
+        """Store another transaction with the same nonce, before it is sent."""
+        self.catch_up(record)
+        if raw not in record.signed:
+            _write(self._store, record, [*record.signed, raw])
 
-    def catch_up(self, note: Note) -> None:
-        """Learn what other programs, which wait for the same, have signed for it meanwhile."""
-        if self._folder is None or not (path := self._folder / note.name).is_file():
-            return
-        if (kept := _read(path)) is not None:
-            note.signed[:] = [*kept.signed, *(raw for raw in note.signed if raw not in kept.signed)]
+    def catch_up(self, record: PendingTransaction) -> None:
+        """Add the versions that other programs, which wait for the same payment, have signed."""
+        with suppress(RecordUnusable):  # the versions in memory can still be waited for
+            if stored := self._read(record.key):
+                own = [raw for raw in record.signed if raw not in stored.signed]
+                record.signed[:] = [*stored.signed, *own]
 
-    def is_written(self, note: Note) -> bool:
-        """Whether other programs will find it; true where there is no file to find it by."""
-        return self._folder is None or (self._folder / note.name).is_file()
+    def is_written(self, record: PendingTransaction) -> bool:
+        """Whether a repetition will find the record. Only `allow_unrecorded` makes this false."""
+        return not self._store.is_unwritten(record.key)
 
-    def is_current(self, note: Note) -> bool:
-        """As `is_written`, with all that was added to it."""
-        kept = note if self._folder is None else _read(self._folder / note.name)
-        return kept is not None and kept.signed == note.signed
+    def reject(self, record: PendingTransaction) -> None:
+        """Stop at a record that the wallet has not signed; with `allow_unrecorded`, delete it."""
+        self._kept.pop(record.key, None)
+        self.release(record)
+        self._store.reject(record.key, "is damaged, or belongs to another wallet")
+        self.end(record)
 
-    def release(self, note: Note) -> None:
-        """The call ends and knows no outcome: the next one for the same finds it."""
-        self._held.discard(note.name)
+    def release(self, record: PendingTransaction) -> None:
+        """Leave a record to the next call for the same payment, unless it has ended."""
+        self._held.discard(record.key)
 
-    def end(self, note: Note) -> None:
-        """Its outcome is known."""
-        self._held.discard(note.name)
-        self._kept.pop(note.name, None)
-        if self._folder is not None:
-            try:
-                (self._folder / note.name).unlink(missing_ok=True)
-                self._folder.rmdir()
-            except OSError:
-                pass  # others are under way
+    def end(self, record: PendingTransaction) -> None:
+        """Delete a record, because its outcome is known."""
+        self._kept.pop(record.key, None)
+        with suppress(RecordUnusable):  # then the next call reports the same outcome
+            self._store.remove(record.key)
+        self.release(record)
+        self._store.remove_locks(record.key)
+        self._store.remove_if_empty()
 
     def end_of(self, tx: bytes) -> None:
-        """The outcome of this transaction is known."""
-        for note in list(self._all()):
-            if tx in note.hashes:
-                self.end(note)
+        """Delete the record of the transaction with this hash."""
+        with suppress(RecordUnusable):  # a payment that has succeeded must not look failed
+            for record in self._all():
+                if tx in record.hashes:
+                    self.end(record)
 
-    def _is_left(self, note: Note) -> bool:
-        return note.name not in self._held
+    def _hold(self, record: PendingTransaction) -> bool:
+        self._kept[record.key] = record
+        self._held.add(record.key)
+        return True
 
-    def _all(self) -> Iterator[Note]:
+    def _resume(self, record: PendingTransaction) -> bool:
+        return self._hold(record)
+
+    def _all(self) -> Iterator[PendingTransaction]:
         yield from list(self._kept.values())
-        if self._folder is None or not self._folder.is_dir():
-            return
         oldest_ms = _now_ms() - KEPT_MS
-        for path in sorted(self._folder.glob("*.json"))[:NOTES_ITEMS_MAX]:
-            if path.name in self._kept or (note := _read(path)) is None:
+        for key in self._store.names():
+            if key in self._kept or (record := self._read(key)) is None:
                 continue
-            if note.since_ms < oldest_ms:
-                self.end(note)
+            if record.since_ms < oldest_ms:
+                self.end(record)
             else:
-                yield note
+                yield record
 
-    def _write(self, note: Note) -> None:
-        if self._folder is None:
-            return
-        for is_last in (False, True):
-            try:
-                self._folder.mkdir(mode=0o700, exist_ok=True)
-                self._store(note, self._folder / note.name)
-                return
-            except OSError as error:  # another process may have removed the empty folder just now
-                if is_last:
-                    log.warning("transaction_not_noted", folder=self._folder, fault=str(error))
-
-    def _store(self, note: Note, path: Path) -> None:
-        replace_file(path, msgspec.json.encode(note), mode=0o600)
+    def _read(self, key: str) -> PendingTransaction | None:
+        if (record := self._store.get(key, PendingTransaction)) is None:
+            return None
+        is_intact = record.signed and record.checksum in ("", _checksum(record))
+        if is_intact and (record.format, record.key) == (_FORMAT, key):
+            return record
+        self._store.reject(key, WRITTEN_LATER if is_later(record.format, _FORMAT) else "is damaged")
+        return None
 
 
-class LockedNotes(Notes):
-    """Pending EVM calls, each locked by one caller at a time across all processes.
+class LockedTransactions(PendingTransactions):
+    """Pending payments, each held by one call at a time across all processes.
 
-    A call locks a file beside its note's until it ends, or until its process does: Windows cannot
-    replace a file that is open. A note that has a file and no call is not kept in memory, because
-    another program may end it.
+    A record that no call holds is not kept in memory, because another program may end it.
     """
 
-    def __init__(self, wallet: Path | None = None) -> None:
-        self._locks: dict[str, int] = {}  # descriptors, by the note's name
-        super().__init__(wallet)
+    def __init__(self, store: RecordStore | None = None) -> None:
+        super().__init__(store)
+        self._locks: dict[str, ExitStack] = {}
 
-    def add(self, note: Note, raw: bytes) -> None:
-        """Remember another signature with the same nonce, before it is sent."""
-        note.signed[1:] = [*note.signed[1:], raw][1 - SIGNATURES_KEPT_ITEMS_MAX :]
-        self._write(note)
+    def move_to(self, store: RecordStore) -> None:
+        """Use another store, in which the held records are locked too."""
+        for key, lock in self._locks.items():
+            store.acquire(key, lock, if_supported=True)
+        super().move_to(store)
 
-    def release(self, note: Note) -> None:
-        """The call ends: if the note has not ended, the next call for the same finds it."""
-        super().release(note)
-        if note.name in self._locks:
-            self._kept.pop(note.name, None)
-            unlock_and_close(self._locks.pop(note.name))
+    def add(self, record: PendingTransaction, raw: bytes) -> None:
+        """Store another signature with the same nonce, before it is sent."""
+        newest = [*record.signed[1:], raw][1 - SIGNATURES_KEPT_ITEMS_MAX :]
+        _write(self._store, record, [record.signed[0], *newest])
 
-    def end(self, note: Note) -> None:
-        """Its outcome is known."""
-        super().end(note)
-        self.release(note)
-        if self._folder is not None:
-            with suppress(OSError):  # others are under way
-                _lock_file(self._folder / note.name).unlink()
-                self._folder.rmdir()
+    def release(self, record: PendingTransaction) -> None:
+        """Unlock a record for the next call for the same payment."""
+        super().release(record)
+        self._kept.pop(record.key, None)
+        if lock := self._locks.pop(record.key, None):
+            lock.close()
 
-    def _is_left(self, note: Note) -> bool:
-        """Whether no call holds it; then it is locked from now on."""
-        if self._folder is None or note.name in self._kept:
-            return super()._is_left(note)
-        try:
-            if not self._lock(self._folder / note.name):
-                return False
-        except FileNotFoundError:
+    def _hold(self, record: PendingTransaction) -> bool:
+        if not self._store.acquire(record.key, lock := ExitStack(), if_supported=True):
             return False
-        if not self.is_written(note):  # it has ended since
-            self.end(note)
-            return False
-        self.catch_up(note)
-        return True
+        self._locks[record.key] = lock
+        return super()._hold(record)
 
-    def _store(self, note: Note, path: Path) -> None:
-        """The note is locked before it gets its file."""
-        is_new = note.name not in self._locks and self._lock(path)
+    def _resume(self, record: PendingTransaction) -> bool:
+        """Lock a record and read it again, because its last holder may have changed or ended it."""
+        if not self._hold(record):
+            return False
         try:
-            super()._store(note, path)
-        except OSError:
-            if is_new:  # so that it stays in memory
-                unlock_and_close(self._locks.pop(note.name))
+            stored = self._read(record.key)
+        except RecordUnusable:
+            self.release(record)
             raise
-        if note.name not in self._held:
-            self.release(note)
-
-    def _lock(self, path: Path) -> bool:
-        """Lock the note at `path`; false if somebody else has. Errors: OSError."""
-        descriptor = os.open(_lock_file(path), os.O_RDONLY | os.O_CREAT, 0o600)
-        with suppress(OSError):  # without locks in its file system, nobody has
-            if not try_lock(descriptor):
-                os.close(descriptor)
-                return False
-        self._locks[path.name] = descriptor
+        if stored is None:
+            self.end(record)
+            return False
+        record.signed[:] = stored.signed
         return True
 
 
-def _lock_file(note: Path) -> Path:
-    return note.with_suffix(".lock")
+def _write(store: RecordStore, record: PendingTransaction, signed: list[bytes]) -> None:
+    """Give a record these versions: first in the store, so that none is sent if that fails."""
+    changed = PendingTransaction(record.wanted, record.since_ms, signed)
+    changed.checksum = _checksum(changed)
+    store.put(changed.key, changed)
+    record.signed[:] = signed
 
 
-def _read(path: Path) -> Note | None:
-    """The note in a file; None if it is none of this format."""
-    try:
-        if path.stat().st_size > NOTE_BYTES_MAX:
-            return None
-        note = msgspec.json.decode(path.read_bytes(), type=Note)
-    except (OSError, *UNDECODABLE) as error:
-        log.warning("note_unreadable", path=str(path), fault=str(error))
-        return None
-    return note if note.format == _FORMAT and note.signed and note.name == path.name else None
+def _checksum(record: PendingTransaction) -> str:
+    return keccak(
+        msgspec.msgpack.encode([record.wanted, str(record.since_ms), record.signed])
+    ).hex()
+
+
+def _unusable(sentence: str) -> RecordUnusable:
+    return RecordUnusable(sentence if WRITTEN_LATER in sentence else f"{sentence}; {_ADVICE}")
 
 
 def _now_ms() -> int:

@@ -8,6 +8,7 @@ Only the EVM key can move money on chain and authorise trading keys, and it sign
 Ed25519 trading key signs envelopes; a thief can do only what the key was authorised for.
 """
 
+import dataclasses
 import secrets
 from pathlib import Path
 from typing import Any, Self
@@ -15,7 +16,8 @@ from typing import Any, Self
 from base58 import b58encode
 
 from outcry.client.faults import InvalidKey, WalletExists, WalletInvalid
-from outcry.client.pending import LockedNotes, Notes
+from outcry.client.pending import LockedTransactions, PendingTransactions
+from outcry.client.store import RecordStore, StoreName, wallet_store
 from outcry.exchange.envelope import Scope
 from outcry.primitives import keystore
 from outcry.primitives.ed25519 import SigningKey
@@ -40,7 +42,9 @@ class Wallet:
     """
 
     __slots__ = (
+        "_allow_unrecorded",
         "_file",
+        "_stores",
         "evm",
         "notes",
         "payments",
@@ -60,7 +64,10 @@ class Wallet:
         self.trading_seed = trading_seed
         self.spending = spending
         self._file: Path | None = None
-        self.notes, self.payments, self.withdrawals = Notes(), Notes(), LockedNotes()
+        self._stores: dict[StoreName, RecordStore] = {}
+        self._allow_unrecorded = False
+        self.notes, self.payments = PendingTransactions(), PendingTransactions()
+        self.withdrawals = LockedTransactions()
 
     @classmethod
     def create(cls) -> Self:
@@ -85,8 +92,12 @@ class Wallet:
         return cls(secret, digest(_DERIVED, bytes(32), secret))
 
     @classmethod
-    def load(cls, path: Path | str, passphrase: str) -> Self:
+    def load(cls, path: Path | str, passphrase: str, *, allow_unrecorded: bool = False) -> Self:
         """The wallet in a keystore file.
+
+        Deposits, withdrawals and payments stop with `RecordUnusable` if their record beside this
+        file is damaged or cannot be written. With `allow_unrecorded` they are sent anyway, and a
+        repetition may pay twice.
 
         Errors: `KeystoreUnreadable`, `WrongPassphrase`, `WalletInvalid`.
         """
@@ -97,7 +108,8 @@ class Wallet:
                 "a wallet with: outcry wallet new"
             )
         found = cls(named[_EVM], named[_TRADING], named.get(_SPENDING, b""))
-        found._keep_notes_beside(Path(path))
+        found._allow_unrecorded = allow_unrecorded
+        found._keep_records_beside(Path(path))
         return found
 
     def save(
@@ -117,12 +129,31 @@ class Wallet:
             keystore.write(Path(path), named, passphrase, scrypt_n=_DEVELOPMENT_SCRYPT_N)
         else:
             keystore.write(Path(path), named, passphrase)
-        self._keep_notes_beside(Path(path))
+        self._keep_records_beside(Path(path))
 
-    def _keep_notes_beside(self, path: Path) -> None:
-        self._file = path.absolute()
-        for notes in (self.notes, self.payments, self.withdrawals):
-            notes.keep_beside(path)
+    def _keep_records_beside(self, path: Path) -> None:
+        if self._file == path.absolute():
+            return
+        self._file, self._stores = path.absolute(), {}
+        self._stores["under-way"] = store = dataclasses.replace(
+            self.store("under-way"), allow_unrecorded=self._allow_unrecorded
+        )
+        for pending in self.notes, self.payments, self.withdrawals:
+            pending.move_to(store)
+
+    def store(self, name: StoreName) -> RecordStore:
+        """The records in the folder `<wallet file>.<name>`.
+
+        If the wallet has no file, they last as long as this object.
+        """
+        if name not in self._stores:
+            self._stores[name] = wallet_store(self._file, name)
+        return self._stores[name]
+
+    @property
+    def path(self) -> Path | None:
+        """The keystore file that the wallet was loaded from or last saved to, if any."""
+        return self._file
 
     @property
     def account(self) -> bytes:

@@ -3,6 +3,8 @@
 import os
 from pathlib import Path
 
+from outcry.client.store import store_path
+
 SETTINGS_VARIABLE = "OUTCRY_ROUTING"
 SETTINGS_NAME = "routing.toml"
 
@@ -16,4 +18,4 @@ def settings_path(wallet: Path | None) -> Path | None:
 
 def records_folder(wallet: Path) -> Path:
     """The folder beside a wallet's file."""
-    return wallet.with_name(wallet.name + ".swaps")
+    return store_path(wallet, "swaps")

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from outcry.client.namespace import TraderNamespace
 from outcry.routing.faults import RecordUnusable
-from outcry.routing.locations import records_folder, settings_path
+from outcry.routing.locations import settings_path
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -33,8 +33,8 @@ class RoutingTrader(TraderNamespace):
         from outcry.routing.session import Routing
         from outcry.routing.settings_file import load_settings, settings_for
 
-        trader, file = self._client, self._client.wallet._file
-        if not (folder := folder or (file and records_folder(file))):
+        trader, file = self._client, self._client.wallet.path
+        if not (folder := folder or trader.wallet.store("swaps").folder):
             raise RecordUnusable("the wallet has no file; save it, or give the session a folder")
         if settings is None and (path := settings_path(file)):
             settings = load_settings(path)

@@ -18,7 +18,7 @@ import trio
 from outcry.client import faults
 from outcry.client.evm.rpc import SEND, Rpc, integer
 from outcry.client.logs import get_logger
-from outcry.client.pending import Note
+from outcry.client.pending import PendingTransaction
 from outcry.client.wallet import Wallet
 from outcry.primitives.evm import sending
 from outcry.primitives.evm.anchors import keccak
@@ -41,7 +41,7 @@ class Done:
 
     tx: bytes
     receipt: dict[str, Any]
-    note: Note
+    note: PendingTransaction
     begun_ms: int | None = None
 
     @property
@@ -75,7 +75,7 @@ class Sending(sending.SendingAccount):
             return None
         with self._found_later(note):
             if not self._is_signed_here(note):
-                self._notes.end(note)
+                self._notes.reject(note)
                 return None
             if await self._is_refused(note):
                 self._notes.release(note)  # `send` uses its nonce
@@ -129,7 +129,7 @@ class Sending(sending.SendingAccount):
         self._notes.release(done.note)
 
     @contextmanager
-    def _found_later(self, note: Note | None) -> Iterator[None]:
+    def _found_later(self, note: PendingTransaction | None) -> Iterator[None]:
         """A call that ends here without an outcome leaves the note, if any, to the next one."""
         try:
             yield
@@ -138,7 +138,9 @@ class Sending(sending.SendingAccount):
                 self._notes.release(note)
             raise
 
-    async def _begin(self, fields: dict[str, Any], wanted: str, *, another: bool) -> Note:
+    async def _begin(
+        self, fields: dict[str, Any], wanted: str, *, another: bool
+    ) -> PendingTransaction:
         """Sign a transaction, note it down, and send it."""
         for _ in range(sending.NONCE_ATTEMPTS_MAX):
             left, nonce = await self._place(wanted, another=another)
@@ -162,7 +164,7 @@ class Sending(sending.SendingAccount):
             "another program sends transactions with the same key; stop it, then repeat this"
         )
 
-    async def _place(self, wanted: str, *, another: bool) -> tuple[Note | None, int]:
+    async def _place(self, wanted: str, *, another: bool) -> tuple[PendingTransaction | None, int]:
         """The note that this belongs to, if there is one, and the nonce to use."""
         left = self._notes.left(wanted)
         if left is None:
@@ -195,7 +197,7 @@ class Sending(sending.SendingAccount):
             await self.raise_if_unsent(fault, hashes, may_have_arrived=fault.may_have_arrived)
             log.info("transaction_may_have_arrived", fault=fault.sentence)
 
-    async def _is_refused(self, note: Note) -> bool:
+    async def _is_refused(self, note: PendingTransaction) -> bool:
         """Send it once more, in case it was lost: whether nothing can come of it."""
         try:
             await self._offer(note.signed[-1])
@@ -205,7 +207,7 @@ class Sending(sending.SendingAccount):
             return True
         return False
 
-    async def _outcome(self, note: Note) -> Done:
+    async def _outcome(self, note: PendingTransaction) -> Done:
         """Wait until one of its transactions is mined. Errors: `Replaced`, `Unmined`."""
 
         def hashes() -> list[bytes]:
@@ -225,7 +227,7 @@ class Sending(sending.SendingAccount):
             raise faults.Unmined(note.hashes[0], sending.RECEIPT_DEADLINE_S, is_noted=is_noted)
         return Done(*found, note)
 
-    async def _offer_again(self, note: Note) -> None:
+    async def _offer_again(self, note: PendingTransaction) -> None:
         """It may have been lost, or pay too little now; an error says nothing about it."""
         fields = _fields(note)
         try:
@@ -255,19 +257,19 @@ class Sending(sending.SendingAccount):
     async def _sign(self, fields: dict[str, Any]) -> bytes:
         return await trio.to_thread.run_sync(self._wallet.sign_transaction, fields)
 
-    def _is_signed_here(self, note: Note) -> bool:
+    def _is_signed_here(self, note: PendingTransaction) -> bool:
         """Whether the wallet's key signed all that is noted: files can be changed by others."""
         from eth_account import Account
 
         try:
             signers = {Account.recover_transaction(raw) for raw in note.signed}
-        except Exception:  # guard: a damaged file must not keep owners from their money
+        except Exception:  # guard: a damaged transaction raises errors of many libraries
             log.warning("note_damaged", wanted=note.wanted, exc_info=True)
             return False
         return signers == {self._wallet.address}
 
 
-def _fields(note: Note) -> dict[str, Any]:
+def _fields(note: PendingTransaction) -> dict[str, Any]:
     """The fields of a note's newest transaction, as eth-account takes them."""
     from eth_account.typed_transactions.typed_transaction import TypedTransaction
     from hexbytes import HexBytes

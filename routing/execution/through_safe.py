@@ -39,7 +39,7 @@ class _Proposed(msgspec.Struct, frozen=True):
 def proposal_file(records: RecordStore, part: SwapPart) -> Path:
     """The file that owners sign. Copies beside it count if their names begin like its own."""
     name = part.key.rpartition("-")[0].replace("/", "-")  # the swap's id, and the attempt
-    return records.folder.absolute() / "proposals" / f"{name}-safe.json"
+    return records.path().absolute() / "proposals" / f"{name}-safe.json"
 
 
 class SafeExecutor:

@@ -16,7 +16,7 @@ from typing import Generic, Self, TypeVar
 from nacl.exceptions import CryptoError
 from nacl.secret import Aead
 
-from outcry.client.pending import Note, Notes
+from outcry.client.pending import PendingTransaction, PendingTransactions
 from outcry.features.notes.lib.keys import ViewingKey
 from outcry.primitives import codec
 
@@ -29,12 +29,14 @@ class Begun(Generic[T]):
     `since_ms` says when an earlier call began the `step`; it is None for one of this call.
     """
 
-    def __init__(self, kind: type[T], files: Notes, viewing: ViewingKey, wanted: bytes) -> None:
+    def __init__(
+        self, kind: type[T], files: PendingTransactions, viewing: ViewingKey, wanted: bytes
+    ) -> None:
         self._kind = kind
         self._files = files
         self._cipher = Aead(viewing.derive("steps under way"))
         self._wanted = hmac.digest(viewing.derive("names of steps"), wanted, "sha256").hex()
-        self._note: Note | None = None
+        self._note: PendingTransaction | None = None
         self.step: T | None = None
         self.since_ms: int | None = None
 
@@ -44,7 +46,8 @@ class Begun(Generic[T]):
             try:
                 plain = self._cipher.decrypt(self._note.signed[-1])
             except (CryptoError, ValueError):  # not written with this key
-                self.end()
+                self._files.reject(self._note)
+                self._note = None
             else:
                 self.step = codec.decode(self._kind, plain, bytes_max=len(plain))
                 self.since_ms = self._note.since_ms

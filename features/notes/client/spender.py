@@ -12,7 +12,7 @@ import trio
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.logs import get_logger
-from outcry.client.pending import Notes
+from outcry.client.pending import PendingTransactions
 from outcry.client.trader import Trader
 from outcry.client.transport.http import Nodes
 from outcry.client.viewer import Viewer
@@ -78,9 +78,11 @@ class Spender:
 
     async def _send_unnoted(self, request: TransferRequest) -> Sent:
         """Send a transfer that does no harm twice."""
-        return await self._send_noting(request, Notes(), b"")
+        return await self._send_noting(request, PendingTransactions(), b"")
 
-    async def _send_noting(self, request: TransferRequest, files: Notes, wanted: bytes) -> Sent:
+    async def _send_noting(
+        self, request: TransferRequest, files: PendingTransactions, wanted: bytes
+    ) -> Sent:
         with Begun(Step, files, self._viewing, self._viewer.network + wanted) as begun:
             return await Sending(*self._parts(), begun).send(request)
 

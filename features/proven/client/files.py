@@ -10,7 +10,7 @@ from weakref import WeakKeyDictionary, finalize
 
 import trio
 
-from outcry.client.pending import Notes
+from outcry.client.pending import PendingTransactions
 from outcry.client.wallet import Wallet
 from outcry.features.states.holder.faults import StateFolderUnusable
 from outcry.primitives.runtime.locking import try_lock, unlock_and_close
@@ -19,7 +19,7 @@ LOCKED_S_MAX: Final = 10.0  # while another process changes a counter; longer: E
 _PAUSE_S: Final = 0.002
 _COUNTER_BYTES: Final = 8
 
-_temporary: "WeakKeyDictionary[Notes, Path]" = WeakKeyDictionary()
+_temporary: "WeakKeyDictionary[PendingTransactions, Path]" = WeakKeyDictionary()
 
 
 def wallet_path(wallet: Wallet) -> Path:

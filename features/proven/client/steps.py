@@ -10,8 +10,7 @@ from typing import Any
 import msgspec
 
 from outcry.client.evm.chain import Mined
-from outcry.client.pending import LockedNotes, Note
-from outcry.features.states.holder.faults import StateFolderUnusable
+from outcry.client.pending import LockedTransactions, PendingTransaction
 
 
 class StepsDone(msgspec.Struct, frozen=True):
@@ -30,7 +29,7 @@ class StepsDone(msgspec.Struct, frozen=True):
 class Steps:
     """What one call has `done`, with a folder for the `records` of its transactions."""
 
-    def __init__(self, notes: LockedNotes, note: Note, folder: Path) -> None:
+    def __init__(self, notes: LockedTransactions, note: PendingTransaction, folder: Path) -> None:
         self._notes, self._note = notes, note
         self.records = folder / note.signed[0].hex()
         saved = note.signed[-1] if note.signed[1:] else b"{}"
@@ -42,11 +41,10 @@ class Steps:
         return self.done != StepsDone() or self.records.exists()
 
     def save(self, **changes: Any) -> None:
-        """Note a step on the disk. Errors: `StateFolderUnusable`."""
-        self.done = msgspec.structs.replace(self.done, **changes)
-        self._notes.add(self._note, msgspec.json.encode(self.done))
-        if not self._notes.is_current(self._note):
-            raise StateFolderUnusable("cannot write beside the wallet's file; make room there")
+        """Store a step before it is sent. Errors: `RecordUnusable`."""
+        done = msgspec.structs.replace(self.done, **changes)
+        self._notes.add(self._note, msgspec.json.encode(done))
+        self.done = done
 
     def end(self) -> None:
         """Let the next call begin anew."""
@@ -55,7 +53,9 @@ class Steps:
 
 
 @contextmanager
-def continued(notes: LockedNotes, folder: Path, intent: str, *, another: bool) -> Iterator[Steps]:
+def continued(
+    notes: LockedTransactions, folder: Path, intent: str, *, another: bool
+) -> Iterator[Steps]:
     """The steps that a failed or killed call has left, unless `another` gives them up."""
     wanted = f"proven {folder.name} {intent}"
     left = notes.left(wanted)

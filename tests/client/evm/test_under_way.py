@@ -264,6 +264,7 @@ async def test_nobody_is_told_to_repeat_a_deposit_that_could_not_be_noted(bank, 
     wallet = funded()
     (tmp_path / "wallet.json.under-way").write_text("in the way, as a full disk is")
     wallet.save(tmp_path / "wallet.json", "secret", light=True)
+    wallet = Wallet.load(tmp_path / "wallet.json", "secret", allow_unrecorded=True)
     with provider(bank.url, Busy(RECEIPT, times=ALWAYS)) as url:
         async with Chain.connect([url], wallet, bank.genesis) as chain:
             with pytest.raises(Unmined, match="before you repeat this") as caught:
