@@ -50,6 +50,8 @@ from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
 
 COMPUTE_UNITS_MAX: Final = 100_000  # of a transaction; the priority fee is paid for all
+# Endpoints report only each block's lowest fee, which can be 0 even if the chain is congested.
+PRIORITY_LAMPORTS_MIN: Final = 50_000
 PRIORITY_LAMPORTS_MAX: Final = 100_000  # if others pay more, a transaction may expire
 SIGNATURE_LAMPORTS: Final = 5_000
 FEE_LAMPORTS_MAX: Final = 2 * SIGNATURE_LAMPORTS + PRIORITY_LAMPORTS_MAX
@@ -139,6 +141,9 @@ class SolanaChain(OtherChain):
         joint = Pubkey(ED25519.point(key))
         held, target = await self._holdings(token, joint, to)
         priority = await self._priority(joint, to)
+        if not (token and held.units):  # a small balance offers only what it can afford
+            spare = held.lamports - SIGNATURE_LAMPORTS - WALLET_RENT_LAMPORTS
+            priority = min(priority, max(0, spare))
         payer, lamports = joint, held.lamports - SIGNATURE_LAMPORTS - priority
         if token and held.units:
             if target.state == "absent":
@@ -177,7 +182,8 @@ class SolanaChain(OtherChain):
     async def _priority(self, *written: Pubkey) -> int:
         """The priority fee in lamports, rounded up."""
         price = await self._endpoints.unit_price(written)
-        return min(-(-price // _PRICE_PER_LAMPORT), PRIORITY_LAMPORTS_MAX)
+        lamports = -(-price // _PRICE_PER_LAMPORT)
+        return min(max(lamports, PRIORITY_LAMPORTS_MIN), PRIORITY_LAMPORTS_MAX)
 
     async def _holdings(self, token: SplToken | None, *owners: Pubkey) -> Sequence[SolanaHolding]:
         """What each owner holds, if all of them can send and receive the asset."""

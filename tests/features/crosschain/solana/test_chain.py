@@ -29,6 +29,7 @@ from outcry.features.crosschain.client.chains.faults import (
 from outcry.features.crosschain.client.chains.settings import open_chain
 from outcry.features.crosschain.client.chains.solana import (
     PRIORITY_LAMPORTS_MAX,
+    PRIORITY_LAMPORTS_MIN,
     SIGNATURE_LAMPORTS,
     TOKEN_RENT_LAMPORTS,
     WALLET_RENT_LAMPORTS,
@@ -81,6 +82,17 @@ def is_closed(ledger):
     return not any(ledger.account(one, ledger.slot()) for one in addresses)
 
 
+async def test_a_payment_offers_a_priority_fee_even_if_endpoints_report_none(chain):
+    await pay(chain, "", SOL // 2)
+    fee = SOL // 2 - await chain.balance(chain.address, "")
+    assert fee - SIGNATURE_LAMPORTS == PRIORITY_LAMPORTS_MIN > 0
+
+
+async def test_the_minimum_priority_fee_does_not_strand_a_small_balance(chain):
+    await pay(chain, "", WALLET_RENT_LAMPORTS + SIGNATURE_LAMPORTS + 1)
+    assert await chain.sweep(KEY, "", TO) == WALLET_RENT_LAMPORTS
+
+
 async def test_a_joint_address_pays_for_its_sweep_at_any_priority_fee(served, chain):
     served.endpoints[0].priority_fee = 10**18
     gas = await chain.transfer_cost(MINT)
@@ -103,7 +115,7 @@ async def test_the_wallet_pays_for_a_sweep_that_lacks_gas(served, chain, gas):
 
 async def test_sol_is_swept_less_the_fee(served, chain):
     await pay(chain, "", SOL // 2)
-    assert await chain.sweep(KEY, "", TO) == SOL // 2 - SIGNATURE_LAMPORTS
+    assert await chain.sweep(KEY, "", TO) == SOL // 2 - SIGNATURE_LAMPORTS - PRIORITY_LAMPORTS_MIN
     assert is_closed(served.ledger)
 
 
