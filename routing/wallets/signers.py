@@ -1,4 +1,4 @@
-"""Who signs for an address: a key in this process, or a program such as Clef or Frame."""
+"""Who signs for an address: a key in this process, or a program such as Clef."""
 
 import json
 from typing import Any, Protocol
@@ -17,6 +17,7 @@ from outcry.routing.wallets.faults import NotSignedOutside, SignedOtherwise
 CONFIRMATION_S_MAX = 120.0  # for a person to confirm on a device; then E780
 
 _NO_SUCH_METHOD = -32601
+_CLEF_WARNING = "validation failed"  # without --advanced, Clef rejects whatever it would warn of
 _V_BASE = 27
 
 
@@ -100,8 +101,7 @@ class OutsideSigner:
         if answer.error and answer.error.code == _NO_SUCH_METHOD:
             answer = await self._post(*of_clef)
         if answer.error:
-            reason = answer.error.message[:100].replace(";", ",")
-            raise NotSignedOutside(f"the signer has refused: {reason!r}")
+            raise _refusal(usual[0], answer.error)
         text = answer.result.raw if isinstance(answer.result, _RawTransaction) else answer.result
         try:
             return bytes.fromhex((text or "").removeprefix("0x"))
@@ -119,6 +119,22 @@ class OutsideSigner:
             return msgspec.json.decode(response.content, type=_SignerAnswer)
         except (httpx.HTTPError, httpx.InvalidURL, trio.TooSlowError, *UNDECODABLE):
             raise NotSignedOutside(f"no signer has answered at {shown(self._url)}") from None
+
+
+def _refusal(method: str, error: _SignerError) -> NotSignedOutside:
+    """Turn a signer's error into a fault whose next step fits the cause."""
+    if error.code == _NO_SUCH_METHOD:
+        return NotSignedOutside(
+            f"the signer does not support {method}; set wallets.signer to a program that signs "
+            "without sending, such as Clef"
+        )
+    reason = error.message[:100].replace(";", ",")
+    if reason.startswith(_CLEF_WARNING):
+        return NotSignedOutside(
+            f"the signer has refused: {reason!r}; start Clef with --advanced, so that it shows "
+            "this warning and lets you decide"
+        )
+    return NotSignedOutside(f"the signer has refused: {reason!r}")
 
 
 def typed_digest(typed: dict[str, Any]) -> bytes:

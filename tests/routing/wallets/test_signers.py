@@ -85,3 +85,19 @@ async def test_a_signer_that_does_not_sign_is_asked_once(world, refusal):
     with signing_program(world, refusing) as url, pytest.raises(NotSignedOutside):
         await OutsideSigner(url, DEVICE.address).sign_transaction(FIELDS)
     assert asked == ["eth_signTransaction"]
+
+
+@pytest.mark.parametrize(
+    ("refusal", "advice"),
+    [
+        (Told(-32601, "the method does not exist"), "signs without sending"),
+        (Told(-32000, "validation failed: Transaction contains data, but the ABI"), "--advanced"),
+    ],
+)
+async def test_a_signer_that_never_asks_its_owner_gets_its_own_advice(world, refusal, advice):
+    def refusing(*_):
+        raise refusal
+
+    with signing_program(world, refusing) as url, pytest.raises(NotSignedOutside) as caught:
+        await OutsideSigner(url, DEVICE.address).sign_transaction(FIELDS)
+    assert advice in caught.value.told()[1]
