@@ -25,6 +25,7 @@ from outcry.routing.execution.on_chain import VALID_S, ChainExecutor, SimulatedS
 from outcry.routing.execution.on_outcry import OutcryExecutor
 from outcry.routing.execution.outbox import Outbox
 from outcry.routing.execution.place import PartExecutor
+from outcry.routing.execution.relays import check_simulation, with_fewest_hints
 from outcry.routing.execution.strategies import slice_times
 from outcry.routing.execution.swap import Place, Swap
 from outcry.routing.execution.through_safe import SafeExecutor
@@ -55,12 +56,13 @@ class Routing:
         private: ChainReader | None = None,
         trader: Trader | None = None,
         rng: Random | None = None,
+        simulator: ChainReader | None = None,
     ) -> None:
         self.settings, self.records, self.chain, self.trader = settings, records, chain, trader
         self.tokens = tokens = TokenList.load(settings, trader)
         self.gas = GasOracle(chain)
         self.controls = controls = Controls(records, settings.limits, tokens)
-        self.outbox = outbox = Outbox(chain, private, self.gas, records, settings)
+        self.outbox = outbox = Outbox(chain, private, self.gas, records, settings, simulator)
         self.wallets = Wallets(wallet, settings, tokens, chain, self.gas, outbox, records, trader)
         self.aggregator = Aggregator(chain, settings)
         venues = open_venues(settings, chain, records)
@@ -105,12 +107,14 @@ class Routing:
 
         records = RecordStore(Path(folder, f"{settings.chain_id}-{wallet.address}"))
         chain = reader(settings.endpoints)
-        private = reader(settings.private_endpoints) if settings.private_endpoints else None
+        relays = [with_fewest_hints(url) for url in settings.private_endpoints]
+        private = reader(relays) if relays else None
+        simulator = reader(settings.simulation_endpoints) if settings.simulation_endpoints else None
         try:
-            yield cls(settings, wallet, records, chain, private, trader, rng)
+            yield cls(settings, wallet, records, chain, private, trader, rng, simulator)
         finally:
             with trio.CancelScope(shield=True):
-                for one in filter(None, (chain, private)):
+                for one in filter(None, (chain, private, simulator)):
                     await one.rpc.aclose()
 
     def add_venue(self, venue: Venue) -> None:
@@ -247,7 +251,8 @@ class Routing:
         if terms.receiver and terms.receiver in {vault, *(token.address for token in self.tokens)}:
             raise faults.InvalidIntent("what is sent to a token or the vault is lost; pay a wallet")
         if order := split(terms, quote.order, quote.route).get("chain"):
-            self.outbox.endpoints(LEVELS[terms.protection].is_private)
+            if LEVELS[terms.protection].is_private:
+                await check_simulation(self.outbox.simulator(is_private=True))
             await self.aggregator.verify(head)
             if not quote.needs_approvals:
                 await self.wallets.check(terms, order.sold_max, head)

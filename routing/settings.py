@@ -77,3 +77,4 @@ class RoutingSettings(Section, frozen=True):
     limits: SwapLimits = field(default_factory=SwapLimits)
     wallets: WalletSettings = field(default_factory=WalletSettings)
     safe: SafeSettings | None = None
+    simulation_endpoints: tuple[str, ...] = ()  # for protected swaps; by default the private ones

@@ -79,12 +79,14 @@ def _check_chain(settings: RoutingSettings) -> None:
     for name, least, most in (
         ("endpoints", 1, ENDPOINTS_ITEMS_MAX),
         ("private_endpoints", 0, ENDPOINTS_ITEMS_MAX),
+        ("simulation_endpoints", 0, ENDPOINTS_ITEMS_MAX),
         ("venues", 0, VENUES_ITEMS_MAX),
         ("via", 0, VIA_ITEMS_MAX),
     ):
         if not least <= (count := len(getattr(settings, name))) <= most:
             raise ValueError(f"{name} has {count} entries; give {least} to {most}")
-    if not all(map(_URL.fullmatch, settings.endpoints + settings.private_endpoints)):
+    urls = settings.endpoints + settings.private_endpoints + settings.simulation_endpoints
+    if not all(map(_URL.fullmatch, urls)):
         raise ValueError("an endpoint is no URL; write it like https://rpc.example.org/KEY")
     if any("://" in one for one in settings.token_lists):
         raise ValueError("token_lists has a URL; download the list, and give its path")

@@ -175,7 +175,7 @@ class ChainExecutor:
         return order.sold_max if swap.is_last_slice else swap.order.sold_max - swap.sold
 
     def _endpoints(self, terms: SwapTerms) -> ChainReader:
-        return self.outbox.endpoints(LEVELS[terms.protection].is_private)
+        return self.outbox.simulator(LEVELS[terms.protection].is_private)
 
     def _expiry_s(self, context: PartContext) -> int:
         return min(context.swap.deadline_s, int(self.chain.now_s()) + VALID_S)

@@ -75,13 +75,14 @@ class Outbox:
         gas: GasOracle,
         records: RecordStore,
         settings: RoutingSettings,
+        simulator: ChainReader | None = None,
     ) -> None:
         self._chain, self._private, self._gas = chain, private, gas
-        self._records, self._settings = records, settings
+        self._records, self._settings, self._simulator = records, settings, simulator
         self.finality = Finality(chain, settings.confirmations)
 
     def endpoints(self, is_private: bool) -> ChainReader:
-        """The only endpoints that may see a transaction or its simulation."""
+        """Return the only endpoints that may receive a signed transaction."""
         if not is_private:
             return self._chain
         if self._private is None:
@@ -89,6 +90,11 @@ class Outbox:
                 "this protection needs private submission; set private_endpoints in routing.toml"
             )
         return self._private
+
+    def simulator(self, is_private: bool) -> ChainReader:
+        """Return the only endpoints that may simulate a transaction and estimate its gas."""
+        receivers = self.endpoints(is_private)
+        return self._simulator if is_private and self._simulator else receivers
 
     def find(self, key: str) -> SignedTransaction | None:
         """What was signed under a key."""
@@ -202,7 +208,7 @@ class Outbox:
     ) -> SignedTransaction:
         """Simulate a draft, and sign it as the first version or as the one after `earlier`."""
         sender, call, head = signer.address, draft.call, await self._chain.head()
-        endpoints = self.endpoints(delivery.is_private)
+        endpoints = self.simulator(delivery.is_private)
         nonce, rival = (earlier.nonce, earlier) if earlier else await self._free_nonce(sender, head)
         tip, fee = await self._fees(delivery.urgency, head, rival)
         estimate = await endpoints.estimate(head, call, sender)
