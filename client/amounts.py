@@ -14,12 +14,14 @@ lot. Nothing is rounded: a number between two steps is refused with both of its 
 import re
 from collections.abc import Sequence
 from decimal import ROUND_CEILING, Context, Decimal, InvalidOperation
+from typing import Protocol
 
 from outcry.client.faults import AmountOffGrid
 from outcry.client.markets.known_markets import KnownMarkets
 from outcry.exchange.types.actions import PRICE_TICKS_MAX, RATE_PPM_MAX, SIZE_LOTS_MAX
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.primitives.amounts import format_units, to_tokens
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.text.human_text import harmless
 from outcry.primitives.text.numerals import readings
@@ -31,6 +33,16 @@ _ALL = "all"
 _PLAIN = re.compile(r"[0-9]{1,30}(\.[0-9]{1,30})?")  # as programs write numbers
 _WITH_UNIT = re.compile(r"([$€£¥]) ?[\d.,]+|[\d.,]+ ?([$€£¥]|[A-Za-z]{3,12})")
 _EXACT = Context(prec=120)  # products and quotients of two 64-digit numbers keep every digit
+
+
+class Denomination(Protocol):
+    """A token of the exchange or of any chain."""
+
+    @property
+    def symbol(self) -> str: ...
+
+    @property
+    def decimals(self) -> int: ...
 
 
 def number(value: Amount, what: str, unit: str = "") -> Decimal:
@@ -66,11 +78,11 @@ def number(value: Amount, what: str, unit: str = "") -> Decimal:
     return parsed
 
 
-def units(value: Amount, token: Token) -> int:
+def units(value: Amount, token: Denomination, units_max: int = AMOUNT_MAX) -> int:
     """Units of `token` for an amount of whole tokens. Errors: `AmountOffGrid`."""
-    step = Decimal(1).scaleb(-token.decimals)
+    step = to_tokens(1, token.decimals)
     return _steps(
-        number(value, "amount", token.symbol), step, f"amount of {token.symbol}", AMOUNT_MAX
+        number(value, "amount", token.symbol), step, f"amount of {token.symbol}", units_max
     )
 
 
@@ -94,7 +106,7 @@ def milliseconds(seconds: float) -> int:
 
 def text(amount: int, token: Token) -> str:
     """`amount` units of `token` as people write it, without trailing zeros."""
-    return plain(Decimal(amount).scaleb(-token.decimals, _EXACT))
+    return format_units(amount, token.decimals)
 
 
 def plain(value: Decimal) -> str:
@@ -133,11 +145,11 @@ class Grid:
         self._set_steps(lot, parameters.tick_units)
 
     def _lot(self, lot_units: int) -> Decimal:
-        return Decimal(lot_units).scaleb(-self.base.decimals, _EXACT)
+        return to_tokens(lot_units, self.base.decimals)
 
     def _set_steps(self, lot: Decimal, tick_units: int) -> None:
         self.size_step = lot
-        tick = Decimal(tick_units).scaleb(-self.quote.decimals, _EXACT)
+        tick = to_tokens(tick_units, self.quote.decimals)
         # tick_units / lot_units need not be a finite decimal: prices go by value of a lot.
         self._tick_per_lot = tick
         self.price_step = _EXACT.divide(tick, self.size_step)
@@ -191,7 +203,7 @@ class Grid:
 
     def mean_text(self, quote_units: int, lots: int) -> str:
         """The mean price of `lots` for the given quote units, rounded as by `average_text`."""
-        paid = Decimal(quote_units).scaleb(-self.quote.decimals, _EXACT)
+        paid = to_tokens(quote_units, self.quote.decimals)
         ticks = _EXACT.divide(_EXACT.divide(paid, self._tick_per_lot), Decimal(lots))
         return self.price_text(round(ticks, 2))
 

@@ -33,6 +33,7 @@ from outcry.node.genesis.network_file import (
     TokenSection,
     plan_network,
 )
+from outcry.primitives.amounts import to_tokens
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
@@ -257,7 +258,7 @@ def _market_section(market: Market) -> MarketSection:
 
 def _amount(units: int, token: Token) -> str:
     """An amount in whole tokens, as a network file has it."""
-    return str(Decimal(units).scaleb(-token.decimals))
+    return str(to_tokens(units, token.decimals))
 
 
 def _for_development(network: NetworkPlan, plan: Plan) -> NetworkPlan:

@@ -21,6 +21,7 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.faults import DemoFailed
 from outcry.devnet.layout import ClusterState
 from outcry.devnet.traders import spot_tokens
+from outcry.primitives.amounts import to_tokens
 from outcry.primitives.runtime.durable import replace_file
 
 MARKET = "XOM-USD"
@@ -142,7 +143,7 @@ async def _withdraw(story: _Story, traders: list[Trader]) -> None:
             if balance.free == 0:
                 continue
             decimals = trader.genesis.exchange.tokens[balance.token].decimals
-            amount = Decimal(balance.free).scaleb(-decimals)
+            amount = to_tokens(balance.free, decimals)
             order = await trader.withdraw(balance.symbol, amount)
             await trader.wait_executed(order.id)
             requested += 1

@@ -1,18 +1,18 @@
 """The tokens that a swap can name: those of token lists, of a known chain, and of the network."""
 
 from collections.abc import Iterable, Iterator, Sequence
-from decimal import Decimal
-from fractions import Fraction
 from pathlib import Path
 from typing import Self
 
 import msgspec
 
-from outcry.client.amounts import Amount, number, plain
+from outcry.client import amounts
+from outcry.client.amounts import Amount
 from outcry.client.evm.chain import COIN
-from outcry.client.faults import AmountOffGrid, InvalidKey
+from outcry.client.faults import InvalidKey
 from outcry.client.trader import Trader
 from outcry.client.wallet import parse_address
+from outcry.primitives.amounts import COIN_DECIMALS, format_units
 from outcry.primitives.secp256k1 import ADDRESS_BYTES, checksum_address
 from outcry.primitives.text.human_text import harmless
 from outcry.primitives.text.text_files import TextUnreadable, parse_json_as, read_text
@@ -26,7 +26,6 @@ from outcry.routing.venues.faults import InvalidTokenList, TokenNotListed
 LIST_BYTES_MAX = 16 << 20  # a larger token list is refused
 SYMBOL_CHARS_MAX = 20  # the rest is left out
 UNITS_MAX = 2**255 - 1  # of an amount; pools take signed words
-COIN_DECIMALS = 18
 
 
 class ChainToken(msgspec.Struct, frozen=True):
@@ -38,18 +37,11 @@ class ChainToken(msgspec.Struct, frozen=True):
 
     def units(self, amount: Amount) -> int:
         """A positive amount of whole tokens in units. Errors: `AmountOffGrid`."""
-        value = number(amount, "amount", self.symbol)
-        units: Fraction = Fraction(value) * 10**self.decimals
-        shown = f"{plain(value)} {self.symbol}"
-        if units > UNITS_MAX:
-            raise AmountOffGrid(f"{shown} is more than a pool can take; give less")
-        if units.denominator != 1:
-            raise AmountOffGrid(f"{shown} is too fine; give at most {self.decimals} decimals")
-        return units.numerator
+        return amounts.units(amount, self, UNITS_MAX)
 
     def decimal(self, units: int) -> str:
         """Units as an exact number of whole tokens."""
-        return plain(Decimal(f"{units}e-{self.decimals}"))
+        return format_units(units, self.decimals)
 
     def text(self, units: int) -> str:
         """Units as in "1.5 ETH"."""

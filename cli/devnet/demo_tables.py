@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 import typer
 
 from outcry.cli.output import print_table
+from outcry.primitives.amounts import to_tokens
 
 if TYPE_CHECKING:
     from outcry.devnet.report import DemoReport
@@ -44,7 +45,7 @@ def show_demo(report: "DemoReport") -> None:
     decimals = {token.symbol: token.decimals for token in TOKENS}
 
     def amount(units: int, token: str) -> Decimal:
-        return Decimal(units).scaleb(-decimals[token])
+        return to_tokens(units, decimals[token])
 
     print_table(
         "balances on chain",

@@ -11,6 +11,7 @@ import typer
 
 from outcry.cli.options import EVM_HELP, chain_endpoints
 from outcry.cli.output import counted, say
+from outcry.primitives.amounts import format_units
 
 if TYPE_CHECKING:
     from outcry.client import Wallet
@@ -242,7 +243,4 @@ def money_text(units: int, token: "TokenDeployment") -> str:
 
 def amount_text(units: int, token: "TokenDeployment") -> str:
     """Exchange units as a decimal amount."""
-    from outcry.client import text
-    from outcry.exchange.types.genesis import Token
-
-    return text(units, Token(token.symbol, token.decimals))
+    return format_units(units, token.decimals)

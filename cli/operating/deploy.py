@@ -1,7 +1,6 @@
 """`outcry settlement deploy` and `check`: the vault of a new network, and its genesis."""
 
 import time
-from decimal import Decimal
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -13,13 +12,13 @@ from outcry.cli.faults import NodeExists
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
 from outcry.cli.output import check_target, print_json, print_table, progress, say, waiting_may_end
+from outcry.primitives.amounts import COIN_DECIMALS, parse_units, to_tokens
 
 if TYPE_CHECKING:
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.settlement import Order, Prepared, Quote
 
 GENESIS_DEFAULT = Path("genesis.json")
-COIN_DIGITS = 18
 GWEI_DIGITS = 9
 
 app = App()
@@ -133,11 +132,10 @@ def check(
 
 def _wei(coins: str) -> int:
     """Errors: BadParameter."""
-    from outcry.node.amounts import units
     from outcry.primitives.codec import Malformed
 
     try:
-        return 1_000_000_000 * units(coins, COIN_DIGITS - GWEI_DIGITS)
+        return 1_000_000_000 * parse_units(coins, COIN_DECIMALS - GWEI_DIGITS)
     except Malformed as fault:
         raise typer.BadParameter(f"--gas-money: {fault}") from None
 
@@ -203,9 +201,9 @@ def _show(quote: "Quote", *, as_json: bool) -> None:
         say(f"a transfer of {symbol} could not be tested: {why}")
 
 
-def _coins(wei: int, digits: int = COIN_DIGITS) -> str:
+def _coins(wei: int, digits: int = COIN_DECIMALS) -> str:
     """An amount of wei in coins, with six significant digits."""
-    return f"{Decimal(wei).scaleb(-digits):.6g}"
+    return f"{to_tokens(wei, digits):.6g}"
 
 
 def _print_deployment(

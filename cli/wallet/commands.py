@@ -31,6 +31,7 @@ from outcry.cli.wallet.other_chains import (
 )
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 from outcry.cli.whole_balance import owned_amount
+from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -60,7 +61,6 @@ SCOPES_DEFAULT = "trade,transfer,withdraw,chat"
 SCOPES_OF_BROKERS = "trade,chat"
 DAYS_DEFAULT = 30.0
 SECONDS_PER_DAY = 24 * 3_600
-_WEI_DIGITS = 18
 _WITHDRAWAL_STATES = {
     "signed": "signed: soon on the chain",
     "committed": "committed: on the chain, until its dispute window ends",
@@ -117,7 +117,7 @@ async def _balances(
 ) -> tuple[list[dict[str, Any]], str | None]:
     from decimal import Decimal
 
-    from outcry.client import RefusedByNode, plain, text
+    from outcry.client import RefusedByNode, text
     from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS
 
     try:
@@ -136,11 +136,11 @@ async def _balances(
             scale = trader.known_tokens.contracts[number].scale
             with suppress(*BROKEN_TOKEN_FAULTS if number in trader.known_tokens.later else ()):
                 owned = Decimal(await trader.chain.token_balance(number)) / scale
-                row["chain"] = plain(owned.scaleb(-token.decimals))
+                row["chain"] = format_units(owned, token.decimals)
         rows.append(row)
     if not with_chain:
         return rows, None
-    return rows, plain(Decimal(await trader.chain.balance()).scaleb(-_WEI_DIGITS))
+    return rows, format_units(await trader.chain.balance(), COIN_DECIMALS)
 
 
 @app.command(

@@ -6,7 +6,8 @@ import msgspec
 
 from outcry.primitives.codec import Record
 
-DOLLAR: Final = 1_000_000  # costs are in millionths of a dollar
+DOLLAR_DECIMALS: Final = 6
+DOLLAR: Final[int] = 10**DOLLAR_DECIMALS  # costs are in millionths of a dollar
 MONTH_MS: Final = 30 * 86_400_000
 GB: Final = 10**9
 TB: Final = 10**12

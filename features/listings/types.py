@@ -1,7 +1,6 @@
 """The actions, events and errors of markets that are opened after genesis."""
 
 from collections.abc import Mapping
-from decimal import Decimal
 from typing import Annotated
 
 import msgspec
@@ -18,6 +17,7 @@ from outcry.exchange.types.genesis import (
     least_lot_units,
 )
 from outcry.exchange.types.scopes import Scope
+from outcry.primitives.amounts import format_units
 from outcry.primitives.codec import Unsigned
 
 PERCENT_PPM = 10_000
@@ -138,10 +138,10 @@ def _check_steps(action: OpenMarket, base: Token, quote: Token) -> None:
     """Errors: `MarketRefused`."""
     whole, least = 10**base.decimals, least_lot_units(action.maker_ppm, action.taker_ppm)
     if action.lot_units < least:
-        lot = Decimal(least).scaleb(-base.decimals).normalize()
+        lot = format_units(least, base.decimals)
         raise MarketRefused(
             f"a fee is a whole number of units, which is too much for such small lots of "
-            f"{base.symbol}; take a size step of {lot:f} or more"
+            f"{base.symbol}; take a size step of {lot} or more"
         )
     if action.lot_units > max(whole, least):
         raise MarketRefused(f"a lot cannot be more than a whole {base.symbol}")

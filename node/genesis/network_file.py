@@ -20,10 +20,10 @@ from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.types import genesis
 from outcry.exchange.types.network import Name, ValidatorGenesis
 from outcry.exchange.types.service_prices import ServicePrices
-from outcry.node.amounts import Amount, units
 from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
 from outcry.node.genesis.pool import pool_terms
+from outcry.primitives.amounts import AmountSetting, format_units, parse_units
 from outcry.primitives.codec import Malformed, Record
 from outcry.primitives.liquidity.curve import SPACINGS
 from outcry.primitives.text import document
@@ -66,9 +66,9 @@ class TokenSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     symbol: genesis.Symbol
     contract: Contract
     decimals: Annotated[int, msgspec.Meta(ge=0, le=9)]
-    gift: Amount = 0
-    void_bond: Amount = 0
-    payout_fee: Amount | None = None
+    gift: AmountSetting = 0
+    void_bond: AmountSetting = 0
+    payout_fee: AmountSetting | None = None
 
 
 class MarketSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -77,8 +77,8 @@ class MarketSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     symbol: genesis.Symbol
     base: str
     quote: str
-    lot: Amount
-    tick: Amount
+    lot: AmountSetting
+    tick: AmountSetting
     maker_ppm: int
     taker_ppm: int
     rules: dict[str, Any] = {}
@@ -87,7 +87,7 @@ class MarketSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 class StakingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     token: str
-    minimum: Amount
+    minimum: AmountSetting
     inflation_ppm: int = genesis.INFLATION_DEFAULT_PPM
     fee_share_ppm: int = genesis.FEE_SHARE_DEFAULT_PPM
     unbonding_epochs: int = 2
@@ -103,7 +103,7 @@ class FounderSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     keys: str
     operator: Address
-    stake: Amount
+    stake: AmountSetting
     address: Annotated[
         str,
         msgspec.Meta(
@@ -120,8 +120,8 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """
 
     keys: str
-    fees: dict[str, Amount] = {}
-    daily: dict[str, Amount] = {}
+    fees: dict[str, AmountSetting] = {}
+    daily: dict[str, AmountSetting] = {}
 
 
 class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -184,7 +184,7 @@ class NetworkPlan:
                 continue
             scale = 10 ** (TEST_DECIMALS - item.decimals)
             tokens.append(TokenPlan(item.symbol, f"Test {item.symbol}", TEST_DECIMALS, scale))
-            amount = scale * units(item.gift, item.decimals)
+            amount = scale * parse_units(item.gift, item.decimals)
             gifts += [Gift(operator, amount, number) for operator in operators]
         return Order(
             signers=self.draft.signers(),
@@ -240,8 +240,8 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
         genesis.Token(
             item.symbol,
             item.decimals,
-            units(item.void_bond, item.decimals),
-            None if item.payout_fee is None else units(item.payout_fee, item.decimals),
+            parse_units(item.void_bond, item.decimals),
+            None if item.payout_fee is None else parse_units(item.payout_fee, item.decimals),
         )
         for item in spec.tokens
     ]
@@ -262,7 +262,7 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
         rollup_interval_ms=1_000 * spec.rollup_interval_s,
         staking=genesis.StakingGenesis(
             token=_id(ids, spec.staking.token),
-            stake_min=units(spec.staking.minimum, stake_token.decimals),
+            stake_min=parse_units(spec.staking.minimum, stake_token.decimals),
             operators=[],
             inflation_ppm=spec.staking.inflation_ppm,
             fee_share_ppm=spec.staking.fee_share_ppm,
@@ -278,7 +278,7 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
         budgets=[document.parse(genesis.Budget, one) for one in spec.budgets] or None,
     )
     founders = [
-        Founder(public, _address(item.operator), units(item.stake, stake_token.decimals))
+        Founder(public, _address(item.operator), parse_units(item.stake, stake_token.decimals))
         for item, public in zip(spec.founders, keys, strict=True)
     ]
     draft = draft_genesis(spec.name, exchange, founders, epoch_ms=1_000 * spec.epoch_s)
@@ -319,9 +319,9 @@ def _pool(
 ) -> genesis.PoolTerms:
     """Errors: `Malformed`, `KeysUnusable`."""
 
-    def in_units(amounts: Mapping[str, Amount]) -> dict[str, int]:
+    def in_units(amounts: Mapping[str, AmountSetting]) -> dict[str, int]:
         named = ((tokens[_id(ids, symbol.upper())], amount) for symbol, amount in amounts.items())
-        return {token.symbol: units(amount, token.decimals) for token, amount in named}
+        return {token.symbol: parse_units(amount, token.decimals) for token, amount in named}
 
     return pool_terms(
         folder / section.keys, tokens, in_units(section.fees), in_units(section.daily)
@@ -341,24 +341,24 @@ def _market(
 ) -> genesis.Market:
     """Errors: `Malformed`."""
     base, quote = _id(ids, section.base), _id(ids, section.quote)
-    lot_units = units(section.lot, tokens[base].decimals)
+    lot_units = parse_units(section.lot, tokens[base].decimals)
     try:
         price_of_lot = Decimal(section.tick) * Decimal(section.lot)
     except InvalidOperation:
         raise Malformed(f"{section.tick!r} is not a price") from None
     least = genesis.least_lot_units(section.maker_ppm, section.taker_ppm)
     if lot_units < least:
-        lot = Decimal(least).scaleb(-tokens[base].decimals).normalize()
+        lot = format_units(least, tokens[base].decimals)
         raise Malformed(
             f"a fee has at least one unit, which would be most of a lot in {section.symbol}; "
-            f"set lot to {lot:f} {section.base} or more, or set maker_ppm and taker_ppm to 0"
+            f"set lot to {lot} {section.base} or more, or set maker_ppm and taker_ppm to 0"
         )
     return genesis.Market(
         symbol=section.symbol,
         base=base,
         quote=quote,
         lot_units=lot_units,
-        tick_units=units(str(price_of_lot), tokens[quote].decimals),
+        tick_units=parse_units(str(price_of_lot), tokens[quote].decimals),
         maker_ppm=section.maker_ppm,
         taker_ppm=section.taker_ppm,
         rules=_changed(genesis.MarketRules(), section.rules),

@@ -7,6 +7,7 @@ import msgspec
 
 from outcry.client.amounts import Grid
 from outcry.client.views import OrderView
+from outcry.primitives.amounts import to_tokens
 
 
 class BotRecord(msgspec.Struct, kw_only=True):
@@ -56,7 +57,7 @@ class BotRecord(msgspec.Struct, kw_only=True):
 
 
 def _traded(order: OrderView, grid: Grid) -> tuple[Decimal, Decimal]:
-    base, unit = order.filled * grid.size_step, Decimal(1).scaleb(-grid.quote.decimals)
+    base, unit = order.filled * grid.size_step, to_tokens(1, grid.quote.decimals)
     if order.side == "buy":
-        return base - Decimal(order.fee).scaleb(-grid.base.decimals), -order.quote_volume * unit
+        return base - to_tokens(order.fee, grid.base.decimals), -order.quote_volume * unit
     return -base, (order.quote_volume - order.fee) * unit

@@ -8,6 +8,7 @@ from bisect import bisect_left
 import msgspec
 from web3 import Web3
 
+from outcry.primitives.amounts import COIN_DECIMALS
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view, view_if_there
@@ -15,7 +16,6 @@ from outcry.settlement.deployment import Deployment, TokenDeployment
 from outcry.settlement.faults import ChainContradiction, TokenUnfit
 
 THE_COIN = "0x" + 40 * "0"  # the chain's own, where a token's contract would be
-COIN_DECIMALS = 18
 _SYMBOL_CHARS_MAX = 16
 _ADD_KEYS = "0x" + 39 * "0" + "b"  # EIP-2537: the sum of two points of G1, 128 bytes each
 _NO_POINTS = "0x" + 512 * "0"

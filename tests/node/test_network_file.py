@@ -10,11 +10,11 @@ from outcry.exchange.protocol import NEWEST
 from outcry.exchange.snapshots import sections_of
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import PoolTerms
-from outcry.node.amounts import units
 from outcry.node.execution.state import State
 from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.network_file import FILE_BYTES_MAX, load_network_file
 from outcry.node.keys import create_keys
+from outcry.primitives.amounts import parse_units
 from outcry.primitives.codec import Malformed
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.text import document
@@ -201,9 +201,9 @@ def test_a_file_has_a_size(tmp_path):
 
 @pytest.mark.parametrize("amount", ["-1", "nan", "inf", "1e99", "0.123", "x"])
 def test_an_amount_fits_its_token(amount):
-    assert units("1.23", 2) == 123
+    assert parse_units("1.23", 2) == 123
     with pytest.raises(Malformed):
-        units(amount, 2)
+        parse_units(amount, 2)
 
 
 def test_only_an_unusual_pool_fee_is_in_the_genesis(load):

@@ -4,12 +4,10 @@ import secrets
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
-from fractions import Fraction
 from typing import Final
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.faults import AmountOffGrid
 from outcry.exchange.types.genesis import Token
 from outcry.features.crosschain.client.answers import QuotingSolver
 from outcry.features.crosschain.client.chains.base import ChainAsset, ChainSettings, OtherChain
@@ -18,6 +16,7 @@ from outcry.features.crosschain.client.swaps import CrosschainAmount
 from outcry.features.crosschain.types.quotes import SolverQuote
 from outcry.features.crosschain.types.responses import SolverView
 from outcry.features.crosschain.types.terms import LockTerms, SwapDirection
+from outcry.primitives.amounts import UINT256_MAX
 
 COST_PERCENT_MAX: Final = 2  # by default; a quote that costs more: E066
 GAIN_PERCENT_MAX: Final = 5  # a quote that beats the fair price by more: E075
@@ -139,10 +138,7 @@ class CrosschainQuote:
 
 def asset_units(amount: Amount, asset: ChainAsset) -> int:
     """Units for an amount of whole tokens, also beyond 64 bits. Errors: `AmountOffGrid`."""
-    units: Fraction = Fraction(amounts.number(amount, "amount", asset.symbol)) * 10**asset.decimals
-    if units.denominator != 1:
-        raise AmountOffGrid(f"{asset.symbol} has {asset.decimals} decimals; give no more than that")
-    return int(units)
+    return amounts.units(amount, asset, UINT256_MAX)
 
 
 def fair_price(price: Amount | None, asset: ChainAsset) -> Decimal | None:

@@ -11,6 +11,7 @@ from outcry.exchange.types.genesis import Token
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.chains.base import ChainAsset, ChainSettings
 from outcry.features.crosschain.types.terms import LockTerms
+from outcry.primitives.amounts import format_units
 from outcry.primitives.faults import Fault
 
 CrosschainState = Literal[
@@ -38,7 +39,7 @@ class CrosschainAmount:
     @classmethod
     def of(cls, units: int, kind: ChainAsset | Token) -> Self:
         """The amount for so many units."""
-        return cls(Decimal(plain(Decimal(f"{units}e-{kind.decimals}"))), kind.symbol)
+        return cls(Decimal(format_units(units, kind.decimals)), kind.symbol)
 
     def __str__(self) -> str:
         return f"{plain(self.amount)} {self.symbol}"

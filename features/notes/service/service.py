@@ -31,11 +31,11 @@ from outcry.features.notes.types.responses import (
     PoolTokenView,
     PoolView,
 )
-from outcry.node.amounts import Amount, units
 from outcry.node.faults import ConfigInvalid, NotFound
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives import codec
+from outcry.primitives.amounts import AmountSetting, parse_units
 from outcry.primitives.bn254 import kernel
 from outcry.primitives.bn254.field import to_word
 from outcry.primitives.codec import Malformed
@@ -69,7 +69,9 @@ class PoolStatistics:
     may_leave_units: dict[str, int]
 
 
-def relayer_fees(fee_amounts: Mapping[str, Amount], tokens: Sequence[Token]) -> dict[int, int]:
+def relayer_fees(
+    fee_amounts: Mapping[str, AmountSetting], tokens: Sequence[Token]
+) -> dict[int, int]:
     """Units by token for amounts by symbol, in any case. Errors: `ConfigInvalid`."""
     numbers = {token.symbol.upper(): number for number, token in enumerate(tokens)}
     fees = {}
@@ -81,7 +83,7 @@ def relayer_fees(fee_amounts: Mapping[str, Amount], tokens: Sequence[Token]) -> 
                 f"{', '.join(numbers)}"
             )
         try:
-            fees[number] = units(amount, tokens[number].decimals)
+            fees[number] = parse_units(amount, tokens[number].decimals)
         except Malformed as fault:
             raise ConfigInvalid(f"fees under [pool]: {fault.sentence}") from None
     return fees

@@ -13,7 +13,7 @@ from typing import Annotated, Final
 
 import msgspec
 
-from outcry.node.amounts import Amount
+from outcry.primitives.amounts import AmountSetting
 
 WORKERS_MAX: Final = 16  # a file with more is refused with E430
 
@@ -26,7 +26,7 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """
 
     carry: bool = True
-    fees: dict[str, Amount] = {}
+    fees: dict[str, AmountSetting] = {}
     keys: str = ""
     workers: Annotated[int, msgspec.Meta(ge=0, le=WORKERS_MAX)] = 1
     liquidate: bool = True

@@ -1,6 +1,5 @@
 """`outcry oracle`: the prices that validators report for perpetual markets."""
 
-from decimal import Decimal
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -10,6 +9,7 @@ from outcry.cli.option_groups import App, QueryOptions
 from outcry.cli.output import print_json, print_rows, print_table
 from outcry.cli.scores import ppm_percent
 from outcry.features.perpetuals.cli.markets import NONE_YET, price_or_none
+from outcry.primitives.amounts import to_tokens
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -75,9 +75,7 @@ def status(
                     if symbol in source.prices
                 },
                 "trouble": source.trouble,
-                "rates": {
-                    coin: str(Decimal(ppm).scaleb(-6)) for coin, ppm in source.rates_ppm.items()
-                },
+                "rates": {coin: str(to_tokens(ppm, 6)) for coin, ppm in source.rates_ppm.items()},
             }
             for source in found.sources
         ]

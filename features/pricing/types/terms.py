@@ -2,7 +2,8 @@
 
 from typing import Final, Literal
 
-from outcry.exchange.types.service_prices import DOLLAR, MONTH_MS, ServicePrices
+from outcry.exchange.types.service_prices import DOLLAR_DECIMALS, MONTH_MS, ServicePrices
+from outcry.primitives.amounts import format_units
 
 LEASE_BYTES_MIN: Final = 10_000_000  # a smaller file costs as much: places are scarce, too
 
@@ -19,7 +20,7 @@ def units_for(cost: int, price: int, decimals: int) -> int:
 
 def dollars(cost: int) -> str:
     """A cost as a decimal number of dollars."""
-    return f"{cost // DOLLAR}.{cost % DOLLAR:06}".rstrip("0").rstrip(".")
+    return format_units(cost, DOLLAR_DECIMALS)
 
 
 def lease_cost(table: ServicePrices, size: int, days: int) -> int:

@@ -12,6 +12,7 @@ from outcry.cli.faults import NotAValidator, WaitedInVain
 from outcry.cli.options import passphrase
 from outcry.cli.output import print_table, progress, waiting_may_end
 from outcry.cli.scores import percent
+from outcry.primitives.amounts import format_units
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader, ValidatorsView, ValidatorView, Viewer, Wallet
@@ -114,7 +115,7 @@ def show_validators(found: "ValidatorsView", decimals: int, only: str | None = N
     left_s = max(0, found.ends_ms - found.time_ms) / 1_000
     print_table(
         f"epoch {found.epoch}, {left_s:.0f} s to go, block {found.height}; smallest stake to join: "
-        f"{tokens(found.stake_wanted, decimals)} {found.stake_token}",
+        f"{format_units(found.stake_wanted, decimals)} {found.stake_token}",
         [
             "place>",
             "name",
@@ -143,7 +144,7 @@ def _row(item: "ValidatorView", found: "ValidatorsView", decimals: int) -> tuple
         state(item),
         _power(item.power, found),
         "?" if item.power_next is None else _power(item.power_next, found),
-        tokens(item.staked, decimals),
+        format_units(item.staked, decimals),
         percent(item.score),
         item.reason,
     )
@@ -158,7 +159,7 @@ def _show_one(item: "ValidatorView", found: "ValidatorsView", decimals: int) -> 
         "place": "none" if item.place is None else f"{item.place}, since epoch {item.since}",
         "power": _power(item.power, found)
         + ("" if item.power_next is None else f", next {_power(item.power_next, found)}"),
-        "stake": f"{tokens(item.staked, decimals)} {found.stake_token}",
+        "stake": f"{format_units(item.staked, decimals)} {found.stake_token}",
         "score": percent(item.score),
         "address": item.keys.address or "not given",
         "consensus": item.keys.consensus,
@@ -184,13 +185,6 @@ def state(item: "ValidatorView") -> str:
     if item.unbonding:
         return f"unbonding until {item.unbonding[0].epoch}"
     return item.status
-
-
-def tokens(units: int, decimals: int) -> str:
-    """An amount in whole tokens."""
-    whole, part = divmod(units, 10**decimals)
-    digits = f"{part:0{decimals}d}".rstrip("0") if decimals else ""
-    return str(whole) + (f".{digits}" if digits else "")
 
 
 # ---- acting and waiting -----------------------------------------------------------------------

@@ -9,13 +9,13 @@ from outcry.cli.option_groups import App
 from outcry.cli.options import YesOption
 from outcry.cli.output import confirm, counted, progress, say, waiting_may_end
 from outcry.features.states.cli.options import (
-    COIN_DECIMALS,
     ChainOptions,
     ContractOptions,
     address_in,
     amount_in,
     stake_text,
 )
+from outcry.primitives.amounts import COIN_DECIMALS
 
 if TYPE_CHECKING:
     from outcry.features.states.settlement.chain import StatesChain

@@ -5,9 +5,8 @@ with options.open_state(options.secret()) as state:
 """
 
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
-from decimal import Context, Decimal, Inexact
 from hashlib import sha256
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -18,6 +17,8 @@ from outcry.cli.connect import open_wallet
 from outcry.cli.devnet.cluster import UP_DIRECTORY
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
 from outcry.cli.output import print_json, progress, say, waiting_may_end
+from outcry.primitives.amounts import UINT256_MAX, format_units, parse_units
+from outcry.primitives.codec import Malformed
 from outcry.primitives.text.human_text import harmless
 from outcry.primitives.text.numerals import ungrouped
 
@@ -29,8 +30,6 @@ if TYPE_CHECKING:
     from outcry.settlement import Receipt
 
 STATES_MAX = 2**32  # a higher number: wrong use
-COIN_DECIMALS = 18
-_EXACT = Context(prec=60, traps=[Inexact])  # an amount with more digits: wrong use
 
 
 @dataclass(frozen=True)
@@ -189,22 +188,13 @@ def address_in(text: str) -> bytes:
 
 
 def amount_in(text: str, decimals: int) -> int:
-    """The smallest units in an amount of tokens. Errors: BadParameter."""
-    with suppress(ArithmeticError, ValueError):
-        value = Decimal(ungrouped(text)).scaleb(decimals, _EXACT)
-        if 0 <= value < 10**_EXACT.prec and value == int(value):
-            return int(value)
-    raise typer.BadParameter(
-        f"{text[:60]!r} is not an amount with at most {decimals} decimals; write one such as 12.5"
-    )
-
-
-def amount_text(amount: int, decimals: int) -> str:
-    """The reverse of `amount_in`."""
-    whole, part = divmod(amount, 10**decimals)
-    return f"{whole}.{part:0{decimals}}".rstrip("0").removesuffix(".")
+    """Return the units in an option's amount of tokens, or raise `BadParameter`."""
+    try:
+        return parse_units(ungrouped(text), decimals, UINT256_MAX)
+    except Malformed as fault:
+        raise typer.BadParameter(fault.sentence) from None
 
 
 def stake_text(chain: "StatesChain", amount: int) -> str:
     """An amount of the stake token."""
-    return amount_text(amount, chain.decimals(chain.plan.stake_token))
+    return format_units(amount, chain.decimals(chain.plan.stake_token))

@@ -8,15 +8,14 @@ from outcry.cli.option_groups import App
 from outcry.cli.options import YesOption
 from outcry.cli.output import confirm
 from outcry.features.states.cli.options import (
-    COIN_DECIMALS,
     STATES_MAX,
     ContractOptions,
     StateOptions,
     address_in,
     amount_in,
-    amount_text,
     stake_text,
 )
+from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
 if TYPE_CHECKING:
     from outcry.features.states.settlement.state import StateContract
@@ -122,7 +121,7 @@ def fee(
             options.send(chain, chain.pay_inbox_fees(account))
         standing, due = state.standing(), chain.inbox_fees(account)
     wei = {"fee": standing.fee, "fee_max": standing.terms.fee_max, "uncollected": due}
-    options.show({name: amount_text(one, COIN_DECIMALS) for name, one in wei.items()})
+    options.show({name: format_units(one, COIN_DECIMALS) for name, one in wei.items()})
 
 
 @app.command("share", epilog="Example: outcry state share 2 --state 1")

@@ -12,7 +12,7 @@ from outcry.features.states.cli.holder_options import (
     reading,
     time_text,
 )
-from outcry.features.states.cli.options import COIN_DECIMALS, amount_text
+from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
 if TYPE_CHECKING:
     from outcry.features.states.holder.link import OperatorLink
@@ -66,8 +66,8 @@ def status(options: OperatorOptions) -> None:
         "reverts": history.reverts,
         "waiting_entries": len(deadlines),
         "entry_due": time_text(min(deadlines)) if deadlines and not history.is_closed else None,
-        "inbox_fee": amount_text(standing.fee, COIN_DECIMALS),
-        "inbox_fee_max": amount_text(standing.terms.fee_max, COIN_DECIMALS),
+        "inbox_fee": format_units(standing.fee, COIN_DECIMALS),
+        "inbox_fee_max": format_units(standing.terms.fee_max, COIN_DECIMALS),
         "operator": says,
     }
     listed = [

@@ -12,9 +12,9 @@ from outcry.features.states.cli.options import (
     StateOptions,
     address_in,
     amount_in,
-    amount_text,
     stake_text,
 )
+from outcry.primitives.amounts import format_units
 
 if TYPE_CHECKING:
     from outcry.features.states.settlement.chain import StatesChain
@@ -101,13 +101,13 @@ def burner(
         if buy:
             limit = amount_in(buy, chain.decimals(chain.plan.stake_token))
             offer = chain.auction(contract)
-            say(f"the lot is {amount_text(offer.lot, decimals)}")
+            say(f"the lot is {format_units(offer.lot, decimals)}")
             offer = offer._replace(price=min(limit, offer.price))
             _burning(options, chain, chain.buy_lot(contract, offer), yes=yes)
         lot, price = chain.auction(contract)
         facts = {
-            "held": amount_text(chain.balance(contract, chain.burner.address), decimals),
-            "lot": amount_text(lot if price else 0, decimals),
+            "held": format_units(chain.balance(contract, chain.burner.address), decimals),
+            "lot": format_units(lot if price else 0, decimals),
             "price": stake_text(chain, price),
         }
         options.show(facts)

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Sequence
 from contextvars import ContextVar
-from decimal import MAX_PREC, Context, Decimal
 from functools import cache
 from pathlib import Path
 from typing import Any, NamedTuple, cast
@@ -14,6 +13,7 @@ from eth_utils.abi import get_abi_output_types
 from web3 import Web3
 
 from outcry.features.states.settlement.faults import StateCallUnfunded, StateRecordUnusable, refusal
+from outcry.primitives.amounts import COIN_DECIMALS, format_units
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.runtime.durable import replace_file
@@ -31,7 +31,7 @@ from outcry.settlement._reading import (
 )
 from outcry.settlement._sender import Receipt, Sender, Sent
 from outcry.settlement._signing import TransactionKey
-from outcry.settlement.deploying.discovery import COIN_DECIMALS, token_metadata
+from outcry.settlement.deploying.discovery import token_metadata
 from outcry.settlement.faults import (
     ChainContradiction,
     ChainUnreachable,
@@ -86,10 +86,6 @@ class BoundContract(NamedTuple):
 def _outputs(name: str, function: str) -> list[str]:
     (declared,) = (item for item in artifacts.load(name).abi if item.get("name") == function)
     return get_abi_output_types(cast(Any, declared))
-
-
-def _in_tokens(amount: int, decimals: int) -> str:
-    return format(Decimal(f"{amount}e-{decimals}").normalize(Context(prec=MAX_PREC)), "f")
 
 
 def _with_bytes(value: Any) -> Any:
@@ -204,8 +200,8 @@ class EvmConnection(Closing):
         if (held := self.balance(token, owner)) < amount:
             symbol, decimals = token_metadata(self.web3, address := checksum_address(token))
             raise StateCallUnfunded(
-                f"this takes {_in_tokens(amount, decimals)} {symbol or 'tokens'} ({address}), "
-                f"and {checksum_address(owner)} has {_in_tokens(held, decimals)} on the chain"
+                f"this takes {format_units(amount, decimals)} {symbol or 'tokens'} ({address}), "
+                f"and {checksum_address(owner)} has {format_units(held, decimals)} on the chain"
             )
         if (allowed := erc20.read("allowance", owner, spender)) < amount:
             if allowed:  # some tokens change an allowance only from 0

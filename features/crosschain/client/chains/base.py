@@ -7,6 +7,7 @@ from typing import NamedTuple
 import msgspec
 
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
+from outcry.primitives.amounts import format_units
 from outcry.primitives.text.wording import listed, quoted
 
 
@@ -28,8 +29,7 @@ class ChainAsset(msgspec.Struct, frozen=True):
 
     def text(self, units: int) -> str:
         """Units as an exact amount of whole tokens, such as "12.5"."""
-        whole, rest = divmod(units, 10**self.decimals)
-        return f"{whole}.{rest:0{self.decimals}}".rstrip("0").rstrip(".")
+        return format_units(units, self.decimals)
 
 
 class ChainSettings(msgspec.Struct, frozen=True):

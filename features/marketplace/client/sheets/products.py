@@ -5,13 +5,14 @@ Rows with one handle are one product. Each of them can add a variant, pictures a
 
 import re
 from collections.abc import Mapping, Sequence
-from decimal import Decimal
 from typing import Any, Final, get_args
 
 from msgspec import Struct
 
 from outcry.features.marketplace.client.sheets import shopify
 from outcry.features.marketplace.types import actions, documents, terms
+from outcry.primitives.amounts import format_units, parse_units
+from outcry.primitives.codec import Malformed
 from outcry.primitives.text.human_text import composed
 from outcry.primitives.text.tables import Row, decimal_sign, plain_number, read_sheet
 from outcry.primitives.text.wording import quoted
@@ -286,7 +287,7 @@ class _ProductReader:
         if (units := _scaled(number, decimals)) is None:
             return self._refuse(column, "amount", cell, decimals)
         if column == "price" and units < least:
-            self._refuse(column, "cheap", cell, f"{Decimal(least).scaleb(-decimals).normalize():f}")
+            self._refuse(column, "cheap", cell, format_units(least, decimals))
         return units
 
     def _refuse(self, column: str, kind: str, value: str = "", limit: object = "") -> int:
@@ -299,6 +300,7 @@ def _scaled(number: str, decimals: int) -> int | None:
     """The units of a plain number; None if it is none, or they are not whole or too many."""
     if not re.fullmatch(r"[0-9]{1,30}(\.[0-9]{1,30})?", number):
         return None
-    whole, _, part = number.partition(".")
-    units, rest = divmod(int(whole + part) * 10**decimals, 10 ** len(part))
-    return None if rest or units > PRICE_UNITS_MAX else int(units)
+    try:
+        return parse_units(number, decimals, PRICE_UNITS_MAX)
+    except Malformed:
+        return None

@@ -10,13 +10,8 @@ from outcry.cli.connect import as_viewer, open_wallet
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, JsonOption, TokenArgument, YesOption, chain_endpoints
 from outcry.cli.output import check_target, confirm, counted, progress, say, waiting_may_end, warn
-from outcry.features.states.cli.options import (
-    COIN_DECIMALS,
-    amount_in,
-    amount_text,
-    show_facts,
-    stake_text,
-)
+from outcry.features.states.cli.options import amount_in, show_facts, stake_text
+from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
 if TYPE_CHECKING:
     from outcry.client import Trader, Viewer
@@ -194,7 +189,7 @@ def _tell_fixed_terms(genesis: "NetworkGenesis", quorum: "QuorumContract") -> No
     """Show what the deployers have chosen, and no file says."""
     plan, terms = quorum.chain.plan, quorum.state.standing().terms
     say(f"bond: {stake_text(quorum.chain, terms.bond)} stake tokens")
-    say(f"inbox fee: {amount_text(terms.fee_max, COIN_DECIMALS)} of the coin")
+    say(f"inbox fee: {format_units(terms.fee_max, COIN_DECIMALS)} of the coin")
     if plan.has_development_keys:
         warn(["anybody can forge proofs with these development keys"])
     else:
