@@ -14,7 +14,7 @@ from outcry.exchange.types.faults import UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, Market
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.exchange.types.tokens import AdmittedToken
-from outcry.primitives.buffers import Buffer, NewBuffer
+from outcry.primitives.runtime.buffers import Buffer, NewBuffer
 
 if TYPE_CHECKING:
     from outcry.exchange.feature import Feature

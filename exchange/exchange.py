@@ -89,10 +89,10 @@ from outcry.exchange.work.carry_over import CarryOver
 from outcry.exchange.work.pacing import Pace
 from outcry.exchange.work.scheduler import MeteredScheduler, Scheduler, check_under_way
 from outcry.primitives import codec, later_fields
-from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
 from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
+from outcry.primitives.runtime.buffers import NewBuffer
 
 LIFETIME_HEIGHTS_MAX = 20_000  # an envelope valid further ahead is refused with E110
 

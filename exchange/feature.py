@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from outcry.exchange.types.faults import ActionFault
     from outcry.exchange.types.genesis import ExchangeGenesis, Market
     from outcry.exchange.types.reports import ValidatorReport
-    from outcry.primitives.buffers import Buffer
+    from outcry.primitives.runtime.buffers import Buffer
     from outcry.primitives.sections import Form
 
 

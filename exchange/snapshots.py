@@ -30,7 +30,7 @@ from outcry.exchange.types.genesis import ExchangeGenesis
 from outcry.exchange.types.network import ValidatorGenesis
 from outcry.primitives import sections
 from outcry.primitives.attachments import attach, detach
-from outcry.primitives.buffers import Buffer, NewBuffer
+from outcry.primitives.runtime.buffers import Buffer, NewBuffer
 from outcry.primitives.sections import Section, Unreadable
 
 _DAMAGED = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, AssertionError)

@@ -63,6 +63,7 @@ MOVED: Final = {
     "primitives.anchors": "primitives.evm.anchors",
     "primitives.annex": "primitives.evm.pool_commitment",
     "primitives.balances": "primitives.evm.balances",
+    "primitives.buffers": "primitives.runtime.buffers",
     "primitives.calldata": "primitives.evm.calldata",
     "primitives.cid": "primitives.ipfs.cid",
     "primitives.closing": "primitives.runtime.closing",

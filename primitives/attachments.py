@@ -11,7 +11,7 @@ import struct
 from collections.abc import Iterator, Mapping
 from typing import BinaryIO, Final
 
-from outcry.primitives.buffers import Buffer, NewBuffer, pieces
+from outcry.primitives.runtime.buffers import Buffer, NewBuffer, pieces
 from outcry.primitives.sections import Unreadable
 
 _MARK: Final = b"\xc1"

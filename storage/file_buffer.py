@@ -1,4 +1,4 @@
-"""A `primitives.buffers.Buffer` in a file, for state that would outgrow a node's memory.
+"""A `primitives.runtime.buffers.Buffer` in a file, for state that would outgrow a node's memory.
 
 The file has no name, and ends with its process. A node fills it at each start, from a snapshot and
 the blocks after that. So a crash, a power cut or a failed block leaves nothing to repair.

@@ -28,7 +28,7 @@ from outcry.node.validators.participation import Participation
 from outcry.node.validators.remembered import PACE, PARTICIPATION
 from outcry.primitives import first_release, sections
 from outcry.primitives.attachments import attach, detach
-from outcry.primitives.buffers import NewBuffer
+from outcry.primitives.runtime.buffers import NewBuffer
 from outcry.primitives.runtime.collector import quiet_collector
 from outcry.primitives.sections import Section, Unreadable
 

@@ -13,9 +13,9 @@ keccak(0x01 || left || right). Leaves are 32-byte words; the caller tags them 0x
 from collections.abc import Mapping, Sequence
 from itertools import accumulate, repeat
 
-from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR as _PADDING
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
+from outcry.primitives.runtime.buffers import NewBuffer
 
 DEPTH_MAX = 32  # a proof is never longer; more leaves than 2^32 are a programming error: ValueError
 

@@ -14,10 +14,10 @@ from collections.abc import Iterable
 from itertools import chain, pairwise
 from typing import Final, NamedTuple
 
-from outcry.primitives.buffers import NewBuffer, pieces
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
 from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.primitives.notes.word_index import HIGHEST, WordIndex
+from outcry.primitives.runtime.buffers import NewBuffer, pieces
 
 _LEAF: Final = b"\x03"
 _BATCH_BYTES: Final = 4_096 * WORD_BYTES  # of the leaves that enter a new tree at once

@@ -18,7 +18,7 @@ from typing import Final, Self, TypeAlias
 
 from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES, from_word, to_word
 from outcry.primitives.bn254.poseidon import poseidon, poseidon_many
-from outcry.primitives.buffers import Buffer, NewBuffer
+from outcry.primitives.runtime.buffers import Buffer, NewBuffer
 
 DEPTH: Final = 15
 CHILDREN: Final = 4

@@ -14,7 +14,7 @@ from bisect import bisect_right
 from collections.abc import Iterator
 from typing import Final, TypeAlias
 
-from outcry.primitives.buffers import Buffer
+from outcry.primitives.runtime.buffers import Buffer
 
 LOWEST: Final = bytes(32)
 HIGHEST: Final = b"\xff" * 32

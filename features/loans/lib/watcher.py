@@ -12,10 +12,10 @@ from typing import Self
 from outcry.features.loans.lib.positions import Positions
 from outcry.features.loans.lib.sealing import first_leaf
 from outcry.primitives.bn254.field import from_word
-from outcry.primitives.buffers import NewBuffer
 from outcry.primitives.notes.entries import Exposed, Opened, decode_entry, leaves_of
 from outcry.primitives.notes.operations import Opening
 from outcry.primitives.notes.tree import NoteTree
+from outcry.primitives.runtime.buffers import NewBuffer
 from outcry.privacy.statements import Position
 
 SecretOf = Callable[[Opening], int | None]

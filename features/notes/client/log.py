@@ -29,7 +29,6 @@ from outcry.features.notes.client.progress import FETCHING, SIGNING, Stages
 from outcry.features.notes.types.actions import PoolCounters
 from outcry.features.notes.types.responses import PoolPage, PoolView
 from outcry.primitives import codec
-from outcry.primitives.buffers import LazyList
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     ENTRY_BYTES_MAX,
@@ -38,6 +37,7 @@ from outcry.primitives.notes.entries import (
     decode_entry,
 )
 from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.runtime.buffers import LazyList
 
 if TYPE_CHECKING:
     from outcry.client.viewer import Viewer

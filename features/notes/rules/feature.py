@@ -50,7 +50,6 @@ from outcry.features.notes.types.errors import (
 )
 from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.primitives.bn254.field import SCALAR_BYTES, is_scalar
-from outcry.primitives.buffers import Buffer, BytesList, pieces
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.evm.pool_commitment import PoolCommitment
 from outcry.primitives.faults import RemoteFault
@@ -61,6 +60,7 @@ from outcry.primitives.notes.entries import (
     NO_RECIPIENT,
     Shielding,
 )
+from outcry.primitives.runtime.buffers import Buffer, BytesList, pieces
 from outcry.primitives.sections import Form, Unreadable
 
 _ATTACHMENTS: Final = "notes.entries", "notes.ends", "notes.roots"

@@ -5,7 +5,7 @@
     log.running, log.root, log.hidden, log.nullifiers
 
 A wallet, or any reader of the rollup blocks, comes to the same by `primitives.notes.entries`.
-All that grows with the log is in `primitives.buffers`, which a node has on disk.
+All that grows with the log is in `primitives.runtime.buffers`, which a node has on disk.
 """
 
 from collections.abc import Iterable, Iterator
@@ -13,7 +13,6 @@ from typing import Final, Self
 
 from outcry.primitives import codec
 from outcry.primitives.bn254.field import SCALAR_BYTES, from_word, to_word
-from outcry.primitives.buffers import BytesList, NewBuffer, pieces
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
@@ -27,6 +26,7 @@ from outcry.primitives.notes.entries import (
 from outcry.primitives.notes.nullifiers import Nullifiers
 from outcry.primitives.notes.tree import Frontier
 from outcry.primitives.notes.word_index import LOWEST, WordIndex
+from outcry.primitives.runtime.buffers import BytesList, NewBuffer, pieces
 
 UNHASHED_ITEMS_MAX: Final = 1_000  # more nullifiers enter their tree now, not with a rollup block
 _REPLAYED_LEAVES: Final = 4_096  # that a replay hashes at once
