@@ -2,7 +2,7 @@
 
 One lock covers everything from taking a nonce to handing the signed bytes to an endpoint, so
 transactions reach the chain in the order of their nonces, and none is skipped.
-`primitives.evm.sending` has the rules.
+`evm.sending` has the rules.
 """
 
 import threading
@@ -17,7 +17,7 @@ import trio
 from web3.exceptions import ContractLogicError, Web3RPCError
 from web3.types import RPCEndpoint, TxParams
 
-from outcry.primitives.evm import sending
+from outcry.evm import sending
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.gas import PROBE_GAS_PRAGUE, gas_limit, probe
 from outcry.primitives.evm.refusals import is_nonce_taken

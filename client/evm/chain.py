@@ -22,11 +22,11 @@ from outcry.client.faults import ChainRefused, ClientFault, NodeMisbehaved, Reve
 from outcry.client.logs import get_logger
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
+from outcry.evm.sending import RECEIPT_DEADLINE_S
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.eip712 import TypedMessage
-from outcry.primitives.evm.sending import RECEIPT_DEADLINE_S
 from outcry.primitives.secp256k1 import checksum_address
 
 log = get_logger(__name__)

@@ -3,7 +3,7 @@
     done = await sending.earlier(wanted)               # what an earlier call has left, if any
     done = await sending.send(call, wanted)
 
-`primitives.evm.sending` has the rules. Until a transaction's outcome is known it is under way:
+`evm.sending` has the rules. Until a transaction's outcome is known it is under way:
 `client.pending` remembers it, and a call for the same waits for that one.
 """
 
@@ -20,10 +20,10 @@ from outcry.client.evm.rpc import SEND, Rpc, integer
 from outcry.client.logs import get_logger
 from outcry.client.pending import PendingTransaction
 from outcry.client.wallet import Wallet
-from outcry.primitives.evm import sending
+from outcry.evm import sending
+from outcry.evm.sending import FEE, TIP, NonceTaken
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.gas import gas_limit
-from outcry.primitives.evm.sending import FEE, TIP, NonceTaken
 
 log = get_logger(__name__)
 

@@ -7,8 +7,9 @@ import pytest
 import trio
 from web3.exceptions import ContractLogicError, Web3RPCError
 
+from outcry.evm import sending
 from outcry.primitives import bls
-from outcry.primitives.evm import anchors, keccak_tree, sending
+from outcry.primitives.evm import anchors, keccak_tree
 from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Chain, Deployer, Deployment, _sender, dev_key

@@ -12,7 +12,8 @@ import trio
 from structlog.testing import capture_logs
 from web3.exceptions import ContractLogicError
 
-from outcry.primitives.evm import anchors, sending
+from outcry.evm import sending
+from outcry.primitives.evm import anchors
 from outcry.primitives.evm.calldata import calldata
 from outcry.settlement import Chain, Deployer, Deployment, Exits, _sender, dev_key, faults, inspect
 from outcry.settlement._endpoints import Endpoints

@@ -128,8 +128,8 @@ def deposited(bank):
 @pytest.fixture
 def impatient(monkeypatch):
     """Waits of a client that would take minutes."""
-    monkeypatch.setattr("outcry.primitives.evm.sending.RECEIPT_DEADLINE_S", 1.0)
-    monkeypatch.setattr("outcry.primitives.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
+    monkeypatch.setattr("outcry.evm.sending.RECEIPT_DEADLINE_S", 1.0)
+    monkeypatch.setattr("outcry.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
 
 
 @pytest.mark.parametrize(
@@ -343,7 +343,7 @@ async def test_another_transaction_in_its_place_ends_the_waiting(
 ):
     monkeypatch.setattr("outcry.client.evm.sending.REPLACED_S", 0.3)
     monkeypatch.setattr("outcry.client.evm.sending.OFFER_AGAIN_S", 0.05)
-    monkeypatch.setattr("outcry.primitives.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
+    monkeypatch.setattr("outcry.evm.sending.RECEIPT_POLL_S_MAX", 0.1)
     wallet, manners = funded(), Loses(ALWAYS)
     elsewhere = Wallet(wallet.evm.secret, wallet.trading_seed)
     with provider(bank.url, manners) as url:

@@ -9,6 +9,7 @@ import trio
 from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.faults import InvalidKey, Reverted
 from outcry.client.wallet import Wallet, parse_address
+from outcry.evm import sending
 from outcry.features.crosschain.client.chains.base import (
     AssetAmount,
     ChainSettings,
@@ -30,7 +31,6 @@ from outcry.features.crosschain.client.chains.faults import (
     ReceiverUnusable,
     SweepPending,
 )
-from outcry.primitives.evm import sending
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import selector
 from outcry.primitives.evm.gas import probe

@@ -14,6 +14,7 @@ from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.evm.sending import SIGNED_ITEMS_MAX
 from outcry.client.faults import Reverted
 from outcry.client.wallet import Wallet
+from outcry.evm.sending import FEE, REPLACEMENT_PERCENT, TIP, outbid
 from outcry.features.crosschain.client.chains.base import ChainSettings, check_funds
 from outcry.features.crosschain.client.chains.evm_endpoints import (
     EvmEndpoints,
@@ -22,7 +23,6 @@ from outcry.features.crosschain.client.chains.evm_endpoints import (
     read_nonce,
 )
 from outcry.primitives.evm.anchors import keccak
-from outcry.primitives.evm.sending import FEE, REPLACEMENT_PERCENT, TIP, outbid
 
 NONCE_HELD_S = 30.0  # after it was sent: not all endpoints count pending transactions
 

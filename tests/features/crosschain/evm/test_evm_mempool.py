@@ -4,9 +4,9 @@ import pytest
 import trio
 
 from outcry.client import Wallet
+from outcry.evm import sending
 from outcry.features.crosschain.client.chains.base import AssetAmount
 from outcry.features.crosschain.client.chains.faults import SweepPending
-from outcry.primitives.evm import sending
 from tests.features.crosschain.evm.scene import STIPEND
 
 pytestmark = pytest.mark.extras("anvil")

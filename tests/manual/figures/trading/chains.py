@@ -1,6 +1,7 @@
 """Limits and defaults in docs/trading/chains.md."""
 
 from outcry.client.evm.sending import SIGNED_ITEMS_MAX
+from outcry.evm.sending import FEE_WEI_MAX
 from outcry.features.crosschain.cli.chains import BALANCES_S_MAX
 from outcry.features.crosschain.client.chains import (
     evm,
@@ -10,7 +11,6 @@ from outcry.features.crosschain.client.chains import (
     solana_endpoints,
 )
 from outcry.features.crosschain.client.chains.presets import PRESETS
-from outcry.primitives.evm.sending import FEE_WEI_MAX
 
 _SOL_COST = solana.FEE_LAMPORTS_MAX + solana.WALLET_RENT_LAMPORTS
 
