@@ -32,6 +32,7 @@ UNREACHABLE_S_MAX = 600  # a command that waits gives up if no node answers for 
 RECONNECT_PAUSE_S = 1.0
 
 _UNCHECKED: "list[Wallet]" = []  # the opened wallet, until its warnings are printed
+_ALLOWS_UNRECORDED = [False]
 
 
 def open_wallet(path: Path) -> "Wallet":
@@ -45,9 +46,21 @@ def open_wallet(path: Path) -> "Wallet":
         raise WalletInvalid(f"there is no wallet at {path}; create one with: outcry wallet new")
     given = wallet_passphrase()
     with progress("opening the wallet"):
-        wallet = Wallet.load(path, given)
+        wallet = Wallet.load(path, given, allow_unrecorded=allows_unrecorded())
     check_later(wallet)
     return wallet
+
+
+def allow_unrecorded(*, is_allowed: bool) -> None:
+    """Set whether this command pays even if its record is damaged or cannot be written."""
+    _ALLOWS_UNRECORDED[0] = is_allowed
+    if is_allowed:
+        say("warning: with --allow-unrecorded, a repeated command may pay twice")
+
+
+def allows_unrecorded() -> bool:
+    """Whether `--allow-unrecorded` was given."""
+    return _ALLOWS_UNRECORDED[0]
 
 
 def check_later(wallet: "Wallet | None") -> None:

@@ -10,7 +10,7 @@ from typing import Annotated
 
 import typer
 
-from outcry.cli.connect import speak_through_vault, warn_at_end
+from outcry.cli.connect import allow_unrecorded, speak_through_vault, warn_at_end
 from outcry.cli.output import explain as explain
 from outcry.cli.output import write_any_text
 from outcry.cli.registry import Commands, all_commands
@@ -103,11 +103,20 @@ def _root(
             "JSON-RPC endpoint of its chain. No node can omit it. You pay for gas.",
         ),
     ] = "",
+    unrecorded: Annotated[
+        bool,
+        typer.Option(
+            "--allow-unrecorded",
+            help="Send a payment even if its record beside the wallet is damaged or cannot be "
+            "written. A repeated command may then pay twice.",
+        ),
+    ] = False,
 ) -> None:
     if through_vault and not all_commands()[str(context.invoked_subcommand)].through_vault:
         names = ", ".join(sorted(one.name for one in all_commands().values() if one.through_vault))
         raise typer.BadParameter(f"--through-vault works only with {names}; leave it out")
     speak_through_vault(through_vault)
+    allow_unrecorded(is_allowed=unrecorded)
     context.call_on_close(warn_at_end)
 
 

@@ -4,7 +4,14 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
-from outcry.cli.connect import as_viewer, money_may_be_left, open_trader, open_wallet, warn_by_node
+from outcry.cli.connect import (
+    allows_unrecorded,
+    as_viewer,
+    money_may_be_left,
+    open_trader,
+    open_wallet,
+    warn_by_node,
+)
 from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, YesOption
 from outcry.cli.output import confirm, if_unfinished, instant, print_json, say, waiting_may_end
@@ -37,6 +44,7 @@ def move(
     """
     from outcry.cli.running import run
     from outcry.client import moving
+    from outcry.client.store import store_path
     from outcry.primitives.secp256k1 import checksum_address
 
     if not evm:
@@ -48,10 +56,7 @@ def move(
         raise moving.NoSuccessor("this network has no successor; your money can stay")
     say(f"successor: network 0x{named.network.hex()}, vault {checksum_address(named.vault)}")
     say(f"this network runs until {instant(named.ends_ms)} at least")
-    opened, path = (
-        open_wallet(options.wallet),
-        options.wallet.with_name(f"{options.wallet.name}.move"),
-    )
+    opened, path = open_wallet(options.wallet), store_path(options.wallet, "move")
     staying = _find_staying(options.node, opened)
     if not yes:
         for line in _warnings(staying):
@@ -63,7 +68,7 @@ def move(
             open_trader(options.node, opened, evm) as old,
             open_trader(to or named.node, opened, evm, named.network) as new,
         ):
-            moved = await moving.move(old, new, path, say)
+            moved = await moving.move(old, new, path, say, allow_unrecorded=allows_unrecorded())
             if any(part.deposited for part in moved):
                 with if_unfinished("the money has moved; to trade there: outcry wallet authorize"):
                     await new.confirm(await new.authorize())

@@ -17,25 +17,23 @@ LocalFault
 
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
 import msgspec
-import trio
 
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, COIN
 from outcry.client.faults import ClientFault
+from outcry.client.store import RecordStore
 from outcry.client.trader import Trader
 from outcry.client.transport.polling import poll
 from outcry.client.viewer import Viewer
 from outcry.client.wallet import Wallet
 from outcry.exchange.types.successor import MOVED, Moving
-from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.faults import LocalFault
-from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.text.mismatch import complaint
 
 PAID_DEADLINE_S: Final = 900.0  # then E198, and the same call goes on later
@@ -113,42 +111,49 @@ async def staying(viewer: Viewer, wallet: Wallet) -> list[Staying]:
 
 
 async def move(
-    old: Trader, new: Trader, path: Path, on_step: Callable[[str], None] = _unheard
+    old: Trader,
+    new: Trader,
+    path: Path,
+    on_step: Callable[[str], None] = _unheard,
+    *,
+    allow_unrecorded: bool = False,
 ) -> list[Moved]:
     """Close the wallet's account in `old`, and deposit in `new` what the vault pays for it.
 
-    The file at `path` exists until that is done.
+    The file at `path` exists until that is done. If it cannot be written, the move stops with
+    `RecordUnusable`. With `allow_unrecorded` it goes on, and also ignores a damaged file.
     Errors: `NoSuccessor` and `MoveUnreadable`, before anything is sent; `MoveUnpaid`; those of
     `close_account`, `claim` and `deposit`.
     """
     named = await successor(old)
     if named is None or (named.network, named.vault) != (new.network, new.genesis.vault):
         raise NoSuccessor(f"the validators have not named the network {new.network.hex()}")
-    progress = _resumed(path, named) or await _begun(old, named)
+    store = replace(RecordStore.of_files(path.parent), allow_unrecorded=allow_unrecorded)
+    progress = _resumed(store, path.name, named) or await _begun(old, named)
     if not progress.is_closed:
         on_step("closing the account")
-        _save(path, progress)
+        store.put(path.name, progress)
         await old.confirm(await old.authorize())
         is_overridden = type(old).close is not Trader.close  # by a released subclass
         await old.confirm(await (old.close() if is_overridden else old.close_account()))
         progress.is_closed = True
-        _save(path, progress)
+        store.put(path.name, progress)
     if progress.parts is None:
         on_step("waiting until the old vault pays")
         withdrawals = await _claim(old, await _payable(old, progress), on_step)
         arrived = await _arrived(old, withdrawals, progress.owned)
         progress.parts = [_split(old, new, *paid) for paid in arrived.items() if paid[1]]
-        _save(path, progress)
+        store.put(path.name, progress)
     for part in progress.parts[progress.deposited :]:
         sent = None
         if part.deposited:
             on_step(f"depositing {part.deposited} {part.token}")
             sent = await new.deposit(part.token, part.deposited, until_credited=True)
         progress.deposited += 1
-        _save(path, progress)
+        store.put(path.name, progress)
         if sent is not None:
             await new.wait_credited(sent)
-    await trio.Path(path).unlink()
+    store.remove(path.name)
     return progress.parts
 
 
@@ -173,21 +178,12 @@ async def _owned(old: Trader, token: int) -> int | None:
         return None
 
 
-def _resumed(path: Path, named: Moving) -> _Progress | None:
+def _resumed(store: RecordStore, key: str, named: Moving) -> _Progress | None:
     """What an interrupted move has left, if there was one. Errors: `MoveUnreadable`."""
-    if not path.exists():
-        return None
-    try:
-        progress = msgspec.json.decode(path.read_bytes(), type=_Progress)
-    except UNDECODABLE as error:
-        raise MoveUnreadable(f"{path} is damaged: {complaint(error)}") from None
-    if progress.successor != named.network.hex():
-        raise MoveUnreadable(f"{path} is of a move to another network")
+    progress = store.raising(MoveUnreadable).get(key, _Progress)
+    if progress and progress.successor != named.network.hex():
+        raise MoveUnreadable(f"{store.path(key)} belongs to a move to another network")
     return progress
-
-
-def _save(path: Path, progress: _Progress) -> None:
-    replace_file(path, msgspec.json.encode(progress), mode=0o600)
 
 
 async def _payable(old: Trader, progress: _Progress) -> list[ClaimView]:

@@ -159,6 +159,10 @@ class RecordStore:
                 for lock in self.folder.glob(f"{key}.*lock"):
                     lock.unlink()
 
+    def remove_group(self, group: str) -> None:
+        """Delete a subfolder whose records are never read again, as far as that is possible."""
+        rmtree(self.path(group), ignore_errors=True)
+
     def remove_if_empty(self) -> None:
         """Delete the folder if nothing is left in it."""
         if self.folder:

@@ -129,11 +129,14 @@ def take_out(
                 show()
             raise
         show()
-    if Path(f"{wallet}.states").is_dir():
-        _name_proven_states(wallet)
+    _name_proven_states(wallet)
 
 
 def _name_proven_states(wallet: Path) -> None:
+    from outcry.client.store import store_path
+
+    if not store_path(wallet, "states").is_dir():
+        return
     from outcry.features.states.holder.folder import kept_states
 
     for kept in kept_states(wallet):

@@ -12,6 +12,7 @@ import trio
 from msgspec import structs
 
 from outcry.client import Trader, Wallet, moving
+from outcry.client.store import RecordStore
 from outcry.exchange.types.genesis import OperatorGenesis
 from outcry.exchange.types.network import EPOCH_MS_MIN
 from outcry.exchange.types.resolutions import Moving
@@ -136,7 +137,9 @@ def test_no_money_goes_to_a_network_that_the_validators_have_not_named(networks,
 def test_the_file_of_another_move_is_not_continued(tmp_path, left):
     (tmp_path / "move").write_bytes(left)
     with pytest.raises(moving.MoveUnreadable):
-        moving._resumed(tmp_path / "move", Moving(b"n" * 32, b"v" * 20, "http://new", 0))
+        moving._resumed(
+            RecordStore.of_files(tmp_path), "move", Moving(b"n" * 32, b"v" * 20, "http://new", 0)
+        )
 
 
 def test_a_move_that_the_vault_has_not_paid_says_so(networks, monkeypatch):

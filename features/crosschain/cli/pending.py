@@ -10,6 +10,7 @@ import msgspec
 
 from outcry.cli.other_balances import quick_answer
 from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.faults import Fault
 
 if TYPE_CHECKING:
     from outcry.client import Viewer, Wallet
@@ -43,13 +44,12 @@ async def told_locks(viewer: "Viewer", address: bytes) -> "list[SeenLock]":
 
 def stored_swaps(wallet: "Wallet") -> "dict[bytes, SwapEntry]":
     """The trader's readable entries in a wallet's journal by their ids, of all networks."""
-    file, found = wallet._file, {}
-    with suppress(OSError):
-        for path in file.with_name(f"{file.name}.crosschain").glob("*.json") if file else ():
-            from outcry.features.crosschain.client.journal import ENTRY_BYTES_MAX, SwapEntry
+    store, found = wallet.store("crosschain"), {}
+    with suppress(Fault):
+        for key in store.names():
+            from outcry.features.crosschain.client.journal import SwapEntry
 
-            with suppress(OSError, ValueError, *UNDECODABLE), path.open("rb") as stored:
-                entry = msgspec.json.decode(stored.read(ENTRY_BYTES_MAX), type=SwapEntry)
-                if entry.terms.trader == wallet.account:
-                    found[bytes.fromhex(path.stem)] = entry
+            with suppress(Fault, ValueError):
+                if (entry := store.get(key, SwapEntry)) and entry.terms.trader == wallet.account:
+                    found[bytes.fromhex(key)] = entry
     return found

@@ -9,24 +9,21 @@ programs that want to pay, or to pay and to return the lock, only one does.
 """
 
 import time
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from collections.abc import Callable
+from contextlib import AbstractContextManager, suppress
 from pathlib import Path
 from typing import Final
-from weakref import WeakKeyDictionary
 
 import msgspec
 
+from outcry.client.faults import RecordUnusable
+from outcry.client.store import RecordStore
 from outcry.client.wallet import Wallet
 from outcry.features.crosschain.client.answers import SeenLock
 from outcry.features.crosschain.client.faults import SwapJournalInUse, SwapJournalUnwritable
 from outcry.features.crosschain.lib.policy import Paying
 from outcry.features.crosschain.types.terms import LockTerms
-from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.runtime.durable import replace_file, sync_directory
-from outcry.primitives.runtime.locking import FileLock
 
-ENTRY_BYTES_MAX: Final = 1 << 20  # a larger file counts as damaged
 ENDED_KEPT_S: Final = 30 * 86_400  # then the entry of a failed swap is removed
 _FORMAT: Final = "outcry/crosschain-swap/1"
 
@@ -70,31 +67,43 @@ class SwapEntry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class SwapJournal:
-    """One wallet's swaps on a network: a file for each in `folder`, or without one in memory."""
+    """One wallet's swaps on a network, in the wallet's `store` or in a folder, else in memory."""
 
-    def __init__(self, network: bytes, folder: Path | None = None) -> None:
-        self._network, self.folder = network, folder
-        self._memory: dict[bytes, SwapEntry] = {}
-        self._locked: set[str] = set()
+    def __init__(self, network: bytes, folder: RecordStore | Path | None = None) -> None:
+        store = folder if isinstance(folder, RecordStore) else RecordStore(folder, has_header=False)
+        self._network, self.store = network, store.raising(SwapJournalUnwritable, _in_use)
+        self.folder = store.folder
 
     @staticmethod
     def of(wallet: Wallet, network: bytes) -> "SwapJournal":
         """The journal beside the wallet's file. Without a file, it lives as long as the wallet."""
-        if (file := wallet._file) is None:
-            return _IN_MEMORY.setdefault(wallet.notes, {}).setdefault(network, SwapJournal(network))
-        return SwapJournal(network, file.with_name(f"{file.name}.crosschain"))
+        return SwapJournal(network, wallet.store("crosschain"))
 
     def read(self, terms: LockTerms) -> SwapEntry:
         """A swap's entry. If it is missing or damaged, a blank one with `Paying.UNKNOWN`."""
-        path = self._path(terms)
-        found = self._load(path) if path else self._memory.get(terms.lock_id(self._network))
-        return found or SwapEntry(_FORMAT, terms, Paying.UNKNOWN, ())
+        return self._own_entry(self._key(terms)) or SwapEntry(_FORMAT, terms, Paying.UNKNOWN, ())
 
     def entries(self) -> list[SwapEntry]:
         """All readable entries, the oldest first."""
-        found = map(self._load, self.folder.glob("*.json")) if self.folder else ()
-        entries = [*filter(None, found), *self._memory.values()]
-        return sorted(entries, key=lambda entry: entry.terms.expires_ms)
+        try:
+            found = filter(None, map(self._own_entry, self.store.names()))
+        except SwapJournalUnwritable:  # swaps can still be ended by what the nodes show
+            return []
+        return sorted(found, key=lambda entry: entry.terms.expires_ms)
+
+    def check_intact(self) -> None:
+        """Check that no damaged entry hides an interrupted swap.
+
+        Errors: `RecordUnusable`, `SwapJournalUnwritable`.
+        """
+        for key in self.store.names():
+            try:
+                self._load(key)
+            except SwapJournalUnwritable as fault:
+                raise RecordUnusable(
+                    f"{fault.sentence}; finish your swaps with outcry crosschain resume, and move "
+                    "the file away if it stays. To begin a new swap anyway, add --another"
+                ) from None
 
     def unfinished(self) -> list[LockTerms]:
         """The swaps that have not ended."""
@@ -109,10 +118,8 @@ class SwapJournal:
 
         Errors: those of `change`.
         """
-        with _writing(), self._locking(terms, "write"):
-            path = self._path(terms)
-            if not (path.exists() if path else terms.lock_id(self._network) in self._memory):
-                self._store(SwapEntry(_FORMAT, terms, Paying.UNSIGNED, ()))
+        unpaid = SwapEntry(_FORMAT, terms, Paying.UNSIGNED, ())
+        self._store(unpaid, lambda: not self.store.has(self._key(terms)))
         return self.read(terms)
 
     def change(self, entry: SwapEntry, **fields: object) -> SwapEntry:
@@ -121,20 +128,15 @@ class SwapJournal:
         Errors: `SwapJournalInUse` if it has changed since it was read; `SwapJournalUnwritable`.
         """
         changed = msgspec.structs.replace(entry, **fields)
-        with _writing(), self._locking(entry.terms, "write"):
-            if self.read(entry.terms) != entry:
-                raise _in_use()
-            self._store(changed)
+        if not self._store(changed, lambda: self.read(entry.terms) == entry):
+            raise _in_use()
         return changed
 
     def remove(self, terms: LockTerms) -> None:
         """Forget a swap that has ended."""
-        self._memory.pop(terms.lock_id(self._network), None)
-        if path := self._path(terms):
-            with suppress(OSError):  # then the next program finds that it has ended
-                path.unlink(missing_ok=True)
-                for lock in path.parent.glob(f"{path.stem}.*.lock"):
-                    lock.unlink()
+        with suppress(SwapJournalUnwritable):  # then the next program finds that it has ended
+            self.store.remove(key := self._key(terms))
+            self.store.remove_locks(key)
 
     def prune(self) -> None:
         """Forget the swaps that ended long ago."""
@@ -142,58 +144,30 @@ class SwapJournal:
             if 0 < entry.ended_s < time.time() - ENDED_KEPT_S and not entry.unfinal:
                 self.remove(entry.terms)
 
-    @contextmanager
-    def holding(self, terms: LockTerms) -> Iterator[None]:
+    def holding(self, terms: LockTerms) -> AbstractContextManager[None]:
         """Show other calls that this swap is not interrupted. Errors: those of `change`."""
-        with self._locking(terms, "call"):
-            yield
+        return self.store.locked(f"{self._key(terms)}.call")
 
-    @contextmanager
-    def _locking(self, terms: LockTerms, purpose: str) -> Iterator[None]:
-        name = f"{terms.lock_id(self._network).hex()}.{purpose}"
-        if name in self._locked:
-            raise _in_use()
-        with ExitStack() as stack:
-            if self.folder:
-                with _writing():
-                    if not self.folder.is_dir():
-                        self.folder.mkdir(mode=0o700, exist_ok=True)
-                        sync_directory(self.folder.parent)
-                    stack.callback(FileLock(self.folder / name, _in_use).release)
-            self._locked.add(name)
-            stack.callback(self._locked.remove, name)
-            yield
+    def _key(self, terms: LockTerms) -> str:
+        return terms.lock_id(self._network).hex()
 
-    def _path(self, terms: LockTerms) -> Path | None:
-        return self.folder and self.folder / f"{terms.lock_id(self._network).hex()}.json"
+    def _store(self, entry: SwapEntry, is_expected: Callable[[], bool]) -> bool:
+        return self.store.put_if(self._key(entry.terms), entry, is_expected)
 
-    def _store(self, entry: SwapEntry) -> None:
-        if path := self._path(entry.terms):
-            replace_file(path, msgspec.json.encode(entry), mode=0o600)
-        else:
-            self._memory[entry.terms.lock_id(self._network)] = entry
+    def _load(self, key: str) -> SwapEntry | None:
+        if entry := self.store.get(key, SwapEntry):
+            has_paid = entry.paying is Paying.SIGNED
+            if entry.format != _FORMAT or bool(entry.signed) != has_paid:
+                self.store.reject(key, "is damaged, or has another format")
+        return entry
 
-    def _load(self, path: Path) -> SwapEntry | None:
-        """The entry in a file; None if it is damaged, or of another format or network."""
-        try:
-            with path.open("rb") as file:
-                entry = msgspec.json.decode(file.read(ENTRY_BYTES_MAX), type=SwapEntry)
-        except (OSError, *UNDECODABLE):
-            return None
-        is_sound = entry.format == _FORMAT and bool(entry.signed) == (entry.paying is Paying.SIGNED)
-        return entry if is_sound and path == self._path(entry.terms) else None
-
-
-_IN_MEMORY: Final = WeakKeyDictionary[object, dict[bytes, SwapJournal]]()  # by a wallet's notes
+    def _own_entry(self, key: str) -> SwapEntry | None:
+        """The entry under a key; None if it is damaged, or belongs to another network."""
+        with suppress(SwapJournalUnwritable):
+            if (entry := self._load(key)) and self._key(entry.terms) == key:
+                return entry
+        return None
 
 
 def _in_use(*_: object) -> SwapJournalInUse:
     return SwapJournalInUse("another program is working on this swap")
-
-
-@contextmanager
-def _writing() -> Iterator[None]:
-    try:
-        yield
-    except OSError as error:
-        raise SwapJournalUnwritable(f"the swap's file cannot be written ({error})") from None

@@ -79,7 +79,7 @@ class SwapSession(trio.abc.AsyncResource):
         if not 1_000 <= turn_ms <= SOLVER_TURN_MS:
             raise AmountOffGrid(f"turn_ms is {turn_ms}; give 1000 to {SOLVER_TURN_MS}")
         if chains is None or isinstance(chains, Path | str):
-            chains = load_chains(chains, trader.wallet._file)
+            chains = load_chains(chains, trader.wallet.path)
         self._trader, self._viewer, self._listed = trader, CrosschainViewer(trader), chains
         self._turn_ms, self._on_progress, self._solver = turn_ms, on_progress, solver
         self._journal = SwapJournal.of(trader.wallet, trader.network)
@@ -160,6 +160,8 @@ class SwapSession(trio.abc.AsyncResource):
         chain = self._open(intent.chain)
         if not another and (swap := await self._continue(intent, bound)):
             return _completed(swap)
+        if not another:
+            self._journal.check_intact()
         self._journal.prune()
         failures: dict[bytes, str] = {}
         while quote := await self._next_quote(intent, bound, list(failures)):

@@ -148,7 +148,10 @@ def claim(options: _MoneyOptions) -> None:
 def _arrived(options: _MoneyOptions, token: str, amount: str, ledger: str) -> _Result:
     fields = {"token": token.upper(), "amount": amount, "ledger": ledger}
     line = "the {ledger} ledger has credited you {amount} {token}".format(**fields)
-    backup = f"; back up {options.wallet}.states with your wallet" if ledger == "proven" else ""
+    from outcry.client.store import store_path
+
+    folder = store_path(options.wallet, "states")
+    backup = f"; back up {folder} with your wallet" if ledger == "proven" else ""
     return line + backup, fields
 
 

@@ -179,7 +179,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
 
     def _continued(self, intent: str, *, another: bool) -> AbstractContextManager[Steps]:
         notes = self._client.wallet.withdrawals
-        return continued(notes, self._session.folder, intent, another=another)
+        return continued(notes, self._session.store, intent, another=another)
 
     # Into the proven ledger
 
@@ -238,7 +238,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
             return (await self.status()).entries > entry or None
 
         waiting.on_step(f"depositing {given} into the proven ledger")
-        steps.records.mkdir(exist_ok=True)
+        steps.prepare_records()
         async with self._session.sending:
             entry = await in_thread(owner.deposit_once, given.number, given.units, steps.records)
         await waiting.until("the validators have read the deposit", is_consumed)

@@ -16,10 +16,10 @@ import trio
 from msgspec.structs import astuple
 
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved, UnknownSymbol
+from outcry.client.store import RecordStore
 from outcry.client.transport.polling import poll
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, Token
 from outcry.features.proven.client.faults import ProvenStateDoubtful
-from outcry.features.proven.client.files import advance, network_folder, wallet_path
 from outcry.features.proven.client.viewer import ProvenViewer
 from outcry.features.proven.types.actions import ProvenConsent
 from outcry.features.proven.types.responses import ProvenAccountView, ProvenStateView
@@ -34,8 +34,6 @@ from outcry.features.states.types.blocks import state_domain
 from outcry.features.states.types.ledger import HISTORY_PLACES
 from outcry.features.states.types.slots import StateOrder, account_key
 from outcry.primitives.bn254.babyjubjub import JubjubKey
-from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.runtime.threads import in_thread
 
 if TYPE_CHECKING:
@@ -81,8 +79,9 @@ class ProvenSession:
 
     def __init__(self, client: "Trader") -> None:
         self._client, self._viewer = client, ProvenViewer(client)
-        self._chain_id, self._file = client.genesis.exchange.chain_id, wallet_path(client.wallet)
-        self.folder = network_folder(self._file, client.network)
+        self._chain_id = client.genesis.exchange.chain_id
+        self._states = client.wallet.store("states")
+        self.store = network_store(self._states, client.network)
         self.sending = trio.Lock()  # an allowance is for one deposit
         self._view: SigningView | None = None
         self._reading, self._valid_until = trio.Lock(), float("-inf")
@@ -145,7 +144,7 @@ class ProvenSession:
             from outcry.features.proven.client.chain import ProvenOwner
 
             place = self._chain_id, location.contract, location.state
-            return ProvenOwner.connect(urls, place, self._client.wallet.evm, self._file)
+            return ProvenOwner.connect(urls, place, self._client.wallet.evm, self._states)
 
         owner = await trio.to_thread.run_sync(connect)
         with owner.state.chain:
@@ -186,19 +185,13 @@ class ProvenSession:
             tokens.append(own)
         checked = CheckedState(known.location, tokens)
         owner.folder.keep(owner.state)
-        self.folder.mkdir(exist_ok=True)
-        replace_file(self.folder / "checked.json", msgspec.json.encode(checked))
+        self.store.put("checked.json", checked)
         return checked
 
     def _kept(self, state: ProvenStateView) -> CheckedState | None:
-        path = self.folder / "checked.json"
-        try:
-            checked = msgspec.json.decode(path.read_bytes(), type=CheckedState)
-        except FileNotFoundError:
-            return None
-        except (OSError, *UNDECODABLE):
-            raise StateFolderUnusable(f"cannot read {path}") from None
-        if checked.location != _location(state):
+        checked = self.store.get("checked.json", CheckedState)
+        if checked and checked.location != _location(state):
+            path = self.store.path("checked.json")
             raise ProvenStateDoubtful(f"the node names another proven state than {path}")
         return checked
 
@@ -243,7 +236,12 @@ class ProvenSession:
         return await self._count(account, lambda last: max(last, told))
 
     async def _count(self, account: ProvenAccountView, following: Callable[[int], int]) -> int:
-        return await advance(self.folder / f"{account.state_account}.rank", following)
+        return await self.store.advance(f"{account.state_account}.rank", following)
+
+
+def network_store(states: RecordStore, network: bytes) -> RecordStore:
+    """The part of a wallet's store of proven states that is about one network's markets."""
+    return RecordStore.of_files(states.path(f"network-{network.hex()}"), StateFolderUnusable)
 
 
 def _location(state: ProvenStateView) -> ProvenLocation:

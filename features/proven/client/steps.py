@@ -3,14 +3,13 @@
 import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager
-from pathlib import Path
-from shutil import rmtree
 from typing import Any
 
 import msgspec
 
 from outcry.client.evm.chain import Mined
 from outcry.client.pending import LockedTransactions, PendingTransaction
+from outcry.client.store import RecordStore
 
 
 class StepsDone(msgspec.Struct, frozen=True):
@@ -29,9 +28,11 @@ class StepsDone(msgspec.Struct, frozen=True):
 class Steps:
     """What one call has `done`, with a folder for the `records` of its transactions."""
 
-    def __init__(self, notes: LockedTransactions, note: PendingTransaction, folder: Path) -> None:
-        self._notes, self._note = notes, note
-        self.records = folder / note.signed[0].hex()
+    def __init__(
+        self, notes: LockedTransactions, note: PendingTransaction, store: RecordStore
+    ) -> None:
+        self._notes, self._note, self._store = notes, note, store
+        self.records = store.path(note.signed[0].hex())
         saved = note.signed[-1] if note.signed[1:] else b"{}"
         self.done = msgspec.json.decode(saved, type=StepsDone)
 
@@ -39,6 +40,10 @@ class Steps:
     def has_begun(self) -> bool:
         """Whether anything may be signed."""
         return self.done != StepsDone() or self.records.exists()
+
+    def prepare_records(self) -> None:
+        """Create the folder `records`, from when on the call counts as begun."""
+        self._store.prepared_path(f"{self.records.name}/deposit.json")
 
     def save(self, **changes: Any) -> None:
         """Store a step before it is sent. Errors: `RecordUnusable`."""
@@ -49,21 +54,21 @@ class Steps:
     def end(self) -> None:
         """Let the next call begin anew."""
         self._notes.end(self._note)
-        rmtree(self.records, ignore_errors=True)
+        self._store.remove_group(self.records.name)
 
 
 @contextmanager
 def continued(
-    notes: LockedTransactions, folder: Path, intent: str, *, another: bool
+    notes: LockedTransactions, store: RecordStore, intent: str, *, another: bool
 ) -> Iterator[Steps]:
     """The steps that a failed or killed call has left, unless `another` gives them up."""
-    wanted = f"proven {folder.name} {intent}"
+    wanted = f"proven {store.path().name} {intent}"
     left = notes.left(wanted)
     if left and another:
-        Steps(notes, left, folder).end()
+        Steps(notes, left, store).end()
     note = left if left and not another else notes.begin(wanted, secrets.token_bytes(16))
     try:
-        steps = Steps(notes, note, folder)
+        steps = Steps(notes, note, store)
         steps.save()
         try:
             yield steps

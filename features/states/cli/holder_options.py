@@ -65,7 +65,7 @@ class KeptOptions(StateOptions):
             ]
         if len(found) > 1:
             raise typer.BadParameter(
-                f"{self.wallet}.states has several states; name one with --contract and --state"
+                f"{self.wallet} has used several states; name one with --contract and --state"
             )
         return found[0] if found else None
 

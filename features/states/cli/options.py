@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.connect import open_wallet
+from outcry.cli.connect import allows_unrecorded, open_wallet
 from outcry.cli.devnet.cluster import UP_DIRECTORY
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption, chain_endpoints
 from outcry.cli.output import print_json, progress, say, waiting_may_end
@@ -80,18 +80,26 @@ class ChainOptions:
 
     def records(self, chain: "EvmConnection") -> Path:
         """The folder for the sender's transactions on this chain."""
+        from outcry.client.store import store_path
+
         local = self.local()
-        root = local.folder if local else Path(f"{self.wallet}.sent")
+        root = local.folder if local else store_path(self.wallet, "sent")
         return root / f"{chain.chain_id}-{chain.sender.address.hex()}"
 
     def send(self, chain: "EvmConnection", call: "StateCall") -> "Receipt":
         """Send a call. If that is interrupted, a repetition waits for the same transaction."""
-        record = self.records(chain) / f"{sha256((call.to or b'') + call.data).hexdigest()}.json"
-        if record.exists():
+        from outcry.client.store import RecordStore
+        from outcry.features.states.settlement.faults import StateRecordUnusable
+
+        store = RecordStore.of_files(self.records(chain), StateRecordUnusable)
+        key = f"{sha256((call.to or b'') + call.data).hexdigest()}.json"
+        record = None if allows_unrecorded() else store.path(key)
+        if record and store.has(key):
             say("continuing with the transaction of an interrupted command")
         with progress("waiting for the chain"), waiting_may_end("the same command"):
             receipt = chain.send(call, record)
-        record.unlink(missing_ok=True)
+        if record:
+            store.remove(key)
         return receipt
 
     def show(self, facts: Mapping[str, Any]) -> None:

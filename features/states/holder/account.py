@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import NamedTuple, Self
 
 from outcry.client.amounts import Amount
+from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
 from outcry.features.states.holder.faults import (
     StateAccountMissing,
@@ -58,10 +59,14 @@ class StateOwner:
 
     @classmethod
     def connect(
-        cls, endpoints: Sequence[str], place: tuple[int, bytes, int], wallet: EvmKey, file: Path
+        cls,
+        endpoints: Sequence[str],
+        place: tuple[int, bytes, int],
+        wallet: EvmKey,
+        file: RecordStore | Path,
     ) -> Self:
-        """The wallet of this `file` in the state with this chain id, contract and number. The
-        contracts are verified unless it has kept them. Close `state.chain` afterwards."""
+        """The wallet of this `file` or store in the state with this chain id, contract and number.
+        The contracts are verified unless it has kept them. Close `state.chain` afterwards."""
         for kept in kept_states(file):
             if (kept.deployment.chain_id, kept.deployment.address(), kept.number) == place:
                 chain = StatesChain(endpoints, kept.deployment, wallet.secret)
@@ -241,7 +246,7 @@ class StateOwner:
     def _enter(self, call: StateCall, once: Path | None = None) -> int:
         index = self._send_entry(call, once)
         if once:
-            once.unlink(missing_ok=True)
+            self.folder.store.remove(once.name)
         return self.history.inbox[index].slot.number
 
     def _send_entry(self, call: StateCall, once: Path | None) -> int:

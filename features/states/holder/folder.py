@@ -7,6 +7,7 @@ from typing import Self
 
 import msgspec
 
+from outcry.client.store import RecordStore, wallet_store
 from outcry.features.states.holder.faults import ExitKeyMissing, StateFolderUnusable
 from outcry.features.states.holder.link import NO_ANSWER, OperatorLink
 from outcry.features.states.lib.faults import StateKeyUnusable
@@ -14,8 +15,6 @@ from outcry.features.states.lib.keys import keep_key, key_path, load_key
 from outcry.features.states.settlement.deployment import StatesDeployment, verify_states
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.types.keys import StatementKey
-from outcry.primitives.codec import UNDECODABLE
-from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
 
 
@@ -26,11 +25,19 @@ class KeptState(msgspec.Struct, frozen=True, tag="outcry/states/kept/1"):
     number: int
 
 
-def kept_states(wallet: Path | str) -> Iterator[KeptState]:
-    """The states that the wallet in this file has used."""
-    for path in sorted(Path(f"{wallet}.states").glob("*/state.json")):
-        with suppress(OSError, *UNDECODABLE):
-            yield msgspec.json.decode(path.read_bytes(), type=KeptState)
+def _states_store(wallet: RecordStore | Path | str) -> RecordStore:
+    """The store of proven states, given as `wallet.store("states")` or by the wallet's file."""
+    store = wallet if isinstance(wallet, RecordStore) else wallet_store(wallet, "states")
+    return store.raising(StateFolderUnusable)
+
+
+def kept_states(wallet: RecordStore | Path | str) -> Iterator[KeptState]:
+    """The states that a wallet has used. Those with unreadable records are left out."""
+    store = _states_store(wallet)
+    for folder in sorted(store.path().glob("*")):
+        with suppress(StateFolderUnusable):
+            if kept := store.get(f"{folder.name}/state", KeptState):
+                yield kept
 
 
 class StateFolder:
@@ -38,13 +45,13 @@ class StateFolder:
 
     def __init__(self, path: Path) -> None:
         self.path, self.logs, self.journal = path, path / "logs", path / "signed.db"
-        self._state, self._key = path / "state.json", path / "exit.key"
+        self.store, self._key = RecordStore.of_files(path, StateFolderUnusable), path / "exit.key"
 
     @classmethod
-    def beside(cls, wallet: Path | str, state: StateContract) -> Self:
+    def beside(cls, wallet: RecordStore | Path | str, state: StateContract) -> Self:
         """The folder that the commands use for the wallet in this file."""
         contract = checksum_address(state.chain.states.address)
-        return cls(Path(f"{wallet}.states", f"{state.chain.chain_id}-{contract}-{state.number}"))
+        return cls(_states_store(wallet).path(f"{state.chain.chain_id}-{contract}-{state.number}"))
 
     def opening(self, earlier: int) -> Path:
         """The record of the transaction that opens an account after so many `earlier` ones."""
@@ -61,13 +68,11 @@ class StateFolder:
         chain.is_verified = True
         content = self.exit_key(deployment.plan.keys.exit, link, file).read_bytes()
         self.keep(state)
-        replace_file(self._key, content)
+        self.store.write(self._key.name, content)
 
     def keep(self, state: StateContract) -> None:
-        """Note a verified state for `kept_states`. Errors: OSError."""
-        self.path.mkdir(parents=True, exist_ok=True)
-        kept = KeptState(state.chain.deployment, state.number)
-        replace_file(self._state, msgspec.json.encode(kept))
+        """Note a verified state for `kept_states`. Errors: `StateFolderUnusable`."""
+        self.store.put("state.json", KeptState(state.chain.deployment, state.number))
 
     def exit_key(self, key: StatementKey, link: OperatorLink, file: Path | None) -> Path:
         """A checked file of the proving key: given, kept, cached, derived, or the operator's.

@@ -1,11 +1,13 @@
 """All orders and payments of an account that a wallet has signed. Each is on disk before that."""
 
-import sqlite3
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Final, NamedTuple
 
+import apsw
+
+from outcry.client.store import RecordStore
 from outcry.features.states.holder.faults import StateFolderUnusable
 from outcry.features.states.types.slots import StateOrder
 
@@ -31,7 +33,7 @@ class JournalRow(NamedTuple):
 class SigningJournal:
     """One account's rows. An `intent` is a text that is the same if a request is repeated."""
 
-    def __init__(self, database: sqlite3.Connection, account: int) -> None:
+    def __init__(self, database: apsw.Connection, account: int) -> None:
         self._run, self._account = database.execute, account
 
     def newest(self, intent: str | None = None) -> Iterator[JournalRow]:
@@ -57,11 +59,13 @@ class SigningJournal:
 
 @contextmanager
 def open_journal(path: Path, account: int) -> Iterator[SigningJournal]:
-    """One transaction, for which other processes wait. Errors: `StateFolderUnusable`, OSError."""
-    path.parent.mkdir(parents=True, exist_ok=True)
+    """One transaction, for which other processes wait. Errors: `StateFolderUnusable`."""
+    RecordStore.of_files(path.parent, StateFolderUnusable).prepared_path(path.name)
     try:
-        with closing(sqlite3.connect(path, BUSY_S_MAX)) as database, database:
-            database.executescript(_OPENING)
+        with closing(apsw.Connection(str(path))) as database:  # closing rolls back
+            database.set_busy_timeout(BUSY_S_MAX * 1_000)
+            database.execute(_OPENING)
             yield SigningJournal(database, account)
-    except sqlite3.Error as error:
+            database.execute("COMMIT")
+    except apsw.Error as error:
         raise StateFolderUnusable(f"cannot use {path}: {error}") from None

@@ -1,15 +1,16 @@
 """A solver's answers, and how their swaps ended, in SQLite. A write is durable when it returns."""
 
-import sqlite3
 from pathlib import Path
 from typing import Any, Final, Literal, NamedTuple
 
+import apsw
 import msgspec
 
 from outcry.features.crosschain.client.solver.faults import SolverLedgerUnusable
 from outcry.features.crosschain.types.terms import LockTerms
 from outcry.primitives.formats import WRITTEN_LATER
 
+BUSY_MS_MAX: Final = 5_000  # while another program writes; longer: `SolverLedgerUnusable`
 _VERSION: Final = 1
 _SCHEMA: Final = (
     """CREATE TABLE IF NOT EXISTS answers (
@@ -51,10 +52,9 @@ class SolverLedger:
     def __init__(self, path: Path | None) -> None:
         self._path = path
         try:
-            if path:
-                path.parent.mkdir(mode=0o700, exist_ok=True)
-            self._database = sqlite3.connect(path or ":memory:", isolation_level=None)
-        except (OSError, sqlite3.Error) as error:
+            self._database = apsw.Connection(str(path or ":memory:"))
+            self._database.set_busy_timeout(BUSY_MS_MAX)
+        except apsw.Error as error:
             raise SolverLedgerUnusable(f"{path}: {error}") from None
         if self._run("PRAGMA user_version")[0][0] > _VERSION:
             raise SolverLedgerUnusable(f"{path} {WRITTEN_LATER}")
@@ -117,12 +117,12 @@ class SolverLedger:
         return SolverTotals._make([*map(int, counts), round(profit, 6)])
 
     def _changes(self, statement: str, *values: object) -> bool:
-        before = self._database.total_changes
+        before = self._database.total_changes()
         self._run(statement, *values)
-        return self._database.total_changes > before
+        return self._database.total_changes() > before
 
     def _run(self, statement: str, *values: object) -> list[Any]:
         try:
             return self._database.execute(statement, values).fetchall()
-        except sqlite3.Error as error:
+        except apsw.Error as error:
             raise SolverLedgerUnusable(f"{self._path}: {error}") from None

@@ -1,7 +1,7 @@
 """A solver's tasks. `Solver.run` repeats them all, and each can be called alone."""
 
 from collections.abc import Awaitable, Callable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 from typing import Any, Final, NamedTuple
@@ -19,7 +19,11 @@ from outcry.features.crosschain.client.journal import SwapJournal
 from outcry.features.crosschain.client.reminders import SwapReminders
 from outcry.features.crosschain.client.runner import SwapRunner
 from outcry.features.crosschain.client.solver.checks import RequestChecks, RequestDeclined
-from outcry.features.crosschain.client.solver.faults import PairUnpriced, SolverRunning
+from outcry.features.crosschain.client.solver.faults import (
+    PairUnpriced,
+    SolverLedgerUnusable,
+    SolverRunning,
+)
 from outcry.features.crosschain.client.solver.hedging import Hedge
 from outcry.features.crosschain.client.solver.ledger import AcceptedSwap, SolverLedger, SwapEnd
 from outcry.features.crosschain.client.solver.quoting import PairState, QuotedPair, find_pairs
@@ -40,7 +44,6 @@ from outcry.features.crosschain.types.responses import SolverList
 from outcry.features.crosschain.types.terms import ACCOUNT_FEE, LOCK_FEE, REQUEST_MS_MAX, LockTerms
 from outcry.primitives.faults import Fault
 from outcry.primitives.rates import RateTable
-from outcry.primitives.runtime.locking import FileLock
 from outcry.primitives.seen import SeenKeys
 
 QUOTE_INTERVAL_S: Final = 10.0  # between two readings of stock and prices
@@ -88,9 +91,9 @@ class Solver:
         self.settings = settings or SolverSettings()
         self.pairs = find_pairs(trader, chains, self.settings)
         self.journal = journal or SwapJournal.of(trader.wallet, trader.network)
-        folder = self.journal.folder
-        self._file = folder and folder / f"solver-{trader.network[:8].hex()}.db"
-        self.ledger = SolverLedger(self._file)
+        self._store = store = self.journal.store.raising(SolverLedgerUnusable, _running)
+        self._ledger_name = f"solver-{trader.network[:8].hex()}.db"
+        self.ledger = SolverLedger(store.folder and store.prepared_path(self._ledger_name))
         self._checks = RequestChecks(trader, self.settings, self.ledger)
         self._reminders = SwapReminders([chain.settings for chain in chains])
         self._rates = RateTable(REQUESTS_PER_S, RATES_ITEMS_MAX)
@@ -102,9 +105,7 @@ class Solver:
 
     async def run(self) -> None:
         """Work until cancelled, and then withdraw the quotes. Errors: `SolverRunning`."""
-        with ExitStack() as stack:
-            if self._file:
-                stack.callback(FileLock(self._file, _running).release)
+        with self._store.locked(self._ledger_name):
             try:
                 async with trio.open_nursery() as nursery:
                     repeat = partial(nursery.start_soon, self._repeat)
@@ -390,8 +391,8 @@ class Solver:
         return terms.lock_id(self._trader.network)
 
 
-def _running(_file: Path, process: str) -> SolverRunning:
-    return SolverRunning(f"process {process} runs this wallet's solver")
+def _running(_sentence: str) -> SolverRunning:
+    return SolverRunning("another process runs this wallet's solver")
 
 
 def _hex(data: bytes) -> str:

@@ -83,6 +83,7 @@ def deploy(
     check_target(out)
     if out.exists():
         raise typer.BadParameter(f"{out} exists; move it away, or name another file with --out")
+    from outcry.client.store import store_path
     from outcry.features.proven.cli.operators.contracts import open_states
     from outcry.features.proven.cli.operators.terms_file import TermsFile
     from outcry.features.proven.types.terms import provers_address
@@ -98,7 +99,7 @@ def deploy(
         if not yes:
             burnt = stake_text(chain, chain.plan.state_fee + len(tokens) * chain.plan.token_fee)
             confirm(f"Burn up to {burnt} stake tokens, and pay the gas for a contract?")
-        folder = Path(f"{options.wallet}.sent") / keccak(plan.creation(chain)).hex()
+        folder = store_path(options.wallet, "sent") / keccak(plan.creation(chain)).hex()
         with counted("deploying", len(tokens)) as count, waiting_may_end("the same command"):
             quorum = deploy_quorum(chain, plan, tokens, folder, lambda done, _: count(done))
         draft = TermsFile.draft(quorum, known, genesis.exchange.markets, BLOCK_S_DEFAULT)

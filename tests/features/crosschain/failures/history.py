@@ -211,13 +211,15 @@ class History:
         """Give the programs the node's clock, and show their effects to the acting side."""
         store, batch, authorize, call = SwapJournal._store, Trader.batch, Trader.authorize, Rpc.call
 
-        def stored(journal, entry):
+        def stored(journal, entry, is_expected):
             before = journal.read(entry.terms)
-            store(journal, entry)
+            if not store(journal, entry, is_expected):
+                return False
             names = [
                 it for it in entry.__struct_fields__ if getattr(entry, it) != getattr(before, it)
             ]
             self.acting.note(f"store {names[-1]}")
+            return True
 
         async def executed(trader, sent, effect):
             if self.acting:

@@ -50,8 +50,9 @@ def test_a_damaged_entry_may_have_paid(tmp_path, damage):
 
 
 def test_no_swap_begins_without_its_file(tmp_path):
+    (tmp_path / "swaps").write_text("a file in place of the folder")
     with pytest.raises(SwapJournalUnwritable):
-        SwapJournal(NETWORK, tmp_path / "missing" / "swaps").begin(TERMS)
+        SwapJournal(NETWORK, tmp_path / "swaps").begin(TERMS)
 
 
 def test_only_swaps_that_ended_long_ago_are_forgotten(tmp_path):

@@ -31,7 +31,7 @@ DOWN = NodeUnreachable("the test's endpoint", "down")
 
 
 def full_disk():
-    return patch.object(journal, "replace_file", Mock(side_effect=OSError("no space")))
+    return patch("outcry.client.store.replace_file", Mock(side_effect=OSError("no space")))
 
 
 async def confirmed_deposit(user, maker):
