@@ -13,7 +13,7 @@ from typing import Any
 
 import trio
 
-from outcry.primitives.evm import refusals
+from outcry.evm import refusals
 from outcry.primitives.faults import Fault
 
 FEE_WEI_MAX = 2_000 * 10**9  # per gas; a dearer chain is refused rather than emptying the account

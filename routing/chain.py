@@ -11,8 +11,8 @@ from eth_abi.exceptions import DecodingError
 from outcry.client.evm.chain import BALANCE_OF, COIN
 from outcry.client.evm.rpc import LOGS, Rpc, integer
 from outcry.client.faults import ChainRefused, NodeMisbehaved
+from outcry.evm.log_spans import LogSpans
 from outcry.primitives.evm.calldata import calldata, types_in
-from outcry.primitives.evm.log_spans import LogSpans
 
 LOG_SPAN_BLOCKS = 2_000  # asked for first; then as many as the endpoint allows
 LOGS_ITEMS_MAX = 200_000  # of one search; more are refused

@@ -24,10 +24,10 @@ from web3 import Web3
 from web3.providers import JSONBaseProvider
 from web3.types import RPCEndpoint, RPCResponse
 
+from outcry.evm.json_nesting import is_shallow
+from outcry.evm.refusals import TOO_MANY_REQUESTS, is_busy, is_revert
 from outcry.primitives.evm.endpoints import Discreet, shown, without_secrets
-from outcry.primitives.evm.refusals import TOO_MANY_REQUESTS, is_busy, is_revert
 from outcry.primitives.runtime.tls import trust_for
-from outcry.settlement._json_nesting import is_shallow
 from outcry.settlement.faults import ChainMismatch, ChainUnreachable
 
 log = structlog.get_logger(__name__)

@@ -17,12 +17,12 @@ from eth_abi.exceptions import DecodingError
 from web3 import Web3
 from web3.types import RPCEndpoint
 
+from outcry.evm.log_search import Counters, LogSearch
+from outcry.evm.log_spans import LogSpans
+from outcry.evm.refusals import is_revert
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata, types_in
-from outcry.primitives.evm.log_search import Counters, LogSearch
-from outcry.primitives.evm.log_spans import LogSpans
-from outcry.primitives.evm.refusals import is_revert
 from outcry.settlement.faults import ChainContradiction, ChainUnreachable
 
 SPAN_BLOCKS_NEWEST = 64  # where a log is expected, and then twice as many before, and so on

@@ -18,9 +18,9 @@ from web3.exceptions import ContractLogicError, Web3RPCError
 from web3.types import RPCEndpoint, TxParams
 
 from outcry.evm import sending
+from outcry.evm.refusals import is_nonce_taken
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.gas import PROBE_GAS_PRAGUE, gas_limit, probe
-from outcry.primitives.evm.refusals import is_nonce_taken
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._endpoints import Endpoints
 from outcry.settlement._reading import RpcRefused, ask, integer

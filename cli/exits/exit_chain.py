@@ -22,9 +22,9 @@ from pathlib import Path
 from typing import Any
 from urllib.error import HTTPError
 
-from outcry.primitives.evm.log_search import Counters, LogSearch
-from outcry.primitives.evm.log_spans import LogSpans
-from outcry.primitives.evm.refusals import TOO_MANY_REQUESTS, is_busy
+from outcry.evm.log_search import Counters, LogSearch
+from outcry.evm.log_spans import LogSpans
+from outcry.evm.refusals import TOO_MANY_REQUESTS, is_busy
 
 ANSWER_TIMEOUT_S = 60
 PAUSE_S_MAX = 60  # before an endpoint that failed is asked again; the first pause is a second

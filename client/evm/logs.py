@@ -6,7 +6,7 @@ import trio
 
 from outcry.client.evm.rpc import LOGS, Rpc
 from outcry.client.faults import ChainRefused
-from outcry.primitives.evm.log_spans import LogSpans
+from outcry.evm.log_spans import LogSpans
 
 LOGS_S_MAX = 60.0  # of looking; what was not found by then is said to be too old
 SPAN_BLOCKS_NEWEST = 64  # looked through first; then more and more

@@ -13,9 +13,9 @@ import trio
 
 from outcry.client.evm.rpc import LOGS, Rpc, integer
 from outcry.client.faults import ChainRefused, ChainUnreachable
+from outcry.evm.log_spans import LogSpans
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
-from outcry.primitives.evm.log_spans import LogSpans
 from outcry.primitives.secp256k1 import checksum_address
 
 PLACES_ITEMS_MAX = 200  # withdrawals that one question names; more: several questions

@@ -28,9 +28,9 @@ from outcry.client.faults import (
 )
 from outcry.client.logs import get_logger
 from outcry.client.transport.trust import authorities, reason_of
+from outcry.evm.refusals import TOO_MANY_REQUESTS, is_busy, is_known
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.endpoints import Discreet, shown, without_secrets
-from outcry.primitives.evm.refusals import TOO_MANY_REQUESTS, is_busy, is_known
 
 log = get_logger(__name__)
 

@@ -18,9 +18,9 @@ from outcry.client.evm.chain import COIN
 from outcry.client.evm.rpc import SEND, integer
 from outcry.client.faults import ClientFault
 from outcry.client.store import RecordStore
+from outcry.evm.refusals import is_nonce_taken
 from outcry.evm.sending import FEE, REPLACEMENT_PERCENT, TIP
 from outcry.primitives.evm.gas import gas_limit
-from outcry.primitives.evm.refusals import is_nonce_taken
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, to_hex
 from outcry.routing.execution.finality import Finality, SignedTransaction, TransactionOutcome

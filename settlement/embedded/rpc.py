@@ -12,8 +12,8 @@ from typing import Any, NoReturn
 import msgspec
 import structlog
 
+from outcry.evm.json_nesting import is_shallow
 from outcry.primitives.codec import UNDECODABLE
-from outcry.settlement._json_nesting import is_shallow
 from outcry.settlement.embedded.chain import (
     CALL_GAS_MAX,
     CallRequest,

@@ -9,7 +9,8 @@ import pytest
 import trio
 
 from outcry import settlement
-from outcry.primitives.evm import anchors, log_spans
+from outcry.evm import log_spans
+from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.faults import (
     ChainBehind,

@@ -14,10 +14,10 @@ from eth_account import Account
 from web3 import Web3
 from web3.exceptions import Web3RPCError
 
+from outcry.evm.json_nesting import is_shallow
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import dev_key
 from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._json_nesting import is_shallow
 from outcry.settlement._sender import Sender
 from outcry.settlement.dev_accounts import ACCOUNTS_FUNDED
 from outcry.settlement.embedded.store import EvmStore

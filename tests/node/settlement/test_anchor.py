@@ -8,6 +8,7 @@ import trio
 from msgspec import structs
 
 from outcry import settlement
+from outcry.evm.log_spans import LogSpans
 from outcry.exchange.types.network import TokenContract
 from outcry.node.agreement.members import Members
 from outcry.node.config import EvmSection
@@ -18,7 +19,6 @@ from outcry.node.settlement.observer import Observer
 from outcry.primitives.bls import AnchorKey, aggregate
 from outcry.primitives.evm.anchors import data_hash, keccak, withdrawal_leaf, word
 from outcry.primitives.evm.anchors import signers_hash as anchors_hash
-from outcry.primitives.evm.log_spans import LogSpans
 from outcry.settlement.evm import local_chain
 from outcry.settlement.faults import ChainBehind, TransactionReverted
 from tests.client.single_node import CHAIN_ID, GAS_WEI, PLANS

@@ -7,12 +7,12 @@ from typing import Any, NamedTuple
 
 from outcry.client.evm.rpc import SEND, Rpc, integer
 from outcry.client.faults import ChainRefused, Reverted
+from outcry.evm.refusals import is_nonce_taken
 from outcry.evm.sending import FEE, FEE_WEI_MAX, TIP
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.endpoints import ChainEndpoints
 from outcry.primitives.evm.calldata import calldata, selector
 from outcry.primitives.evm.gas import OP_ORACLE, gas_limit
-from outcry.primitives.evm.refusals import is_nonce_taken
 
 OVERSTATED_FACTOR = 2  # one endpoint can raise a price or an estimate by this factor
 FEE_FACTOR = 2  # the margin of a fee cap and of a data fee, of which only the real fee is paid

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.evm.log_spans import SPAN_BLOCKS_MAX, LogSpans
+from outcry.evm.log_spans import SPAN_BLOCKS_MAX, LogSpans
 
 
 def read(blocks, gives):

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.primitives.evm.log_search import LogSearch
+from outcry.evm.log_search import LogSearch
 
 
 def search(logs, blocks, span, *, knows_past=True, hidden=()):

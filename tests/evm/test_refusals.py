@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.primitives.evm.refusals import is_busy, is_known, is_nonce_taken, is_revert
+from outcry.evm.refusals import is_busy, is_known, is_nonce_taken, is_revert
 
 
 @pytest.mark.parametrize(
