@@ -27,6 +27,7 @@ from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.types.actions import CancelAll
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.recording import chain_record
+from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.ipfs.cid import cid_of
@@ -107,7 +108,7 @@ class Chain:
 def measure(orders: int = ORDERS, empty_blocks: int = EMPTY_BLOCKS) -> list[Row]:
     """The rows, in MB for a million orders, and the speed of recording and pruning."""
     with tempfile.TemporaryDirectory(prefix="outcry-disk-") as folder:
-        index = Index.open(Path(folder, "index.db"), _NETWORK)
+        index = Index.open(Path(folder, "index.db"), _NETWORK, tables=feature_tables())
         chain = Chain(2 * orders)
         _record(index, (chain.record([]) for _ in range(empty_blocks)))
         empty = index.statistics()

@@ -39,6 +39,7 @@ from outcry.node.api.topics import Topic
 from outcry.node.config import ApiSection
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import create_keys
+from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.storage import Index
@@ -196,7 +197,7 @@ class House:
 
 async def _measure(folder: Path, sizes: Sequence[int]) -> list[Row]:
     chain, rows = Chain(), []
-    index = Index.open(folder / "index.db", chain.network)
+    index = Index.open(folder / "index.db", chain.network, tables=feature_tables())
     house = House(chain, index)
     async with trio.open_nursery() as nursery:
         await nursery.start(house.hub.run)

@@ -25,6 +25,7 @@ from outcry.exchange import admission
 from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import Lifetime, Place, SelfTrade, Side
 from outcry.exchange.types.receipt import sign_receipts
+from outcry.node.tables import feature_tables
 from outcry.primitives import codec, ed25519
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.sealing import (
@@ -130,7 +131,7 @@ class Orders:
 
         def work() -> None:
             with tempfile.TemporaryDirectory(prefix="outcry-stages-") as folder:
-                index = Index.open(Path(folder, "index.db"), NETWORK)
+                index = Index.open(Path(folder, "index.db"), NETWORK, tables=feature_tables())
                 for record in records:
                     index.record_block(record)
                 index.close()

@@ -7,7 +7,8 @@ A feature has up to six parts with fixed names, each a module or a package:
 types    actions, events, errors, queries and their responses
 rules    its part of the state machine, which a version in `exchange.protocol` lists; no I/O
 lib      code that node and SDK share, such as a wallet or the making of proofs
-service  its part of a node: `SERVICES`, `RECORDERS`, `ROUTES`, `CHANNELS`, `ACCOUNT_EVENTS`
+service  its part of a node: `SERVICES`, `RECORDERS`, `ROUTES`, `CHANNELS`, `ACCOUNT_EVENTS`, and
+         `TABLES` in its module `tables`
 client   its namespace in the SDK: `LoansViewer` and `LoansTrader` for `loans`
 cli      its `COMMANDS`
 

@@ -32,6 +32,7 @@ from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
 from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME, finish_resync
+from outcry.node.tables import feature_tables
 from outcry.node.telemetry import migrations
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Index, SnapshotFolder
@@ -77,6 +78,7 @@ async def open_node(
             Index.open,
             config.index_path,
             genesis.network_id(),
+            tables=feature_tables(),
             pinned_bytes_max=config.storage.pinned_bytes,
             progress=progress,
         )

@@ -1,4 +1,7 @@
-"""The tables of the index. `storage._versions` says how to change them."""
+"""The core's tables in the index. `storage._versions` says how to change them.
+
+Features declare their own tables; see `storage.tables`.
+"""
 
 from typing import Final
 
@@ -24,26 +27,6 @@ CREATE TABLE private_fees(
     position INTEGER PRIMARY KEY, owner_fee INTEGER NOT NULL, taker_fee INTEGER NOT NULL
 ) STRICT;
 """
-_MARGIN_TABLES: Final = """
-CREATE TABLE margin_entries(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, account BLOB NOT NULL, kind TEXT NOT NULL,
-    market INTEGER, token INTEGER NOT NULL, units INTEGER NOT NULL, size INTEGER NOT NULL,
-    price INTEGER NOT NULL, fee INTEGER NOT NULL, position INTEGER PRIMARY KEY
-) STRICT;
-CREATE INDEX margin_entries_of_account ON margin_entries(account, position);
-CREATE INDEX margin_entries_in_market ON margin_entries(account, market, position);
-CREATE TABLE instalments(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, market INTEGER NOT NULL,
-    rate_ppm INTEGER NOT NULL, mark INTEGER NOT NULL, position INTEGER PRIMARY KEY
-) STRICT;
-CREATE INDEX instalments_of_market ON instalments(market, position);
-CREATE TABLE liquidations(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, market INTEGER NOT NULL,
-    account BLOB NOT NULL, side INTEGER NOT NULL, size INTEGER NOT NULL, price INTEGER NOT NULL,
-    deleveraged INTEGER NOT NULL, position INTEGER PRIMARY KEY
-) STRICT;
-CREATE INDEX liquidations_of_market ON liquidations(market, position);
-"""
 _CLAIM_TABLES: Final = """
 CREATE TABLE own_withdrawals(
     account BLOB NOT NULL, rollup INTEGER NOT NULL, leaf INTEGER NOT NULL,
@@ -53,67 +36,8 @@ CREATE INDEX withdrawals_by_size ON withdrawals(account, token, units, rollup, l
 """
 _ACTIVITY_INDEXES: Final = """
 CREATE INDEX orders_waiting ON orders(account, position) WHERE status = 'waiting';
-CREATE INDEX margin_entries_traded ON margin_entries(account, market, position) WHERE size != 0;
 CREATE INDEX private_trades_of_owner_in_market ON private_trades(owner, market, position);
 CREATE INDEX private_trades_of_taker_in_market ON private_trades(taker, market, position);
-"""
-_LIQUIDITY_TABLE: Final = """
-CREATE TABLE liquidity_entries(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, account BLOB NOT NULL,
-    market INTEGER NOT NULL, number INTEGER NOT NULL, kind TEXT NOT NULL, token INTEGER NOT NULL,
-    units INTEGER NOT NULL, ended TEXT NOT NULL, position INTEGER PRIMARY KEY
-) STRICT;
-CREATE INDEX liquidity_entries_of_account ON liquidity_entries(account, position);
-"""
-_PAYMENTS_TABLE: Final = """
-CREATE TABLE service_payments(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, account BLOB NOT NULL,
-    service TEXT NOT NULL, token INTEGER NOT NULL, units INTEGER NOT NULL,
-    position INTEGER PRIMARY KEY
-) STRICT;
-CREATE INDEX service_payments_of_account ON service_payments(account, position);
-"""
-_TICKETS_TABLE: Final = """
-CREATE TABLE expired_tickets(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, fund INTEGER NOT NULL,
-    shares INTEGER NOT NULL, position INTEGER PRIMARY KEY
-) STRICT;
-CREATE INDEX expired_tickets_by_time ON expired_tickets(time_ms);
-"""
-_LOCKS_TABLE: Final = """
-CREATE TABLE locks(
-    lock BLOB NOT NULL, account BLOB NOT NULL, record BLOB NOT NULL, position INTEGER PRIMARY KEY
-) STRICT;
-CREATE UNIQUE INDEX locks_by_id ON locks(lock, account);
-CREATE INDEX locks_of_account ON locks(account, position);
-"""
-_PROVEN_TABLES: Final = """
-CREATE TABLE proven_blocks(
-    block INTEGER PRIMARY KEY, state TEXT NOT NULL, since INTEGER NOT NULL
-) STRICT;
-CREATE TABLE proven_orders(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, owner BLOB NOT NULL,
-    account INTEGER NOT NULL, rank INTEGER NOT NULL, market TEXT NOT NULL, side INTEGER NOT NULL,
-    price INTEGER NOT NULL, size INTEGER NOT NULL, until_s INTEGER NOT NULL,
-    traded INTEGER NOT NULL, block INTEGER NOT NULL, void INTEGER NOT NULL, reason TEXT NOT NULL,
-    ended INTEGER NOT NULL, position INTEGER PRIMARY KEY
-) STRICT;
-CREATE UNIQUE INDEX proven_orders_by_rank ON proven_orders(account, rank);
-CREATE INDEX proven_orders_of_owner ON proven_orders(owner, position);
-CREATE INDEX proven_orders_open ON proven_orders(owner, position) WHERE ended = 0;
-CREATE TABLE proven_entries(
-    height INTEGER NOT NULL, time_ms INTEGER NOT NULL, owner BLOB NOT NULL,
-    account INTEGER NOT NULL, block INTEGER NOT NULL, event BLOB NOT NULL, rank INTEGER NOT NULL,
-    lots INTEGER NOT NULL, market TEXT NOT NULL, trade INTEGER NOT NULL, voided INTEGER NOT NULL,
-    position INTEGER PRIMARY KEY
-) STRICT;
-CREATE INDEX proven_entries_of_block ON proven_entries(block);
-CREATE INDEX proven_entries_of_owner ON proven_entries(owner, position);
-CREATE INDEX proven_entries_void ON proven_entries(owner, position) WHERE voided != 0;
-CREATE INDEX proven_movements ON proven_entries(owner, position) WHERE lots = 0;
-CREATE INDEX proven_fills ON proven_entries(owner, position) WHERE lots != 0;
-CREATE INDEX proven_fills_of_order ON proven_entries(account, rank, position) WHERE lots != 0;
-CREATE INDEX proven_trades ON proven_entries(market, trade) WHERE trade != 0;
 """
 _TABLES: Final = (
     BLOCK_TABLES
@@ -122,7 +46,6 @@ _TABLES: Final = (
     + RELEASE_TABLE
     + _GIVEN_TABLE
     + _DETAILS_TABLES
-    + _MARGIN_TABLES
     + """
 CREATE TABLE network(id BLOB NOT NULL) STRICT;
 CREATE TABLE marks(name TEXT PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
@@ -230,11 +153,6 @@ CREATE INDEX chat_of_room ON chat(room, position);
 """
     + _CLAIM_TABLES
     + _ACTIVITY_INDEXES
-    + _LIQUIDITY_TABLE
-    + _PAYMENTS_TABLE
-    + _TICKETS_TABLE
-    + _LOCKS_TABLE
-    + _PROVEN_TABLES
 )
 
 
@@ -246,11 +164,6 @@ def _note_askers(connection: apsw.Connection) -> None:
 def _note_details(connection: apsw.Connection) -> None:
     """Orders and private trades say what was paid, and orders outside the books are kept, too."""
     connection.execute(_DETAILS_TABLES)
-
-
-def _note_margin(connection: apsw.Connection) -> None:
-    """The history of margin, funding and liquidations is kept."""
-    connection.execute(_MARGIN_TABLES)
 
 
 def _index_claims(connection: apsw.Connection) -> None:
@@ -267,34 +180,9 @@ def _index_activity(connection: apsw.Connection) -> None:
     connection.execute(_ACTIVITY_INDEXES)
 
 
-def _note_liquidity(connection: apsw.Connection) -> None:
-    """The history of liquidity providers and sponsors is kept."""
-    connection.execute(_LIQUIDITY_TABLE)
-
-
 def _total_pins(connection: apsw.Connection) -> None:
     """A file is stored as quickly among any number of others."""
     connection.execute(PIN_TOTALS)
-
-
-def _note_payments(connection: apsw.Connection) -> None:
-    """The history of payments for services is kept."""
-    connection.execute(_PAYMENTS_TABLE)
-
-
-def _note_tickets(connection: apsw.Connection) -> None:
-    """The expired tickets of funds' queues are kept."""
-    connection.execute(_TICKETS_TABLE)
-
-
-def _note_locks(connection: apsw.Connection) -> None:
-    """The locks of cross-chain swaps are kept."""
-    connection.execute(_LOCKS_TABLE)
-
-
-def _note_proven(connection: apsw.Connection) -> None:
-    """The orders, fills, movements and blocks of the proven ledger are kept."""
-    connection.execute(_PROVEN_TABLES)
 
 
 LAYOUT: Final = Layout(
@@ -305,15 +193,15 @@ LAYOUT: Final = Layout(
         Migration("0.2.0", name_release),
         Migration("0.2.0", _note_askers),
         Migration("0.2.0", _note_details),
-        Migration("0.2.0", _note_margin),
+        Migration("0.2.0", None),
         Migration("0.3.0", _index_claims),
         Migration("0.3.0", _index_activity),
-        Migration("0.3.0", _note_liquidity),
+        Migration("0.3.0", None),
         Migration("0.3.0", _total_pins),
-        Migration("0.3.0", _note_payments),
-        Migration("0.3.0", _note_tickets),
-        Migration("0.3.0", _note_locks),
-        Migration("0.3.0", _note_proven),
+        Migration("0.3.0", None),
+        Migration("0.3.0", None),
+        Migration("0.3.0", None),
+        Migration("0.3.0", None),
     ),
     readable=11,
 )

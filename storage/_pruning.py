@@ -1,11 +1,11 @@
 """Removing old history from the index, as work for `storage._steps`.
 
 What stays at any age: open orders, what ended lately although it began long ago, the last trade of
-each market, candles, keys, rooms, rollup blocks, withdrawals, locks, the states of proven blocks,
-chat and marks.
+each market, candles, keys, rooms, rollup blocks, withdrawals, chat and marks. Declared tables say
+themselves which of their rows stay.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any, Final
 
 import apsw
@@ -13,19 +13,20 @@ import apsw
 from outcry.storage._steps import Freed
 from outcry.storage.blockstore import release_block
 from outcry.storage.candles import DAY_MS
+from outcry.storage.tables import Table
 
 ACCOUNT_DAYS_KEPT: Final = 400  # of balances and flows before that: risk measures take a year
 _PAGE_ROWS: Final = 256  # scanned between two reads
 
 
-def prune(connection: apsw.Connection, below: int) -> Iterator[Freed]:
+def prune(connection: apsw.Connection, below: int, tables: Iterable[Table[Any]]) -> Iterator[Freed]:
     """Remove what was over before height `below`. Nothing newer is touched."""
     yield from _prune_transactions(connection, below)
     yield from _prune_orders(connection, below)
     yield from _prune_trades(connection, below)
-    yield from _prune_entries(connection, below)
-    yield from _prune_proven(connection, "proven_orders", "ended", below)
-    yield from _prune_proven(connection, "proven_entries", "height", below)
+    for table in tables:
+        if table.retention != "forever":
+            yield from _prune_declared(connection, table, below)
     yield from _prune_days(connection, below)
     yield from _prune_heights(connection, below)
 
@@ -98,36 +99,20 @@ def _delete_trades(
             yield _delete(connection, "trades WHERE market = ? AND number = ?", market, number)
 
 
-def _prune_entries(connection: apsw.Connection, below: int) -> Iterator[Freed]:
-    """Positions ascend with heights: the first page that is not all old ends the search."""
-    for table in (
-        "margin_entries",
-        "instalments",
-        "liquidations",
-        "liquidity_entries",
-        "service_payments",
-        "expired_tickets",
-    ):
-        page = f"SELECT position FROM {table} ORDER BY position LIMIT ?"
-        old = f"{table} WHERE position IN ({page}) AND height < ?"
-        while (freed := _delete(connection, old, _PAGE_ROWS, below)).rows:
-            yield freed
-
-
-def _prune_proven(connection: apsw.Connection, table: str, end: str, below: int) -> Iterator[Freed]:
-    """A row is over at the height in its column `end`, once its block is final or void."""
-    select = f"""SELECT position, height, {end},
-            block = 0 OR (state IN ('final', 'void') AND since < ?)
-        FROM {table} LEFT JOIN proven_blocks USING(block)
-        WHERE position > ? ORDER BY position LIMIT ?"""
-    position = 0
-    while page := _rows(connection, select, below, position, _PAGE_ROWS):
-        for position, height, ended, is_settled in page:
-            if height >= below:
-                return
-            if is_settled and 0 < ended < below:
-                yield _delete(connection, f"{table} WHERE position = ?", position)
-        yield Freed()
+def _prune_declared(connection: apsw.Connection, table: Table[Any], below: int) -> Iterator[Freed]:
+    """Delete old rows that are final. Positions ascend with heights, so old rows come first."""
+    select = (
+        f"SELECT position, height FROM {table.name} WHERE position > ? ORDER BY position LIMIT ?"
+    )
+    delete = f"""DELETE FROM {table.name} WHERE position BETWEEN :first AND :last
+        AND height < :below AND ({table.final_if or "true"})"""
+    last = 0
+    while page := _rows(connection, select, last, _PAGE_ROWS):
+        if all(height >= below for _, height in page):
+            return
+        first, last = page[0][0], page[-1][0]
+        connection.execute(delete, {"first": first, "last": last, "below": below})
+        yield Freed(rows=connection.changes())
 
 
 def _prune_days(connection: apsw.Connection, below: int) -> Iterator[Freed]:

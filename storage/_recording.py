@@ -9,10 +9,10 @@ from typing import Any, Final, TypeAlias
 import apsw
 
 from outcry.storage._bulk import execute_rows
+from outcry.storage._declared import DeclaredTables
 from outcry.storage.blockstore import write_blocks
 from outcry.storage.candles import UPSERT, candles_of
 from outcry.storage.faults import IndexContradiction
-from outcry.storage.proven import write_proven
 from outcry.storage.rows import (
     BlockRow,
     ChainRecord,
@@ -63,7 +63,7 @@ ON CONFLICT(day_ms, account, token) DO UPDATE SET
     height = excluded.height
 """  # a sum beyond 64 bits is a float here, and no integer column would take it
 
-# The statements for fields of `ChainRecord` whose rows are written as they are,
+# The statements for fields of `ChainRecord` whose rows are written as they are.
 _WHOLE_ROWS: Final = {
     "trades": "INSERT OR FAIL INTO trades {rows}",
     "statuses": """UPDATE transactions SET status = column2, ended = column3, code = column4
@@ -78,20 +78,9 @@ _WHOLE_ROWS: Final = {
     "flows": _ADD_FLOW,
     "marks": "INSERT OR REPLACE INTO marks {rows}",
 }
-# and for those whose last column is known only when reading.
-_SHORTENED_ROWS: Final = {
-    "rooms": """INSERT INTO rooms(room, height, time_ms, since_ms, owner, slow_ms, keep_hours,
-        moderators) {rows}""",
-    "margin_entries": "INSERT OR FAIL INTO margin_entries SELECT *, NULL FROM ({rows})",
-    "instalments": "INSERT INTO instalments SELECT *, NULL FROM ({rows})",
-    "liquidations": "INSERT INTO liquidations SELECT *, NULL FROM ({rows})",
-    "liquidity_entries": "INSERT INTO liquidity_entries SELECT *, NULL FROM ({rows})",
-    "expired_tickets": "INSERT INTO expired_tickets SELECT *, NULL FROM ({rows})",
-    "locks": """INSERT INTO locks SELECT *, NULL FROM ({rows}) WHERE true
-        ON CONFLICT(lock, account) DO UPDATE SET record = excluded.record""",
-    "service_payments": "INSERT INTO service_payments SELECT *, NULL FROM ({rows})",
-}
-_PROVEN_ROWS: Final = "proven_orders", "proven_entries", "proven_ends", "proven_blocks"
+_INSERT_ROOM: Final = """
+INSERT INTO rooms(room, height, time_ms, since_ms, owner, slow_ms, keep_hours, moderators) {rows}
+"""  # a row's last field is known only when reading
 
 
 def unrecorded(connection: apsw.Connection, records: Iterable[ChainRecord]) -> list[ChainRecord]:
@@ -118,7 +107,9 @@ def _check_recorded(connection: apsw.Connection, block: BlockRow, newest: int) -
         raise IndexContradiction(f"a second block at height {block.height}")
 
 
-def write_records(connection: apsw.Connection, records: Sequence[ChainRecord]) -> None:
+def write_records(
+    connection: apsw.Connection, records: Sequence[ChainRecord], declared: DeclaredTables
+) -> None:
     """Insert all rows of blocks that are not recorded yet; their `blocks` are verified."""
     write_blocks(connection, _rows(records, "blocks"))
     execute_rows(
@@ -129,14 +120,11 @@ def write_records(connection: apsw.Connection, records: Sequence[ChainRecord]) -
     _write_transactions(connection, _rows(records, "transactions"))
     _write_private_trades(connection, _rows(records, "private_trades"))
     _write_own_withdrawals(connection, records)
-    if any(proven := [_rows(records, field) for field in _PROVEN_ROWS]):
-        write_proven(connection, *proven)
     for field, sql in _WHOLE_ROWS.items():
         if rows := _rows(records, field):
             execute_rows(connection, sql, rows)
-    for field, sql in _SHORTENED_ROWS.items():
-        if rows := _rows(records, field):
-            execute_rows(connection, sql, [row[:-1] for row in rows])
+    execute_rows(connection, _INSERT_ROOM, [row[:-1] for row in _rows(records, "rooms")])
+    declared.write(connection, _rows(records, "feature_rows"))
 
 
 def _rows(records: Iterable[ChainRecord], field: str) -> list[Any]:

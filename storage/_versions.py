@@ -10,8 +10,8 @@ A file says which layout it has, and which release of Outcry opens it: an older 
 """
 
 import time
-from collections.abc import Callable
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
@@ -30,11 +30,12 @@ class Migration:
     """The step from one layout to the next.
 
     release    the oldest Outcry that opens what comes out
-    change     makes the step; the first line of its docstring says what is different then
+    change     makes the step; the first line of its docstring says what is different then.
+               None if the step only added tables that are now declared
     """
 
     release: str
-    change: Callable[[apsw.Connection], None]
+    change: Callable[[apsw.Connection], None] | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +47,8 @@ class Layout:
     first          the layout of the first release
     migrations     all steps from there to today's, in their order
     readable       the oldest layout that is read as it is: the steps after it only added to it
+    declared       the CREATE statements of further tables and indexes, by name. A file of any
+                   layout gets those that it lacks, and they need no migration
     """
 
     application: int
@@ -53,6 +56,7 @@ class Layout:
     first: int
     migrations: tuple[Migration, ...]
     readable: int
+    declared: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def version(self) -> int:
@@ -94,17 +98,40 @@ def establish(
     All steps are one transaction: a file has its old layout or today's, whatever happens.
     `witness` looks at the file before the first step and after the last one, and raises if it
     must not be touched. What it returns has to stay the same.
-    Errors: those of `version_of` and `witness`, `MigrationRefused`, `DiskFull`, `StorageUnusable`.
+    Errors: those of `version_of` and `witness`, `MigrationRefused`, `TableMismatch`, `DiskFull`,
+        `StorageUnusable`.
     """
+
+    def add_declared(connection: apsw.Connection) -> None:
+        """The tables of new features are added."""
+        for sql in _missing(connection, writer.path, layout):
+            connection.execute(sql)
+
     with writer.reading() as connection:
         found = version_of(connection, writer.path, layout, writer.damaged)
+        is_incomplete = bool(_missing(connection, writer.path, layout))
     if found is None:
         with writer.transaction() as connection:
             connection.execute(layout.tables)
+            add_declared(connection)
             connection.pragma("application_id", layout.application)
             _sign(connection, layout)
-    elif found < layout.version:
-        _migrate(writer, layout, layout.migrations[found - layout.first :], witness, progress)
+    elif found < layout.version or is_incomplete:
+        steps = [step.change for step in layout.migrations[found - layout.first :] if step.change]
+        if is_incomplete:
+            steps.append(add_declared)
+        _migrate(writer, layout, steps, witness, progress)
+
+
+def _missing(connection: apsw.Connection, path: Path, layout: Layout) -> list[str]:
+    """Return the declared statements that a file lacks. Errors: `TableMismatch`."""
+    stored = {
+        name: str(sql) for name, sql in connection.execute("SELECT name, sql FROM sqlite_schema")
+    }
+    for name, sql in layout.declared.items():
+        if stored.get(name, sql).split() != sql.split():
+            raise faults.TableMismatch(path, name)
+    return [sql for name, sql in layout.declared.items() if name not in stored]
 
 
 def check_readable(
@@ -148,7 +175,7 @@ def version_of(
 def _migrate(
     writer: Writer,
     layout: Layout,
-    steps: tuple[Migration, ...],
+    steps: list[Callable[[apsw.Connection], None]],
     witness: Callable[[], object],
     progress: Progress,
 ) -> None:
@@ -175,8 +202,8 @@ def _migrate(
             report_progress("reading what it holds", 0)
             before = witness()
             for number, step in enumerate(steps, 1):
-                report_progress((step.change.__doc__ or "").partition("\n")[0], number)
-                step.change(connection)
+                report_progress((step.__doc__ or "").partition("\n")[0], number)
+                step(connection)
             _sign(connection, layout)
             report_progress("comparing with what it held", len(steps))
             if not _is_kept(witness, before):

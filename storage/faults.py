@@ -211,6 +211,16 @@ class MigrationRefused(StorageFault, code="E632"):
         )
 
 
+class TableMismatch(StorageFault, code="E636"):
+    """A table in `index.db` differs from the one that a feature declares under the same name."""
+
+    def __init__(self, path: Path, name: str) -> None:
+        super().__init__(
+            f"{name} in {path} differs from its declaration; use the program that wrote the file, "
+            "or give the changed table or index a new name"
+        )
+
+
 class IndexDamaged(StorageFault, code="E621"):
     """The node's database `index.db` is damaged."""
 

@@ -11,12 +11,14 @@ of what blocks say; who loses it builds it again from peers.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
-from typing import Final, Self
+from typing import Any, Final, Self
 
 from outcry.primitives.runtime.locking import Lock
 from outcry.storage._carrying import carry_over
 from outcry.storage._database import CommitTimes, Readers, Writer, WriterReads
+from outcry.storage._declared import DeclaredTables
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT
 from outcry.storage._pruning import prune
@@ -29,6 +31,7 @@ from outcry.storage.faults import IndexContradiction, IndexDamaged, IndexInUse, 
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
 from outcry.storage.rows import BlockRow, ChainRecord, ChatRow
+from outcry.storage.tables import Table
 from outcry.storage.view import IndexView, open_readers
 
 INDEX_BYTES_MAX: Final = 1_099_511_627_776  # default; a file that would grow larger: DiskFull
@@ -47,11 +50,13 @@ class Index(IndexView):
         readers: Readers,
         block_readers: Readers,
         pinned_bytes_max: int,
+        declared: DeclaredTables,
     ) -> None:
         """Use `Index.open`."""
         super().__init__(readers, block_readers, pinned_bytes_max)
         self._writer = writer
         self._lock = lock
+        self._declared = declared
         self._flushed: BlockRow | None = None
         self.blocks: SqliteBlockstore = SqliteBlockstore(writer, block_readers, pinned_bytes_max)
         self.pins: Pins = Pins(writer, block_readers, pinned_bytes_max)
@@ -63,6 +68,7 @@ class Index(IndexView):
         path: Path,
         network: bytes,
         *,
+        tables: Sequence[Table[Any]] = (),
         bytes_max: int = INDEX_BYTES_MAX,
         pinned_bytes_max: int = PINNED_BYTES_MAX,
         medium: Medium = FILES,
@@ -70,16 +76,20 @@ class Index(IndexView):
     ) -> Self:
         """The index of `network` at `path`, made when there is none.
 
-        One of an older release is brought up to date, which `progress` hears of.
+        One of an older release is brought up to date, which `progress` hears of. It also gets
+        those of the features' `tables` that it lacks. Stored tables that are not among them stay
+        as they are.
         Errors: `IndexInUse`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
-            `SchemaUnreleased`, `MigrationRefused`, `DiskFull`, `StorageUnusable`.
+            `SchemaUnreleased`, `MigrationRefused`, `TableMismatch`, `DiskFull`, `StorageUnusable`.
         """
+        declared = DeclaredTables(tables)
+        layout = replace(LAYOUT, declared=declared.schema)
         lock = medium.lock(path, IndexInUse)
         writer: Writer | None = None
         try:
             alone = not medium.has_shared_memory
             writer = Writer(path, IndexDamaged, bytes_max, alone=alone, medium=medium)
-            establish(writer, LAYOUT, lambda: _newest(writer, network), progress)
+            establish(writer, layout, lambda: _newest(writer, network), progress)
             _bind_network(writer, network)
             with writer.reading() as connection:
                 connection.pragma("cache_size", -CACHE_KB)
@@ -95,7 +105,7 @@ class Index(IndexView):
                 writer.abandon()
             lock.release()
             raise
-        return cls(writer, lock, readers, block_readers, pinned_bytes_max)
+        return cls(writer, lock, readers, block_readers, pinned_bytes_max, declared)
 
     def record_block(self, record: ChainRecord) -> bool:
         """Keep a committed block and all that it did, durably; False if it was there already.
@@ -108,7 +118,7 @@ class Index(IndexView):
         with self._writer.transaction() as connection:
             if not unrecorded(connection, [record]):
                 return False
-            write_records(connection, [record])
+            write_records(connection, [record], self._declared)
         self._flushed = record.block
         return True
 
@@ -121,7 +131,7 @@ class Index(IndexView):
         """
         is_flushed = self._has_to_last(records)
         with self._writer.transaction(is_flushed=is_flushed) as connection:
-            write_records(connection, unrecorded(connection, records))
+            write_records(connection, unrecorded(connection, records), self._declared)
         if is_flushed:
             self._flushed = records[-1].block
 
@@ -196,9 +206,8 @@ class Index(IndexView):
         `restartable_at` is the height of a snapshot from which the owner can start again: it and
         all that is newer stay, whatever `below` says. `storage._pruning` says what stays besides.
         """
-        return in_steps(
-            self._writer, lambda connection: prune(connection, min(below, restartable_at))
-        )
+        below, tables = min(below, restartable_at), self._declared.tables
+        return in_steps(self._writer, lambda connection: prune(connection, below, tables))
 
     def carry_over(self, old: "Index") -> None:
         """Copy the pins, chat messages and candles of `old` into this new index.

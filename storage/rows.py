@@ -4,10 +4,10 @@ Accounts are 20 bytes, CIDs 36, hashes and transaction ids 32. Integers are belo
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
-from typing import Final, Literal, NamedTuple
+from dataclasses import dataclass, replace
+from typing import Final, Literal, NamedTuple, Self
 
-from outcry.storage.proven import ProvenBlockRow, ProvenEntryRow, ProvenOrderEnd, ProvenOrderRow
+from outcry.storage._reading import Row
 
 ACCOUNT_BYTES: Final = 20
 MARGIN_TOKEN: Final = -1  # stands for the token of the margin, where an event does not name it
@@ -293,106 +293,6 @@ class FlowRow(NamedTuple):
     height: int
 
 
-class MarginEntryRow(NamedTuple):
-    """A change of an account's margin by `units` of a token, which may be `MARGIN_TOKEN`.
-
-    With a trade it has bought `size` lots at `price`, below 0 sold them, and paid `fee` besides.
-    `market` is None for what belongs to none. `position` is this node's cursor for paging: 0 when
-    recording, set when reading.
-    """
-
-    height: int
-    time_ms: int
-    account: bytes
-    kind: str
-    market: int | None
-    token: int
-    units: int
-    size: int = 0
-    price: int = 0
-    fee: int = 0
-    position: int = 0
-
-
-class LiquidityEntryRow(NamedTuple):
-    """An account has got `units` from a market's liquidity pool, or below 0 has paid them.
-
-    `number` is that of the liquidity position, and `ended` says why it has ended in this block.
-    See `MarginEntryRow` for `position`.
-    """
-
-    height: int
-    time_ms: int
-    account: bytes
-    market: int
-    number: int
-    kind: str
-    token: int
-    units: int
-    ended: str
-    position: int = 0
-
-
-class ExpiredTicketRow(NamedTuple):
-    """A ticket for `shares` of a fund has expired. See `MarginEntryRow` for `position`."""
-
-    height: int
-    time_ms: int
-    fund: int
-    shares: int
-    position: int = 0
-
-
-class LockRow(NamedTuple):
-    """The newest `record` of an account's cross-chain lock. See `MarginEntryRow` for `position`."""
-
-    lock: bytes
-    account: bytes
-    record: bytes
-    position: int = 0
-
-
-class ServicePaymentRow(NamedTuple):
-    """An account's payment for a service. See `MarginEntryRow` for `position`."""
-
-    height: int
-    time_ms: int
-    account: bytes
-    service: str
-    token: int
-    units: int
-    position: int = 0
-
-
-class InstalmentRow(NamedTuple):
-    """A funding instalment of `rate_ppm`, longs to shorts; see `MarginEntryRow` for `position`."""
-
-    height: int
-    time_ms: int
-    market: int
-    rate_ppm: int
-    mark: int
-    position: int = 0
-
-
-class LiquidationRow(NamedTuple):
-    """A liquidation: lots of an account traded for lack of margin; `side` is the account's.
-
-    `deleveraged` is 1 if they were closed against the other side. See `MarginEntryRow` for
-    `position`.
-    """
-
-    height: int
-    time_ms: int
-    market: int
-    account: bytes
-    side: int
-    size: int
-    price: int
-    deleveraged: int
-    position: int = 0
-
-
 class ChatRow(NamedTuple):
     """A chat message that is kept; its bytes are the block `cid`.
 
@@ -413,7 +313,8 @@ class ChainRecord:
     for which they were placed, after `orders` were inserted and before `closed` is applied.
     `blocks` are (CID, bytes); `marks` are (name, value) that the caller wants to find again with
     exactly this height, such as a replica's position; they stay for good. `unsettled` are (number,
-    changes) of rollup blocks, for as long as the chain may lack them.
+    changes) of rollup blocks, for as long as the chain may lack them. Each of the `feature_rows`
+    goes into the table that is declared for its type; see `storage.tables`.
     """
 
     block: BlockRow
@@ -436,14 +337,12 @@ class ChainRecord:
     opening_balances: Sequence[OpeningBalanceRow] = ()
     flows: Sequence[FlowRow] = ()
     marks: Sequence[tuple[str, bytes]] = ()
-    margin_entries: Sequence[MarginEntryRow] = ()
-    instalments: Sequence[InstalmentRow] = ()
-    liquidations: Sequence[LiquidationRow] = ()
-    liquidity_entries: Sequence[LiquidityEntryRow] = ()
-    service_payments: Sequence[ServicePaymentRow] = ()
-    expired_tickets: Sequence[ExpiredTicketRow] = ()
-    locks: Sequence[LockRow] = ()
-    proven_orders: Sequence[ProvenOrderRow] = ()
-    proven_entries: Sequence[ProvenEntryRow] = ()
-    proven_ends: Sequence[ProvenOrderEnd] = ()
-    proven_blocks: Sequence[ProvenBlockRow] = ()
+    feature_rows: Sequence[NamedTuple] = ()
+
+    def with_rows(self, rows: Sequence[NamedTuple]) -> Self:
+        """Return this record with further rows for the tables of features."""
+        return replace(self, feature_rows=[*self.feature_rows, *rows]) if rows else self
+
+    def rows_of(self, kind: type[Row]) -> list[Row]:
+        """Return the `feature_rows` of one type, in order."""
+        return [row for row in self.feature_rows if isinstance(row, kind)]

@@ -26,6 +26,7 @@ from outcry.exchange.envelope import seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.genesis.document import load_genesis
+from outcry.node.tables import feature_tables
 from outcry.primitives.runtime.collector import quiet_collector
 from outcry.primitives.sealing import Group
 from outcry.storage import Index
@@ -149,6 +150,6 @@ def _slowest_block_s(cluster: Cluster, genesis: NetworkGenesis) -> float:
 
     execution.exchange.apply = timed  # type: ignore[method-assign]
     path = cluster.layout.node(cluster.state.nodes[0].name) / "data" / "index.db"
-    with Index.open(path, genesis.network_id()) as index:
+    with Index.open(path, genesis.network_id(), tables=feature_tables()) as index:
         execution.replay(index)
     return max(times)

@@ -30,6 +30,7 @@ from outcry.features.marketplace.types.queries import ListingSearch
 from outcry.node.api.route import respond
 from outcry.node.execution.feed import Feed
 from outcry.node.files.deny_list import DenyList
+from outcry.node.tables import feature_tables
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.storage import Index
 
@@ -126,7 +127,11 @@ async def measure(listings: int = LISTINGS, repetitions: int = REPETITIONS) -> l
     gc.collect()
     with (
         TemporaryDirectory() as folder,
-        closing(Index.open(path := Path(folder, "index.db"), shop.exchange.network)) as index,
+        closing(
+            Index.open(
+                path := Path(folder, "index.db"), shop.exchange.network, tables=feature_tables()
+            )
+        ) as index,
     ):
         node = SimpleNamespace(
             exchange=shop.exchange,

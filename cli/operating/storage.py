@@ -311,12 +311,15 @@ def _view(path: Path) -> "Iterator[tuple[Config, IndexView]]":
 def _index(path: Path) -> "Iterator[Index]":
     """The node's index for this command alone. Errors: likewise, and `IndexInUse`."""
     settings, file, network = _place(path)
+    from outcry.node.tables import feature_tables
     from outcry.storage import Index
     from outcry.storage.faults import IndexMissing
 
     if not file.exists():
         raise IndexMissing(file)
-    index = Index.open(file, network, pinned_bytes_max=settings.storage.pinned_bytes)
+    index = Index.open(
+        file, network, tables=feature_tables(), pinned_bytes_max=settings.storage.pinned_bytes
+    )
     try:
         yield index
     finally:

@@ -30,6 +30,7 @@ from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.anchor import open_chain
 from outcry.node.signing.remote import RemoteSigner
 from outcry.node.sync.snapshots.contents import read_head
+from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.text.text_files import decoded
@@ -151,7 +152,12 @@ def open_stopped(
     if not config.index_path.exists():
         raise IndexMissing(config.index_path)
     with ExitStack() as stack:
-        index = Index.open(config.index_path, network, pinned_bytes_max=config.storage.pinned_bytes)
+        index = Index.open(
+            config.index_path,
+            network,
+            tables=feature_tables(),
+            pinned_bytes_max=config.storage.pinned_bytes,
+        )
         stack.callback(index.close)
         journal = None
         if key is not None:

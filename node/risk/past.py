@@ -15,20 +15,11 @@ from typing import Any, Final, NamedTuple, TypeVar
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
 from outcry.node.risk.assessment import Holder, held_by_day
-from outcry.storage import (
-    DAY_MS,
-    MARGIN_TOKEN,
-    Index,
-    LiquidityEntryRow,
-    MarginEntryRow,
-    PrivateTradeRow,
-    ProvenEntryRow,
-    TradeRow,
-)
+from outcry.storage import DAY_MS, Index, PrivateTradeRow, TradeRow
 
 PAGE_ROWS: Final = 1_000  # of one read of the index
 
-Row = TypeVar("Row", TradeRow, PrivateTradeRow, MarginEntryRow, LiquidityEntryRow, ProvenEntryRow)
+Row = TypeVar("Row", bound=NamedTuple)
 
 
 class Lots(NamedTuple):
@@ -50,10 +41,13 @@ class Reading:
     rows: int
 
     def since(self, first_ms: int, page: Callable[..., list[Row]]) -> tuple[list[Row], int]:
-        """Rows back to `first_ms`, newest first, and from which time on none is missing."""
+        """Rows back to `first_ms`, newest first, and from which time on none is missing.
+
+        The rows need a `time_ms`, and all but trades need a `position`.
+        """
         oldest = self.index.oldest()
         first_ms = max(first_ms, oldest.time_ms + 1 if oldest and oldest.height > 1 else 0)
-        found: list[Row] = page(PAGE_ROWS if self.rows > 0 else 1)
+        found: list[Any] = page(PAGE_ROWS if self.rows > 0 else 1)
         more = found
         self.rows -= len(more)
         while more and more[-1].time_ms >= first_ms:
@@ -67,21 +61,35 @@ class Reading:
         return found, first_ms
 
 
+class MarginChange(NamedTuple):
+    """The amounts that were `added` to a margin; `is_transfer` if they came from the balances."""
+
+    height: int
+    time_ms: int
+    added: Amounts
+    is_transfer: bool
+
+
+MarginHistory = Callable[[Reading, Holder, int], tuple[list[MarginChange], int]]
+"""A function that reads an account's margin changes back to a time, as `Reading.since` does."""
+
+
 class Past:
     """The margin and the balances of `holder` before each of `times`, which ascend; None where
     that is not known."""
 
-    def __init__(self, reading: Reading, holder: Holder, times: Sequence[int]) -> None:
+    def __init__(
+        self, reading: Reading, holder: Holder, times: Sequence[int], margin_history: MarginHistory
+    ) -> None:
         self._reading, self._holder, self._times = reading, holder, times
         self._days = range(_day(times[0]), _day(holder.time_ms) + 1, DAY_MS)
-        page = partial(reading.index.margin_entries, holder.address, None)
-        entries, self._entries_ms = reading.since(self._days[0], page)
+        entries, self._entries_ms = margin_history(reading, holder, self._days[0])
         self._entries = [row for row in entries if row.height <= holder.height]
 
     def margins(self, now: Amounts) -> list[Amounts | None]:
         if self._holder.margin_token is None:
             return [now for _ in self._times]
-        since = _sums_since([(row.time_ms, self._entered(row)) for row in self._entries])
+        since = _sums_since([(row.time_ms, row.added) for row in self._entries])
         return [_less(now, since(at)) if at >= self._entries_ms else None for at in self._times]
 
     def balances(self) -> list[Amounts | None]:
@@ -102,20 +110,9 @@ class Past:
 
         return [before(at) for at in self._times]
 
-    def _entered(self, row: MarginEntryRow) -> Amounts:
-        """What an entry has added to the margin."""
-        cash = self._holder.margin_token or 0
-        if row.size and row.market is not None:
-            cost = row.size * row.price * self._reading.markets[row.market].tick_units
-            return Amounts({Lots(row.market): row.size, cash: -cost - row.fee})
-        return _less(Amounts({self._token(row.token): row.units}), Amounts({cash: row.fee}))
-
-    def _token(self, token: int) -> int:
-        return (self._holder.margin_token or 0) if token == MARGIN_TOKEN else token
-
-    def _moves(self) -> Iterator[MarginEntryRow]:
+    def _moves(self) -> Iterator[MarginChange]:
         """Between the balances and the margin, newest first."""
-        return (row for row in self._entries if row.kind == "margin")
+        return (row for row in self._entries if row.is_transfer)
 
     def _changes(self) -> tuple[list[tuple[int, Amounts]], int]:
         """All changes of the balances that have a time, and from when on none is missing."""
@@ -126,7 +123,7 @@ class Past:
             if not market.is_perpetual
         ]
         pages.append(partial(reading.index.private_trades, address))
-        changes = [(row.time_ms, Amounts({row.token: -row.units})) for row in self._moves()]
+        changes = [(row.time_ms, _less(Amounts(), row.added)) for row in self._moves()]
         known_ms = self._entries_ms
         for page in pages:
             rows, since_ms = reading.since(max(self._times[0], known_ms), page)
@@ -141,10 +138,11 @@ class Past:
 
     def _flowed(self) -> dict[int, int]:
         """By day, the time of its last flow, unless moves to and from the margin are all of it."""
-        moved: dict[tuple[int, int], tuple[int, int]] = {}
+        moved: dict[tuple[int, int | Lots], tuple[int, int]] = {}
         for row in self._moves():
-            net, height = moved.get((_day(row.time_ms), row.token), (0, row.height))
-            moved[_day(row.time_ms), row.token] = net - row.units, height
+            for token, units in row.added.items():
+                net, height = moved.get((_day(row.time_ms), token), (0, row.height))
+                moved[_day(row.time_ms), token] = net - units, height
         index, found = self._reading.index, {}
         flows = index.flows(self._holder.address, self._days[0], len(self._days))
         for flow in sorted(flows, key=lambda flow: flow.height):

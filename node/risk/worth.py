@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 
 from outcry.exchange.types.genesis import Market
 from outcry.node.risk.assessment import Holder
-from outcry.node.risk.past import Amounts, Lots, Past, Reading
+from outcry.node.risk.past import Amounts, Lots, MarginHistory, Past, Reading
 from outcry.node.risk.prices import Prices, connected, traded_at
 from outcry.storage import INTERVALS_MS, Index
 
@@ -28,6 +28,7 @@ class Portfolio:
     markets: Sequence[Market]
     priced: Sequence[Market]
     reference: int
+    margin_history: MarginHistory
     holdings: Sequence[Holdings] = ()
 
 
@@ -53,7 +54,10 @@ def worth_over_time(
     last_ms = first.time_ms - first.time_ms % step
     times = range(max(0, last_ms - (count - 1) * step), last_ms + 1, step)
     reading = Reading(index, portfolio.markets, ROWS_READ_MAX)
-    pasts = [(Past(reading, holder, times), holder, now) for holder, now in portfolio.accounts]
+    pasts = [
+        (Past(reading, holder, times, portfolio.margin_history), holder, now)
+        for holder, now in portfolio.accounts
+    ]
     margins = [[*past.margins(now), now] for past, _, now in pasts]
     balances = [[*past.balances(), _balances(holder)] for past, holder, _ in pasts]
     balances += [held(reading, times) for held in portfolio.holdings]

@@ -12,20 +12,15 @@ from outcry.storage._reading import QUERY_ROWS_MAX as QUERY_ROWS_MAX
 from outcry.storage.candles import DAY_MS
 from outcry.storage.queries._candle_queries import CandleQueries
 from outcry.storage.queries._chat_queries import ChatQueries
-from outcry.storage.queries._margin_queries import MarginQueries
-from outcry.storage.queries._proven_queries import ProvenQueries
+from outcry.storage.queries._table_queries import TableQueries
 from outcry.storage.rows import (
     BlockRow,
-    ExpiredTicketRow,
     FlowRow,
-    LiquidityEntryRow,
-    LockRow,
     OpeningBalanceRow,
     OrderRow,
     PrivateTradeRow,
     RejectionRow,
     RollupRow,
-    ServicePaymentRow,
     TradeRow,
     TransactionRow,
     WithdrawalRow,
@@ -55,7 +50,6 @@ _MARKETS_BY_ACCOUNT: Final = (
     ("trades", "taker_account"),
     ("private_trades", "owner"),
     ("private_trades", "taker"),
-    ("margin_entries", "account"),
 )
 _ROLLUP_COLUMNS: Final = (
     "number, height, root, balance_root, withdrawal_root, entries, accumulator, data_hash, "
@@ -73,7 +67,7 @@ def _leaves_page(limit: int, before: Place | None) -> tuple[int, int, int]:
     return integer(rollup), integer(leaf), rows_at_most(limit)
 
 
-class Queries(CandleQueries, ChatQueries, MarginQueries, ProvenQueries):
+class Queries(CandleQueries, ChatQueries, TableQueries):
     """The reading half of the index."""
 
     def block(self, height: int) -> BlockRow | None:
@@ -138,66 +132,11 @@ class Queries(CandleQueries, ChatQueries, MarginQueries, ProvenQueries):
         )
 
     def traded_markets(self, account: bytes) -> set[int]:
-        """The markets in which an account has trades, private trades or margin entries."""
-        # Each step seeks the next market in an index, where DISTINCT would read every trade.
-        sql = """WITH RECURSIVE found(id) AS (
-            VALUES(-1) UNION ALL SELECT (SELECT min(market) FROM {} WHERE {} = ? AND market > id)
-            FROM found WHERE id IS NOT NULL) SELECT id FROM found WHERE id >= 0"""
-        rows: list[Any] = []
-        with self._readers.reading() as connection:
-            for table, column in _MARKETS_BY_ACCOUNT:
-                rows += connection.execute(sql.format(table, column), (account,))
-        return {market for (market,) in rows}
-
-    def liquidity_entries(
-        self, account: bytes, limit: int, before: int | None = None
-    ) -> list[LiquidityEntryRow]:
-        """An account's transfers to and from liquidity pools, newest first."""
-        return self._many(
-            LiquidityEntryRow,
-            f"""SELECT {", ".join(LiquidityEntryRow._fields)} FROM liquidity_entries
-            WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?""",
-            account,
-            cursor(before),
-            rows_at_most(limit),
-        )
-
-    def service_payments(
-        self, account: bytes, limit: int, before: int | None = None
-    ) -> list[ServicePaymentRow]:
-        """An account's payments for services, newest first."""
-        return self._many(
-            ServicePaymentRow,
-            """SELECT * FROM service_payments
-            WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?""",
-            account,
-            cursor(before),
-            rows_at_most(limit),
-        )
-
-    def swap_lock(self, lock: bytes) -> LockRow | None:
-        """The cross-chain lock with this id."""
-        return self._one(LockRow, "SELECT * FROM locks WHERE lock = ? LIMIT 1", lock)
-
-    def swap_locks(self, account: bytes, limit: int, before: int | None = None) -> list[LockRow]:
-        """An account's cross-chain locks, newest first."""
-        return self._many(
-            LockRow,
-            "SELECT * FROM locks WHERE account = ? AND position < ? ORDER BY position DESC LIMIT ?",
-            account,
-            cursor(before),
-            rows_at_most(limit),
-        )
-
-    def expired_tickets(self, after: tuple[int, int], limit: int) -> list[ExpiredTicketRow]:
-        """The tickets that have expired after a time and a position, oldest first."""
-        return self._many(
-            ExpiredTicketRow,
-            """SELECT * FROM expired_tickets
-            WHERE (time_ms, position) > (?, ?) ORDER BY time_ms, position LIMIT ?""",
-            *after,
-            rows_at_most(limit),
-        )
+        """The markets in which an account has trades or private trades."""
+        markets: set[int] = set()
+        for table, column in _MARKETS_BY_ACCOUNT:
+            markets |= self._distinct("market", f"{table} WHERE {column} = ?", account)
+        return markets
 
     def private_trades(
         self,

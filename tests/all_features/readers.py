@@ -21,6 +21,7 @@ from outcry.node.execution.batch import Batch
 from outcry.node.execution.fee_shares import fee_shares, fee_totals
 from outcry.node.execution.feed import BlockUpdate
 from outcry.node.execution.recording import chain_record, refused_whole
+from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.evm.balances import Balances
 from outcry.primitives.evm.pool_commitment import tokens_hash
@@ -76,7 +77,7 @@ def recording(network: bytes) -> Iterator[Recorder]:
     """A recorder with a new index, which is deleted afterwards."""
     with (
         TemporaryDirectory(dir=MEMORY if MEMORY.is_dir() else None) as folder,
-        closing(Index.open(Path(folder, "index.db"), network)) as index,
+        closing(Index.open(Path(folder, "index.db"), network, tables=feature_tables())) as index,
     ):
         yield Recorder(index, network)
 

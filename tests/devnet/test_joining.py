@@ -11,6 +11,7 @@ import trio
 from outcry.devnet.load import LoadPlan, run_load
 from outcry.devnet.membership import ask_release, wait_membership
 from outcry.node.genesis.document import load_genesis
+from outcry.node.tables import feature_tables
 from outcry.storage import Index, SnapshotFolder
 from tests.waiting import recorded_block, wait_until
 
@@ -88,7 +89,9 @@ def test_a_validator_and_a_running_gateway_take_snapshots_if_peers_have_pruned(o
     wait_until(lambda: min(map(oldest_snapshot, PEERS)) > left_at + 5)
     cluster.kill_at_once(PEERS)
     for name in PEERS:
-        with Index.open(cluster.layout.node(name) / "data" / "index.db", network) as index:
+        with Index.open(
+            cluster.layout.node(name) / "data" / "index.db", network, tables=feature_tables()
+        ) as index:
             list(index.prune(oldest_snapshot(name), restartable_at=oldest_snapshot(name)))
     for name in (*PEERS, "v3"):
         cluster.start_node(name, wait=name == "v3")

@@ -17,6 +17,7 @@ from outcry.features.notes.service.settings import PoolSection
 from outcry.features.notes.types.actions import Shield, Spend
 from outcry.node.config import ApiSection
 from outcry.node.keys import create_keys
+from outcry.node.tables import feature_tables
 from outcry.primitives.bn254.field import ORDER, to_word
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.notes.entries import BOX_BYTES, NO_RECIPIENT, SHIELD_BOX_BYTES
@@ -108,7 +109,7 @@ async def open_pool_world(directory, verifying=KEYS, *, staked=True, bonds=BONDS
     """`pool` changes the [pool] section; without workers, unless it says otherwise."""
     keys = [create_keys() for _ in range(4)]
     genesis = pool_genesis(keys, verifying, staked=staked)
-    index = Index.open(directory / "index.db", genesis.network_id())
+    index = Index.open(directory / "index.db", genesis.network_id(), tables=feature_tables())
     try:
         section = PoolSection(**{"workers": 0} | pool)
         world = PoolWorld(LocalNode(genesis, keys, index, ApiSection(), pool=section), keys)

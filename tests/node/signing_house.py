@@ -7,6 +7,7 @@ from outcry.node.keys import create_keys
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.settlement.signers import encode_signers
 from outcry.node.sync.wire import NodeKind, RollupSignature
+from outcry.node.tables import feature_tables
 from outcry.primitives import bls, codec
 from outcry.primitives.evm.anchors import data_hash
 from outcry.primitives.ipfs.cid import cid_of
@@ -46,7 +47,7 @@ class House:
         self.sent = []
         self.folder = folder
         path = folder / f"{place}.index.db"
-        self.index = Index.open(path, genesis.network_id())
+        self.index = Index.open(path, genesis.network_id(), tables=feature_tables())
         self.journal = Journal.open(
             folder / f"{place}.db",
             KEYS[place].signing().public,

@@ -20,6 +20,7 @@ from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.service import Snapshots
 from outcry.node.sync.snapshots.signing import Signatures
+from outcry.node.tables import feature_tables
 from outcry.p2p.faults import PeerUnreachable
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import matches
@@ -159,7 +160,7 @@ def serve(world: World, wires: Wires, name: str, directory: Path, signers) -> Sn
 def joining(world: World, wires: Wires, directory: Path) -> tuple[Joining, SnapshotFolder, Index]:
     """A new node: nothing but the genesis."""
     folder = SnapshotFolder(directory / "snapshots")
-    index = Index.open(directory / "index.db", world.network)
+    index = Index.open(directory / "index.db", world.network, tables=feature_tables())
     return Joining(wires, world.node.genesis, folder, index), folder, index
 
 

@@ -36,6 +36,7 @@ from outcry.node.genesis.document import agreement
 from outcry.node.keys import create_keys
 from outcry.node.orders.batches import Batches
 from outcry.node.orders.mempool import Mempool
+from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import cid_of
@@ -58,7 +59,7 @@ class House:
         self.agreed = agreement(self.genesis)
         self.network = self.genesis.network_id()
         self.path = path
-        self.index = Index.open(path, self.network)
+        self.index = Index.open(path, self.network, tables=feature_tables())
         self.mempool = Mempool()
         self.feed = Feed()
         self.refetched = {}
@@ -85,7 +86,7 @@ class House:
 
     def restart(self):
         self.index.close()
-        self.index = Index.open(self.path, self.network)
+        self.index = Index.open(self.path, self.network, tables=feature_tables())
         self.ledger = self.make_ledger()
 
     async def fetch(self, _height, missing):

@@ -10,6 +10,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from outcry.node.tables import feature_tables
 from outcry.storage import (
     DiskFull,
     Index,
@@ -103,7 +104,9 @@ class Opener:
     def __call__(self, path: Path, **options: int) -> None:
         """Open, which brings it up to date, and close."""
         if self.file == "index.db":
-            Index.open(path, self.network, progress=self.heard.append, **options).close()
+            Index.open(
+                path, self.network, tables=feature_tables(), progress=self.heard.append, **options
+            ).close()
         else:
             Journal.open(
                 path,
@@ -159,7 +162,8 @@ def test_all_is_there_that_was(
 @of_first_release
 def test_progress_is_told_once(opener: Opener, old: Path) -> None:
     opener(old)
-    steps = len(LAYOUTS[opener.file].LAYOUT.migrations)
+    steps = sum(one.change is not None for one in LAYOUTS[opener.file].LAYOUT.migrations)
+    steps += opener.file == "index.db"  # the features' tables
     told = [(one.step, one.steps) for one in opener.heard]
     assert told == [*((step, steps) for step in range(steps + 1)), (steps, steps)]
     assert opener.heard[1].what == "The file says which release of Outcry opens it."

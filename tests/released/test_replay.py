@@ -6,6 +6,7 @@ from outcry.consensus import Block
 from outcry.devnet.replay import new_execution
 from outcry.node.execution.state import write_state
 from outcry.node.genesis.document import load_genesis
+from outcry.node.tables import feature_tables
 from outcry.storage import Index, SnapshotFolder
 from tests.released.stored_network import FIRST_RELEASE, StoredNetwork
 
@@ -22,7 +23,7 @@ def test_all_stored_blocks_lead_to_their_roots_and_snapshots(
         if block.height in written:
             is_same.append(written[block.height].endswith(write_state(execution.state)))
 
-    index = Index.open(stored.copy("index.db", "v1", tmp_path), stored.id)
+    index = Index.open(stored.copy("index.db", "v1", tmp_path), stored.id, tables=feature_tables())
     try:
         assert execution.replay(index, compare) > 300  # raises at another root
         assert execution.exchange.root == index.newest().root

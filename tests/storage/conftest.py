@@ -7,6 +7,7 @@ from types import ModuleType
 
 import pytest
 
+from outcry.node.tables import feature_tables
 from outcry.storage import ChainRecord, Index, export_journal
 from tests.storage.journal_files import NETWORK, OWNER, write
 
@@ -40,7 +41,7 @@ def network() -> bytes:
 
 @pytest.fixture
 def index(tmp_path: Path, network: bytes) -> Iterator[Index]:
-    opened = Index.open(tmp_path / "index.db", network)
+    opened = Index.open(tmp_path / "index.db", network, tables=feature_tables())
     yield opened
     opened.close()
 

@@ -1,18 +1,11 @@
 """The history of margin, funding and liquidations: in pages, through indexes, and not for ever."""
 
-from dataclasses import replace
-
 import apsw
 import pytest
 
-from outcry.storage import (
-    MARGIN_TOKEN,
-    InstalmentRow,
-    LiquidationRow,
-    MarginEntryRow,
-    QueryInvalid,
-    _pruning,
-)
+from outcry.features.perpetuals.service import tables
+from outcry.features.perpetuals.service.tables import InstalmentRow, LiquidationRow, MarginEntryRow
+from outcry.storage import MARGIN_TOKEN, QueryInvalid, _pruning
 from tests.storage.chain_writer import account
 
 HEIGHTS = range(1, 7)
@@ -30,37 +23,43 @@ def entries(height):
 @pytest.fixture
 def filled(index, record_of):
     for height in HEIGHTS:
-        record = replace(
-            record_of(height),
-            margin_entries=entries(height),
-            instalments=[InstalmentRow(height, 0, market, -market, 100) for market in (3, 4)],
-            liquidations=[LiquidationRow(height, 0, 3, ALICE, 2, 5, 99, height % 2)],
-        )
+        instalments = [InstalmentRow(height, 0, market, -market, 100) for market in (3, 4)]
+        liquidation = LiquidationRow(height, 0, 3, ALICE, 2, 5, 99, height % 2)
+        record = record_of(height).with_rows([*entries(height), *instalments, liquidation])
         index.record_block(record)
     return index
 
 
 def test_an_account_has_its_own_entries_as_they_were_recorded_newest_first(filled):
-    found = [row._replace(position=0) for row in filled.margin_entries(ALICE, None, 100)]
+    found = [
+        row._replace(position=0) for row in filled.page(tables.ENTRIES_OF_ACCOUNT, (ALICE,), 100)
+    ]
     assert found == [row for height in HEIGHTS for row in entries(height)[:2]][::-1]
 
 
 def test_entries_of_one_market_leave_out_those_of_none(filled):
-    assert {row.kind for row in filled.margin_entries(ALICE, 3, 100)} == {"trade"}
-    assert filled.margin_entries(ALICE, 4, 100) == []
+    assert {row.kind for row in filled.page(tables.ENTRIES_IN_MARKET, (ALICE, 3), 100)} == {"trade"}
+    assert filled.page(tables.ENTRIES_IN_MARKET, (ALICE, 4), 100) == []
 
 
 def test_funding_and_liquidations_are_by_market(filled):
-    assert [row.rate_ppm for row in filled.instalments(4, 100)] == [-4] * len(HEIGHTS)
-    assert [row.deleveraged for row in filled.liquidations(3, 2)] == [0, 1]
-    assert filled.liquidations(4, 100) == []
+    assert [row.rate_ppm for row in filled.page(tables.INSTALMENTS_OF_MARKET, (4,), 100)] == [
+        -4
+    ] * len(HEIGHTS)
+    assert [row.deleveraged for row in filled.page(tables.LIQUIDATIONS_OF_MARKET, (3,), 2)] == [
+        0,
+        1,
+    ]
+    assert filled.page(tables.LIQUIDATIONS_OF_MARKET, (4,), 100) == []
 
 
 LISTS = {
-    "entries": lambda index, *page: index.margin_entries(ALICE, None, *page),
-    "entries of a market": lambda index, *page: index.margin_entries(ALICE, 3, *page),
-    "instalments": lambda index, *page: index.instalments(3, *page),
-    "liquidations": lambda index, *page: index.liquidations(3, *page),
+    "entries": lambda index, *page: index.page(tables.ENTRIES_OF_ACCOUNT, (ALICE,), *page),
+    "entries of a market": lambda index, *page: index.page(
+        tables.ENTRIES_IN_MARKET, (ALICE, 3), *page
+    ),
+    "instalments": lambda index, *page: index.page(tables.INSTALMENTS_OF_MARKET, (3,), *page),
+    "liquidations": lambda index, *page: index.page(tables.LIQUIDATIONS_OF_MARKET, (3,), *page),
 }
 each_list = pytest.mark.parametrize("read", LISTS.values(), ids=LISTS)
 

@@ -1,13 +1,13 @@
 """Builds the history rows of providers and sponsors."""
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from outcry.exchange import Event
+from outcry.features.amm.service.tables import LiquidityEntryRow
 from outcry.features.amm.types.events import LiquidityRemoved, PoolTransfer
 from outcry.node.execution.history import Events
 from outcry.node.execution.recorder import Recorder
-from outcry.storage import ChainRecord, LiquidityEntryRow
+from outcry.storage import ChainRecord
 
 
 class LiquidityRecorder(Recorder):
@@ -33,7 +33,7 @@ class LiquidityRecorder(Recorder):
             )
             for event in by_type[PoolTransfer]
         ]
-        return replace(record, liquidity_entries=rows)
+        return record.with_rows(rows)
 
 
 RECORDERS = [LiquidityRecorder()]

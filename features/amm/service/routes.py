@@ -7,6 +7,7 @@ from outcry.answers.queries import Nothing
 from outcry.exchange import Exchange
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.service import views
+from outcry.features.amm.service.tables import ENTRIES_OF_ACCOUNT
 from outcry.features.amm.types import queries, responses
 from outcry.features.amm.types.errors import NoLiquidityPool
 from outcry.features.amm.types.queries import DepthsQuery, LiquidityHistoryQuery, LiquidityPoolQuery
@@ -85,7 +86,7 @@ async def list_liquidity_entries(
     """A page of an account's transfers to and from pools."""
     query, node = call.parameters, call.node
     rows = await call.services.read(
-        node.index.liquidity_entries, unhexed(query.address), query.limit, query.before
+        node.index.page, ENTRIES_OF_ACCOUNT, (unhexed(query.address),), query.limit, query.before
     )
     entries = [
         responses.LiquidityEntryView(

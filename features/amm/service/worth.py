@@ -10,6 +10,7 @@ from functools import partial
 
 from outcry.exchange import Exchange
 from outcry.features.amm.rules import Amm
+from outcry.features.amm.service.tables import ENTRIES_OF_ACCOUNT
 from outcry.node.risk import Amounts
 from outcry.node.risk.past import Reading
 from outcry.node.risk.worth import Holdings
@@ -41,7 +42,8 @@ def _over_time(
     reading: Reading,
     times: Sequence[int],
 ) -> list[Amounts | None]:
-    rows, known_ms = reading.since(times[0], partial(reading.index.liquidity_entries, address))
+    page = partial(reading.index.page, ENTRIES_OF_ACCOUNT, (address,))
+    rows, known_ms = reading.since(times[0], page)
     rows = [row for row in reversed(rows) if row.height <= height]
     opened_ms = {row.number: row.time_ms for row in reversed(rows)} | opened_ms
     held = defaultdict(Amounts, {number: amounts.copy() for number, amounts in now.items()})

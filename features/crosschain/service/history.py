@@ -1,16 +1,16 @@
 """The index's rows of locks, which outlast the locks in the state."""
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
 
 from outcry.exchange import Event, Exchange
 from outcry.features.crosschain.rules import Locks
+from outcry.features.crosschain.service.tables import LockRow
 from outcry.features.crosschain.types.events import LockChanged, LockOpened
 from outcry.features.crosschain.types.locks import SwapLock
 from outcry.features.crosschain.types.queries import signed_since
 from outcry.node.execution.recorder import Recorder
 from outcry.primitives import codec
-from outcry.storage import ChainRecord, LockRow
+from outcry.storage import ChainRecord
 
 
 class LockRecorder(Recorder):
@@ -37,7 +37,7 @@ class LockRecorder(Recorder):
         context, locks = exchange.context, exchange.context.get(Locks)
         if locks is None or not locks.solvers.records:
             return False
-        return bool(record.locks) or context.before_ms < signed_since(context.time_ms)
+        return bool(record.rows_of(LockRow)) or context.before_ms < signed_since(context.time_ms)
 
 
 def _with_rows(record: ChainRecord, locks: Iterable[SwapLock]) -> ChainRecord:
@@ -46,7 +46,7 @@ def _with_rows(record: ChainRecord, locks: Iterable[SwapLock]) -> ChainRecord:
         for lock in locks
         for account in (lock.terms.trader, lock.terms.solver)
     ]
-    return replace(record, locks=rows) if rows else record
+    return record.with_rows(rows)
 
 
 RECORDERS = [LockRecorder()]

@@ -10,6 +10,7 @@ from outcry.answers.queries import Nothing
 from outcry.features.crosschain.rules import Locks
 from outcry.features.crosschain.rules.table import LockTable
 from outcry.features.crosschain.service.service import CrosschainService
+from outcry.features.crosschain.service.tables import LOCKS_BY_ID, LOCKS_OF_ACCOUNT, LockRow
 from outcry.features.crosschain.service.views import clock_view, lock_view, solver_view
 from outcry.features.crosschain.types import queries, responses
 from outcry.features.crosschain.types.errors import UnknownLock
@@ -18,7 +19,6 @@ from outcry.features.crosschain.types.messages import RECORD_BYTES_MAX
 from outcry.node.api.route import JSON, Call, Route
 from outcry.node.api.texts import hexed, unhexed
 from outcry.primitives import codec
-from outcry.storage import LockRow
 
 RELAY_BYTES_MAX: Final = 4_096  # a larger body: E413
 
@@ -59,7 +59,7 @@ async def _find_lock(call: Call[queries.LockQuery, Nothing], lock_id: bytes) -> 
     locks = call.node.exchange.context.get(Locks)
     if locks is not None and lock_id in locks.table.places:
         return locks.table.find(lock_id)
-    row = await call.services.read(call.node.index.swap_lock, lock_id)
+    row = await call.services.read(call.node.index.find, LOCKS_BY_ID, (lock_id,))
     return _stored(row) if row else None
 
 
@@ -102,8 +102,8 @@ async def list_lock_history(call: Call[queries.LockHistoryQuery, Nothing]) -> re
     """A page of an account's locks from the index."""
     query, index = call.parameters, call.node.index
     await call.services.wait_recorded(call.node.exchange.height)
-    asked = unhexed(query.address), query.limit, query.before
-    rows = await call.services.read(index.swap_locks, *asked)
+    asked = (unhexed(query.address),), query.limit, query.before
+    rows = await call.services.read(index.page, LOCKS_OF_ACCOUNT, *asked)
     async with call.services.allowance.computing_depth(call.client):
         clock = clock_view(call.node)
         page = [lock_view(_stored(row), clock) for row in rows]

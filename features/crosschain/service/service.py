@@ -8,6 +8,7 @@ from outcry.features.crosschain.rules import Locks
 from outcry.features.crosschain.service.mailbox import SwapMailbox
 from outcry.features.crosschain.service.proofs import LockProofs
 from outcry.features.crosschain.service.relay import TOPIC, SwapRelay
+from outcry.features.crosschain.service.tables import LockRow
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.storage import ChainRecord
@@ -49,7 +50,7 @@ class CrosschainService(Service):
         locks = self._node.exchange.context.get(Locks)
         if locks is not None and locks.solvers.records:
             self.proofs.keep_state(locks.table)
-        for row in record.locks:
+        for row in record.rows_of(LockRow):
             self.mailbox.answer(row.lock)
 
     def statistics(self) -> CrosschainStatistics:

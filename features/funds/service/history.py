@@ -2,7 +2,6 @@
 
 from collections import Counter, deque
 from collections.abc import Hashable, Sequence
-from dataclasses import replace
 from typing import Final, Generic, TypeVar
 
 from outcry.exchange import Event
@@ -11,12 +10,13 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.funds.rules.tickets import QueueId
 from outcry.features.funds.service.payments import TicketPaymentRecorder
+from outcry.features.funds.service.tables import ExpiredTicketRow
 from outcry.features.funds.types.events import TicketEnded
 from outcry.features.funds.types.terms import LEVELS
 from outcry.node.execution.history import Events
 from outcry.node.execution.recorder import Recorder
 from outcry.primitives.notes.entries import FundTrade, PoolEntry, Shielding
-from outcry.storage import ChainRecord, ExpiredTicketRow
+from outcry.storage import ChainRecord
 
 ALERT_WINDOW_MS: Final = 3_600_000
 
@@ -115,7 +115,7 @@ class ExpiredTicketRecorder(Recorder):
             for event in by_type[TicketEnded]
             if event.reason == "expired"
         ]
-        return replace(record, expired_tickets=rows) if rows else record
+        return record.with_rows(rows)
 
 
 RECORDERS = [ExpiredTicketRecorder(), TicketPaymentRecorder()]

@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import partial
 from itertools import starmap
 from typing import TYPE_CHECKING, Any, Final
 
@@ -13,6 +14,7 @@ from outcry.exchange.money.conservation import DAY_MS
 from outcry.features.funds.rules import FundQueues, Treasury
 from outcry.features.funds.rules.tickets import QueueId
 from outcry.features.funds.service.history import FundHistory
+from outcry.features.funds.service.tables import EXPIRED_BY_TIME
 from outcry.features.funds.service.views import all_funds, treasury_view
 from outcry.features.funds.types.responses import FundAlert
 from outcry.features.notes.rules.feature import Notes
@@ -93,7 +95,8 @@ class FundMonitor(Service):
         if not all_funds(node.exchange.context):
             return
         async with self._reading:
-            expired, yesterday = node.index.expired_tickets, (node.time_ms() - DAY_MS, 0)
+            expired = partial(node.index.rows_after, EXPIRED_BY_TIME)
+            yesterday = node.time_ms() - DAY_MS, 0
             while rows := await read(expired, max(yesterday, history.last_expiry), READ_ITEMS_MAX):
                 for row in rows:
                     history.expire(row)

@@ -1,13 +1,13 @@
 """The rows of accounts' liquidity histories for tickets: the pool's log lacks what they cost."""
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 from outcry.exchange import Event
+from outcry.features.amm.service.tables import LiquidityEntryRow
 from outcry.features.funds.types.events import TicketFilled, TicketSponsored
 from outcry.node.execution.history import Events
 from outcry.node.execution.recorder import Recorder
-from outcry.storage import ChainRecord, LiquidityEntryRow
+from outcry.storage import ChainRecord
 
 
 class TicketPaymentRecorder(Recorder):
@@ -19,7 +19,7 @@ class TicketPaymentRecorder(Recorder):
         if not by_type[TicketFilled]:
             return record
         sponsored = {event.ticket: event for event in by_type[TicketSponsored]}
-        rows, block = list(record.liquidity_entries), (record.block.height, record.block.time_ms)
+        rows, block = [], (record.block.height, record.block.time_ms)
         for event in by_type[TicketFilled]:
             payments = [
                 (event.account, "shares", event.base_token, event.base),
@@ -33,4 +33,4 @@ class TicketPaymentRecorder(Recorder):
                 for account, kind, token, units in payments
                 if units
             ]
-        return replace(record, liquidity_entries=rows)
+        return record.with_rows(rows)

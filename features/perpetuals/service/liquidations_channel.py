@@ -5,13 +5,14 @@ from typing import Final
 
 from outcry.features.perpetuals.service.margin_history import liquidation_rows
 from outcry.features.perpetuals.service.market_routes import liquidation_view, perpetual_id
+from outcry.features.perpetuals.service.tables import LIQUIDATIONS_OF_MARKET, LiquidationRow
 from outcry.features.perpetuals.types.responses import Liquidations, LiquidationView
 from outcry.node.api.channels.stateless import StatelessChannel
 from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.route import Services
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
-from outcry.storage import Index, LiquidationRow
+from outcry.storage import Index
 
 SNAPSHOT_LIQUIDATIONS: Final = 100
 
@@ -44,5 +45,5 @@ def _newest(index: Index, market: int) -> tuple[int, list[LiquidationRow]]:
     """The newest liquidations up to a height that is read before them."""
     newest = index.newest()
     height = 0 if newest is None else newest.height
-    rows = index.liquidations(market, SNAPSHOT_LIQUIDATIONS)
+    rows = index.page(LIQUIDATIONS_OF_MARKET, (market,), SNAPSHOT_LIQUIDATIONS)
     return height, [row for row in rows if row.height <= height]

@@ -11,6 +11,7 @@ from typing import Final
 from outcry.exchange import Event, Exchange
 from outcry.exchange.types.actions import Side
 from outcry.features.perpetuals.rules.backstops import BackstopOffer
+from outcry.features.perpetuals.service.tables import InstalmentRow, LiquidationRow, MarginEntryRow
 from outcry.features.perpetuals.types.events import (
     BackstopPlaced,
     CollateralSold,
@@ -23,7 +24,7 @@ from outcry.features.perpetuals.types.events import (
 )
 from outcry.node.execution.history import Events, waiting_row
 from outcry.node.execution.recorder import Recorder
-from outcry.storage import MARGIN_TOKEN, ChainRecord, InstalmentRow, LiquidationRow, MarginEntryRow
+from outcry.storage import MARGIN_TOKEN, ChainRecord
 
 ENTERED: Final = frozenset(
     {MarginMoved, PositionChanged, FundingSettled, CollateralSold, DebtCancelled, LossShared}
@@ -101,12 +102,10 @@ class MarginRecorder(Recorder):
         if not by_type[Funded] and not any(by_type[kind] for kind in ENTERED):
             return record
         height, time_ms = record.block.height, record.block.time_ms
-        return replace(
-            record,
-            margin_entries=entry_rows(events, height, time_ms),
-            instalments=instalment_rows(by_type[Funded], height, time_ms),
-            liquidations=liquidation_rows(by_type[PositionChanged], height, time_ms),
-        )
+        entries = entry_rows(events, height, time_ms)
+        instalments = instalment_rows(by_type[Funded], height, time_ms)
+        liquidations = liquidation_rows(by_type[PositionChanged], height, time_ms)
+        return record.with_rows([*entries, *instalments, *liquidations])
 
 
 class BackstopRecorder(Recorder):

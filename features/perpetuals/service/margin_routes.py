@@ -11,6 +11,11 @@ from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX, subacco
 from outcry.features.perpetuals.rules.views import MarginView as Margin
 from outcry.features.perpetuals.rules.views import PositionView as Position
 from outcry.features.perpetuals.service.market_routes import perpetual_id, perpetuals_of
+from outcry.features.perpetuals.service.tables import (
+    ENTRIES_IN_MARKET,
+    ENTRIES_OF_ACCOUNT,
+    MarginEntryRow,
+)
 from outcry.features.perpetuals.types import queries, responses
 from outcry.features.perpetuals.types.errors import PositionTooLarge
 from outcry.features.perpetuals.types.queries import MarginHistoryQuery, PreviewQuery
@@ -20,7 +25,7 @@ from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.markets import side_text
 from outcry.node.api.texts import hexed, unhexed
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.storage import MARGIN_TOKEN, MarginEntryRow
+from outcry.storage import MARGIN_TOKEN
 
 _SIDES: Final = {"buy": Side.BUY, "sell": Side.SELL}
 
@@ -153,9 +158,10 @@ async def list_margin_entries(call: Call[MarginHistoryQuery, Nothing]) -> respon
     none; that is no error."""
     query, node = call.parameters, call.node
     market = None if query.market is None else perpetual_id(node.exchange, query.market)
-    rows = await call.services.read(
-        node.index.margin_entries, unhexed(query.address), market, query.limit, query.before
-    )
+    address = unhexed(query.address)
+    by = ENTRIES_OF_ACCOUNT if market is None else ENTRIES_IN_MARKET
+    prefix = (address,) if market is None else (address, market)
+    rows = await call.services.read(node.index.page, by, prefix, query.limit, query.before)
     return responses.MarginHistory([_entry(node.exchange, row) for row in rows])
 
 

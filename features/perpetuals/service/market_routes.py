@@ -11,13 +11,17 @@ from outcry.features.perpetuals.rules.risk_limits import GAP_PPM
 from outcry.features.perpetuals.rules.views import PerpetualView as Perpetual
 from outcry.features.perpetuals.service.price_notes import price_note
 from outcry.features.perpetuals.service.service import PerpetualsService
+from outcry.features.perpetuals.service.tables import (
+    INSTALMENTS_OF_MARKET,
+    LIQUIDATIONS_OF_MARKET,
+    LiquidationRow,
+)
 from outcry.features.perpetuals.types import queries, responses
 from outcry.features.perpetuals.types.errors import NotPerpetual
 from outcry.features.perpetuals.types.queries import PerpetualHistoryQuery, PerpetualQuery
 from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.markets import market_id, side_text
 from outcry.node.api.texts import hexed
-from outcry.storage import LiquidationRow
 
 
 def perpetuals_of(exchange: Exchange) -> Feature:
@@ -135,7 +139,9 @@ async def list_instalments(call: Call[PerpetualHistoryQuery, Nothing]) -> respon
     """A page of a market's funding payments. Errors: `NotPerpetual`, `UnknownMarket`."""
     query, node = call.parameters, call.node
     market = perpetual_id(node.exchange, query.symbol)
-    rows = await call.services.read(node.index.instalments, market, query.limit, query.before)
+    rows = await call.services.read(
+        node.index.page, INSTALMENTS_OF_MARKET, (market,), query.limit, query.before
+    )
     return responses.Instalments(
         query.symbol,
         [
@@ -149,7 +155,9 @@ async def list_liquidations(call: Call[PerpetualHistoryQuery, Nothing]) -> respo
     """A page of a market's liquidations. Errors: `NotPerpetual`, `UnknownMarket`."""
     query, node = call.parameters, call.node
     market = perpetual_id(node.exchange, query.symbol)
-    rows = await call.services.read(node.index.liquidations, market, query.limit, query.before)
+    rows = await call.services.read(
+        node.index.page, LIQUIDATIONS_OF_MARKET, (market,), query.limit, query.before
+    )
     return responses.Liquidations(query.symbol, [liquidation_view(row) for row in rows])
 
 

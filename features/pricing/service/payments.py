@@ -1,11 +1,11 @@
 """The history of payments for services, in the index."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 
 from outcry.answers.queries import Nothing
 from outcry.exchange import Event
 from outcry.features.marketplace.types.events import CommissionPaid, SidePaymentMade
+from outcry.features.pricing.service.tables import PAYMENTS_OF_ACCOUNT, ServicePaymentRow
 from outcry.features.pricing.types.events import DownloadsBought, ServicePaid
 from outcry.features.pricing.types.queries import (
     ServicePayments,
@@ -16,7 +16,7 @@ from outcry.node.api.route import Call
 from outcry.node.api.texts import unhexed
 from outcry.node.execution.history import Events
 from outcry.node.execution.recorder import Recorder
-from outcry.storage import ChainRecord, ServicePaymentRow
+from outcry.storage import ChainRecord
 
 
 class PaymentsRecorder(Recorder):
@@ -27,7 +27,7 @@ class PaymentsRecorder(Recorder):
     ) -> ChainRecord:
         block = record.block
         rows = [ServicePaymentRow(block.height, block.time_ms, *one) for one in _payments(by_type)]
-        return replace(record, service_payments=rows) if rows else record
+        return record.with_rows(rows)
 
 
 def _payments(by_type: Events) -> Iterator[tuple[bytes, str, int, int]]:
@@ -46,7 +46,11 @@ async def list_service_payments(call: Call[ServicePaymentsQuery, Nothing]) -> Se
     """Return a page of an account's payments."""
     query = call.parameters
     rows = await call.services.read(
-        call.node.index.service_payments, unhexed(query.address), query.limit, query.before
+        call.node.index.page,
+        PAYMENTS_OF_ACCOUNT,
+        (unhexed(query.address),),
+        query.limit,
+        query.before,
     )
     return ServicePayments(
         [

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Collection, Iterator
 
 from outcry.features.proven.service import history, views
+from outcry.features.proven.service.tables import TRADES_OF_MARKET
 from outcry.features.proven.types.events import ProvenFilled
 from outcry.features.proven.types.responses import (
     ProvenBook,
@@ -49,7 +50,9 @@ class ProvenTradesChannel(StatelessChannel):
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
         node, symbol = self._services.node, topic.market or ""
         height = await self._services.wait_recorded(node.exchange.height)
-        rows = await self._services.read(node.index.proven_trades, symbol, SNAPSHOT_TRADES)
+        rows = await self._services.read(
+            node.index.page, TRADES_OF_MARKET, (symbol,), SNAPSHOT_TRADES
+        )
         rows = [row for row in rows if row.height <= height]
         return Snapshot(height, history.trades_view(symbol, rows))
 

@@ -1,10 +1,10 @@
 """The API's views of the index's rows of the proven ledger."""
 
+from outcry.features.proven.service.tables import ProvenEntryRow, ProvenOrderRow
 from outcry.features.proven.types import responses
 from outcry.features.proven.types.events import ProvenFilled, ProvenMoved
 from outcry.node.api.routes.markets import side_text
 from outcry.primitives import codec
-from outcry.storage import ProvenEntryRow, ProvenOrderRow
 
 
 def order_view(row: ProvenOrderRow) -> responses.ProvenOrderView:

@@ -1,11 +1,16 @@
 """Builds the index's rows of the proven ledger."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
 from typing import Final
 
 from outcry.exchange import Event, Exchange
 from outcry.features.proven.rules.ledger import ProvenLedger
+from outcry.features.proven.service.tables import (
+    ProvenBlockRow,
+    ProvenEntryRow,
+    ProvenOrderEnd,
+    ProvenOrderRow,
+)
 from outcry.features.proven.service.views import ledger_of
 from outcry.features.proven.types.events import (
     ProvenBlockChanged,
@@ -17,13 +22,7 @@ from outcry.features.proven.types.events import (
 from outcry.node.execution.history import Events
 from outcry.node.execution.recorder import Recorder
 from outcry.primitives import codec
-from outcry.storage import (
-    ChainRecord,
-    ProvenBlockRow,
-    ProvenEntryRow,
-    ProvenOrderEnd,
-    ProvenOrderRow,
-)
+from outcry.storage import ChainRecord
 
 _ENTRIES: Final = ProvenFilled, ProvenMoved
 _RECORDED: Final = *_ENTRIES, ProvenPlaced, ProvenClosed, ProvenBlockChanged
@@ -38,28 +37,23 @@ class ProvenRecorder(Recorder):
         if not any(map(by_type.get, _RECORDED)):
             return record
         height, _ = at = record.block.height, record.block.time_ms
-        return replace(
-            record,
-            proven_orders=[_order_row(one, *at) for one in by_type[ProvenPlaced]],
-            proven_entries=[_entry_row(one, *at) for one in events if isinstance(one, _ENTRIES)],
-            proven_ends=[
-                ProvenOrderEnd(one.state_account, one.order, one.reason, height)
-                for one in by_type[ProvenClosed]
-            ],
-            proven_blocks=[
-                ProvenBlockRow(one.block, one.state, height) for one in by_type[ProvenBlockChanged]
-            ],
-        )
+        orders = [_order_row(one, *at) for one in by_type[ProvenPlaced]]
+        entries = [_entry_row(one, *at) for one in events if isinstance(one, _ENTRIES)]
+        ends = [
+            ProvenOrderEnd(one.state_account, one.order, one.reason, height)
+            for one in by_type[ProvenClosed]
+        ]
+        blocks = [
+            ProvenBlockRow(one.block, one.state, height) for one in by_type[ProvenBlockChanged]
+        ]
+        return record.with_rows([*orders, *entries, *ends, *blocks])
 
     def add_snapshot(self, record: ChainRecord, exchange: Exchange) -> ChainRecord:
         if (ledger := ledger_of(exchange)) is None:
             return record
         height, cut = exchange.height, ledger.backlog.cut
-        return replace(
-            record,
-            proven_orders=list(_open_orders(ledger, height)),
-            proven_blocks=[ProvenBlockRow(one.serial, one.state, height) for one in cut],
-        )
+        blocks = [ProvenBlockRow(one.serial, one.state, height) for one in cut]
+        return record.with_rows([*_open_orders(ledger, height), *blocks])
 
 
 def _order_row(event: ProvenPlaced, height: int, time_ms: int) -> ProvenOrderRow:

@@ -6,7 +6,7 @@ from typing import Any, Final, TypeVar
 from msgspec.structs import asdict
 
 from outcry.answers.queries import Nothing
-from outcry.features.proven.service import history, views
+from outcry.features.proven.service import history, tables, views
 from outcry.features.proven.service.duties.routes import EXIT_KEY_ROUTE
 from outcry.features.proven.service.faults import UnknownProvenOrder
 from outcry.features.proven.types import queries, responses
@@ -38,7 +38,8 @@ async def list_proven_trades(
     """A page of a market's trades. Errors: `NoProvenState`, `UnknownMarket`."""
     query = call.parameters
     views.find_market(call.node.exchange, query.symbol)
-    rows = await _read(call, call.node.index.proven_trades, query.symbol, query.limit, query.before)
+    page = (query.symbol,), query.limit, query.before
+    rows = await _read(call, call.node.index.page, tables.TRADES_OF_MARKET, *page)
     return history.trades_view(query.symbol, rows)
 
 
@@ -60,8 +61,8 @@ async def list_proven_orders(
 ) -> responses.ProvenOrders:
     """A page of an owner's orders."""
     query = call.parameters
-    page = unhexed(query.address), query.status, query.limit, query.before
-    rows = await _read(call, call.node.index.proven_orders, *page)
+    page = (unhexed(query.address),), query.limit, query.before
+    rows = await _read(call, call.node.index.page, tables.ORDERS_OF_OWNER[query.status], *page)
     return responses.ProvenOrders([history.order_view(row) for row in rows])
 
 
@@ -70,10 +71,12 @@ async def read_proven_order(
 ) -> responses.ProvenOrderDetail:
     """An order, and its fills as of the same or a later block. Errors: `UnknownProvenOrder`."""
     account, rank = call.parameters.state_account, call.parameters.order
-    order = await _read(call, call.node.index.proven_order, account, rank)
+    order = await _read(call, call.node.index.find, tables.ORDERS_BY_RANK, (account, rank))
     if order is None:
         raise UnknownProvenOrder(f"this node knows no order {rank} of the proven account {account}")
-    rows = await call.services.read(call.node.index.proven_fills, account, rank, SHOWN_FILLS_MAX)
+    rows = await call.services.read(
+        call.node.index.page, tables.FILLS_OF_ORDER, (account, rank), SHOWN_FILLS_MAX
+    )
     fills = [history.fill_view(row) for row in rows]
     return responses.ProvenOrderDetail(**asdict(history.order_view(order)), fills=fills)
 
@@ -83,8 +86,8 @@ async def list_proven_entries(
 ) -> responses.ProvenHistory:
     """A page of an owner's fills and movements."""
     query = call.parameters
-    page = unhexed(query.address), query.only, query.limit, query.before
-    rows = await _read(call, call.node.index.proven_entries, *page)
+    page = (unhexed(query.address),), query.limit, query.before
+    rows = await _read(call, call.node.index.page, tables.ENTRIES_OF_OWNER[query.only], *page)
     return responses.ProvenHistory([history.entry_view(row) for row in rows])
 
 

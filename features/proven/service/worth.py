@@ -5,6 +5,7 @@ from functools import partial
 
 from outcry.exchange import Exchange
 from outcry.features.proven.service.history import entry_view
+from outcry.features.proven.service.tables import ENTRIES_OF_OWNER
 from outcry.features.proven.service.views import ledger_of
 from outcry.features.proven.types.queries import PAGE_ACCOUNTS_MAX
 from outcry.features.proven.types.responses import ProvenFillView, ProvenMovementView
@@ -37,7 +38,8 @@ def _over_time(
     reading: Reading,
     times: Sequence[int],
 ) -> list[Amounts | None]:
-    rows, known_ms = reading.since(times[0], partial(reading.index.proven_entries, owner, None))
+    page = partial(reading.index.page, ENTRIES_OF_OWNER[None], (owner,))
+    rows, known_ms = reading.since(times[0], page)
     rows = [
         row
         for row in reversed(rows)

@@ -1,22 +1,44 @@
-"""Joins an account's trades, private trades and changes of position into one list of fills."""
+"""Joins an account's trades, private trades and the fills of features into one list."""
 
 import heapq
-from collections import deque
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import cache
 from itertools import islice
-from typing import Final
+from typing import Final, Protocol
 
-from msgspec.structs import asdict, replace
+from msgspec.structs import asdict
 
+from outcry import features
 from outcry.answers.activity import AccountFillView
 from outcry.node.api.routes.accounts import own_trade_view
 from outcry.node.api.routes.offers import private_trade
 from outcry.node.api.texts import hexed
-from outcry.storage import Index, MarginEntryRow, PrivateTradeRow, TradeRow
+from outcry.storage import Index, PrivateTradeRow, TradeRow
 
 _READ_GROWTH: Final = 4  # each reading of a market's fills is so many times as long as the last
-_ROLES_WITHOUT_TRADE: Final = {"deleveraging": "taker", "counterparty": "maker", "end": "taker"}
+
+
+class FillSource(Protocol):
+    """A feature's additions to the fills of accounts; its service lists them in `FILL_SOURCES`."""
+
+    def markets(self, index: Index, account: bytes) -> set[int]:
+        """Return the markets in which the feature may have fills of this account."""
+
+    def complete(
+        self,
+        reader: "FillReader",
+        account: bytes,
+        market: int,
+        count: int,
+        fills: list[AccountFillView],
+    ) -> list[AccountFillView]:
+        """Return `fills` with the feature's details, and with its own newest `count` fills."""
+
+
+@cache
+def _fill_sources() -> Sequence[FillSource]:
+    return features.declared("service", "FILL_SOURCES")
 
 
 @dataclass(frozen=True)
@@ -33,9 +55,13 @@ class FillReader:
         sources = [
             self._of_market(account, one)
             for account in accounts
-            for one in (sorted(self.index.traded_markets(account)) if market is None else [market])
+            for one in (self._markets(account) if market is None else [market])
         ]
         return list(islice(heapq.merge(*sources, key=lambda fill: -fill.height), self.limit))
+
+    def _markets(self, account: bytes) -> list[int]:
+        others = [source.markets(self.index, account) for source in _fill_sources()]
+        return sorted(self.index.traded_markets(account).union(*others))
 
     def _of_market(self, account: bytes, market: int) -> Iterator[AccountFillView]:
         """Fills, newest first. More are read only when those before have been taken."""
@@ -52,31 +78,11 @@ class FillReader:
         index, height = self.index, self.height
         trades = index.account_trades(account, market, count, height_max=height)
         private = index.private_trades(account, count, market=market, height_max=height)
-        fills = self._join(
-            iter(index.position_entries(account, market, count, height)),
-            deque(self._of_trade(row, account) for row in trades),
-            deque(self._of_private(row, account) for row in private),
-        )
+        fills = [self._of_trade(row, account) for row in trades]
+        fills += [self._of_private(row, account) for row in private]
+        for source in _fill_sources():
+            fills = source.complete(self, account, market, count, fills)
         return sorted(fills, key=lambda fill: -fill.height)[:count]
-
-    def _join(
-        self, entries: Iterator[MarginEntryRow], *queues: deque[AccountFillView]
-    ) -> Iterator[AccountFillView]:
-        """Pair one market's trades with its margin entries. All come newest first."""
-        for entry in entries:
-            if entry.kind in _ROLES_WITHOUT_TRADE:
-                yield self._of_entry(entry)
-                continue
-            matching = [queue for queue in queues if queue and _is_part(entry, queue[0])]
-            if not matching:  # its trade is older than those that were read
-                break
-            fill = min(matching, key=lambda queue: queue[0].size).popleft()
-            # A trade that reverses a position closes it first, with an entry of its own.
-            closing = next(entries, entry) if abs(entry.size) < fill.size else entry
-            cause = fill.cause if entry.kind == "trade" else entry.kind
-            yield replace(fill, cause=cause, realised=closing.units)
-        for queue in queues:
-            yield from queue
 
     def _of_trade(self, row: TradeRow, account: bytes) -> AccountFillView:
         return AccountFillView(
@@ -104,28 +110,3 @@ class FillReader:
             cause="private",
             realised=None,
         )
-
-    def _of_entry(self, row: MarginEntryRow) -> AccountFillView:
-        assert row.market is not None, "every position is in a market"
-        return AccountFillView(
-            number=0,
-            time_ms=row.time_ms,
-            height=row.height,
-            price=row.price,
-            size=abs(row.size),
-            side="buy" if row.size > 0 else "sell",
-            role=_ROLES_WITHOUT_TRADE[row.kind],
-            order=0,
-            fee=row.fee,
-            account=hexed(row.account),
-            market=self.symbols[row.market],
-            cause=row.kind,
-            realised=row.units,
-        )
-
-
-def _is_part(entry: MarginEntryRow, fill: AccountFillView) -> bool:
-    """Whether a fill can have made this margin entry, as its last or only one."""
-    lots = entry.size if fill.side == "buy" else -entry.size
-    is_alike = (entry.height, entry.price, entry.fee) == (fill.height, fill.price, fill.fee)
-    return is_alike and 0 < lots <= fill.size

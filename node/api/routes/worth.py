@@ -11,6 +11,7 @@ from outcry.answers.markets import Interval
 from outcry.answers.parameters import GivenHex20, GivenSymbol
 from outcry.answers.queries import Nothing
 from outcry.features.perpetuals.rules.views import MarginView
+from outcry.features.perpetuals.service.worth import margin_changes
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.route import RECORDING_INTERVAL_S, Call, Route
 from outcry.node.api.routes.risk import holder_of, reference_of
@@ -62,6 +63,7 @@ def _portfolio(node: NodeInterface, owner: bytes, reference: int) -> Portfolio:
         markets=list(exchange.markets),
         priced=node.genesis.exchange.markets,
         reference=reference,
+        margin_history=margin_changes,
         holdings=[held for read in readers for one in addresses if (held := read(exchange, one))],
     )
 

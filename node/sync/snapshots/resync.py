@@ -31,6 +31,7 @@ from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.config import Config
 from outcry.node.sync.snapshots.joining import Joining, ask_for_blocks
 from outcry.node.sync.snapshots.progress import shown
+from outcry.node.tables import feature_tables
 from outcry.primitives.runtime.durable import sync_directory
 from outcry.primitives.runtime.locking import FileLock
 from outcry.storage import Index, SnapshotFolder
@@ -135,7 +136,7 @@ class Resync:
         path = self._staging / self._config.index_path.name
         for suffix in _SQLITE_SUFFIXES:
             Path(f"{path}{suffix}").unlink(missing_ok=True)
-        return Index.open(path, self._genesis.network_id())
+        return Index.open(path, self._genesis.network_id(), tables=feature_tables())
 
 
 def finish_resync(config: Config, network: bytes) -> None:
@@ -160,7 +161,10 @@ def _copy_local_data(ready: Path, index: Path, network: bytes) -> None:
     if (ready / "old").exists() or not (ready / index.name).exists():
         return
     log.info("resync_copying", what="pins, files, chat and candles")
-    with Index.open(index, network) as old, Index.open(ready / index.name, network) as new:
+    with (
+        Index.open(index, network, tables=feature_tables()) as old,
+        Index.open(ready / index.name, network, tables=feature_tables()) as new,
+    ):
         new.carry_over(old)
     (ready / "old").mkdir()
     sync_directory(ready)

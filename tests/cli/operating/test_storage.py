@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 
 from outcry.node.keys import create_keys
+from outcry.node.tables import feature_tables
 from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
 from outcry.primitives.ipfs.dagcbor import Link
@@ -54,7 +55,7 @@ def node(tmp_path: Path) -> Validator:
 
 
 def with_index(node: Validator, work: Callable[[Index], Any]) -> Any:
-    index = Index.open(node.data / "index.db", node.network)
+    index = Index.open(node.data / "index.db", node.network, tables=feature_tables())
     try:
         return work(index)
     finally:

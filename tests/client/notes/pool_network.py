@@ -24,6 +24,7 @@ from outcry.features.notes.service.settings import PoolSection
 from outcry.node.api.server import serve_api
 from outcry.node.config import ApiSection
 from outcry.node.keys import create_keys
+from outcry.node.tables import feature_tables
 from outcry.primitives import groth16
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
@@ -154,7 +155,9 @@ async def _world_with_pool(directory: Path) -> AsyncIterator[World]:
         plain, version=VERSION, exchange=replace(plain.exchange, vault_version=2, pool=terms)
     )
     api = ApiSection(requests_per_second=10**6)
-    with closing(Index.open(directory / "index.db", genesis.network_id())) as index:
+    with closing(
+        Index.open(directory / "index.db", genesis.network_id(), tables=feature_tables())
+    ) as index:
         world = World(LocalNode(genesis, keys, index, api, pool=PoolSection(workers=0)), keys)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(world.run)

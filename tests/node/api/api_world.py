@@ -56,6 +56,7 @@ from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import held_status, recorded_status
 from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.claims import Page, claims_of
+from outcry.node.tables import feature_tables
 from outcry.node.telemetry.metrics import Metric, from_statistics
 from outcry.node.telemetry.status import Settled
 from outcry.primitives import codec
@@ -528,7 +529,7 @@ async def open_world(
     """A world with an empty index in `directory`; `api` changes the [api] section."""
     keys = [create_keys() for _ in range(validators)]
     genesis = replace(make_genesis(keys, staked=bool(staked)), version=version)
-    index = Index.open(directory / "index.db", genesis.network_id())
+    index = Index.open(directory / "index.db", genesis.network_id(), tables=feature_tables())
     try:
         world = World(LocalNode(genesis, keys, index, ApiSection(**api)), keys)
         async with trio.open_nursery() as nursery:

@@ -13,6 +13,7 @@ from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.server import SyncServer
 from outcry.node.sync.wire import NodeKind
+from outcry.node.tables import feature_tables
 from outcry.p2p import quiet_libp2p
 from outcry.storage import Index
 from tests.node.orders.test_unsealing import COUNT, EVERYBODY, Hall
@@ -64,7 +65,7 @@ async def test_it_is_opened_with_the_shares_of_those_who_are_gone(tmp_path, gone
     if spoilt is not None:
         admitted = with_spoilt_box(admitted, spoilt)
     async with open_mesh(COUNT) as networks, trio.open_nursery() as nursery:
-        index = Index.open(tmp_path / "index.db", hall.network)
+        index = Index.open(tmp_path / "index.db", hall.network, tables=feature_tables())
         everybody = [Validator(hall, place, each, index) for place, each in enumerate(networks)]
         following = {
             each.peer_id: place for place, each in enumerate(networks) if place not in gone

@@ -13,6 +13,7 @@ from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.resync import STALLS_BELIEVED, Resync, finish_resync
 from outcry.node.sync.wire import PROTOCOL_CHAIN, PROTOCOL_SETS
+from outcry.node.tables import feature_tables
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import ChainRecord, ChatRow, Index, SnapshotFolder, TradeRow
@@ -46,7 +47,7 @@ def stuck_node(world, name="stuck", keep="100 GB"):
     data, known = config.index_path.parent, world.node.index
     SnapshotFolder(data / "snapshots")
     (data / "journal.db").write_text("votes")
-    with Index.open(config.index_path, world.network) as index:
+    with Index.open(config.index_path, world.network, tables=feature_tables()) as index:
         for row in known.heights(1, STUCK_AT, STUCK_AT):
             blocks = [(cid, known.blocks.get(cid)) for cid in (row.block, row.batch)]
             trade = TradeRow(0, row.height, row.time_ms, row.height, 7, 1, 0, b"", b"", 1, 2, 0, 0)
@@ -84,8 +85,12 @@ async def attempt(world, node, wires, height=STUCK_AT):
 def assert_resynced(world, node):
     height, known = world.snapshot.manifest.height, world.node.index
     with (
-        Index.open(node.config.index_path, world.network) as index,
-        Index.open(node.data / f"history-before-{height}" / "index.db", world.network) as old,
+        Index.open(node.config.index_path, world.network, tables=feature_tables()) as index,
+        Index.open(
+            node.data / f"history-before-{height}" / "index.db",
+            world.network,
+            tables=feature_tables(),
+        ) as old,
     ):
         state = newest_state(SnapshotFolder(node.data / "snapshots"), index, world.node.genesis)
         assert follow(world, state, height + 1) == [known.newest().root]
@@ -105,7 +110,7 @@ def assert_resynced(world, node):
 
 def assert_unchanged(world, node):
     finish_resync(node.config, world.network)
-    with Index.open(node.config.index_path, world.network) as index:
+    with Index.open(node.config.index_path, world.network, tables=feature_tables()) as index:
         assert (index.oldest().height, index.newest().height) == (1, STUCK_AT)
 
 
@@ -164,7 +169,10 @@ async def test_the_snapshot_is_dropped_if_the_blocks_arrive_meanwhile(world):
 async def test_a_second_process_does_not_replace_the_index_of_a_running_node(world):
     node = stuck_node(world)
     assert await attempt(world, node, peers(world))
-    with Index.open(node.config.index_path, world.network), pytest.raises(IndexInUse):
+    with (
+        Index.open(node.config.index_path, world.network, tables=feature_tables()),
+        pytest.raises(IndexInUse),
+    ):
         finish_resync(node.config, world.network)
 
 

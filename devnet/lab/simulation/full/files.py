@@ -8,6 +8,7 @@ from outcry.consensus import ONCE_KINDS
 from outcry.devnet.lab.simulation.disk import Disk
 from outcry.node.agreement.flush import ROLLUP_KIND
 from outcry.node.opening import JOURNAL_BYTES_MAX
+from outcry.node.tables import feature_tables
 from outcry.storage import Index, Journal
 
 JOURNAL_PATH = Path("/journal.db")
@@ -37,7 +38,7 @@ def empty_image(network: bytes, owner: bytes, block: tuple[bytes, bytes]) -> dic
     `block` is the genesis as an IPLD block, (CID, bytes).
     """
     disk = Disk(random.Random(0))
-    index = Index.open(INDEX_PATH, network, medium=disk)
+    index = Index.open(INDEX_PATH, network, tables=feature_tables(), medium=disk)
     index.blocks.put(*block)
     open_journal(disk, owner, network, False).close()
     index.close()

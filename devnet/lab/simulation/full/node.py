@@ -38,6 +38,7 @@ from outcry.node.execution.upgrading import KNOWN
 from outcry.node.faults import VersionUnknown
 from outcry.node.orders.intake import REPEATED_ITEMS_MAX
 from outcry.node.settlement.observer import ENTRIES_PER_VIEW_ITEMS_MAX, HEARTBEAT_MS
+from outcry.node.tables import feature_tables
 from outcry.node.validators.participation import Participation
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
@@ -131,7 +132,7 @@ class FullNode:
     def _open(self) -> FullProcess:
         """Index first, then the journal: who has blocks and no journal has signed before."""
         network = self._network
-        index = Index.open(INDEX_PATH, network, medium=self.disk)
+        index = Index.open(INDEX_PATH, network, tables=feature_tables(), medium=self.disk)
         try:
             signed = index.newest() is not None
             journal = self._open_journal(self.disk, self._key.public, network, signed)

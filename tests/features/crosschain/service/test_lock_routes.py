@@ -11,6 +11,7 @@ from outcry.client.transport.http import Nodes
 from outcry.devnet.creation import STAKE_MIN_UNITS, STAKE_TOKEN
 from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS
 from outcry.features.crosschain.service import RECORDERS, ROUTES
+from outcry.features.crosschain.service.tables import LockRow
 from outcry.features.crosschain.types import queries
 from outcry.features.pricing.types.queries import INCOME
 from outcry.node.node import Node
@@ -123,7 +124,8 @@ async def test_pages_and_the_index_of_a_joining_node_have_each_lock(node, solver
         last = await solver.client.query(query, **asked, **{cursor: first.next})
         assert [bytes.fromhex(one.id[2:]) for one in first.locks + last.locks] == wanted
         assert last.next is None
-    rows = RECORDERS[0].add_snapshot(ChainRecord(None), node._validator.node.exchange).locks
+    record = RECORDERS[0].add_snapshot(ChainRecord(None), node._validator.node.exchange)
+    rows = record.rows_of(LockRow)
     assert {row.lock for row in rows if row.account == solver.address} == {*ids}
 
 

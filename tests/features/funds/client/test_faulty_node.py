@@ -25,7 +25,7 @@ def test_the_monitor_waits_for_a_busy_index(alice, monkeypatch):
         return []
 
     monkeypatch.setattr(reading, "BUSY_PAUSE_MS", 0)
-    monkeypatch.setattr(Index, "expired_tickets", busy)
+    monkeypatch.setattr(Index, "rows_after", busy)
     alice.funds.queues()
     assert faults == []
 

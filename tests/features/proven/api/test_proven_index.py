@@ -6,11 +6,12 @@ import apsw
 import pytest
 
 from outcry.exchange.types.actions import Side
-from outcry.features.proven.service import HOLDINGS, RECORDERS
+from outcry.features.proven.service import HOLDINGS, RECORDERS, tables
 from outcry.features.proven.service.history import order_view
 from outcry.features.proven.types.actions import CancelProven
 from outcry.features.states.types.slots import Target
 from outcry.node.risk.past import Reading
+from outcry.node.tables import feature_tables
 from outcry.storage import BlockRow, ChainRecord, Index, _pruning
 from tests.all_features.readers import Recorder
 from tests.exchange.world import NETWORK, restored
@@ -41,8 +42,11 @@ class RecordedWorld(ProvenWorld):
         return self.file
 
     def orders(self, account):
-        rows = self.index.proven_orders(self.traders[account].address, "all", 100)
+        rows = self.index.page(tables.ORDERS_OF_OWNER["all"], (self.traders[account].address,), 100)
         return [(one.state, one.remaining, one.filled, one.void) for one in map(order_view, rows)]
+
+    def recorded_trades(self):
+        return self.index.page(tables.TRADES_OF_MARKET, ("BASE-QUOTE",), 9)
 
     def commit(self):
         self.wait(TERMS.block_s)
@@ -56,7 +60,7 @@ class RecordedWorld(ProvenWorld):
 @pytest.fixture
 def world(tmp_path):
     world = RecordedWorld.opened()
-    with closing(Index.open(tmp_path / "index.db", NETWORK)) as world.file:
+    with closing(Index.open(tmp_path / "index.db", NETWORK, tables=feature_tables())) as world.file:
         yield world
 
 
@@ -95,10 +99,10 @@ def test_pruning_keeps_open_orders_and_all_that_is_not_final(world, monkeypatch)
         world.place(BOB, Side.BUY, 10, 1)
         finish()
     assert world.orders(BOB) == [("matched", 0, 1, 0), ("committed", 0, 1, 0)]
-    assert [row.trade for row in world.index.proven_trades("BASE-QUOTE", 9)] == [3, 2]
+    assert [row.trade for row in world.recorded_trades()] == [3, 2]
     world.settle()
     world.prune()
-    assert (world.orders(BOB), world.index.proven_trades("BASE-QUOTE", 9)) == ([], [])
+    assert (world.orders(BOB), world.recorded_trades()) == ([], [])
     assert world.orders(ALICE) == [("open", 2, 3, 0)]
 
 
@@ -139,15 +143,16 @@ def test_earlier_holdings_are_what_the_ledger_had_but_for_void_trades(world):
 
 def test_no_page_scans_or_sorts_a_table(tmp_path, monkeypatch):
     asked = []
-    with closing(Index.open(tmp_path / "index.db", NETWORK)) as index:
+    with closing(Index.open(tmp_path / "index.db", NETWORK, tables=feature_tables())) as index:
         monkeypatch.setattr(index, "_many", lambda _kind, sql, *values: asked.append((sql, values)))
-        index.proven_trades("BASE-QUOTE", 9)
-        index.proven_fills(ALICE, 1, 9)
+        index.page(tables.TRADES_OF_MARKET, ("BASE-QUOTE",), 9)
+        index.page(tables.FILLS_OF_ORDER, (ALICE, 1), 9)
         for status in "open", "all":
-            index.proven_orders(b"", status, 9)
+            index.page(tables.ORDERS_OF_OWNER[status], (b"",), 9)
         for only in None, "fills", "movements", "void":
-            index.proven_entries(b"", only, 9)
+            index.page(tables.ENTRIES_OF_OWNER[only], (b"",), 9)
     with closing(apsw.Connection(str(tmp_path / "index.db"))) as connection:
         for sql, values in asked:
             plan = [row[-1] for row in connection.execute(f"EXPLAIN QUERY PLAN {sql}", values)]
-            assert [(step[:6], step.count("?")) for step in plan] == [("SEARCH", 2), ("SEARCH", 1)]
+            steps = [(step.split()[0], step.count("?")) for step in plan]
+            assert steps == [("SEARCH", sql.count("?") - 1), ("CORRELATED", 0), ("SEARCH", 1)]

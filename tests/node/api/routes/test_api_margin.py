@@ -25,6 +25,7 @@ from outcry.node.api.channels import watched
 from outcry.node.execution.state import State
 from outcry.node.sync.snapshots.contents import install
 from outcry.node.sync.snapshots.history import History
+from outcry.node.tables import feature_tables
 from outcry.storage import Index
 from tests.node.api.api_client import connected
 from tests.node.api.api_perpetual_world import BTC, DOLLAR, PERP, PRICE, SYMBOL, USD, open_perpetual
@@ -238,7 +239,9 @@ async def test_a_node_that_joins_knows_what_a_backstop_offer_has_taken(world, tm
     await world.move(SHORT)
     (offer,) = (await world.margin(world.bob))["backstops"]
     state = State(world.node.exchange, None, world.node.ledger.upgrades)
-    with closing(Index.open(tmp_path / "joined.db", world.node.network)) as index:
+    with closing(
+        Index.open(tmp_path / "joined.db", world.node.network, tables=feature_tables())
+    ) as index:
         install(state, History([], [], [], []), [b"block", b"batch"], index, [])
         (row,) = index.orders(world.bob.address, status="waiting", limit=10)
     assert row.kind == "backstop"

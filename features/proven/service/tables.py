@@ -1,0 +1,149 @@
+"""The index's tables of the proven ledger. A `block` is a proven block's serial number."""
+
+from typing import Final, NamedTuple
+
+from outcry.storage import Table, Update
+
+
+class ProvenOrderRow(NamedTuple):
+    """An order that has `traded` lots, `void` ones included; the last of them in `block`.
+
+    Once it has left its book, it has a `reason` and the height at which it `ended`. Its `position`
+    and its block's `state` are known only when reading.
+    """
+
+    height: int
+    time_ms: int
+    owner: bytes
+    account: int
+    rank: int
+    market: str
+    side: int
+    price: int
+    size: int
+    until_s: int
+    traded: int = 0
+    block: int = 0
+    void: int = 0
+    reason: str = ""
+    ended: int = 0
+    position: int = 0
+    state: str = ""
+
+
+class ProvenEntryRow(NamedTuple):
+    """The encoded `event` of a movement, or of a fill of `lots` of the order with this `rank`.
+
+    Only the taker's fill has a `market` and a `trade`. `voided` is the height at which its block
+    became void, or 0. See `ProvenOrderRow` for the last two fields.
+    """
+
+    height: int
+    time_ms: int
+    owner: bytes
+    account: int
+    block: int
+    event: bytes
+    rank: int = 0
+    lots: int = 0
+    market: str = ""
+    trade: int = 0
+    voided: int = 0
+    position: int = 0
+    state: str = ""
+
+
+class ProvenOrderEnd(NamedTuple):
+    """An order has left its book."""
+
+    account: int
+    rank: int
+    reason: str
+    height: int
+
+
+class ProvenBlockRow(NamedTuple):
+    """A block has had this `state` `since` a height."""
+
+    block: int
+    state: str
+    since: int
+
+
+_ADD_FILLS: Final = """
+UPDATE proven_orders SET traded = traded + fills.lots, block = fills.block FROM (
+    SELECT account, rank, sum(lots) AS lots, max(block) AS block FROM incoming
+    WHERE lots != 0 GROUP BY account, rank
+) AS fills WHERE proven_orders.account = fills.account AND proven_orders.rank = fills.rank
+"""
+_END_ORDERS: Final = """
+UPDATE proven_orders SET reason = incoming.reason, ended = incoming.height FROM incoming
+WHERE proven_orders.account = incoming.account AND proven_orders.rank = incoming.rank
+"""
+_VOID_FILLS: Final = """
+UPDATE proven_orders SET void = void + fills.lots FROM (
+    SELECT account, rank, sum(lots) AS lots FROM proven_entries
+    WHERE block IN (SELECT block FROM incoming WHERE state = 'void') GROUP BY account, rank
+) AS fills WHERE proven_orders.account = fills.account AND proven_orders.rank = fills.rank
+"""
+_VOID_ENTRIES: Final = """
+UPDATE proven_entries SET voided = (
+    SELECT max(since) FROM incoming WHERE state = 'void' AND block = proven_entries.block
+) WHERE block IN (SELECT block FROM incoming WHERE state = 'void')
+"""
+
+
+def _block_state(table: str) -> str:
+    """The SQL expression for the state of a row's block. A block has no row until it is cut."""
+    return f"coalesce((SELECT state FROM proven_blocks WHERE block = {table}.block), 'matched')"
+
+
+def _is_settled(table: str) -> str:
+    """The SQL condition that a row has no block, or one that was final or void before `:below`."""
+    return f"""(block = 0 OR EXISTS(SELECT 1 FROM proven_blocks
+        WHERE block = {table}.block AND state IN ('final', 'void') AND since < :below))"""
+
+
+BLOCKS: Final = Table(
+    "proven_blocks", ProvenBlockRow, retention="forever", key="block", replace_by=("block",)
+)
+
+ORDERS: Final = Table(
+    "proven_orders",
+    ProvenOrderRow,
+    retention="short",
+    updates=[
+        Update(ProvenEntryRow, ("account", "rank", "lots", "block"), _ADD_FILLS),
+        Update(ProvenOrderEnd, ProvenOrderEnd._fields, _END_ORDERS),
+        Update(ProvenBlockRow, ("block", "state"), _VOID_FILLS),
+    ],
+    final_if=f"ended > 0 AND ended < :below AND {_is_settled('proven_orders')}",
+    computed={"state": _block_state("proven_orders")},
+)
+ORDERS_BY_RANK: Final = ORDERS.add_index("proven_orders_by_rank", "account", "rank", is_unique=True)
+ORDERS_OF_OWNER: Final = {
+    "all": ORDERS.add_index("proven_orders_of_owner", "owner", "position"),
+    "open": ORDERS.add_index("proven_orders_open", "owner", "position", where="ended = 0"),
+}
+
+ENTRIES: Final = Table(
+    "proven_entries",
+    ProvenEntryRow,
+    retention="long",
+    updates=[Update(ProvenBlockRow, ProvenBlockRow._fields, _VOID_ENTRIES)],
+    final_if=_is_settled("proven_entries"),
+    computed={"state": _block_state("proven_entries")},
+)
+ENTRIES.add_index("proven_entries_of_block", "block")  # for the updates after a revert
+ENTRIES_OF_OWNER: Final = {
+    None: ENTRIES.add_index("proven_entries_of_owner", "owner", "position"),
+    "void": ENTRIES.add_index("proven_entries_void", "owner", "position", where="voided != 0"),
+    "movements": ENTRIES.add_index("proven_movements", "owner", "position", where="lots = 0"),
+    "fills": ENTRIES.add_index("proven_fills", "owner", "position", where="lots != 0"),
+}
+FILLS_OF_ORDER: Final = ENTRIES.add_index(
+    "proven_fills_of_order", "account", "rank", "position", where="lots != 0"
+)
+TRADES_OF_MARKET: Final = ENTRIES.add_index("proven_trades", "market", "trade", where="trade != 0")
+
+TABLES = [BLOCKS, ORDERS, ENTRIES]

@@ -1,0 +1,87 @@
+"""Creates and writes declared tables in SQLite; see `storage.tables`."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from operator import attrgetter
+from typing import Any, Final, NamedTuple, get_args
+
+import apsw
+
+from outcry.storage._bulk import execute_rows
+from outcry.storage.tables import POSITION, Table, TableIndex, Update
+
+_SQL_TYPES: Final[dict[object, str]] = {int: "INTEGER", str: "TEXT", bytes: "BLOB"}
+
+
+class _Write(NamedTuple):
+    """A statement for `execute_rows` that takes these `fields` of all rows of one type."""
+
+    row: type
+    fields: Sequence[str]
+    sql: str
+
+
+class DeclaredTables:
+    """The declared tables of one index. `schema` has their CREATE statements, by name."""
+
+    def __init__(self, tables: Sequence[Table[Any]]) -> None:
+        self.tables = tables
+        self.schema: dict[str, str] = {}
+        for name, sql in _schema(tables):
+            if name in self.schema:
+                raise TypeError(f"two tables or indexes are called {name}; rename one of them")
+            self.schema[name] = sql
+        self._writes = [_insert(table) for table in tables]
+        self._writes += [_update(update) for table in tables for update in table.updates]
+        self._row_types = {write.row for write in self._writes}
+
+    def write(self, connection: apsw.Connection, rows: Iterable[NamedTuple]) -> None:
+        """Insert each row into the table of its type, then run the updates that the rows cause."""
+        by_type: dict[type, list[NamedTuple]] = {}
+        for row in rows:
+            by_type.setdefault(type(row), []).append(row)
+        if unknown := by_type.keys() - self._row_types:
+            raise TypeError(f"no table takes a {unknown.pop().__name__}; list its table in TABLES")
+        for kind, fields, sql in self._writes:
+            if kind in by_type:
+                values = map(attrgetter(*fields), by_type[kind])
+                execute_rows(connection, sql, list(values if len(fields) > 1 else zip(values)))
+
+
+def _schema(tables: Iterable[Table[Any]]) -> Iterator[tuple[str, str]]:
+    for table in tables:
+        columns = ", ".join(_column(table, name) for name in table.columns)
+        yield table.name, f"CREATE TABLE {table.name}(\n    {columns}\n) STRICT"
+        for index in table.indexes:
+            yield index.name, _create_index(index)
+
+
+def _column(table: Table[Any], name: str) -> str:
+    if name.upper() in apsw.keywords:
+        raise TypeError(f"the column {table.name}.{name} is a keyword of SQL; rename the field")
+    kind = table.columns[name]
+    if optional := get_args(kind):
+        return f"{name} {_SQL_TYPES[optional[0]]}"
+    return f"{name} {_SQL_TYPES[kind]} {'PRIMARY KEY' if name == table.key else 'NOT NULL'}"
+
+
+def _create_index(index: TableIndex[Any]) -> str:
+    kind = "UNIQUE INDEX" if index.is_unique else "INDEX"
+    sql = f"CREATE {kind} {index.name} ON {index.table.name}({', '.join(index.columns)})"
+    return f"{sql} WHERE {index.where}" if index.where else sql
+
+
+# OR FAIL saves a statement's undo log; after a failure the whole transaction is undone anyway.
+def _insert(table: Table[Any]) -> _Write:
+    fields = [name for name in table.columns if not name == table.key == POSITION]
+    sql = f"INSERT OR FAIL INTO {table.name}({', '.join(fields)}) {{rows}}"
+    if table.replace_by:
+        changes = [f"{name} = excluded.{name}" for name in fields if name not in table.replace_by]
+        action = f"UPDATE SET {', '.join(changes)}" if changes else "NOTHING"
+        sql += f" ON CONFLICT({', '.join(table.replace_by)}) DO {action}"
+    return _Write(table.row, fields, sql)
+
+
+def _update(update: Update) -> _Write:
+    incoming = f"WITH incoming({', '.join(update.fields)}) AS ({{rows}})"
+    sql = update.sql.replace("UPDATE", "UPDATE OR FAIL", 1)
+    return _Write(update.cause, update.fields, f"{incoming} {sql}")

@@ -1,0 +1,82 @@
+"""Reading declared tables. Each query searches one table index, so none scans or sorts a table."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from outcry.storage._reading import Reading, Row, cursor, integer, rows_at_most
+from outcry.storage.tables import TableIndex
+
+Prefix = Sequence[int | str | bytes]
+"""The values that rows have in the first columns of a table index."""
+
+
+class TableQueries(Reading):
+    """The queries for the tables that features declare."""
+
+    def find(self, by: TableIndex[Row], prefix: Prefix) -> Row | None:
+        """Return a row that has this prefix, or None."""
+        sql = _select(by, *_equal(by.columns[: len(prefix)]))
+        return self._one(by.table.row, f"{sql} LIMIT 1", *_checked(prefix))
+
+    def page(
+        self,
+        by: TableIndex[Row],
+        prefix: Prefix,
+        limit: int,
+        before: int | None = None,
+        *,
+        height_max: int | None = None,
+    ) -> list[Row]:
+        """Return rows in descending order of the table index's last column, from below `before`.
+
+        `prefix` has the values of all other columns. Rows above `height_max` are left out.
+        """
+        *first, last = by.columns
+        conditions, values = [*_equal(first), f"{last} < ?"], [*_checked(prefix), cursor(before)]
+        if height_max is not None:
+            conditions.append("height <= ?")
+            values.append(integer(height_max))
+        sql = f"{_select(by, *conditions)} ORDER BY {last} DESC LIMIT ?"
+        return self._many(by.table.row, sql, *values, rows_at_most(limit))
+
+    def rows_after(self, by: TableIndex[Row], after: Prefix, limit: int) -> list[Row]:
+        """Return rows in ascending order of the table index's columns and the table's key.
+
+        `after` has these values of the last row of the previous page.
+        """
+        order = ", ".join(dict.fromkeys([*by.columns, by.table.key]))
+        sql = _select(by, f"({order}) > ({', '.join('?' * len(after))})")
+        sql += f" ORDER BY {order} LIMIT ?"
+        return self._many(by.table.row, sql, *after, rows_at_most(limit))
+
+    def distinct(self, by: TableIndex[Any], prefix: Prefix) -> set[int]:
+        """Return the ids, such as those of markets, in the column that follows the prefix."""
+        rows = _source(by, *_equal(by.columns[: len(prefix)]))
+        return self._distinct(by.columns[len(prefix)], rows, *_checked(prefix))
+
+    def _distinct(self, column: str, rows: str, *values: Any) -> set[int]:
+        # Each step seeks the next value in an index, where DISTINCT would read every row.
+        sql = f"""WITH RECURSIVE found(id) AS (
+            VALUES(-1) UNION ALL SELECT (SELECT min({column}) FROM {rows} AND {column} > found.id)
+            FROM found WHERE id IS NOT NULL) SELECT id FROM found WHERE id >= 0"""
+        with self._readers.reading() as connection:
+            found: list[Any] = connection.execute(sql, values).fetchall()
+        return {value for (value,) in found}
+
+
+def _select(by: TableIndex[Any], *conditions: str) -> str:
+    fields = [by.table.computed.get(name, name) for name in by.table.row._fields]
+    return f"SELECT {', '.join(fields)} FROM {_source(by, *conditions)}"
+
+
+def _source(by: TableIndex[Any], *conditions: str) -> str:
+    where = " AND ".join([f"({by.where or 'true'})", *conditions])
+    return f"{by.table.name} INDEXED BY {by.name} WHERE {where}"
+
+
+def _equal(columns: Sequence[str]) -> list[str]:
+    return [f"{name} = ?" for name in columns]
+
+
+def _checked(prefix: Prefix) -> Prefix:
+    return [integer(value) if isinstance(value, int) else value for value in prefix]
