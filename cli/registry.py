@@ -84,7 +84,7 @@ _CORE = [
     Command("signer", Heading.OPERATING, "outcry.cli.operating.signer"),
     Command("devnet", Heading.NETWORKS, "outcry.cli.devnet.group"),
     Command("settlement", Heading.NETWORKS, "outcry.cli.operating.settlement"),
-    Command("ceremony", Heading.NETWORKS, "outcry.cli.operating.ceremony"),
+    Command("ceremony", Heading.NETWORKS, "outcry.features.states.cli.ceremony"),
 ]
 
 

@@ -11,7 +11,6 @@ contributions  who has multiplied the secrets: signatures, proofs of knowledge, 
 powers         the points of the first round
 keys           the points of the second round
 arithmetic     long computations on points, on all cores
-states         the statements and the result of a ceremony for proven states
 files          the file that is passed on
 faults         what can be wrong
 """

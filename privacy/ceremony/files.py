@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Final
 
+from outcry.features.states.lib.ceremony import sizes_of
 from outcry.primitives import codec
 from outcry.primitives.formats import WRITTEN_LATER, is_later
 from outcry.primitives.notes.keys import VerifyingKeys
@@ -25,7 +26,6 @@ from outcry.privacy.ceremony.faults import (
     CeremonyUnusable,
     NotItsKeys,
 )
-from outcry.privacy.ceremony.states import sizes_of
 from outcry.privacy.keys import ProvingKeys
 
 FORMAT: Final = "outcry/ceremony/1"

@@ -89,9 +89,9 @@ def check(options: ContractOptions) -> None:
 
 
 def _keys(folder: Path | None) -> "StateKeys":
+    from outcry.features.states.lib.ceremony import VERIFYING_FILE
     from outcry.features.states.types.keys import StateKeys, development_state_keys
     from outcry.primitives import codec
-    from outcry.privacy.ceremony.states import VERIFYING_FILE
 
     if folder is None:
         return development_state_keys()

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from outcry.cli.operating import ceremony as commands
 from outcry.client import Wallet
+from outcry.features.states.cli import ceremony as commands
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.ceremony import files
 from outcry.privacy.keys import ProvingKeys

@@ -7,6 +7,7 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client import Wallet
+from outcry.features.states.lib import ceremony as states
 from outcry.features.states.lib.keys import keep_key, load_key, statement_of
 from outcry.features.states.lib.statements import ExitClaim
 from outcry.features.states.settlement.connection import EvmConnection, StateCall
@@ -15,7 +16,7 @@ from outcry.features.states.types.keys import StateKeys
 from outcry.features.states.types.slots import Target
 from outcry.primitives import codec, groth16
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.privacy.ceremony import Ceremony, files, states
+from outcry.privacy.ceremony import Ceremony, files
 from outcry.privacy.circuit import Statement
 from outcry.privacy.groth16.prover import Prover
 from outcry.settlement import dev_key
@@ -102,7 +103,7 @@ def test_a_receipt_shows_that_a_contribution_was_dropped(ceremony):
 
 
 def test_neither_an_option_nor_a_file_has_other_sizes_compiled(ceremony, monkeypatch):
-    monkeypatch.setattr("outcry.cli.operating.ceremony._circuits", lambda: CIRCUITS)
+    monkeypatch.setattr("outcry.features.states.cli.ceremony._circuits", lambda: CIRCUITS)
     for sizes in ("", "47", "1000000"):
         assert "11,47" in ceremony("begin", "--states", sizes, code=2).err
     rows = CIRCUITS["opening"]
@@ -142,7 +143,7 @@ def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, outcry,
 def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeypatch):
     keys = finished(ceremony, "11")
     forged = replace(keys, large=replace(keys.large, verifying=keys.exit.verifying))
-    monkeypatch.setattr("outcry.cli.operating.ceremony._deployed_keys", lambda *_: forged)
+    monkeypatch.setattr("outcry.features.states.cli.ceremony._deployed_keys", lambda *_: forged)
     assert "E822" in ceremony("verify", "--contract", "0x" + "11" * 20, code=1).err
 
 

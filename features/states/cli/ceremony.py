@@ -52,7 +52,8 @@ def begin(
     For proven states, invite outsiders: the guarantee is empty if only validators or operators
     contribute.
     """
-    from outcry.privacy.ceremony import Ceremony, files, states
+    from outcry.features.states.lib import ceremony as states
+    from outcry.privacy.ceremony import Ceremony, files
 
     choices = {",".join(map(str, sizes)): sizes for sizes in states.PIECE_SIZES}
     if pieces is not None and pieces not in choices:
@@ -153,7 +154,8 @@ def verify(
     account, and others that you trust, with --contributor.
     """
     from outcry.client import parse_address
-    from outcry.privacy.ceremony import files, states
+    from outcry.features.states.lib import ceremony as states
+    from outcry.privacy.ceremony import files
 
     expected = [parse_address(text) for text in contributors or ()]
     hashes = [_receipt(text) for text in receipts or ()]
@@ -192,7 +194,8 @@ def finish(
 
     The ceremony's file stays as it is, and everybody who finishes it gets the same keys.
     """
-    from outcry.privacy.ceremony import files, states
+    from outcry.features.states.lib import ceremony as states
+    from outcry.privacy.ceremony import files
 
     ceremony = files.read(file)
     target = keys or file.with_suffix(KEYS_SUFFIX)
@@ -213,7 +216,8 @@ def _compare_states(
     ceremony: "Ceremony", folder: Path | None, contracts: str | None, rpc: str
 ) -> dict[str, str]:
     """Check that a folder, deployed contracts or both have the keys of a ceremony."""
-    from outcry.privacy.ceremony import files, states
+    from outcry.features.states.lib import ceremony as states
+    from outcry.privacy.ceremony import files
     from outcry.privacy.ceremony.faults import NotItsVerifier
 
     deployed = None if contracts is None else _deployed_keys(rpc, contracts)
@@ -245,7 +249,7 @@ def _deployed_keys(rpc: str, contracts: str) -> "StateKeys":
 
 
 def _circuits_of(ceremony: "Ceremony") -> "Circuits":
-    from outcry.privacy.ceremony import states
+    from outcry.features.states.lib import ceremony as states
 
     sizes = states.sizes_of(ceremony)
     return states.circuits_of(sizes, counted) if sizes else _circuits()
@@ -284,8 +288,8 @@ def _networks(label: bytes) -> str:
 
 def _report(file: Path, ceremony: "Ceremony", facts: dict[str, str], *, as_json: bool) -> None:
     """Print the contributions, further `facts`, and the next step."""
+    from outcry.features.states.lib.ceremony import sizes_of
     from outcry.primitives.secp256k1 import checksum_address
-    from outcry.privacy.ceremony.states import sizes_of
 
     standing = ceremony.standing()
     if sizes := sizes_of(ceremony):
