@@ -80,6 +80,8 @@ doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]
 """The checks of `outcry doctor`."""
 exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
 """The holdings that `outcry exit` and `outcry exit-offer` take out of the vault's pool."""
+exit_remarks: "Hook[Callable[[Path], Iterator[str]]]" = Hook("exits")
+"""The remarks of `outcry exit` on money that is not in the vault, given `--wallet`."""
 exit_kit_files: "Hook[Callable[[PoolExit, Path | None, Path], None]]" = Hook("exits")
 """The writers of further files for `outcry exit-kit`, given the pool, `--keys` and the folder."""
 export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")

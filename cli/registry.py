@@ -62,7 +62,6 @@ _CORE = [
     Command("gas", Heading.TRADING, "outcry.cli.routing.quote"),
     Command("portfolio", Heading.TRADING, "outcry.cli.routing.portfolio"),
     Command("bot", Heading.TRADING, "outcry.cli.routing.bot"),
-    Command("state", Heading.TRADING, "outcry.features.states.cli.group"),
     Command("status", Heading.REPORTS, "outcry.cli.status"),
     Command("risk", Heading.REPORTS, "outcry.cli.risk"),
     Command("fees", Heading.REPORTS, "outcry.cli.fees"),
@@ -84,7 +83,6 @@ _CORE = [
     Command("signer", Heading.OPERATING, "outcry.cli.operating.signer"),
     Command("devnet", Heading.NETWORKS, "outcry.cli.devnet.group"),
     Command("settlement", Heading.NETWORKS, "outcry.cli.operating.settlement"),
-    Command("ceremony", Heading.NETWORKS, "outcry.features.states.cli.ceremony"),
 ]
 
 

@@ -15,7 +15,8 @@ cli      its `COMMANDS`
 `REQUIRES` in a feature's `__init__.py` names the features that its types and rules import. These
 dependencies have no cycle.
 
-Each layer loads only its own part. docs/architecture.md walks through adding a feature.
+Each layer loads only its own part. Proven states also run without any node, so `states` has further
+parts, which the core does not load. docs/architecture.md walks through adding a feature.
 """
 
 from collections.abc import Iterator
@@ -43,6 +44,7 @@ NAMES: Final = (
     "marketplace",
     "moderation",
     "crosschain",
+    "states",
     "proven",
 )
 

@@ -109,6 +109,8 @@ MOVED: Final = {
     "features.notes.client.finder": "features.loans.client.liquidator",
     "features.notes.client.lender": "features.loans.client.lender",
     "features.notes.client.purse": "features.notes.client.shielded_wallet",
+    "features.states.rules.faults": "features.states.types.errors",
+    "features.states.rules.markets": "features.states.types.markets",
 }
 MOVED_NAMES: Final = {
     "answers.files": {

@@ -33,7 +33,7 @@ from outcry.cli.exits.vault import (
     saved_pool,
     send,
 )
-from outcry.cli.extensions import exit_kit_files
+from outcry.cli.extensions import exit_kit_files, exit_remarks
 from outcry.cli.option_groups import App
 from outcry.cli.options import MAIN_ACCOUNT, WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import (
@@ -129,21 +129,9 @@ def take_out(
                 show()
             raise
         show()
-    _name_proven_states(wallet)
-
-
-def _name_proven_states(wallet: Path) -> None:
-    from outcry.client.store import store_path
-
-    if not store_path(wallet, "states").is_dir():
-        return
-    from outcry.features.states.holder.folder import kept_states
-
-    for kept in kept_states(wallet):
-        say(
-            "money in a proven ledger is not in the vault; take it out with: outcry state exit "
-            f"--contract 0x{kept.deployment.address().hex()} --state {kept.number}"
-        )
+    for remarks in exit_remarks:
+        for line in remarks(wallet):
+            say(line)
 
 
 class _Run:

@@ -1,10 +1,13 @@
-"""Proven states with a plain operator.
+"""Proven states: ZK rollups whose operator cannot take a balance; see docs/internals/states.md.
 
-    holder = StateHolder(state, wallet.evm, StateFolder.beside(wallet_file, state), operator_url)
-    holder.order("XOM-USD", "buy", "5", "1.05")
+types       slots, blocks, the ledger and the verifying keys
+rules       order matching, without I/O
+lib         circuits, proving keys and provers
+settlement  the contracts, and their Python interface
+holder      the trader's side, which can also exit without any operator
+operator    a standalone operator, which matches orders, and commits and proves blocks
+api         the requests and responses between holder and operator
+cli         `outcry state` and `outcry ceremony`
 
-api       the operator's HTTP API
-markets   how signed amounts become a price and a size
-operator  matches, commits and proves
-holder    a trader's side, also without any operator
+In the feature `proven`, the validators are the operator of one such state.
 """

@@ -12,7 +12,6 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Final
 
-from outcry.features.states.lib.ceremony import sizes_of
 from outcry.primitives import codec
 from outcry.primitives.formats import WRITTEN_LATER, is_later
 from outcry.primitives.notes.keys import VerifyingKeys
@@ -36,16 +35,21 @@ STATES_FILE_BYTES_MAX: Final = 1 << 30  # the same for proven states
 _FORMAT_BYTES_MAX: Final = 64  # of the first line are read
 
 
-def create(path: Path, ceremony: Ceremony) -> None:
+def create(path: Path, ceremony: Ceremony, file_format: str = FORMAT) -> None:
     """Write a new ceremony file. Errors: `CeremonyExists`, `CeremonyInUse`, `CeremonyUnusable`."""
     if path.exists():
         raise CeremonyExists(path)
     with _locked(path):
-        _write(path, ceremony)
+        _write(path, ceremony, file_format)
 
 
 def read(path: Path) -> Ceremony:
     """What the file says; nothing is checked but its form. Errors: `CeremonyUnusable`."""
+    return _read(path)[0]
+
+
+def _read(path: Path) -> tuple[Ceremony, str]:
+    """Return the ceremony in a file, and the format that its first line names."""
     limits = {FORMAT: FILE_BYTES_MAX, STATES_FORMAT: STATES_FILE_BYTES_MAX}
     with _explained(path, "read"), path.open("rb") as file:
         found = file.readline(_FORMAT_BYTES_MAX).decode(errors="replace").strip()
@@ -55,7 +59,7 @@ def read(path: Path) -> Ceremony:
             raise CeremonyUnusable(f"{path} is not the file of a ceremony")
         content = file.read(limits[found] + 1)
     try:
-        return codec.decode(Ceremony, content, bytes_max=limits[found])
+        return codec.decode(Ceremony, content, bytes_max=limits[found]), found
     except (codec.Malformed, codec.Oversized):
         raise CeremonyUnusable(f"{path} is damaged, or was not copied to its end") from None
 
@@ -68,9 +72,10 @@ def change(path: Path, step: Callable[[Ceremony], Ceremony]) -> Ceremony:
     with _explained(path, "read"):
         target = path.resolve(strict=True)  # a link stays one, and its target gets the change
     with _locked(target):
-        changed = step(read(path))
-        _write(target, changed)
-    return changed
+        ceremony, file_format = _read(path)
+        ceremony = step(ceremony)
+        _write(target, ceremony, file_format)
+    return ceremony
 
 
 def write_keys(path: Path, keys: ProvingKeys) -> None:
@@ -107,9 +112,9 @@ def compare_keys(path: Path, ceremony: Ceremony, circuits: Circuits, meter: Mete
     return found
 
 
-def _write(path: Path, ceremony: Ceremony) -> None:
+def _write(path: Path, ceremony: Ceremony, file_format: str) -> None:
     with _explained(path, "written"), replacing(path) as file:
-        file.write(f"{STATES_FORMAT if sizes_of(ceremony) else FORMAT}\n".encode())
+        file.write(f"{file_format}\n".encode())
         file.write(codec.encode(ceremony))
 
 

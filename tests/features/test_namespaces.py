@@ -103,6 +103,10 @@ from outcry.client.notes import borrower, finder, lender, purse
 from outcry.client.operator import AUTHORIZED_S
 from outcry.answers.files import LeaseView
 from outcry.exchange.types.loans import Bid, BidSet
+from outcry.exchange.states import faults, markets, sequencer
+from outcry.privacy.ceremony import states
+from outcry.states.holder import folder
+from outcry.devnet.crash.loans import scenario
 assert purse.Purse
 """
     subprocess.run([sys.executable, "-c", program], check=True, timeout=60)

@@ -1,4 +1,4 @@
-"""The errors of a trader in proven markets, beside those of `states.holder.faults`."""
+"""The errors of a trader in proven markets, beside those of `features.states.holder.faults`."""
 
 from outcry.client.faults import ClientFault
 

@@ -61,7 +61,7 @@ def begin(
     check_target(file)
     circuits = states.circuits_of(choices[pieces], counted) if pieces else _circuits()
     ceremony = Ceremony.begin(circuits)
-    files.create(file, ceremony)
+    files.create(file, ceremony, files.STATES_FORMAT if pieces else files.FORMAT)
     _report(file, ceremony, {}, as_json=as_json)
 
 

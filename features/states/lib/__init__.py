@@ -1,1 +1,1 @@
-"""The statements of proven states, their keys and their provers."""
+"""The circuits of proven states, with their keys, trusted setup and provers."""

@@ -1,7 +1,5 @@
 """The operator of a proven state: `outcry state run`. docs/operations/states.md is its manual.
 
-netting    puts slots into blocks, without I/O
-sequencer  checks and matches orders, without I/O
 terms      reads markets and fees from a file
 store      orders and blocks on disk
 desk       joins sequencer and store, and answers queries

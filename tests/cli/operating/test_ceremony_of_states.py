@@ -63,6 +63,7 @@ def finished(ceremony, sizes):
     joins = [("join", "--wallet", name) for name in ("alice", "bob")]
     for step in (("begin", "--states", sizes), *joins, ("advance",), *joins, ("finish",)):
         assert "empty if only validators or operators contribute" in ceremony(*step).err
+        assert FILE.read_bytes().startswith(b"outcry/states/ceremony/1\n")
     return codec.decode(StateKeys, (FOLDER / states.VERIFYING_FILE).read_bytes(), bytes_max=9_999)
 
 
