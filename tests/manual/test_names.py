@@ -55,7 +55,7 @@ def gone(page: str) -> list[str]:
 def is_module(name: str) -> bool:
     """Whether a dotted name that begins with a package is a module, or something that one has."""
     package, *inside = name.split(".")
-    if package not in PACKAGES or name.endswith((".py", ".db", ".json", ".toml", ".md", ".yml")):
+    if package not in PACKAGES or inside[-1] in ("py", "db", "json", "toml", "md", "yml", "yaml"):
         return True  # not a name of ours
     if package == "outcry" and inside[0] in outcry.client.__all__:
         return True
