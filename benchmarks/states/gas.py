@@ -13,8 +13,8 @@ from outcry.features.states.types.blocks import LARGE_PIECE, PIECES_MAX, SMALL_P
 from outcry.features.states.types.slots import Slot, Source
 from outcry.primitives.bn254.curve import G1, G2
 from outcry.primitives.bn254.field import ORDER
-from tests.states.contracts.machines import MemoryEvm
-from tests.states.contracts.rig import Rig, full_sized_keys
+from tests.features.states.contracts.machines import MemoryEvm
+from tests.features.states.contracts.rig import Rig, full_sized_keys
 
 SHAPES = (1, SMALL_PIECE), (4, LARGE_PIECE), (PIECES_MAX, LARGE_PIECE)
 AIM_GAS = 3_500  # for a trade in a full block

@@ -30,7 +30,7 @@ from outcry.primitives.bn254.field import unpack_scalars
 from outcry.primitives.notes.keys import NO_CEREMONY
 from outcry.privacy.cache import cache_folder
 from outcry.privacy.groth16.prover import Prover
-from tests.privacy.states.pieces import fills
+from tests.features.states.lib.pieces import fills
 
 RUNS = 3
 LOADING_S_MAX = 300

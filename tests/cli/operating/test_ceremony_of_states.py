@@ -21,8 +21,8 @@ from outcry.privacy.circuit import Statement
 from outcry.privacy.groth16.prover import Prover
 from outcry.settlement import dev_key
 from outcry.settlement.evm import local_chain
+from tests.features.states.world import USD, deployed_world
 from tests.privacy.ceremony.tiny import ALICE, BOB, CIRCUITS, EVE
-from tests.states.world import USD, deployed_world
 
 pytestmark = pytest.mark.long
 

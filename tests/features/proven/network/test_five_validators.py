@@ -25,8 +25,8 @@ from outcry.settlement.faults import TransactionReverted
 from tests.devnet.scenarios import POLL_S, WAIT_S, until
 from tests.features.proven.network import rig
 from tests.features.proven.network.rig import MARKET, NAMES, USD, XOM, on_chain
+from tests.features.states.world import DAY, proof_of
 from tests.sizes import sized
-from tests.states.world import DAY, proof_of
 
 pytestmark = pytest.mark.cluster
 

@@ -1,0 +1,97 @@
+"""A real vault, and the state that its signers operate."""
+
+from functools import cache
+
+from msgspec.structs import astuple, replace
+
+from outcry.features.states.settlement.connection import COIN
+from outcry.features.states.settlement.quorum import credential
+from outcry.features.states.types.commits import CommitStatement
+from outcry.primitives import bls
+from outcry.primitives.evm.anchors import data_hash, signers_hash, signers_table, word
+from outcry.primitives.evm.balances import balance_root
+from outcry.primitives.evm.pool_commitment import LaterToken, PoolCommitment, tokens_hash
+from outcry.settlement import artifacts
+from outcry.settlement.pool import register_call
+from outcry.settlement.rollups import RollupStatement
+from tests.features.states.contracts.machines import CHAIN_ID, OPERATOR, Contract
+from tests.features.states.contracts.rig import BOND, FEE_MAX, WALLET, RigState
+from tests.features.states.world import DAY, HOUR
+
+PROVERS = b"\x77" * 20
+LATER = 5
+ZERO = bytes(32)
+
+
+@cache
+def _key(seed):
+    return bls.AnchorKey(word(seed))
+
+
+class Validators:
+    """Anchor keys from the seed `first` on, with these powers."""
+
+    def __init__(self, powers=(1, 1, 1, 1, 1), first=0):
+        self.keys = [_key(first + place) for place in range(len(powers))]
+        self.signers = [(key.public, power) for key, power in zip(self.keys, powers, strict=True)]
+        self.table, self.hash = signers_table(self.signers), signers_hash(self.signers)
+
+    def sign(self, statement, absent=0):
+        present = (key for place, key in enumerate(self.keys) if not absent >> place & 1)
+        return bls.aggregate([key.sign(statement.digest()) for key in present])
+
+
+class QuorumRig:
+    """The operators' `contract` and its `state`, in which `OPERATOR` has a bond.
+
+    `tokens` has the scale of each of the vault's tokens, by contract. None is listed yet.
+    """
+
+    def __init__(self, rig, vault="Vault", validators=None, tokens=None):
+        self.rig, self.validators = rig, validators or Validators()
+        tokens = tokens or {rig.usd.address: 1, COIN: 1}
+        pool = [bytes.fromhex(artifacts.load("Pool").bytecode[2:])] * (vault == "Vault")
+        founding = self.validators.hash, [*tokens], [*tokens.values()], DAY, DAY, HOUR, *pool
+        self.vault = Contract.deployed(rig.evm, artifacts.load(vault), *founding)
+        plan = rig.states.address, self.vault.address, PROVERS, BOND, FEE_MAX
+        self.contract = Contract.deployed(rig.evm, rig.load(artifacts.QUORUM), *plan)
+        self.creation_gas = rig.evm.gas
+        rig.xom.approve(self.contract.address, WALLET)
+        self.contract.register()
+        self.state = RigState(rig, rig.states.count() - 1)
+        self.signers_gas = self.contract.set_signers(self.validators.table)
+        rig.blocks.post_bond(self.state.number)
+
+    def credential(self, built, absent=0, **lies):
+        place = CHAIN_ID, self.contract.address, built.state.number
+        statement = CommitStatement(*place, self.contract.commits(), built.block.hash())
+        return credential(absent, self.validators.sign(replace(statement, **lies), absent))
+
+    def commit(self, built=None, by=OPERATOR, **options):
+        built = built or self.state.build()
+        return built.commit(by, self.credential(built, **options))
+
+    def rollup(self, successors, root=ZERO):
+        """The vault's first rollup block, and the arguments that show its signature."""
+        fields = 1, 1, ZERO, root, ZERO, 0, ZERO, data_hash([b""]), successors.hash
+        statement = RollupStatement(CHAIN_ID, self.vault.address, *fields)
+        signature = bls.evm_signature(self.validators.sign(statement))
+        return statement, (self.validators.table, 0, signature)
+
+    def post_rollup(self, successors, **fields):
+        statement, signed = self.rollup(successors, **fields)
+        self.vault.commit(*astuple(statement)[2:-2], ZERO, b"", successors.hash, *signed)
+        return statement
+
+    def admit(self, contract):
+        """Show the vault the token `LATER`, which counts after an hour."""
+        later = [LaterToken(LATER, contract, 1)]
+        annex = PoolCommitment(
+            notes=ZERO, nullifiers=ZERO, keys=ZERO, tokens=tokens_hash(later), loans=None, hidden=[]
+        )
+        self.post_rollup(self.validators, root=balance_root(ZERO, annex))
+        self.rig.evm.send(OPERATOR, self.vault.address, register_call(annex, ZERO, later, 0))
+
+    def stop(self):
+        self.rig.wait(DAY + 1)
+        self.vault.stop(0)

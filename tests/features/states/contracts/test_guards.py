@@ -1,0 +1,30 @@
+"""Each guard of the contracts is the only one that stops some lie."""
+
+from copy import deepcopy
+
+import pytest
+
+from tests.features.states.contracts import block_lies, quorum_lies, registry_lies, state_lies  # noqa: F401
+from tests.features.states.contracts.machines import Refused
+from tests.features.states.contracts.rig import funded_rig
+from tests.features.states.contracts.switches import LIES, switched_artifact, switched_sources
+
+pytestmark = [pytest.mark.long, pytest.mark.xdist_group("state-contracts")]
+
+
+def test_every_guard_has_its_lie():
+    assert sorted(switched_sources()[0]) == sorted(LIES)
+
+
+@pytest.mark.parametrize("guard", LIES)
+def test_the_contracts_refuse_a_lie(rig, guard):
+    tell, reason = LIES[guard]
+    with pytest.raises(Refused, match=f"^{reason}$"):
+        tell(rig)
+
+
+@pytest.mark.parametrize("guard", LIES)
+def test_without_its_guard_the_lie_passes(guard):
+    rig = deepcopy(funded_rig(switched_artifact))
+    rig.evm.switch = 1 + switched_sources()[0].index(guard)
+    LIES[guard][0](rig)
