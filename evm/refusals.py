@@ -28,6 +28,8 @@ _BUSY = re.compile(
 _BEHIND = re.compile(
     r"header not found|unknown block|beyond (the )?(current )?head|blocks? .{0,80}(not|be) found"
 )
+# The endpoint does not keep this, so waiting does not help.
+_NOT_KEPT = re.compile(r"finalized block not found|historical state")
 _TIMEOUT = re.compile(r"time.?out|timed out|deadline exceeded")
 _SIZE = re.compile(r"range|results|response|\blogs\b|too (large|wide|big|many blocks)")
 _KNOWN = re.compile(
@@ -48,6 +50,8 @@ def is_busy(method: str, code: int, message: str) -> bool:
     if is_revert({"code": code, "message": message}):
         return False  # a contract chooses these words
     words = message.lower()
+    if _NOT_KEPT.search(words):
+        return False
     if _BEHIND.search(words):
         return True
     if method == "eth_getLogs":

@@ -9,9 +9,11 @@ from eth_abi.abi import decode
 from eth_abi.exceptions import DecodingError
 
 from outcry.client.evm.chain import BALANCE_OF, COIN
-from outcry.client.evm.rpc import LOGS, Rpc, integer
+from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.faults import ChainRefused, NodeMisbehaved
 from outcry.evm.log_spans import LogSpans
+from outcry.evm.logs import LogScan
+from outcry.evm.responses import LOGS
 from outcry.primitives.evm.calldata import calldata, types_in
 
 LOG_SPAN_BLOCKS = 2_000  # asked for first; then as many as the endpoint allows
@@ -158,20 +160,11 @@ class ChainReader:
 
     async def logs(self, where: Mapping[str, Any], first: int, last: int) -> list[EvmLog]:
         """The events that fit a filter, from block `first` to `last`."""
-        spans, found = LogSpans(LOG_SPAN_BLOCKS), list[EvmLog]()
-        while first <= last:
-            span = min(spans.blocks, last - first + 1)
-            blocks = {"fromBlock": hex(first), "toBlock": hex(first + span - 1)}
-            try:
-                found += map(EvmLog.parse, items(await self.rpc.call(LOGS, {**where, **blocks})))
-            except ChainRefused:
-                if not spans.refused(span):
-                    raise
-                continue
+        scan, found = LogScan([where], first, last, LogSpans(LOG_SPAN_BLOCKS)), list[EvmLog]()
+        while not scan.is_done:
+            found += map(EvmLog.parse, await self.rpc.next_logs(scan))
             if len(found) > LOGS_ITEMS_MAX:
                 raise ChainRefused(f"{LOGS}: more than {LOGS_ITEMS_MAX} events")
-            spans.answered(span, few=True)
-            first += span
         return found
 
 

@@ -7,9 +7,9 @@ from typing import Any
 
 import msgspec
 
-from outcry.client.evm.rpc import ENDPOINTS_ITEMS_MAX
 from outcry.client.faults import InvalidKey
 from outcry.client.wallet import parse_address
+from outcry.evm.failover import ENDPOINTS_ITEMS_MAX
 from outcry.primitives.liquidity.arithmetic import PPM
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import parse_toml, read_text

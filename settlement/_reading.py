@@ -19,7 +19,10 @@ from web3.types import RPCEndpoint
 
 from outcry.evm.log_search import Counters, LogSearch
 from outcry.evm.log_spans import LogSpans
+from outcry.evm.logs import LogScan, RawLog
 from outcry.evm.refusals import is_revert
+from outcry.evm.responses import LOGS
+from outcry.evm.steps import run_steps
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata, types_in
@@ -27,7 +30,6 @@ from outcry.settlement.faults import ChainContradiction, ChainUnreachable
 
 SPAN_BLOCKS_NEWEST = 64  # where a log is expected, and then twice as many before, and so on
 LOOKS_MAX = 32  # into the past, to find one block among as many as there can be
-ANSWER_CHARS_FEW = 524_288  # of data; after more, no more blocks are asked for at once
 _DELEGATION = bytes.fromhex("ef0100")  # then an address; no contract can begin so (EIP-3541)
 
 
@@ -108,28 +110,16 @@ class LogReader:
         Errors: `ChainContradiction` when an endpoint does not give the logs of a single block,
         `ChainUnreachable`.
         """
-        while first <= last:
-            end = min(last, first + self._spans.blocks - 1)
-            where = {
-                "address": self._address,
-                "topics": topics,
-                "fromBlock": hex(first),
-                "toBlock": hex(end),
-            }
+        scan = LogScan([{"address": self._address, "topics": topics}], first, last, self._spans)
+        while not scan.is_done:
             try:
-                found = ask(self._web3, "eth_getLogs", [where], list[Log])
+                found = run_steps(scan.next_page(_may_be_too_large), self._fetch)
             except RpcRefused as fault:
-                if not self._spans.refused(end - first + 1):
-                    raise ChainContradiction(f"the endpoint keeps no logs: {fault}") from None
-                continue
-            except ChainUnreachable as fault:  # an endpoint that is there may manage less
-                if not (fault.may_have_arrived and self._spans.refused(end - first + 1)):
-                    raise
-                continue
-            few = sum(len(log.data) for log in found) < ANSWER_CHARS_FEW
-            self._spans.answered(end - first + 1, few=few)
-            yield end, found
-            first = end + 1
+                raise ChainContradiction(f"the endpoint keeps no logs: {fault}") from None
+            yield scan.first - 1, _converted(LOGS, found, list[Log])
+
+    def _fetch(self, query: dict[str, Any]) -> Any:
+        return ask(self._web3, LOGS, [query], list[RawLog])
 
     def news(
         self,
@@ -183,6 +173,12 @@ class LogReader:
                 except ChainContradiction:
                     self._knows_past = False
         raise ChainContradiction("entries that the vault has counted are missing in the logs")
+
+
+def _may_be_too_large(error: Exception) -> bool:
+    """Whether the endpoint has received a query for logs, and may manage a smaller one."""
+    is_unanswered = isinstance(error, ChainUnreachable) and error.may_have_arrived
+    return is_unanswered or isinstance(error, RpcRefused)
 
 
 def read_block(web3: Web3, name: str = "latest") -> BlockId:
@@ -269,8 +265,12 @@ def ask(web3: Web3, method: str, params: list[Any], shape: Any) -> Any:
     answer = web3.provider.make_request(RPCEndpoint(method), params)
     if answer.get("error"):
         raise RpcRefused(cast(dict[str, Any], answer["error"]))
+    return _converted(method, answer.get("result"), shape)
+
+
+def _converted(method: str, result: Any, shape: Any) -> Any:
     try:
-        return msgspec.convert(answer.get("result"), shape)
+        return msgspec.convert(result, shape)
     except msgspec.ValidationError as fault:
         raise ChainContradiction(f"{method} answered nonsense ({fault})") from None
 

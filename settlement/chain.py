@@ -467,10 +467,10 @@ class Chain:
         """Counters since start."""
         endpoints, ledger, sender = self._endpoints, self._ledger, self._sender
         return ChainStatistics(
-            endpoint=endpoints.current,
+            endpoint=endpoints.failover.current,
             calls=endpoints.calls,
-            failures=endpoints.failures,
-            failovers=endpoints.failovers,
+            failures=endpoints.failover.failures,
+            failovers=endpoints.failover.failovers,
             nonsense=self._nonsense,
             head=ledger.head_number,
             entries=ledger.count,

@@ -4,9 +4,11 @@ from typing import Any
 
 import trio
 
-from outcry.client.evm.rpc import LOGS, Rpc
+from outcry.client.evm.rpc import Rpc
 from outcry.client.faults import ChainRefused
 from outcry.evm.log_spans import LogSpans
+from outcry.evm.logs import LogScan
+from outcry.evm.responses import LOGS
 
 LOGS_S_MAX = 60.0  # of looking; what was not found by then is said to be too old
 SPAN_BLOCKS_NEWEST = 64  # looked through first; then more and more
@@ -17,25 +19,13 @@ async def newest_log(rpc: Rpc, where: dict[str, Any], first: int, last: int) -> 
 
     Errors: `ChainRefused` where endpoints give none, or too few at once; `ChainUnreachable`.
     """
-    spans = LogSpans(SPAN_BLOCKS_NEWEST)
+    scan = LogScan([where], first, last, LogSpans(SPAN_BLOCKS_NEWEST), newest_first=True)
     with trio.move_on_after(LOGS_S_MAX):
-        while last >= first:
-            begin = max(first, last - spans.blocks + 1)
-            span = last - begin + 1
-            try:
-                found = await rpc.call(
-                    LOGS, {**where, "fromBlock": hex(begin), "toBlock": hex(last)}
-                )
-            except ChainRefused:
-                if not spans.refused(span):
-                    raise
-                continue
-            if found:
+        while not scan.is_done:
+            if found := await rpc.next_logs(scan):
                 return found[-1]
-            spans.answered(span, few=True)
-            last = begin - 1
         return None
     raise ChainRefused(
-        f"{LOGS}: nothing was found back to block {last} in {LOGS_S_MAX:g} s; use an endpoint that "
-        "answers faster, or a block explorer"
+        f"{LOGS}: nothing was found back to block {scan.last} in {LOGS_S_MAX:g} s; use an "
+        "endpoint that answers faster, or a block explorer"
     )

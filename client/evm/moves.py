@@ -11,9 +11,9 @@ from typing import Any, Literal
 
 import trio
 
-from outcry.client.evm.rpc import LOGS, Rpc, integer
-from outcry.client.faults import ChainRefused, ChainUnreachable
-from outcry.evm.log_spans import LogSpans
+from outcry.client.evm.rpc import Rpc, integer
+from outcry.client.faults import ChainUnreachable
+from outcry.evm.logs import LogScan
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
 from outcry.primitives.secp256k1 import checksum_address
@@ -89,23 +89,11 @@ def _questions(accounts: Sequence[bytes], given: Sequence[Place]) -> list[list[A
 async def _read(
     rpc: Rpc, genesis: NetworkGenesis, questions: list[list[Any]]
 ) -> AsyncGenerator[ChainMove, None]:
-    last, spans = integer(await rpc.call("eth_blockNumber")), LogSpans()
-    while last >= genesis.vault_block:
-        first = max(genesis.vault_block, last - spans.blocks + 1)
-        where = {
-            "address": checksum_address(genesis.vault),
-            "fromBlock": hex(first),
-            "toBlock": hex(last),
-        }
-        try:
-            answers = [await rpc.call(LOGS, {**where, "topics": topics}) for topics in questions]
-        except ChainRefused:
-            if not spans.refused(last - first + 1):
-                raise
-            continue
-        spans.answered(last - first + 1, few=True)
-        last = first - 1
-        found = [log for answer in answers for log in answer]
+    vault, last = checksum_address(genesis.vault), integer(await rpc.call("eth_blockNumber"))
+    filters = [{"address": vault, "topics": topics} for topics in questions]
+    scan = LogScan(filters, genesis.vault_block, last, newest_first=True)
+    while not scan.is_done:
+        found = await rpc.next_logs(scan)
         logs = {(integer(log["blockNumber"]), integer(log["logIndex"])): log for log in found}
         times: dict[int, int] = {}
         for (block, _), log in sorted(logs.items(), reverse=True):

@@ -3,7 +3,6 @@
 import json
 import logging
 import math
-import time
 from contextlib import closing
 from functools import partial
 
@@ -240,38 +239,6 @@ async def test_the_inbox_is_read_through_every_limit_of_logs(served, open_chain,
     assert [entry.units for entry in view.entries] == [1, 2, 3, 4, 5, 6]
 
 
-def asks(endpoints):
-    """How long a question takes."""
-    begun = time.monotonic()
-    endpoints.make_request("eth_blockNumber", [])
-    return time.monotonic() - begun
-
-
-def test_an_endpoint_gets_the_pause_that_it_asks_for(served):
-    manners = Busy("eth_blockNumber", status=429, retry_after="1")
-    endpoints = Endpoints([served(manners)])
-    assert asks(endpoints) >= 1
-    assert manners.asked["eth_blockNumber"] == 2
-
-
-def test_while_one_pauses_another_is_asked(served, evm):
-    manners = Busy("eth_blockNumber", status=429, retry_after="600")
-    endpoints = Endpoints([served(manners), evm.url])
-    assert asks(endpoints) < 5
-    endpoints.make_request("eth_blockNumber", [])
-    assert manners.asked["eth_blockNumber"] == 1
-    assert endpoints.current == evm.url
-
-
-def test_nobody_waits_for_a_pause_of_an_hour(served):
-    manners = Busy("eth_blockNumber", status=429, retry_after="3600")
-    endpoints = Endpoints([served(manners)])
-    for _ in range(3):
-        with pytest.raises(faults.ChainUnreachable, match="again in"):
-            asks(endpoints)
-    assert manners.asked["eth_blockNumber"] == 1
-
-
 async def test_a_key_in_an_address_is_told_to_nobody(evm, served, shared, open_chain, caplog):
     caplog.set_level(logging.DEBUG)
     good = shared.deployment
@@ -355,7 +322,7 @@ async def test_an_endpoint_that_is_behind_takes_nothing_back(served, bench, evm)
     bench.send("deposit", 0, 6, bench.vault.address)
     with closing(Chain([evm.url, url], bench.deployment)) as chain:
         assert (await chain.entries_view(0, 10)).count == 2
-        chain._endpoints._all[0].opens_at = math.inf
+        chain._endpoints.failover._endpoints[0].opens_at = math.inf
         assert (await chain.entries_view(0, 10)).count == 2
         assert chain.statistics().resets == 0
 

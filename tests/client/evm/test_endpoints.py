@@ -4,13 +4,11 @@ import logging
 
 import httpx
 import pytest
-import trio
 
-from outcry.client import Chain, ChainRefused, ChainUnreachable, Wallet, WrongChain
+from outcry.client import Chain, ChainRefused, ChainUnreachable, Wallet
 from outcry.client.evm.logs import newest_log
 from outcry.client.evm.rpc import Rpc
 from outcry.primitives.secp256k1 import checksum_address
-from tests.client.nobody import NOBODY
 from tests.providers import Busy, FewLogs, provider
 
 KEY = "s3cretKeyOfMine"
@@ -30,57 +28,6 @@ async def rpc():
     yield make
     for one in made:
         await one.aclose()
-
-
-@pytest.mark.parametrize("status", [200, 429, 502, 503])
-async def test_the_next_endpoint_answers_for_one_that_is_busy(bank, rpc, status):
-    with provider(bank.url, Busy(HEAD, times=9, status=status, retry_after="60")) as url:
-        asked = rpc(url, bank.url)
-        with trio.fail_after(5):
-            assert int(await asked.call(HEAD), 16) > 0
-
-
-async def test_a_pause_that_an_endpoint_asks_for_is_kept(bank, rpc):
-    manners = Busy(HEAD, status=429, retry_after="1")
-    with provider(bank.url, manners) as url:
-        asked, begun = rpc(url), trio.current_time()
-        await asked.call(HEAD)
-        assert trio.current_time() - begun >= 1
-        assert manners.asked[HEAD] == 2
-
-
-async def test_a_busy_endpoint_is_asked_again_if_its_pause_is_over_already(bank, rpc, monkeypatch):
-    monkeypatch.setattr("outcry.client.evm.rpc.BUSY_PAUSE_S_MAX", 0)
-    with provider(bank.url, Busy(HEAD, times=3, status=429)) as url:
-        assert int(await rpc(url).call(HEAD), 16) > 0
-
-
-@pytest.mark.parametrize(
-    ("wanted", "told"), [("600", 600), ("Fri, 31 Dec 2100 23:59:59 GMT", 3_600)]
-)
-async def test_a_pause_that_is_too_long_is_told_at_once(bank, rpc, wanted, told):
-    with provider(bank.url, Busy(HEAD, status=429, retry_after=wanted)) as url:
-        asked = rpc(url)
-        with trio.fail_after(5):
-            with pytest.raises(ChainUnreachable, match=f"asked again in {told} s"):
-                await asked.call(HEAD)
-            with pytest.raises(ChainUnreachable, match="asked again in"):
-                await asked.call(HEAD)
-
-
-async def test_an_endpoint_of_another_chain_is_passed_over(bank, rpc):
-    asked = rpc(NOBODY, bank.url, chain_id=1)
-    with pytest.raises(WrongChain):
-        await asked.call(HEAD)
-
-
-async def test_what_one_endpoint_refuses_another_may_answer(bank, rpc):
-    closed = Busy("eth_getLogs", times=9, code=-32601, message="method is not in your plan")
-    with provider(bank.url, closed) as url:
-        found = await rpc(url, bank.url).call("eth_getLogs", {"fromBlock": "0x0"})
-        assert isinstance(found, list)
-        with pytest.raises(ChainRefused, match="is not in your plan"):
-            await rpc(url).call("eth_getLogs", {"fromBlock": "0x0"})
 
 
 @pytest.mark.parametrize(

@@ -7,14 +7,14 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client import Wallet
-from outcry.client.evm import rpc
+from outcry.evm import failover
 from outcry.features.crosschain.client.chains.faults import TooFewEndpoints
 from outcry.features.crosschain.client.chains.settings import open_chain
 
 
 @pytest.mark.long
 async def test_an_endpoint_that_is_away_is_named_once(dev_chain, monkeypatch):
-    monkeypatch.setattr(rpc, "ROUND_PAUSE_S", 0)
+    monkeypatch.setattr(failover, "ROUND_PAUSE_S", 0)
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         port = f":{closed.getsockname()[1]}"

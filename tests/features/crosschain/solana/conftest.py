@@ -48,7 +48,8 @@ def intercept():
         def outer(body):
             if json.loads(body)["method"] != method:
                 return inner(body)
-            return json.dumps(answer(lambda: json.loads(inner(body)))).encode()
+            fields = answer(lambda: json.loads(inner(body)))
+            return json.dumps({"jsonrpc": "2.0"} | fields).encode()
 
         endpoint.answer = outer
 

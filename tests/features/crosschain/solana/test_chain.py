@@ -12,9 +12,9 @@ from solders.pubkey import Pubkey
 from solders.system_program import create_account
 from solders.token import ID as TOKEN_PROGRAM
 
-from outcry.client.evm import rpc
 from outcry.client.wallet import Wallet
 from outcry.devnet.chains.solana_ledger import BLOCKHASH_SLOTS_MAX, ISSUER, SOL, USDC
+from outcry.evm import failover
 from outcry.features.crosschain.client.chains import endpoints as chain_endpoints
 from outcry.features.crosschain.client.chains import solana_endpoints
 from outcry.features.crosschain.client.chains.base import AssetAmount, ChainAsset
@@ -235,7 +235,7 @@ async def test_an_endpoint_of_another_cluster_does_not_count(served, chain, inte
 
 
 async def test_one_endpoint_is_not_enough(served, chain, intercept, monkeypatch):
-    monkeypatch.setattr(rpc, "ROUND_PAUSE_S", 0)
+    monkeypatch.setattr(failover, "ROUND_PAUSE_S", 0)
     intercept(served.endpoints[0], "getMultipleAccounts", lambda _: {})
     with pytest.raises(TooFewEndpoints, match=r"of solana answer, \S+: HTTP 200;"):
         await chain.balance(JOINT, "")
@@ -252,7 +252,7 @@ async def test_a_malformed_answer_does_not_count(served, chain, intercept):
 async def test_a_limited_unhealthy_or_lagging_endpoint_is_asked_again(
     served, chain, intercept, monkeypatch
 ):
-    monkeypatch.setattr(rpc, "BUSY_PAUSE_S_MIN", 0.001)
+    monkeypatch.setattr(failover, "BUSY_PAUSE_S_MIN", 0.001)
     assert await chain.balance(chain.address, "") == SOL
     endpoint, codes, lags = served.endpoints[0], [429, -32005], [0, 1]
 
