@@ -12,19 +12,19 @@ from outcry.cli.option_groups import App, OwnerOptions
 from outcry.cli.options import EvmOption, TokenArgument
 from outcry.cli.output import instant, print_json, progress, say, waiting_may_end
 from outcry.features.proven.cli.advice import proven_advice
+from outcry.features.states.cli.shared_options import (
+    AmountArgument,
+    ForceOption,
+    PayeeArgument,
+    PaymentFeeOption,
+    check_withdrawal,
+)
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
     from outcry.client import Trader
     from outcry.features.proven.types.responses import ProvenMovementView
 
-_Amount = Annotated[str, typer.Argument(help="Amount in tokens, such as 12.5.")]
-_Fee = Annotated[
-    str | None,
-    typer.Option(
-        help="The highest fee in the proven ledger, in tokens; default: 1% of the amount."
-    ),
-]
 _Another = Annotated[
     bool, typer.Option("--another", help="Begin anew, even if an equal one is unfinished.")
 ]
@@ -53,11 +53,11 @@ class _MoneyOptions(OwnerOptions):
 def move(
     options: _MoneyOptions,
     token: TokenArgument,
-    amount: _Amount,
+    amount: AmountArgument,
     to: Annotated[
         Literal["proven", "signed"], typer.Option(help="The ledger that gets the tokens.")
     ] = "proven",
-    max_fee: _Fee = None,
+    max_fee: PaymentFeeOption = None,
     another: _Another = False,
 ) -> None:
     """Move tokens between your balances in the signed and in the proven ledger.
@@ -75,7 +75,7 @@ def move(
 
 @app.command("deposit", epilog="Example: outcry proven deposit USD 100")
 def deposit(
-    options: _MoneyOptions, token: TokenArgument, amount: _Amount, another: _Another = False
+    options: _MoneyOptions, token: TokenArgument, amount: AmountArgument, another: _Another = False
 ) -> None:
     """Deposit from your wallet to the proven ledger. If that is interrupted, repeat it."""
 
@@ -90,16 +90,13 @@ def deposit(
 def withdraw(
     options: _MoneyOptions,
     token: TokenArgument,
-    amount: _Amount = "",
-    force: Annotated[
-        bool, typer.Option("--force", help="Demand the whole balance through the contract.")
-    ] = False,
-    max_fee: _Fee = None,
+    amount: AmountArgument = "",
+    force: ForceOption = False,
+    max_fee: PaymentFeeOption = None,
     another: _Another = False,
 ) -> None:
     """Withdraw from the proven ledger to your wallet. If that is interrupted, repeat it."""
-    if force != (amount in ("", "all")):
-        raise typer.BadParameter("give either an amount, or --force for the whole balance")
+    check_withdrawal(amount, force=force)
 
     async def work(trader: "Trader") -> _Result:
         if force:
@@ -116,10 +113,10 @@ def withdraw(
 @app.command("transfer", epilog="Example: outcry proven transfer 2 USD 25")
 def transfer(
     options: _MoneyOptions,
-    to: Annotated[str, typer.Argument(help="The payee's address, or its account's number.")],
+    to: PayeeArgument,
     token: TokenArgument,
-    amount: _Amount,
-    max_fee: _Fee = None,
+    amount: AmountArgument,
+    max_fee: PaymentFeeOption = None,
     another: _Another = False,
 ) -> None:
     """Pay another account of the proven ledger. If that is interrupted, repeat it."""

@@ -11,6 +11,13 @@ from outcry.cli.options import EvmOption, LimitOption, MarketArgument, span
 from outcry.cli.output import print_json, progress, say
 from outcry.features.proven.cli.advice import proven_advice
 from outcry.features.proven.cli.reports import ROWS_DEFAULT, Rows, show_rows
+from outcry.features.states.cli.shared_options import (
+    CancellationFeeOption,
+    ExpiresOption,
+    OrderFeeOption,
+    PriceArgument,
+    SizeArgument,
+)
 
 if TYPE_CHECKING:
     from outcry.client import Trader
@@ -20,8 +27,6 @@ ORDER_BITS_MAX = 56  # a longer id: wrong use
 _COLUMNS = "order> market side price> size> filled> void> state reason"
 _CHECK = "Before you repeat it, check: outcry proven orders --all"
 
-_Size = Annotated[str, typer.Argument(help="Size in base tokens, such as 0.5.")]
-_Price = Annotated[str, typer.Argument(help="The worst price that you accept, before the fee.")]
 _Order = Annotated[
     int | None, typer.Argument(min=0, max=2**ORDER_BITS_MAX - 1, help="The order's id.")
 ]
@@ -43,24 +48,24 @@ class _OrderOptions(OwnerOptions):
     post_only: Annotated[
         bool, typer.Option("--post-only", help="Refuse the order if it would trade at once.")
     ] = False
-    expires: Annotated[
-        str, typer.Option(help="Such as 2h; default: a day, or a minute for an immediate order.")
-    ] = ""
-    max_fee: Annotated[
-        str | None, typer.Option(help="The highest fee, in percent; default: 1.")
-    ] = None
+    expires: ExpiresOption = ""
+    max_fee: OrderFeeOption = None
     until: _Until = "open"
     evm: EvmOption = ""
 
 
 @app.command("buy", epilog="Example: outcry proven buy XOM-USD 20 1.05 --market --until final")
-def buy(options: _OrderOptions, market: MarketArgument, size: _Size, price: _Price) -> None:
+def buy(
+    options: _OrderOptions, market: MarketArgument, size: SizeArgument, price: PriceArgument
+) -> None:
     """Buy in a proven market, with a sealed order."""
     _place(options, "buy", market, size, price)
 
 
 @app.command("sell", epilog="Example: outcry proven sell XOM-USD 20 1.05 --post-only")
-def sell(options: _OrderOptions, market: MarketArgument, size: _Size, price: _Price) -> None:
+def sell(
+    options: _OrderOptions, market: MarketArgument, size: SizeArgument, price: PriceArgument
+) -> None:
     """Sell in a proven market, with a sealed order."""
     _place(options, "sell", market, size, price)
 
@@ -101,7 +106,7 @@ def cancel(
     binding: Annotated[
         str, typer.Option(metavar="TOKEN", help="Have it proved, for a fee in this token.")
     ] = "",
-    max_fee: Annotated[str, typer.Option(help="The highest fee for --binding, in tokens.")] = "0",
+    max_fee: CancellationFeeOption = "0",
     evm: EvmOption = "",
 ) -> None:
     """Cancel orders in proven markets.

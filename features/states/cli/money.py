@@ -15,13 +15,16 @@ from outcry.features.states.cli.holder_options import (
     time_text,
 )
 from outcry.features.states.cli.options import address_in
+from outcry.features.states.cli.shared_options import (
+    AmountArgument,
+    ForceOption,
+    PayeeArgument,
+    PaymentFeeOption,
+    check_withdrawal,
+)
 from outcry.features.states.cli.trading import show_order
 from outcry.primitives.text.human_text import harmless
 
-_Amount = Annotated[str, typer.Argument(help="Amount in tokens, such as 12.5.")]
-_Fee = Annotated[
-    str | None, typer.Option(help="The highest fee, in tokens; default: 1% of the amount.")
-]
 _Label = Annotated[str, typer.Option(help="Any new text, to make an equal payment again.")]
 
 app = App()
@@ -31,7 +34,7 @@ app = App()
 def deposit(
     options: HolderOptions,
     token: TokenArgument,
-    amount: _Amount,
+    amount: AmountArgument,
     new_account: Annotated[
         bool, typer.Option("--new-account", help="Open another account, which later commands use.")
     ] = False,
@@ -55,10 +58,10 @@ def deposit(
 @app.command("transfer", epilog="Example: outcry state transfer 2 USD 25")
 def transfer(
     options: HolderOptions,
-    to: Annotated[str, typer.Argument(help="The payee's address, or its account's number.")],
+    to: PayeeArgument,
     token: TokenArgument,
-    amount: _Amount,
-    max_fee: _Fee = None,
+    amount: AmountArgument,
+    max_fee: PaymentFeeOption = None,
     label: _Label = "",
 ) -> None:
     """Pay another account of the state. If you repeat the command, it still pays once."""
@@ -70,16 +73,13 @@ def transfer(
 def withdraw(
     options: HolderOptions,
     token: TokenArgument,
-    amount: _Amount = "",
-    force: Annotated[
-        bool, typer.Option("--force", help="Demand the whole balance through the contract.")
-    ] = False,
-    max_fee: _Fee = None,
+    amount: AmountArgument = "",
+    force: ForceOption = False,
+    max_fee: PaymentFeeOption = None,
     label: _Label = "",
 ) -> None:
     """Withdraw to your address on the chain. If you repeat the command, it still pays once."""
-    if force != (amount in ("", "all")):
-        raise typer.BadParameter("give either an amount, or --force for the whole balance")
+    check_withdrawal(amount, force=force)
     with options.holder(options.account) as holder:
         if force:
             with progress("waiting for the chain"):

@@ -9,6 +9,13 @@ from outcry.cli.option_groups import App
 from outcry.cli.options import LimitOption, span
 from outcry.cli.output import print_json, print_rows, progress, say
 from outcry.features.states.cli.holder_options import ExitKeyOption, HolderOptions, time_text
+from outcry.features.states.cli.shared_options import (
+    CancellationFeeOption,
+    ExpiresOption,
+    OrderFeeOption,
+    PriceArgument,
+    SizeArgument,
+)
 
 if TYPE_CHECKING:
     from outcry.features.states.holder.holder import HeldOrder, StateHolder
@@ -21,15 +28,13 @@ def order(
     options: HolderOptions,
     market: Annotated[str, typer.Argument(help="Two tokens of the state, such as XOM-USD.")],
     side: Annotated[Literal["buy", "sell"], typer.Argument(help="Buy or sell the first token.")],
-    size: Annotated[str, typer.Argument(help="Amount of the first token.")],
-    price: Annotated[str, typer.Argument(help="The worst price, before the fee.")],
+    size: SizeArgument,
+    price: PriceArgument,
     ioc: Annotated[bool, typer.Option("--ioc", help="Cancel what does not fill at once.")] = False,
     all_or_none: Annotated[
         bool, typer.Option("--all-or-none", help="Fill all of it at once, or nothing.")
     ] = False,
-    expires: Annotated[
-        str, typer.Option(help="Such as 2h; default: a day, or a minute for an immediate order.")
-    ] = "",
+    expires: ExpiresOption = "",
     register: Annotated[
         bool, typer.Option("--register", help="Give it to the contract, which needs no key.")
     ] = False,
@@ -39,9 +44,7 @@ def order(
     to_wallet: Annotated[
         bool, typer.Option("--to-wallet", help="Pay what it gets to your wallet.")
     ] = False,
-    max_fee: Annotated[
-        str | None, typer.Option(help="The highest fee, in percent; default: 1.")
-    ] = None,
+    max_fee: OrderFeeOption = None,
     exit_key: ExitKeyOption = None,
 ) -> None:
     """Place a limit order in a proven state."""
@@ -89,7 +92,7 @@ def cancel(
         bool, typer.Option("--fence", help="Likewise for all your orders and payments.")
     ] = False,
     fee_token: Annotated[str, typer.Option(help="The fee's token: a symbol or number.")] = "0",
-    max_fee: Annotated[str, typer.Option(help="The highest fee, in tokens.")] = "0",
+    max_fee: CancellationFeeOption = "0",
 ) -> None:
     """Cancel an order. That is free, but does not bind the operator unless you pay for it."""
     if fence != (number is None):
