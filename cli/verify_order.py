@@ -14,9 +14,9 @@ from outcry.cli.output import counted, print_json, print_table
 
 if TYPE_CHECKING:
     from outcry.client import Viewer
-    from outcry.devnet.ordering import Chain, Comparison, PlacedEnvelope, Sighting
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.exchange.types.receipt import Receipt
+    from outcry.node.audit.ordering import Chain, Comparison, PlacedEnvelope, Sighting
 
 RECEIPT_BYTES_MAX = 262_144  # of a file with a receipt; larger: wrong use
 HEIGHTS_PER_ARCHIVE = 250  # requested at once, because answers are bounded
@@ -120,14 +120,14 @@ class _Query:
         if self.height is not None:
             _check_reached(self.height, newest)
         # Imported here, so that wrong use is refused without delay.
-        from outcry.devnet.ordering import Chain
+        from outcry.node.audit.ordering import Chain
 
         return Chain(known, heights=[] if self.height is None else [self.height], names=names)
 
 
 def _check_reached(height: int, newest: int) -> None:
     """Errors: `CheckFailed` for a block that cannot be proven to be final yet."""
-    from outcry.devnet.faults import CheckFailed
+    from outcry.node.audit.faults import CheckFailed
 
     if height > newest - PROVING_BLOCKS:
         raise CheckFailed(
@@ -140,7 +140,7 @@ def _read_archives(
     archives: list[Path], genesis: Path, query: _Query
 ) -> "tuple[Chain, NetworkGenesis]":
     """The needed part of the chain from files, which can be given in any order."""
-    from outcry.devnet.ordering import heights_in
+    from outcry.node.audit.ordering import heights_in
     from outcry.node.genesis.document import load_genesis
 
     known = load_genesis(genesis)
@@ -185,7 +185,7 @@ async def _height_of(viewer: "Viewer", name: bytes, newest: int) -> int:
     Errors: `CheckFailed` if it is in no block, or in one that is too new; `NodeUnreachable`.
     """
     from outcry.client import RefusedByNode
-    from outcry.devnet.ordering import not_placed
+    from outcry.node.audit.ordering import not_placed
 
     try:
         height = (await viewer.envelope(name)).height
@@ -296,7 +296,7 @@ def _judge_receipt(receipt: "Receipt", chain: "Chain", known: "NetworkGenesis") 
 
     Errors: `CheckFailed` if it is too early to tell.
     """
-    from outcry.devnet.faults import CheckFailed
+    from outcry.node.audit.faults import CheckFailed
 
     found = chain.find(receipt.envelope)
     if found is not None:

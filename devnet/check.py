@@ -13,9 +13,9 @@ import msgspec
 
 from outcry.devnet.demo import MARKET, chat_report, wait_height
 from outcry.devnet.layout import ClusterState
-from outcry.devnet.replay import Replayed, replay
 from outcry.devnet.report import DemoReport
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.audit.replay import Replayed, replay
 from outcry.primitives.evm.anchors import keccak, word
 from outcry.primitives.faults import Fault
 

@@ -7,7 +7,6 @@ RemoteFault
     ProcessDied       E903  a process of the network ended unexpectedly
     NotReadyInTime    E904  a process or an account of the network was not ready in time
     DemoFailed        E905  an order, a message or a payment of the demo or the load failed
-    CheckFailed       E906  blocks, a demo's report or an archive failed a check
     UnknownNode       E907  the name of the node does not exist, or is already taken
     ReportUnreadable  E908  the file is not a report of the demo
     SeedFailed        E910  a simulated network failed a check
@@ -47,6 +46,7 @@ RemoteFault
 
 from pathlib import Path
 
+from outcry.node.audit.faults import CheckFailed as CheckFailed  # released under this path
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.runtime.installing import install_advice
 
@@ -93,12 +93,6 @@ class DemoFailed(DevnetFault, code="E905"):
     """An order, message or payment of the demo or load failed."""
 
     advice = "repeat the command. If it fails again, report it with the network's nodes/*/node.log"
-
-
-class CheckFailed(DevnetFault, code="E906"):
-    """Blocks, a report or an archive failed a check."""
-
-    advice = "repeat the check with another node's blocks. If it fails again, report it"
 
 
 class UnknownNode(DevnetFault, code="E907"):

@@ -20,11 +20,11 @@ from outcry.devnet.cluster import Cluster
 from outcry.devnet.funding import Account, authorize_credited, fund, load_accounts
 from outcry.devnet.load import LIFETIME_HEIGHTS, LoadPlan, LoadReport, run_load
 from outcry.devnet.packs import post_pack
-from outcry.devnet.replay import new_execution
 from outcry.exchange import BlockInput, BlockResult
 from outcry.exchange.envelope import seal_envelope, sign_envelope
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.audit.replay import new_execution
 from outcry.node.genesis.document import load_genesis
 from outcry.node.tables import feature_tables
 from outcry.primitives.runtime.collector import quiet_collector

@@ -297,9 +297,9 @@ def check(
     """
     from outcry.devnet.check import check_report
     from outcry.devnet.cluster import Cluster
-    from outcry.devnet.faults import CheckFailed
     from outcry.devnet.plan import Plan
     from outcry.devnet.report import load_report
+    from outcry.node.audit.faults import CheckFailed
     from outcry.node.genesis.document import load_genesis
 
     report = load_report(report_file)

@@ -13,12 +13,12 @@ import trio
 
 from outcry.client import Viewer
 from outcry.consensus import Block
-from outcry.devnet.faults import CheckFailed
 from outcry.devnet.flow.lines import FlowAction, FlowLine, FlowWriter
-from outcry.devnet.replay import new_execution, read_archive
 from outcry.exchange import BlockResult
 from outcry.exchange.types.actions import CancelClient, Lifetime, Place, Replace, SelfTrade
 from outcry.exchange.types.events import Closed, Event, Placed, Replaced, Resized
+from outcry.node.audit.faults import CheckFailed
+from outcry.node.audit.replay import new_execution, read_archive
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.executor import Execution
 from outcry.primitives.secp256k1 import checksum_address

@@ -18,10 +18,10 @@ from outcry.cli.verify_order import (
     _read_node,
 )
 from outcry.client import RefusedByNode
-from outcry.devnet.faults import CheckFailed
 from outcry.devnet.lab.simulation.full.fleet import FullFleet
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt, sign_receipt
+from outcry.node.audit.faults import CheckFailed
 from outcry.primitives.ed25519 import SigningKey
 from outcry.storage import export_heights
 from tests.devnet.lab.simulation.test_full_node import Cluster

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from outcry.consensus import Block
-from outcry.devnet.replay import new_execution
+from outcry.node.audit.replay import new_execution
 from outcry.node.execution.state import write_state
 from outcry.node.genesis.document import load_genesis
 from outcry.node.tables import feature_tables

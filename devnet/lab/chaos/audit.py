@@ -17,8 +17,8 @@ import trio
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.lab.chaos.listening import Told
-from outcry.devnet.replay import replay
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.audit.replay import replay
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.durable import replace_file
 

@@ -1,8 +1,8 @@
 """Checks that a snapshot leads to the same state as executing all blocks."""
 
 from outcry.consensus import Block
-from outcry.devnet.faults import CheckFailed
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.audit.faults import CheckFailed
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import read_state, write_state
 from outcry.storage import Index

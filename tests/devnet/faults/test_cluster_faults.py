@@ -10,8 +10,8 @@ import pytest
 from outcry.devnet import faults, processes
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.layout import ClusterState, Layout, NodeState
-from outcry.devnet.replay import replay
 from outcry.devnet.report import load_report, percentile
+from outcry.node.audit.replay import replay
 from outcry.node.faults import NotFound, RequestFault
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import write_archive

@@ -15,10 +15,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from outcry.consensus import Block, Circle, Finalized, LightChain, decode_block
-from outcry.devnet.faults import CheckFailed
-from outcry.devnet.replay import check_order, read_archive
 from outcry.exchange import SealedEnvelope, judge
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.audit.faults import CheckFailed
+from outcry.node.audit.replay import check_order, read_archive
 from outcry.node.execution.batch import Batch
 from outcry.node.execution.executor import sealed_in, verified_openings
 from outcry.node.genesis.document import agreement

@@ -4,9 +4,9 @@ from collections import deque
 
 import pytest
 
-from outcry.devnet.faults import CheckFailed
 from outcry.devnet.lab.simulation.full.fleet import TRADERS
-from outcry.devnet.ordering import BLOCKS_AT_ONCE, Chain, heights_in
+from outcry.node.audit.faults import CheckFailed
+from outcry.node.audit.ordering import BLOCKS_AT_ONCE, Chain, heights_in
 from outcry.storage import export_heights
 from tests.devnet.lab.simulation.test_full_node import Cluster
 

@@ -19,10 +19,10 @@ from outcry.consensus import (
     decode_block,
     final_order,
 )
-from outcry.devnet.faults import CheckFailed
 from outcry.exchange import BlockResult, envelope_id
 from outcry.exchange.types.events import Deposited, Withdrawn
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.audit.faults import CheckFailed
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
