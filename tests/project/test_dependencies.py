@@ -19,6 +19,8 @@ ROOT = Path(__file__).resolve().parents[2]
 PAGE = (ROOT / "docs" / "dependencies.md").read_text()
 PYPROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text())
 PACKAGES = [*PYPROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["sources"], "outcry"]
+EXTRAS = PYPROJECT["project"]["optional-dependencies"]
+FOR_USERS = [line for extra in ("credentials", "dask", "plot", "solana") for line in EXTRAS[extra]]
 NPM_LOCK = json.loads((ROOT / "web" / "package-lock.json").read_text())["packages"]
 TESTING_LOCK = json.loads((ROOT / "web/testing/package-lock.json").read_text())["packages"]
 COPYLEFT = re.compile(r"\b[AL]?GPL|\bMPL|Mozilla|GNU|\bEUPL|\bSSPL|\bEPL", re.IGNORECASE)
@@ -66,10 +68,14 @@ def test_every_shipped_dependency_has_a_row() -> None:
     assert rows("What ships") == names(PYPROJECT["project"]["dependencies"])
 
 
+def test_every_package_of_an_extra_for_users_has_a_row() -> None:
+    assert rows("Optional extras") == names(FOR_USERS) - rows("What ships")
+
+
 def test_every_development_dependency_has_a_row() -> None:
     wanted = names(PYPROJECT["dependency-groups"]["build"])
-    for extra in PYPROJECT["project"]["optional-dependencies"].values():
-        wanted |= names(extra) - rows("What ships")
+    for extra in EXTRAS.values():
+        wanted |= names(extra) - rows("What ships") - rows("Optional extras")
     assert rows("What only tests, checks and benchmarks need") == wanted
 
 
