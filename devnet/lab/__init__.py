@@ -1,1 +1,4 @@
-"""Experiments with whole networks: simulation, attacks, chaos, the study of participation."""
+"""Simulations and scenarios of whole networks, such as attacks, chaos and market crashes.
+
+Only the commands of `outcry devnet` may import this package.
+"""

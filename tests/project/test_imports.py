@@ -1,9 +1,16 @@
 """Processes that start often do not wait for libraries that they do not use."""
 
+import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
+import trio
+
+from outcry import Trader, Wallet
+from outcry.devnet import Cluster, Plan
+from outcry.devnet.wiring import Wiring
 
 pytestmark = pytest.mark.process
 
@@ -36,3 +43,20 @@ def test_a_process_does_without(module: str, unneeded: set[str]) -> None:
     loaded = set(done.stdout.split())
     assert module in loaded
     assert loaded & unneeded == set()
+
+
+@pytest.mark.cluster
+async def test_a_running_node_imports_neither_py_evm_nor_eth_tester(tmp_path: Path) -> None:
+    with Cluster(tmp_path) as cluster:
+        cluster.prepare(Plan(validators=1, traders=1, insurance_usd=0))
+        cluster.rewire(Wiring(commands={"v0": ["env", "PYTHONPROFILEIMPORTTIME=1"]}))
+        cluster.start_nodes()
+        state = cluster.state
+        wallet = Wallet.from_hex(state.traders[0].evm_secret)
+        with trio.fail_after(2 * STEP_TIMEOUT_S):
+            async with Trader.connect(state.nodes[0].api, wallet, evm=state.evm) as trader:
+                await trader.wait_credited(await trader.deposit("USD", "100"))
+        log = cluster.layout.node_log("v0").read_text()
+    loaded = set(re.findall(r"^import time:.*\| +(\w+)", log, re.MULTILINE))
+    assert {"libp2p", "web3"} <= loaded
+    assert loaded & {"eth", "eth_tester"} == set()

@@ -39,10 +39,12 @@ def lint_skeleton(folder: Path, extra: dict[str, str]) -> subprocess.CompletedPr
     for package in WHEEL["sources"]:
         (folder / "outcry" / package).mkdir()
         (folder / "outcry" / package / "__init__.py").write_text(extra.get(package, ""))
-    (folder / "outcry" / "features" / "sample").mkdir()
-    for part in ("__init__", *get_args(features.Part)):
-        source = extra.get(f"sample.{part}", "")
-        (folder / "outcry" / "features" / "sample" / f"{part}.py").write_text(source)
+    sample = folder / "outcry" / "features" / "sample"
+    for part in ("", *get_args(features.Part), "settlement", "holder", "operator"):
+        (sample / part).mkdir()
+        (sample / part / "__init__.py").write_text(extra.get(f"sample.{part}", ""))
+    for module in ("cli/devnet", "features/sample/cli/devnet", "devnet/lab", "settlement/embedded"):
+        (folder / "outcry" / f"{module}.py").touch()
     (folder / "pyproject.toml").write_text(PYPROJECT.read_text())
     program = "from importlinter.cli import lint_imports; exit(lint_imports(no_cache=True))"
     return subprocess.run(
@@ -86,6 +88,13 @@ def test_imports_from_lower_layers_pass(tmp_path: Path) -> None:
         ("sample.client", "import outcry.talk"),
         ("sample.service", "import outcry.talk"),
         ("sample.client", "import outcry.features.sample.service"),
+        ("sample.lib", "import outcry.features.sample.settlement"),
+        ("sample.settlement", "import outcry.client"),
+        ("sample.holder", "import outcry.node"),
+        ("sample.operator", "import outcry.features.sample.holder"),
+        ("devnet", "import outcry.devnet.lab"),
+        ("sample.cli", "import outcry.devnet.lab"),
+        ("node", "import outcry.settlement.embedded"),
     ],
 )
 def test_an_import_from_a_higher_layer_is_refused(tmp_path: Path, package: str, line: str) -> None:
