@@ -42,7 +42,11 @@ STAGES = {
     "connections of validators": ("outcry/p2p/", "libp2p/"),
     "signatures": ("outcry/primitives/ed25519.py",),
     "seals": ("outcry/primitives/sealing/", "outcry/node/orders/unsealing.py"),
-    "between processes": ("outcry/node/ipc/", "outcry/node/worker_pool.py"),
+    "between processes": (
+        "outcry/node/ipc/",
+        "outcry/node/worker_pool.py",
+        "outcry/primitives/runtime/calls.py",
+    ),
     "admission": ("outcry/node/orders/", "outcry/exchange/admission.py"),
     "agreement and order": ("outcry/consensus/", "outcry/node/agreement/"),
     "execution": ("outcry/exchange/", "outcry/node/execution/"),

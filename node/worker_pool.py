@@ -17,15 +17,15 @@ import msgspec
 import structlog
 import trio
 
-from outcry.primitives.runtime.children import module_command, started_child
-from outcry.primitives.runtime.worker import LENGTH, Findings, framed
+from outcry.primitives.runtime.calls import FAILURES, Child, WorkerFailed, open_child, reason_of
+from outcry.primitives.runtime.worker import Findings
 
 log = structlog.get_logger(__name__)
 
 START_S_MAX = 60.0  # a worker that takes longer to start is replaced
 ANSWER_S_MAX = 2.0  # so is one that takes longer for its turn, unless its job allows more
 RESTART_PAUSE_S = 5.0  # before a worker is replaced
-_FAILURES = (OSError, EOFError, trio.BrokenResourceError, trio.TooSlowError, msgspec.DecodeError)
+_FINDINGS = msgspec.msgpack.Decoder(Findings)
 
 
 @dataclass(frozen=True)
@@ -40,10 +40,6 @@ class Job:
     items: str
     turn_items_max: int
     answer_s_max: float | None = None
-
-    @property
-    def command(self) -> tuple[str, ...]:
-        return module_command(self.module)
 
 
 @dataclass(slots=True)
@@ -84,20 +80,20 @@ class WorkerPool:
         """Have one worker run until cancelled, and another one after it if it fails."""
         while True:
             try:
-                async with started_child(self._job.command) as pipes:
+                async with open_child(self._job.module) as child:
                     with trio.fail_after(START_S_MAX):
-                        await _ask(pipes, setup)
-                    await self._employ(pipes)
-            except _FAILURES as error:
+                        await _ask(child, msgspec.msgpack.encode(setup))
+                    await self._employ(child)
+            except* FAILURES as group:
                 log.warning(
                     "worker_failed",
-                    reason=str(error) or type(error).__name__,
+                    reason=reason_of(group),
                     meaning=f"the node sees to {self._job.items} by itself until a new worker has "
                     "started",
                 )
             await trio.sleep(RESTART_PAUSE_S)
 
-    async def _employ(self, pipes: trio.abc.Stream) -> None:
+    async def _employ(self, child: Child) -> None:
         """Give a worker its turns. If it fails, nobody is left waiting for it."""
         turn: list[_Part] = []
         self.running += 1
@@ -108,7 +104,7 @@ class WorkerPool:
                 turn = self._next_turn()
                 items = [item for part in turn for item in part.items]
                 with trio.fail_after(self._job.answer_s_max or ANSWER_S_MAX):
-                    found = iter(await _ask(pipes, items))
+                    found = iter(await _ask(child, items))
                 for part in turn:
                     part.found = [next(found, None) for _ in part.items]
                     part.done.set()
@@ -129,13 +125,10 @@ class WorkerPool:
         return turn
 
 
-async def _ask(pipes: trio.abc.Stream, question: object) -> Findings:
-    """Errors: EOFError, `trio.BrokenResourceError`, `msgspec.DecodeError`."""
-    answer = b""
-    await pipes.send_all(framed(question))
-    while len(answer) < LENGTH.size or len(answer) < LENGTH.size + LENGTH.unpack_from(answer)[0]:
-        data = await pipes.receive_some()
-        if not data:
-            raise EOFError("its process has ended")
-        answer += data
-    return msgspec.msgpack.decode(answer[LENGTH.size :], type=Findings)
+async def _ask(child: Child, question: object) -> Findings:
+    """Call a worker. Raises `WorkerFailed` if it answers with the text of an exception."""
+    answer = await child.call(question)
+    try:
+        return _FINDINGS.decode(answer)
+    except msgspec.DecodeError:
+        raise WorkerFailed(answer.decode(errors="replace")) from None

@@ -1,21 +1,26 @@
 """Concurrent calls to a child process. Its answers are bytes of limited length."""
 
 import os
+import struct
 import sys
 import threading
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager, suppress
+from dataclasses import dataclass
 from itertools import count
-from typing import Final
+from typing import Any, BinaryIO, Final
 
 import msgspec
 import trio
 
 from outcry.primitives import codec
 from outcry.primitives.runtime.children import module_command, started_child
-from outcry.primitives.runtime.worker import LENGTH, framed, read_frame
 
 ANSWER_BYTES_MAX: Final = 1 << 20  # longer: the child is replaced
+REASON_CHARACTERS_MAX: Final = 300  # of a failure are shown
+
+_LENGTH: Final = struct.Struct(">I")
+_CALL: Final = msgspec.msgpack.Decoder(tuple[int, list[Any]])
 
 
 class WorkerFailed(Exception):
@@ -27,21 +32,47 @@ FAILURES: Final = (
 )  # fmt: skip
 
 
+def reason_of(error: BaseException) -> str:
+    """One of `FAILURES`, or the first in a group, as a short text."""
+    if isinstance(error, BaseExceptionGroup):
+        return reason_of(error.exceptions[0])
+    return str(error)[:REASON_CHARACTERS_MAX] or "it did not answer"
+
+
+def framed(message: object) -> bytes:
+    """Encode a message as its length, followed by its msgpack."""
+    body = msgspec.msgpack.encode(message)
+    return _LENGTH.pack(len(body)) + body
+
+
+@dataclass(slots=True)
+class _Answer:
+    arrived: trio.Event
+    content: bytes = b""
+
+
 class Child:
     """The parent's side of a process that runs `serve`."""
 
     def __init__(self, pipes: trio.abc.Stream, answer_bytes_max: int) -> None:
         self._pipes, self._numbers, self._bytes_max = pipes, count(), answer_bytes_max
         self._outbox, self._unsent = trio.open_memory_channel[bytes](0)
-        self._callers: dict[int, trio.MemorySendChannel[bytes]] = {}
+        self._received = bytearray()
+        self._callers: dict[int, _Answer] = {}
 
     async def call(self, *arguments: object) -> bytes:
         """What the child's handler returns. To cancel a call disturbs no other."""
         number = next(self._numbers)
-        self._callers[number], answers = trio.open_memory_channel[bytes](1)
+        frame = framed((number, arguments))
+        answer = self._callers[number] = _Answer(trio.Event())
         try:
-            await self._outbox.send(framed((number, arguments)))
-            return await answers.receive()
+            await trio.lowlevel.checkpoint_if_cancelled()
+            try:
+                self._outbox.send_nowait(frame)  # saves a step of the scheduler
+            except trio.WouldBlock:
+                await self._outbox.send(frame)
+            await answer.arrived.wait()
+            return answer.content
         finally:
             self._callers.pop(number, None)
 
@@ -51,21 +82,23 @@ class Child:
 
     async def _read(self) -> None:
         while True:
-            (length,) = LENGTH.unpack(await self._receive(LENGTH.size))
+            (length,) = _LENGTH.unpack(await self._receive(_LENGTH.size))
             body = await self._receive(length)
             number, answer = codec.decode(tuple[int, bytes], body, bytes_max=length)
             if caller := self._callers.pop(number, None):
-                caller.send_nowait(answer)
+                caller.content = answer
+                caller.arrived.set()
 
     async def _receive(self, length: int) -> bytes:
         if length > self._bytes_max:
             raise WorkerFailed("its answer is too long")
-        received = b""
-        while len(received) < length:
-            if not (data := await self._pipes.receive_some(length - len(received))):
+        while len(self._received) < length:
+            if not (data := await self._pipes.receive_some()):
                 raise WorkerFailed("its process has ended")
-            received += data
-        return received
+            self._received += data
+        wanted = bytes(self._received[:length])
+        del self._received[:length]
+        return wanted
 
 
 @asynccontextmanager
@@ -82,8 +115,12 @@ async def open_child(
         nursery.cancel_scope.cancel()
 
 
-def serve(handler: Callable[..., bytes]) -> None:
-    """Answer each call in a thread. End with the parent, also in the middle of a proof."""
+def serve(handler: Callable[..., bytes], *, in_threads: bool = True) -> None:
+    """Answer the parent's calls, and end with the parent.
+
+    If calls run `in_threads`, they overlap, and the process ends even in the middle of a proof.
+    Otherwise they run one after the other, which is cheaper if they are short.
+    """
     answers, turn = sys.stdout.buffer, threading.Lock()
     sys.stdout = sys.stderr  # what a library prints is no answer
 
@@ -96,6 +133,18 @@ def serve(handler: Callable[..., bytes]) -> None:
             answers.write(framed((number, result)))
             answers.flush()
 
-    while frame := read_frame(sys.stdin.buffer):
-        threading.Thread(target=answer, args=msgspec.msgpack.decode(frame), daemon=True).start()
+    while call := _read_call(sys.stdin.buffer):
+        if in_threads:
+            threading.Thread(target=answer, args=call, daemon=True).start()
+        else:
+            answer(*call)
     os._exit(0)
+
+
+def _read_call(source: BinaryIO) -> tuple[int, list[object]] | None:
+    """Read a call's number and arguments; None if the parent has ended, or has another protocol."""
+    try:
+        (length,) = _LENGTH.unpack(source.read(_LENGTH.size))
+        return _CALL.decode(source.read(length))
+    except (struct.error, msgspec.DecodeError):
+        return None

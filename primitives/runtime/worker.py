@@ -1,63 +1,37 @@
-"""The side of a worker process: it computes what its parent asks, and keeps nothing.
+"""The main function of a process in a `node.worker_pool`, on top of `primitives.runtime.calls`.
 
     if __name__ == "__main__":
         work(prepare)
 
-They talk over standard input and output, in messages of a length and msgpack: first a setup, which
-is answered with empty `Findings`, then a list of items and its `Findings` in turns. The process
-ends when its input does, so it never outlives its parent. `node.worker_pool` is the other side.
+The first call has the setup, and returns no findings. Each later call has a list of items, and
+returns their `Findings` in msgpack.
 """
 
-import struct
-import sys
 from collections.abc import Callable
-from contextlib import suppress
-from typing import BinaryIO, Final, TypeAlias
+from typing import Any, TypeAlias
 
 import msgspec
 
-LENGTH: Final = struct.Struct(">I")
+from outcry.primitives.runtime.calls import WorkerFailed, serve
 
 Findings: TypeAlias = list[bytes | None]
 """The finding on each item; None leaves it to the parent."""
 
 Handler: TypeAlias = Callable[[bytes], bytes | None]
 Prepare: TypeAlias = Callable[[bytes], Handler | None]
-"""Gives what looks at items, from the msgpack of the setup; None if this program cannot serve."""
-
-
-def framed(message: object) -> bytes:
-    """A message as it is written."""
-    body = msgspec.msgpack.encode(message)
-    return LENGTH.pack(len(body)) + body
+"""Makes the handler from the msgpack of the setup; None if the parent is of another release."""
 
 
 def work(prepare: Prepare) -> None:
-    """Answer the parent until it has no more questions."""
-    with suppress(BrokenPipeError), open(sys.stdout.fileno(), "wb") as answers:
-        _serve(sys.stdin.buffer, answers, prepare)
+    """Answer the parent's calls, one after the other, until the parent ends."""
+    handler: Handler | None = None
 
+    def answer(argument: Any) -> bytes:
+        nonlocal handler
+        if handler is not None:
+            return msgspec.msgpack.encode([handler(item) for item in argument])
+        if (handler := prepare(argument)) is None:
+            raise WorkerFailed("another release is installed; restart the node")
+        return msgspec.msgpack.encode([])
 
-def _serve(questions: BinaryIO, answers: BinaryIO, prepare: Prepare) -> None:
-    setup = read_frame(questions)
-    handler = None if setup is None else prepare(setup)
-    if handler is None:
-        return
-    found: Findings = []
-    while True:
-        answers.write(framed(found))
-        answers.flush()
-        question = read_frame(questions)
-        if question is None:
-            return
-        found = [handler(item) for item in msgspec.msgpack.decode(question, type=list[bytes])]
-
-
-def read_frame(questions: BinaryIO) -> bytes | None:
-    """The next message; None if the parent has ended, also in the middle of one."""
-    head = questions.read(LENGTH.size)
-    if len(head) < LENGTH.size:
-        return None
-    (length,) = LENGTH.unpack(head)
-    body = questions.read(length)
-    return body if len(body) == length else None
+    serve(answer, in_threads=False)

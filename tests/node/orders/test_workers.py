@@ -6,17 +6,20 @@ import msgspec
 import psutil
 import pytest
 import trio
+from structlog.testing import capture_logs
 
 from outcry.exchange import admission
 from outcry.exchange.envelope import SealedEnvelope, seal_envelope
 from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.receipt import Receipt
+from outcry.features.notes.service.proofs import PROOFS
 from outcry.node import worker_pool
 from outcry.node.orders.worker import Setup
 from outcry.node.orders.workers import ADMISSION, TURN_ITEMS_MAX, open_workers
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives import codec
-from outcry.primitives.runtime.worker import framed
+from outcry.primitives.runtime.calls import framed
+from outcry.primitives.runtime.children import module_command
 from outcry.primitives.sealing import secret_cache
 from tests.node.api.api_world import Trader, open_world
 from tests.waiting import until
@@ -140,6 +143,20 @@ async def test_workers_get_no_passphrase_and_end_with_their_node(world, monkeypa
 @pytest.mark.parametrize("last_words", [b"", b"\0\0", b"\0\0\0\x09half", OF_ANOTHER_RELEASE])
 async def test_a_worker_ends_quietly_if_its_node_is_killed_or_of_another_release(last_words):
     done = await trio.run_process(
-        ADMISSION.command, stdin=last_words, capture_stdout=True, capture_stderr=True
+        module_command(ADMISSION.module), stdin=last_words, capture_stdout=True, capture_stderr=True
     )
     assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")
+
+
+@pytest.mark.parametrize(
+    ("job", "setup"), [(ADMISSION, Setup(0, 1, bytes(32), b"")), (PROOFS, "outcry/checks/0")]
+)
+async def test_a_worker_of_another_release_gets_no_work_and_the_log_says_why(job, setup):
+    pool = worker_pool.WorkerPool(job)
+    with capture_logs() as logs:
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(pool.keep_one, setup)
+            await until(lambda: logs)
+            assert await pool.ask([b"item"]) == [None]
+            nursery.cancel_scope.cancel()
+    assert "another release is installed" in logs[0]["reason"]

@@ -14,7 +14,8 @@ from outcry.node import worker_pool
 from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State
 from outcry.primitives import groth16
-from outcry.primitives.runtime.worker import framed
+from outcry.primitives.runtime.calls import framed
+from outcry.primitives.runtime.children import module_command
 from tests.exchange.pool_world import WRONG, PoolWorld
 from tests.exchange.recovering import plant
 from tests.node.pool_world import ASKED, BOND, FEE, open_pool_world
@@ -85,7 +86,7 @@ async def test_workers_start_with_the_first_proof_and_no_accident_changes_a_verd
 @pytest.mark.parametrize("last_words", [b"", framed("outcry/checks/0")])
 async def test_a_worker_ends_quietly_if_its_node_is_gone_or_of_another_release(last_words):
     done = await trio.run_process(
-        PROOFS.command, stdin=last_words, capture_stdout=True, capture_stderr=True
+        module_command(PROOFS.module), stdin=last_words, capture_stdout=True, capture_stderr=True
     )
     assert (done.returncode, done.stdout, done.stderr) == (0, b"", b"")
 

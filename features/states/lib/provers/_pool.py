@@ -22,7 +22,7 @@ from outcry.features.states.lib.statements import piece_statement
 from outcry.features.states.types.blocks import BuiltBlock, PieceClaim, PieceSecrets
 from outcry.features.states.types.keys import StateKeys, StatementKey
 from outcry.primitives import groth16
-from outcry.primitives.runtime.calls import FAILURES, WorkerFailed
+from outcry.primitives.runtime.calls import FAILURES, WorkerFailed, reason_of
 from outcry.privacy.circuit import Untrue
 from outcry.privacy.groth16.prover import OnProgress
 
@@ -34,7 +34,6 @@ PAUSE_S_MIN: Final = 5  # before a failed worker is used again; it doubles with 
 PAUSE_S_MAX: Final = 300
 STALLED_S_MAX: Final = 600  # without any valid proof: E776
 KEY_PART_BYTES: Final = 4 << 20
-REASON_CHARACTERS_MAX: Final = 300  # of a failure are shown
 
 Worker = Callable[[bytes], Awaitable[bytes]]
 """Gives the answer to an encoded request."""
@@ -189,13 +188,6 @@ class Provers:
         except (Untrue, ValueError) as error:
             return error
         raise WorkerFailed(f"it gave no valid proof, but {answer!r}")
-
-
-def reason_of(error: BaseException) -> str:
-    """One of `FAILURES`, or the first in a group, as a short text."""
-    if isinstance(error, BaseExceptionGroup):
-        return reason_of(error.exceptions[0])
-    return str(error)[:REASON_CHARACTERS_MAX] or "it did not answer"
 
 
 async def _ask(worker: Worker, request: WorkerRequest) -> bytes:

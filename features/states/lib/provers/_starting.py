@@ -9,10 +9,10 @@ import trio
 
 from outcry.features.states.lib.faults import ProversUnreachable
 from outcry.features.states.lib.keys import ensure_key
-from outcry.features.states.lib.provers._pool import Provers, reason_of
+from outcry.features.states.lib.provers._pool import Provers
 from outcry.features.states.types.keys import StateKeys
 from outcry.primitives import codec
-from outcry.primitives.runtime.calls import FAILURES, Child, WorkerFailed, open_child
+from outcry.primitives.runtime.calls import FAILURES, Child, WorkerFailed, open_child, reason_of
 from outcry.primitives.runtime.processors import usable_processors
 from outcry.primitives.text.human_text import harmless
 from outcry.privacy.groth16.prover import OnProgress

@@ -13,7 +13,7 @@ from outcry.features.states.lib.faults import ProversUnreachable
 from outcry.features.states.lib.provers import _pool, _starting, open_provers
 from outcry.features.states.types.keys import development_state_keys
 from outcry.primitives import groth16
-from outcry.primitives.runtime.worker import framed
+from outcry.primitives.runtime.calls import framed
 from tests.devnet.lab.simulation.test_dask import DaskCluster, elsewhere
 from tests.features.states.lib.pieces import fills
 from tests.waiting import WAIT_S, until
