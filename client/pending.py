@@ -48,6 +48,11 @@ class PendingTransaction(msgspec.Struct, eq=False):
         return keccak(self.signed[0]).hex()
 
     @property
+    def raw(self) -> bytes:
+        """The newest of its signed transactions."""
+        return self.signed[-1]
+
+    @property
     def hashes(self) -> list[bytes]:
         """The hashes of its transactions, the newest first."""
         return [keccak(raw) for raw in reversed(self.signed)]

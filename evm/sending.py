@@ -1,179 +1,192 @@
-"""Nonces, fees, refusals and replacement of EVM transactions, for nodes and for the SDK.
+"""The sequence in which every EVM transaction is signed, recorded, sent and replaced.
 
-An endpoint may take a transaction and answer with an error, or not at all. So once one may have
-been sent, only its receipt decides, or another one that was mined with its nonce. All versions of a
-transaction have one nonce, so the chain takes one of them at most.
+    transaction = Transaction(sign, record, broadcast)
+    await transaction.submit(draft, discard)
+    outcome = await follow(finality, resend, first_s=20, resend_s=20)
+
+An endpoint may accept a transaction and still answer with an error, or not at all. So each version
+is recorded before an endpoint sees it, and all versions have one nonce: the chain takes at most one
+of them. The caller chooses the format of the record, the fees, and the `Finality`.
 """
 
 import math
-import re
-from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from typing import Any
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import Any, Generic, Protocol, TypeVar
 
 import trio
 
-from outcry.evm import refusals
-from outcry.primitives.faults import Fault
+from outcry.primitives.secp256k1 import checksum_address
 
 FEE_WEI_MAX = 2_000 * 10**9  # per gas; a dearer chain is refused rather than emptying the account
 REPLACEMENT_PERCENT = 125  # endpoints ask for 10% more; this leaves the market some room
+SIGNED_ITEMS_MAX = 8  # versions of a transaction, by default; then the last one is sent again
 NONCE_ATTEMPTS_MAX = 4  # another program with the same key took the nonce each time: refused
 RECEIPT_DEADLINE_S = 120.0  # then the transaction counts as not mined, though it may be later
 RECEIPT_POLL_S_MIN = 0.05
 RECEIPT_POLL_S_MAX = 2.0
 
 TIP, FEE = "maxPriorityFeePerGas", "maxFeePerGas"
-_QUANTITY = re.compile(r"0x0*[0-9a-fA-F]{1,15}")
-_RECEIPT = ("blockNumber", "status", "gasUsed")
+_LEGACY = ("nonce", "gasPrice", "gas", "to", "value", "data")
+_TYPE_2 = ("chainId", "nonce", TIP, FEE, "gas", "to", "value", "data")
 
-Request = tuple[Any, ...]  # a method of JSON-RPC, then its parameters
-Mined = tuple[bytes, dict[str, Any]]  # a transaction's hash and receipt
+
+class Versions(Protocol):
+    """The record of all that was signed for one transaction."""
+
+    @property
+    def raw(self) -> bytes:
+        """The signed bytes of the newest version."""
+
+    @property
+    def hashes(self) -> Sequence[bytes]:
+        """The hashes of all versions."""
+
+
+class Pending(Enum):
+    """What may be done about a transaction that has no final outcome yet."""
+
+    RESEND = auto()  # its nonce is unused
+    WAIT = auto()
 
 
 class NonceTaken(Exception):
     """Raised when another transaction has this nonce, and no endpoint has ours."""
 
 
+V = TypeVar("V", bound=Versions)
+T = TypeVar("T")
+Fields = dict[str, Any]  # of a transaction, as eth-account takes them
+# Returns the outcome once its block is deep enough, and enough endpoints agree on it. It is told
+# whether a resend is due, so that it can save requests in between.
+Finality = Callable[[bool], Awaitable[T | Pending]]
+
+
+@dataclass
+class Transaction(Generic[V]):
+    """One transaction with its replacements. It needs an event loop only if its steps do.
+
+    `record` stores the earlier versions together with a new one, and returns the result. If it
+    raises, that version is never sent. `broadcast` gives the newest version to the endpoints, and
+    returns False if its nonce is taken. To continue after a restart, pass what was `recorded`.
+    """
+
+    sign: Callable[[Fields], Awaitable[bytes]]
+    record: Callable[[V | None, bytes], V]
+    broadcast: Callable[[V], Awaitable[bool]]
+    recorded: V | None = None
+
+    @property
+    def versions(self) -> V:
+        """The record of a transaction that has been signed."""
+        if self.recorded is None:
+            raise RuntimeError("the transaction has not been signed")
+        return self.recorded
+
+    async def add_version(self, fields: Fields) -> V:
+        """Sign and record a version, without sending it. A replacement always keeps the nonce."""
+        if self.recorded is not None:
+            fields = fields | {"nonce": fields_of(self.recorded.raw)["nonce"]}
+        raw = await self.sign(fields)
+        self.recorded = self.record(self.recorded, raw)
+        return self.recorded
+
+    async def send(self, fields: Fields) -> bool:
+        """Sign, record and broadcast a version. Return False if its nonce is taken."""
+        return await self.broadcast(await self.add_version(fields))
+
+    async def submit(
+        self, draft: Callable[[int], Awaitable[Fields]], discard: Callable[[V], None]
+    ) -> V:
+        """Send the transaction, and start again with a new nonce if another program has taken it.
+
+        `draft` gets the number of the attempt, and `discard` the record of one that has failed.
+        Use this only if `broadcast` returns False just when the transaction has surely not arrived.
+        Errors: `NonceTaken` after `NONCE_ATTEMPTS_MAX` attempts.
+        """
+        for attempt in range(NONCE_ATTEMPTS_MAX):
+            fields = await draft(attempt)
+            has_earlier = self.recorded is not None  # which may itself have taken the nonce
+            if await self.send(fields) or has_earlier:
+                return self.versions
+            discard(self.versions)
+            self.recorded = None
+        raise NonceTaken
+
+    async def resend(
+        self, revise: Callable[[Fields], Awaitable[Fields]], versions_max: int = SIGNED_ITEMS_MAX
+    ) -> bool:
+        """Send a replacement, or the newest version again. Return False if the nonce is taken.
+
+        `revise` gets the newest version's fields, and returns those to change, if any.
+        """
+        if len(self.versions.hashes) < versions_max:
+            newest = fields_of(self.versions.raw)
+            if changes := await revise(newest):
+                await self.add_version(newest | changes)
+        return await self.broadcast(self.versions)
+
+
+async def follow(
+    finality: Finality[T],
+    resend: Callable[[], Awaitable[None]],
+    *,
+    first_s: float,
+    resend_s: float,
+    deadline_s: float = math.inf,
+    on_wait: Callable[[], None] = lambda: None,
+) -> T | None:
+    """Poll `finality` until it returns an outcome. Return None after `deadline_s`.
+
+    While `finality` allows it, `resend` is called after `first_s`, and then every `resend_s`.
+    """
+    started, pause_s = trio.current_time(), RECEIPT_POLL_S_MIN
+    resend_at = started + first_s
+    while (now := trio.current_time()) < started + deadline_s:
+        outcome = await finality(now >= resend_at)
+        if not isinstance(outcome, Pending):
+            return outcome
+        if outcome is Pending.RESEND and now >= resend_at:
+            resend_at = trio.current_time() + resend_s
+            await resend()
+        on_wait()
+        await trio.sleep(pause_s)
+        pause_s = min(2 * pause_s, RECEIPT_POLL_S_MAX, resend_s)
+    return None
+
+
+def replacement_fee(earlier_wei: int) -> int:
+    """Return the lowest fee or tip that a replacement offers, given that of the earlier version."""
+    return earlier_wei * REPLACEMENT_PERCENT // 100 + 1
+
+
 def outbid(earlier: Mapping[str, Any], fees: Mapping[str, int]) -> dict[str, int]:
-    """`fees`, raised so that endpoints drop the transaction with the fields `earlier` for them."""
+    """Raise `fees` far enough to replace the transaction with the fields `earlier`."""
     return {
-        name: min(max(fee, earlier[name] * REPLACEMENT_PERCENT // 100 + 1), FEE_WEI_MAX)
+        name: min(max(fee, replacement_fee(earlier[name])), FEE_WEI_MAX)
         for name, fee in fees.items()
     }
 
 
-class SendingAccount(ABC):
-    """An account that sends transactions. A subclass supplies the endpoints and its own errors.
+def fields_of(raw: bytes) -> Fields:
+    """Decode a legacy or EIP-1559 transaction, without its access list and signature."""
+    import rlp  # type: ignore[import-untyped]
 
-    `hashes` are those of all versions of one transaction. Only `wait` needs an event loop itself.
-    """
-
-    def __init__(self, address: str) -> None:
-        self._address = address
-
-    @abstractmethod
-    async def _call(self, method: str, *params: Any) -> Any:
-        """The result from the first endpoint that has one."""
-
-    @abstractmethod
-    async def _call_each(self, *requests: Request) -> list[list[Any]]:
-        """The results from each endpoint that answers all requests now; raises nothing."""
-
-    @abstractmethod
-    def _integer(self, value: Any) -> int:
-        """Read a quantity, or raise the error for an endpoint's nonsense."""
-
-    @abstractmethod
-    def _too_dear(self, wei: int) -> Fault:
-        """The error for a price of gas above `FEE_WEI_MAX`."""
-
-    async def fees(self, tip_wei_max: int | None = None) -> dict[str, int]:
-        """The fields `TIP` and `FEE` at the present price of gas."""
-        tip = self._integer(await self._call("eth_maxPriorityFeePerGas"))
-        if tip_wei_max is not None:
-            tip = min(tip, tip_wei_max)
-        block = await self._call("eth_getBlockByNumber", "latest", False)
-        base = self._integer(block.get("baseFeePerGas") if isinstance(block, dict) else None)
-        if base + tip > FEE_WEI_MAX:
-            raise self._too_dear(base + tip)
-        return {TIP: tip, FEE: min(2 * base + tip, FEE_WEI_MAX)}
-
-    async def pending_count(self) -> int:
-        """How many of the account's transactions the preferred endpoint knows, mined or not."""
-        return self._integer(await self._call(*self._count("pending")))
-
-    async def free_nonce(self) -> int:
-        """The first nonce for which no endpoint knows a transaction, mined or not."""
-        counts = _counts(await self._call_each(self._count("pending")))
-        return max(counts) if counts else await self.pending_count()
-
-    async def mined_count(self) -> int:
-        """How many of the account's transactions were mined; 0 if no endpoint answers."""
-        return max(_counts(await self._call_each(self._count("latest"))), default=0)
-
-    async def is_known(self, hashes: Sequence[bytes]) -> bool:
-        """Whether an endpoint has the transaction, mined or not."""
-        for tx in hashes:
-            if any(found for [found] in await self._call_each(_by_hash(tx))):
-                return True
-        return False
-
-    async def raise_if_unsent(
-        self, refusal: Fault, hashes: Sequence[bytes], *, may_have_arrived: bool
-    ) -> None:
-        """Judge an error in sending a transaction: return if it may be mined all the same.
-
-        Errors: `NonceTaken`, or `refusal` itself.
-        """
-        if may_have_arrived or refusals.is_known(refusal.sentence) or await self.is_known(hashes):
-            return
-        if refusals.is_nonce_taken(refusal.sentence):
-            raise NonceTaken from None
-        raise refusal from None
-
-    async def mined(self, hashes: Sequence[bytes]) -> Mined | None:
-        """The version that was mined; None as long as no endpoint has a receipt."""
-        for tx in hashes:
-            for [found] in await self._call_each(("eth_getTransactionReceipt", "0x" + tx.hex())):
-                if isinstance(found, dict) and all(map(_is_quantity, map(found.get, _RECEIPT))):
-                    return tx, found
-        return None
-
-    async def wait(
-        self,
-        nonce: int,
-        hashes: Callable[[], Sequence[bytes]],
-        resend: Callable[[], Awaitable[None]],
-        *,
-        resend_s: float,
-        replaced_s: float,
-    ) -> Mined | None:
-        """Wait until the transaction is mined; None after `RECEIPT_DEADLINE_S`.
-
-        While its nonce is unused, `resend` is called every `resend_s`, and may add a version.
-        Errors: `NonceTaken`, if the nonce has been used for `replaced_s`, and not by any version.
-        """
-        started, pause_s = trio.current_time(), RECEIPT_POLL_S_MIN
-        resend_at, replaced_at = started + resend_s, math.inf
-        while trio.current_time() < started + RECEIPT_DEADLINE_S:
-            if (found := await self.mined(hashes())) is not None:
-                return found
-            if (now := trio.current_time()) > resend_at:
-                resend_at = now + resend_s
-                if await self.mined_count() <= nonce:
-                    replaced_at = math.inf
-                    await resend()
-                elif now < replaced_at:
-                    replaced_at = min(replaced_at, now + replaced_s)
-                elif await self._is_replaced(nonce, hashes()):
-                    raise NonceTaken
-            await trio.sleep(pause_s)
-            pause_s = min(2 * pause_s, RECEIPT_POLL_S_MAX)
-        return None
-
-    async def _is_replaced(self, nonce: int, hashes: Sequence[bytes]) -> bool:
-        """Whether an endpoint says both that the nonce is used, and that it has no version.
-
-        One that tells nothing of transactions, as while it makes its index, says neither.
-        """
-        results = await self._call_each(self._count("latest"), *map(_by_hash, hashes))
-        if any(any(found) for _, *found in results):
-            return False
-        return max(_counts(results), default=0) > nonce
-
-    def _count(self, block: str) -> Request:
-        return "eth_getTransactionCount", self._address, block
+    names, body = (_TYPE_2, raw[1:]) if raw[0] == 2 else (_LEGACY, raw)
+    values = dict(zip(names, rlp.decode(body), strict=False))
+    fields: Fields = {"data": "0x" + values.pop("data").hex()}
+    if to := values.pop("to"):  # empty if it creates a contract
+        fields["to"] = checksum_address(to)
+    return fields | {name: int.from_bytes(value) for name, value in values.items()}
 
 
-def _by_hash(tx: bytes) -> Request:
-    return "eth_getTransactionByHash", "0x" + tx.hex()
+async def sign_fields(key: bytes, fields: Fields) -> bytes:
+    """Sign a transaction in a thread, because the library takes half a second to import."""
 
+    def sign() -> bytes:
+        from eth_account import Account
 
-def _counts(results: list[list[Any]]) -> list[int]:
-    """Each endpoint's first result as a number; nonsense is left out."""
-    return [int(count, 16) for count, *_ in results if _is_quantity(count)]
+        return bytes(Account.sign_transaction(fields, key).raw_transaction)
 
-
-def _is_quantity(value: object) -> bool:
-    return isinstance(value, str) and _QUANTITY.fullmatch(value) is not None
+    return await trio.to_thread.run_sync(sign)

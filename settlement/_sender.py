@@ -18,6 +18,7 @@ from web3.exceptions import ContractLogicError, Web3RPCError
 from web3.types import RPCEndpoint, TxParams
 
 from outcry.evm import sending
+from outcry.evm.account import Mined, Request, SendingAccount
 from outcry.evm.refusals import is_nonce_taken
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.gas import PROBE_GAS_PRAGUE, gas_limit, probe
@@ -76,13 +77,16 @@ class Sent(msgspec.Struct, frozen=True):
     hashes: list[bytes]
 
 
+Keep = Callable[[Sent], None]  # stores a transaction durably, before any endpoint has it
+
+
 def reason_of(error: ContractLogicError) -> str:
     """The contract's own words, empty when it gave none."""
     text = str(error.message or "")
     return text.removeprefix(_REVERT_PREFIX).removeprefix(":").strip()
 
 
-class _Account(sending.SendingAccount):
+class _Account(SendingAccount):
     """An account at blocking endpoints, whose requests `run` carries out."""
 
     def __init__(self, address: bytes, endpoints: Endpoints, run: Run) -> None:
@@ -100,7 +104,7 @@ class _Account(sending.SendingAccount):
             raise TransactionRefused(f"the endpoint refuses {method}: {answer['error']['message']}")
         return answer["result"]
 
-    async def _call_each(self, *requests: sending.Request) -> list[list[Any]]:
+    async def _call_each(self, *requests: Request) -> list[list[Any]]:
         questions = [(method, params) for method, *params in requests]
         try:
             return list(await self._run(partial(self._endpoints.answers_together, questions)))
@@ -161,30 +165,41 @@ class Sender:
         """Whose transactions these are."""
         return self._key.address
 
-    def submit(self, to: bytes | None, data: bytes, value: int = 0, gas: int = 0) -> Sent:
+    def submit(
+        self, to: bytes | None, data: bytes, value: int = 0, gas: int = 0, keep: Keep | None = None
+    ) -> Sent:
         """Sign and send one transaction; `to` None creates a contract, `gas` 0 has it estimated.
 
         Errors: `TransactionReverted` before anything is sent, `TransactionRefused`,
-        `ChainUnreachable`. After any of them it was not sent.
+        `ChainUnreachable`, and those of `keep`. After any of them it was not sent.
         """
         fields = self._fields(Call(to, data, value, gas))
+
+        async def draft(attempt: int) -> sending.Fields:
+            nonce, fees = self._nonce(), self._fees()
+            if attempt == 0 and self._given_up:
+                nonce, fees = self._take_over(nonce, fees)
+            return {**fields, "nonce": nonce, **fees}
+
+        def resync(_: Sent) -> None:
+            self.resyncs += 1
+            self._next_nonce = 0
+
         with self._lock:
-            for attempt in range(sending.NONCE_ATTEMPTS_MAX):
-                nonce, fees = self._nonce(), self._fees()
-                if attempt == 0 and self._given_up:
-                    nonce, fees = self._take_over(nonce, fees)
-                sent = self._sign_new({**fields, "nonce": nonce, **fees})
-                if self._broadcast(sent):
-                    self._submitted.append(sent.hashes[0])
-                    self._given_up.pop(nonce, None)
-                    self._next_nonce = max(self._next_nonce, nonce + 1)
-                    if self._first_nonce is None:
-                        self._first_nonce = nonce
-                    self.sent += 1
-                    return sent
-                self.resyncs += 1
-                self._next_nonce = 0
-        raise TransactionRefused("another process uses the same key; give each its own")
+            try:
+                sent = _result(self._transaction(keep).submit(draft, resync))
+            except sending.NonceTaken:
+                raise TransactionRefused(
+                    "another process uses the same key; give each its own"
+                ) from None
+            nonce = sent.fields["nonce"]
+            self._submitted.append(sent.hashes[0])
+            self._given_up.pop(nonce, None)
+            self._next_nonce = max(self._next_nonce, nonce + 1)
+            if self._first_nonce is None:
+                self._first_nonce = nonce
+            self.sent += 1
+        return sent
 
     def gas_of(self, call: Call) -> int:
         """What a transaction would take, with some room. Errors: `TransactionReverted`,
@@ -230,7 +245,7 @@ class Sender:
         """
         fees = self._fees()
         return [
-            self._sign({**self._fields(call), "nonce": nonce + place, **fees}, [])
+            _with_version(None, self._sign({**self._fields(call), "nonce": nonce + place, **fees}))
             for place, call in enumerate(calls)
         ]
 
@@ -240,20 +255,6 @@ class Sender:
         with self._lock:
             self._next_nonce = 0  # others were signed for what follows, too
             return _result(self._account.is_known(signed.hashes)) or self._broadcast(signed)
-
-    def replace(self, sent: Sent) -> Sent:
-        """Send it again with the same nonce and a higher fee, in case it got stuck or lost.
-
-        Effects: none once it was replaced `REPLACEMENTS_MAX` times, or its nonce is used.
-        """
-        if len(sent.hashes) > REPLACEMENTS_MAX:
-            return sent
-        fees = sending.outbid(sent.fields, self._fees())
-        with self._lock:
-            again = self._sign({**sent.fields, **fees}, sent.hashes)
-            self._broadcast(again)
-            self.replaced += 1
-        return again
 
     def give_up(self, sent: Sent) -> None:
         """Let the next transaction take the place of one that nobody mined.
@@ -279,37 +280,40 @@ class Sender:
         found = _result(self._account.mined(sent.hashes[::-1]))
         return None if found is None else _result(self._receipt(sent, found, _in_this_thread))
 
-    async def outcome(self, sent: Sent, run: Run, turn: trio.Lock) -> Receipt:
+    async def outcome(
+        self, sent: Sent, run: Run, turn: trio.Lock, keep: Keep | None = None
+    ) -> Receipt:
         """Wait for the receipt of `sent`, and replace it if it is stuck.
 
         `run` works in a thread; a task that sends holds `turn`. No endpoint's error ends the wait.
         Errors: `TransactionReverted`, `TransactionReplaced`, `TransactionUnmined`.
         """
+        transaction = self._transaction(keep, sent)
 
         async def resend() -> None:
-            nonlocal sent
             try:
                 async with turn:
-                    sent = await run(partial(self.replace, sent))
+                    await run(partial(self._replace, transaction))
             except ChainFault as fault:
                 log.info("nothing_told", code=fault.code, fault=fault.sentence)
 
         try:
             found = await _Account(self.address, self._endpoints, run).wait(
                 sent.fields["nonce"],
-                lambda: sent.hashes[::-1],
+                lambda: transaction.versions.hashes[::-1],
                 resend,
                 resend_s=REPLACE_AFTER_S,
                 replaced_s=REPLACE_AFTER_S,
             )
         except sending.NonceTaken:
-            raise TransactionReplaced(sent.hashes[-1]) from None
+            raise TransactionReplaced(transaction.versions.hashes[-1]) from None
+        sent = transaction.versions
         if found is None:
             await run(partial(self.give_up, sent))
             raise TransactionUnmined(sent.hashes[-1], sending.RECEIPT_DEADLINE_S)
         return await self._receipt(sent, found, run)
 
-    async def _receipt(self, sent: Sent, mined: sending.Mined, run: Run) -> Receipt:
+    async def _receipt(self, sent: Sent, mined: Mined, run: Run) -> Receipt:
         tx, found = mined
         block = integer(found["blockNumber"])
         if integer(found["status"]) != 1:
@@ -342,16 +346,42 @@ class Sender:
             return nonce, fees
         return nonce, sending.outbid(stuck, fees)
 
-    def _sign(self, fields: dict[str, Any], hashes: list[bytes]) -> Sent:
-        raw = signed(fields, self._chain_id, self._key)
-        return Sent(fields, raw, [*hashes, keccak(raw)])
+    def _transaction(
+        self, keep: Keep | None, sent: Sent | None = None
+    ) -> sending.Transaction[Sent]:
+        """Begin a transaction, or continue `sent`. Its steps block, and need the lock."""
 
-    def _sign_new(self, fields: dict[str, Any]) -> Sent:
+        def record(earlier: Sent | None, raw: bytes) -> Sent:
+            versions = _with_version(earlier, raw)
+            if keep is not None:
+                keep(versions)
+            return versions
+
+        async def broadcast(versions: Sent) -> bool:
+            return self._broadcast(versions)
+
+        return sending.Transaction(self._sign_new, record, broadcast, sent)
+
+    def _replace(self, transaction: sending.Transaction[Sent]) -> None:
+        """Send a transaction again with a higher fee, in case it got stuck or lost."""
+
+        async def raise_fees(newest: sending.Fields) -> sending.Fields:
+            return sending.outbid(newest, self._fees())
+
+        with self._lock:
+            before = transaction.versions
+            _result(transaction.resend(raise_fees, 1 + REPLACEMENTS_MAX))
+            self.replaced += transaction.versions is not before
+
+    def _sign(self, fields: sending.Fields) -> bytes:
+        return signed(fields, self._chain_id, self._key)
+
+    async def _sign_new(self, fields: sending.Fields) -> bytes:
         """Sign a transaction that differs from the earlier ones, if only by its gas limit. With a
         stale nonce, the receipt of an equal payment would pass for its own."""
-        while (sent := self._sign(fields, [])).hashes[0] in self._submitted:
+        while keccak(raw := self._sign(fields)) in self._submitted:
             fields = fields | {"gas": fields["gas"] + 1}
-        return sent
+        return raw
 
     def _broadcast(self, sent: Sent) -> bool:
         """Whether the chain has it now, or may have it; False when the nonce is not the next one.
@@ -372,9 +402,10 @@ class Sender:
         else:
             return True
         try:
-            _result(self._account.raise_if_unsent(fault, sent.hashes, may_have_arrived=is_unsure))
-        except sending.NonceTaken:
-            return False
+            if not _result(
+                self._account.may_be_mined(fault, sent.hashes, may_have_arrived=is_unsure)
+            ):
+                return False
         except ChainFault:
             self._next_nonce = 0
             raise
@@ -392,6 +423,12 @@ class Sender:
         except (Web3RPCError, ChainFault) as error:
             log.info("revert_reason_unknown", fault=str(error))
         return ""
+
+
+def _with_version(earlier: Sent | None, raw: bytes) -> Sent:
+    fields = sending.fields_of(raw)
+    del fields["chainId"]  # stored records do not have it
+    return Sent(fields, raw, [*(earlier.hashes if earlier else ()), keccak(raw)])
 
 
 def _message(call: Call) -> dict[str, Any]:

@@ -21,7 +21,8 @@ from outcry.client.logs import get_logger
 from outcry.client.pending import PendingTransaction
 from outcry.client.wallet import Wallet
 from outcry.evm import sending
-from outcry.evm.sending import FEE, TIP, NonceTaken
+from outcry.evm.account import Mined, Request, SendingAccount
+from outcry.evm.sending import Fields, NonceTaken, Transaction, fields_of
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.gas import gas_limit
 
@@ -29,10 +30,7 @@ log = get_logger(__name__)
 
 OFFER_AGAIN_S = 10.0  # without a receipt for so long: sent once more, it may have been lost
 REPLACED_S = 30.0  # a nonce is used for so long, and nobody has the receipt: it was another's
-SIGNED_ITEMS_MAX = 8  # for one purpose, each with a higher fee; then they are waited for
 FEES_RISEN = 2  # this many times what was signed: sent again with a higher fee
-
-_FIELDS = ("type", "chainId", "nonce", "to", "data", "value", "gas", TIP, FEE)
 
 
 @dataclass(frozen=True)
@@ -50,7 +48,7 @@ class Done:
         return integer(self.receipt.get("status")) == 1
 
 
-class Sending(sending.SendingAccount):
+class Sending(SendingAccount):
     """Sends one wallet's transactions on the chain `chain_id`, and manages its nonces."""
 
     def __init__(self, rpc: Rpc, wallet: Wallet, chain_id: int) -> None:
@@ -108,7 +106,7 @@ class Sending(sending.SendingAccount):
         with self._found_later(note):
             return await self._outcome(note)
 
-    async def mined(self, hashes: Sequence[bytes]) -> sending.Mined | None:
+    async def mined(self, hashes: Sequence[bytes]) -> Mined | None:
         """The version that was mined, if any; from then on endpoints must have its block."""
         found = await super().mined(hashes)
         if found is not None:
@@ -142,27 +140,38 @@ class Sending(sending.SendingAccount):
         self, fields: dict[str, Any], wanted: str, *, another: bool
     ) -> PendingTransaction:
         """Sign a transaction, note it down, and send it."""
-        for _ in range(sending.NONCE_ATTEMPTS_MAX):
+        transaction = self._transaction(wanted)
+
+        async def draft(_attempt: int) -> Fields:
             left, nonce = await self._place(wanted, another=another)
-            with self._found_later(left):
-                fees = await self.fees()
-                if left is not None:
-                    fees = sending.outbid(_fields(left), fees)
-                raw = await self._sign({**fields, "nonce": nonce, **fees})
-            note = left or self._notes.begin(wanted, raw)
-            self._notes.add(note, raw)
-            with self._found_later(note):
-                try:
-                    await self._offer(raw)
-                except NonceTaken:
-                    if left is None:
-                        self._notes.end(note)
-                        continue
-                    # One that was signed for the same before may have been mined just now.
-                return note
-        raise faults.ChainRefused(
-            "another program sends transactions with the same key; stop it, then repeat this"
-        )
+            transaction.recorded = left
+            fees = await self.fees()
+            if left is not None:
+                fees = sending.outbid(fields_of(left.raw), fees)
+            return {**fields, "nonce": nonce, **fees}
+
+        try:
+            return await transaction.submit(draft, self._notes.end)
+        except NonceTaken:
+            raise faults.ChainRefused(
+                "another program sends transactions with the same key; stop it, then repeat this"
+            ) from None
+        except BaseException:
+            with self._found_later(transaction.recorded):
+                raise
+
+    def _transaction(
+        self, wanted: str, note: PendingTransaction | None = None
+    ) -> Transaction[PendingTransaction]:
+        """Begin a transaction that is recorded beside the wallet, or continue that of `note`."""
+
+        def record(earlier: PendingTransaction | None, raw: bytes) -> PendingTransaction:
+            if earlier is None:
+                return self._notes.begin(wanted, raw)
+            self._notes.add(earlier, raw)
+            return earlier
+
+        return Transaction(self._sign, record, self._offer, note)
 
     async def _place(self, wanted: str, *, another: bool) -> tuple[PendingTransaction | None, int]:
         """The note that this belongs to, if there is one, and the nonce to use."""
@@ -171,7 +180,7 @@ class Sending(sending.SendingAccount):
             return None, await self._next_nonce()
         with self._found_later(left):
             if not another:
-                return left, int(_fields(left)["nonce"])
+                return left, int(fields_of(left.raw)["nonce"])
             if await self._is_refused(left):
                 self._notes.release(left)
             nonce = await self._next_nonce()  # after that one, which is held
@@ -181,28 +190,28 @@ class Sending(sending.SendingAccount):
     async def _next_nonce(self) -> int:
         """The first that no transaction has, as far as an endpoint or this process knows."""
         free = await self.free_nonce()
-        held = [_fields(note) for note in self._notes.held]
+        held = [fields_of(note.raw) for note in self._notes.held]
         ours = [int(one["nonce"]) + 1 for one in held if one["chainId"] == self._chain_id]
         return max([free, *ours])
 
-    async def _offer(self, raw: bytes) -> None:
-        """Give a signed transaction to the chain; after this it may be mined.
+    async def _offer(self, note: PendingTransaction) -> bool:
+        """Give the newest version to the chain. Return False if its nonce is taken.
 
-        Errors: `NonceTaken`, `ChainRefused`, `ChainUnreachable`, when it surely has not arrived.
+        Errors: `ChainRefused`, `ChainUnreachable`, when it surely has not arrived.
         """
         try:
-            await self._rpc.call(SEND, "0x" + raw.hex())
+            await self._rpc.call(SEND, "0x" + note.raw.hex())
         except (faults.ChainUnreachable, faults.ChainRefused) as fault:
-            hashes = [keccak(raw)]
-            await self.raise_if_unsent(fault, hashes, may_have_arrived=fault.may_have_arrived)
+            hashes = [keccak(note.raw)]
+            if not await self.may_be_mined(fault, hashes, may_have_arrived=fault.may_have_arrived):
+                return False
             log.info("transaction_may_have_arrived", fault=fault.sentence)
+        return True
 
     async def _is_refused(self, note: PendingTransaction) -> bool:
         """Send it once more, in case it was lost: whether nothing can come of it."""
         try:
-            await self._offer(note.signed[-1])
-        except NonceTaken:
-            return False  # it was mined, or another one was
+            await self._offer(note)  # if its nonce is taken, it may be the one that was mined
         except faults.ChainRefused:
             return True
         return False
@@ -214,7 +223,7 @@ class Sending(sending.SendingAccount):
             self._notes.catch_up(note)
             return note.hashes
 
-        nonce, resend = _fields(note)["nonce"], partial(self._offer_again, note)
+        nonce, resend = fields_of(note.raw)["nonce"], partial(self._offer_again, note)
         try:
             found = await self.wait(
                 nonce, hashes, resend, resend_s=OFFER_AGAIN_S, replaced_s=REPLACED_S
@@ -229,20 +238,21 @@ class Sending(sending.SendingAccount):
 
     async def _offer_again(self, note: PendingTransaction) -> None:
         """It may have been lost, or pay too little now; an error says nothing about it."""
-        fields = _fields(note)
-        try:
+
+        async def follow_fees(newest: Fields) -> Fields:
             today = await self.fees()
-            has_risen = any(today[name] > FEES_RISEN * fields[name] for name in today)
-            if has_risen and len(note.signed) < SIGNED_ITEMS_MAX:
-                self._notes.add(note, await self._sign(fields | sending.outbid(fields, today)))
-            await self._offer(note.signed[-1])
-        except (NonceTaken, faults.ClientFault) as fault:
+            has_risen = any(today[name] > FEES_RISEN * newest[name] for name in today)
+            return sending.outbid(newest, today) if has_risen else {}
+
+        try:
+            await self._transaction(note.wanted, note).resend(follow_fees)
+        except faults.ClientFault as fault:
             log.info("transaction_not_repeated", fault=str(fault))
 
     async def _call(self, method: str, *params: Any) -> Any:
         return await self._rpc.call(method, *params)
 
-    async def _call_each(self, *requests: sending.Request) -> list[list[Any]]:
+    async def _call_each(self, *requests: Request) -> list[list[Any]]:
         return await self._rpc.ask_each(requests)
 
     def _integer(self, value: Any) -> int:
@@ -267,12 +277,3 @@ class Sending(sending.SendingAccount):
             log.warning("note_damaged", wanted=note.wanted, exc_info=True)
             return False
         return signers == {self._wallet.address}
-
-
-def _fields(note: PendingTransaction) -> dict[str, Any]:
-    """The fields of a note's newest transaction, as eth-account takes them."""
-    from eth_account.typed_transactions.typed_transaction import TypedTransaction
-    from hexbytes import HexBytes
-
-    found = TypedTransaction.from_bytes(HexBytes(note.signed[-1])).as_dict()
-    return {name: found[name] for name in _FIELDS}

@@ -6,6 +6,7 @@ import msgspec
 
 from outcry.client.evm.rpc import integer
 from outcry.client.faults import ChainRefused
+from outcry.evm.sending import FEE, TIP, fields_of
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing.chain import ChainReader, EvmBlock, EvmLog, field, from_hex, items, to_hex
 
@@ -41,6 +42,11 @@ class SignedTransaction(msgspec.Struct, frozen=True):
     outcome: TransactionOutcome | None = None
 
     @property
+    def raw(self) -> bytes:
+        """The signed bytes of its newest version."""
+        return self.versions[-1]
+
+    @property
     def hashes(self) -> list[bytes]:
         """The hashes of its versions."""
         return [keccak(raw) for raw in self.versions]
@@ -49,12 +55,11 @@ class SignedTransaction(msgspec.Struct, frozen=True):
         """Whether no version has an effect at this time or later."""
         return self.expires_s is not None and time_s > self.expires_s
 
-    def with_version(
-        self, raw: bytes, tip: int, fee: int, expires_s: int | None
-    ) -> "SignedTransaction":
+    def with_version(self, raw: bytes, expires_s: int | None) -> "SignedTransaction":
         """The transaction with one more version."""
         latest = self.expires_s and expires_s and max(self.expires_s, expires_s)
-        versions = (*self.versions, raw)
+        versions, fields = (*self.versions, raw), fields_of(raw)
+        tip, fee = fields[TIP], fields[FEE]
         return msgspec.structs.replace(self, versions=versions, tip=tip, fee=fee, expires_s=latest)
 
 

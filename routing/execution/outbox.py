@@ -9,7 +9,6 @@ a confirmed block does, in which the nonce is used or the transaction's deadline
 from collections.abc import Awaitable, Callable
 from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
-from typing import Any
 
 import msgspec
 import trio
@@ -19,7 +18,7 @@ from outcry.client.evm.rpc import SEND, integer
 from outcry.client.faults import ClientFault
 from outcry.client.store import RecordStore
 from outcry.evm.refusals import is_nonce_taken
-from outcry.evm.sending import FEE, REPLACEMENT_PERCENT, TIP
+from outcry.evm.sending import FEE, TIP, Fields, Pending, Transaction, follow, replacement_fee
 from outcry.primitives.evm.gas import gas_limit
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.routing.chain import ChainReader, ContractCall, EvmBlock, to_hex
@@ -37,8 +36,9 @@ from outcry.routing.wallets.signers import TransactionSigner
 
 RETRIES_MAX = 3  # further versions with higher fees; then the last one is waited for
 PATIENCE_S = 600.0  # without an outcome or a further confirmation: `TradePending`
-POLL_S_MIN, POLL_S_MAX = 0.02, 2.0
 GWEI = 10**9
+
+_UNMINED = "no block has it yet"
 
 
 @dataclass(frozen=True)
@@ -139,75 +139,27 @@ class Outbox:
         Errors: `TradePending`, `AlreadyRunning`, `RecordUnusable`. After any other, such as those
         of `prepare`, nothing was ever sent.
         """
-
-        async def sign(earlier: SignedTransaction | None) -> SignedTransaction:
-            signed = await self._sign(key, signer, await prepare(), delivery, earlier)
-            self._records.put(f"transactions/{key}", signed)
-            return signed
-
         async with self._records.lock(f"senders/{signer.address.hex()}", PATIENCE_S):
-            signed = self.find(key) or await sign(None)
-            if signed.outcome is not None:
-                return signed.outcome
-            signed, outcome = await self._follow(signed, sign, delivery)
-            ended = msgspec.structs.replace(signed, outcome=outcome)
-            self._records.put(f"transactions/{key}", ended)
-            return outcome
-
-    async def _follow(
-        self,
-        signed: SignedTransaction,
-        sign: Callable[[SignedTransaction], Awaitable[SignedTransaction]],
-        delivery: Delivery,
-    ) -> tuple[SignedTransaction, TransactionOutcome]:
-        reason, pause_s, may_outbid = "no block has it yet", POLL_S_MIN, False
-        offer_at, deepest = trio.current_time(), 0
-        with trio.move_on_after(PATIENCE_S) as patience:
-            while True:
-                try:
-                    head = await self._chain.head()
-                    if outcome := await self.finality.outcome(signed, head):
-                        return signed, outcome
-                    if await self._chain.nonce(head, signed.sender) > signed.nonce:
-                        reason = "its block is not confirmed yet"
-                        if head.number > deepest:
-                            deepest = head.number
-                            patience.deadline = trio.current_time() + PATIENCE_S
-                    elif signed.has_expired(head.time_s):
-                        reason = "no confirmed block is past its deadline yet"
-                    elif trio.current_time() >= offer_at:
-                        offer_at = trio.current_time() + self._settings.retry_s
-                        if may_outbid and len(signed.versions) <= RETRIES_MAX:
-                            may_outbid = False  # if this fails, the last version is sent again
-                            signed = await sign(signed)
-                        refusal = await self._offer(signed)
-                        may_outbid = not is_nonce_taken(refusal)  # never another program's
-                        reason = refusal or "no block has it yet"
-                except ClientFault as fault:
-                    reason = fault.told()[0]
-                delivery.notify(f"transaction {to_hex(signed.hashes[-1])}: {reason}")
-                await trio.sleep(pause_s)
-                pause_s = min(2 * pause_s, POLL_S_MAX, self._settings.retry_s)
-        raise TradePending(f"transaction {to_hex(signed.hashes[-1])} is still open: {reason}")
+            return await _OutboxEntry(self, key, signer, prepare, delivery).outcome()
 
     async def _offer(self, signed: SignedTransaction) -> str:
         """Send the newest version; the refusal, if there is one."""
         try:
-            await self.endpoints(signed.is_private).rpc.call(SEND, to_hex(signed.versions[-1]))
+            await self.endpoints(signed.is_private).rpc.call(SEND, to_hex(signed.raw))
         except ClientFault as fault:
             return fault.told()[0]
         return ""
 
-    async def _sign(
+    async def _draft(
         self,
         key: str,
-        signer: TransactionSigner,
+        sender: bytes,
         draft: Draft,
         delivery: Delivery,
         earlier: SignedTransaction | None,
-    ) -> SignedTransaction:
-        """Simulate a draft, and sign it as the first version or as the one after `earlier`."""
-        sender, call, head = signer.address, draft.call, await self._chain.head()
+    ) -> tuple[Fields, SignedTransaction]:
+        """Simulate a draft. Return the fields to sign, and a record without any version."""
+        call, head = draft.call, await self._chain.head()
         endpoints = self.simulator(delivery.is_private)
         nonce, rival = (earlier.nonce, earlier) if earlier else await self._free_nonce(sender, head)
         tip, fee = await self._fees(delivery.urgency, head, rival)
@@ -217,7 +169,7 @@ class Outbox:
         gas = min(draft.margin(estimate), self._settings.limits.gas_max)
         await self._check_coin(sender, call.value + gas * fee, head)
         gas -= self._claim(sender, nonce, key)  # or two keys could both count one transaction
-        fields: dict[str, Any] = {
+        fields: Fields = {
             "type": 2,
             "chainId": self._chain.chain_id,
             "nonce": nonce,
@@ -229,9 +181,8 @@ class Outbox:
             FEE: fee,
             "accessList": await access_list(endpoints, head, call, sender),
         }
-        raw = await signer.sign_transaction(fields)
-        first = SignedTransaction(sender, nonce, head.number, delivery.is_private, draft.expires_s)
-        return (earlier or first).with_version(raw, tip, fee, draft.expires_s)
+        empty = SignedTransaction(sender, nonce, head.number, delivery.is_private, draft.expires_s)
+        return fields, empty
 
     def _claim(self, sender: bytes, nonce: int, key: str) -> int:
         """Note that a key signs with a nonce; how many others have done so before it."""
@@ -265,8 +216,8 @@ class Outbox:
         fees = await self._gas.fees(urgency, head)
         tip, least = fees.tip, fees.base + fees.tip
         if rival is not None:
-            tip = max(tip, rival.tip * REPLACEMENT_PERCENT // 100 + 1)
-            least = max(fees.base + tip, rival.fee * REPLACEMENT_PERCENT // 100 + 1)
+            tip = max(tip, replacement_fee(rival.tip))
+            least = max(fees.base + tip, replacement_fee(rival.fee))
         cap = int(self._settings.limits.fee_gwei_max * GWEI)
         if least > cap:
             raise GasBeyondLimit(f"gas costs {least / GWEI:g} gwei, and {cap / GWEI:g} is allowed")
@@ -279,6 +230,94 @@ class Outbox:
                 f"{checksum_address(sender)} has {held / 1e18:g} {self._settings.coin}, and needs "
                 f"{needed / 1e18:g} with gas; send some there"
             )
+
+
+class _OutboxEntry:
+    """The steps of `evm.sending` for one key of an outbox, and why it is still waited for."""
+
+    def __init__(
+        self,
+        outbox: Outbox,
+        key: str,
+        signer: TransactionSigner,
+        prepare: Prepare,
+        delivery: Delivery,
+    ) -> None:
+        self._outbox, self._key, self._sender = outbox, key, signer.address
+        self._prepare, self._delivery = prepare, delivery
+        self._transaction: Transaction[SignedTransaction] = Transaction(
+            signer.sign_transaction, self._record, self._broadcast, outbox.find(key)
+        )
+        self._reason, self._may_outbid = _UNMINED, False
+        self._patience, self._deepest = trio.CancelScope(), 0
+
+    async def outcome(self) -> TransactionOutcome:
+        """Sign the transaction unless it is recorded, and follow it. See `Outbox.send`."""
+        transaction = self._transaction
+        signed = transaction.recorded or await transaction.add_version(await self._draft())
+        if signed.outcome is not None:
+            return signed.outcome
+        self._patience.deadline = trio.current_time() + PATIENCE_S
+        with self._patience:
+            if outcome := await follow(
+                self._confirmed,
+                self._resend,
+                first_s=0,
+                resend_s=self._outbox._settings.retry_s,
+                on_wait=lambda: self._delivery.notify(f"{self._name()}: {self._reason}"),
+            ):
+                self._store(msgspec.structs.replace(transaction.versions, outcome=outcome))
+                return outcome
+        raise TradePending(f"{self._name()} is still open: {self._reason}")
+
+    async def _confirmed(self, _is_resend_due: bool) -> TransactionOutcome | Pending:
+        signed, chain = self._transaction.versions, self._outbox._chain
+        try:
+            head = await chain.head()
+            if outcome := await self._outbox.finality.outcome(signed, head):
+                return outcome
+            if await chain.nonce(head, signed.sender) > signed.nonce:
+                self._reason = "its block is not confirmed yet"
+                if head.number > self._deepest:
+                    self._deepest = head.number
+                    self._patience.deadline = trio.current_time() + PATIENCE_S
+            elif signed.has_expired(head.time_s):
+                self._reason = "no confirmed block is past its deadline yet"
+            else:
+                return Pending.RESEND
+        except ClientFault as fault:
+            self._reason = fault.told()[0]
+        return Pending.WAIT
+
+    async def _resend(self) -> None:
+        """Outbid only a version that was just sent, and never another program's transaction."""
+        versions_max = 1 + RETRIES_MAX if self._may_outbid else 1
+        try:
+            self._may_outbid = await self._transaction.resend(lambda _: self._draft(), versions_max)
+        except ClientFault as fault:
+            self._reason, self._may_outbid = fault.told()[0], False
+
+    async def _draft(self) -> Fields:
+        draft, earlier = await self._prepare(), self._transaction.recorded
+        fields, self._drafted = await self._outbox._draft(
+            self._key, self._sender, draft, self._delivery, earlier
+        )
+        return fields
+
+    def _record(self, earlier: SignedTransaction | None, raw: bytes) -> SignedTransaction:
+        self._store(signed := (earlier or self._drafted).with_version(raw, self._drafted.expires_s))
+        return signed
+
+    async def _broadcast(self, signed: SignedTransaction) -> bool:
+        refusal = await self._outbox._offer(signed)
+        self._reason = refusal or _UNMINED
+        return not is_nonce_taken(refusal)
+
+    def _store(self, signed: SignedTransaction) -> None:
+        self._outbox._records.put(f"transactions/{self._key}", signed)
+
+    def _name(self) -> str:
+        return f"transaction {to_hex(self._transaction.versions.hashes[-1])}"
 
 
 def _nonce_key(sender: bytes, nonce: int) -> str:

@@ -14,11 +14,12 @@ import trio
 from outcry.client.faults import Reverted
 from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
+from outcry.evm.sending import RECEIPT_POLL_S_MAX
 from outcry.primitives.evm.anchors import keccak
 from outcry.routing import faults, safe
 from outcry.routing.chain import EvmBlock, from_hex, to_hex
 from outcry.routing.execution.on_chain import ChainExecutor, swap_gas_limit
-from outcry.routing.execution.outbox import PATIENCE_S, POLL_S_MAX, Delivery, Draft
+from outcry.routing.execution.outbox import PATIENCE_S, Delivery, Draft
 from outcry.routing.execution.place import PartContext
 from outcry.routing.execution.swap import SwapFill, SwapPart
 from outcry.routing.protection import LEVELS
@@ -51,7 +52,7 @@ class SafeExecutor:
         assert settings.safe is not None
         self._on_chain, self._chain, self._outbox = on_chain, on_chain.chain, on_chain.outbox
         self._records, self._settings = records, settings.safe
-        self._poll_s = min(POLL_S_MAX, settings.retry_s)
+        self._poll_s = min(RECEIPT_POLL_S_MAX, settings.retry_s)
 
     def has_signed(self, part: SwapPart) -> bool:
         """Whether the part has a proposal."""

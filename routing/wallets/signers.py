@@ -8,6 +8,7 @@ import msgspec
 import trio
 
 from outcry.client.transport.trust import authorities
+from outcry.evm.sending import sign_fields
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.endpoints import shown
@@ -42,9 +43,7 @@ class LocalSigner:
 
     async def sign_transaction(self, fields: dict[str, Any]) -> bytes:
         """See `TransactionSigner`."""
-        from eth_account import Account  # half a second to import, and a quote signs nothing
-
-        return bytes(Account.sign_transaction(fields, self.key.secret).raw_transaction)
+        return await sign_fields(self.key.secret, fields)
 
     async def sign_typed(self, typed: dict[str, Any]) -> bytes:
         """See `TransactionSigner`."""

@@ -23,7 +23,7 @@ from outcry.features.crosschain.client.chains.evm_endpoints import (
     read_nonce,
     read_number,
 )
-from outcry.features.crosschain.client.chains.evm_payer import EvmPayer, sign_fields
+from outcry.features.crosschain.client.chains.evm_payer import EvmPayer, new_transaction
 from outcry.features.crosschain.client.chains.faults import (
     AssetNotListed,
     ChainFundsShort,
@@ -201,16 +201,15 @@ class EvmChain(OtherChain):
             return 0
         if held.coin < fee:
             await self._fund(address, fee, prices.cost(gas))
-        fields = {"chainId": endpoints.chain_id, "nonce": held.nonce, "gas": gas}
-        raw = await sign_fields(
-            joint.secret, transfer.fields() | fields | {"gasPrice": prices.fixed}
-        )
-        await endpoints.send(raw)
+        # It needs no record: a repeated sweep finds the address empty, or uses the same nonce.
+        sweep = new_transaction(endpoints, joint.secret, keep=lambda _: None)
+        numbers = {"nonce": held.nonce, "gas": gas, "gasPrice": prices.fixed}
+        await sweep.send(transfer.fields() | numbers)
         await self._wait(address, held.nonce + 1)
         left = (await self._holdings(address, asset)).units
         if left >= transfer.units and (asset or left > fee):
             raise Reverted("the sweep", "")
-        return min(await endpoints.each(lambda rpc: _received(rpc, raw, transfer)))
+        return min(await endpoints.each(lambda rpc: _received(rpc, sweep.versions.raw, transfer)))
 
     async def _fund(self, address: str, least: int, wanted: int) -> None:
         """Give a joint address `wanted` wei in all, unless it has or is about to get `least`."""

@@ -6,15 +6,15 @@ nonce only if a final block has used the first one for something else.
 
 from collections.abc import Callable, Sequence
 from enum import Enum, auto
-from typing import Any, NamedTuple
+from functools import partial
+from typing import NamedTuple
 
 import trio
 
 from outcry.client.evm.rpc import Rpc, integer
-from outcry.client.evm.sending import SIGNED_ITEMS_MAX
 from outcry.client.faults import Reverted
 from outcry.client.wallet import Wallet
-from outcry.evm.sending import FEE, REPLACEMENT_PERCENT, TIP, outbid
+from outcry.evm.sending import Fields, Transaction, fields_of, outbid, replacement_fee, sign_fields
 from outcry.features.crosschain.client.chains.base import ChainSettings, check_funds
 from outcry.features.crosschain.client.chains.evm_endpoints import (
     EvmEndpoints,
@@ -26,9 +26,6 @@ from outcry.primitives.evm.anchors import keccak
 
 NONCE_HELD_S = 30.0  # after it was sent: not all endpoints count pending transactions
 
-_LEGACY = ("nonce", "gasPrice", "gas", "to", "value", "data")
-_TYPE_2 = ("chainId", "nonce", TIP, FEE, "gas", "to", "value", "data")
-
 
 class _Stage(Enum):
     UNSIGNED = auto()  # or its nonce is lost for good
@@ -38,9 +35,11 @@ class _Stage(Enum):
     MINED = auto()
 
 
-class _Version(NamedTuple):
+class SignedTransfer(NamedTuple):
+    """The newest version of a transfer, and the hashes of all its versions."""
+
     raw: bytes
-    numbers: dict[str, int]
+    hashes: list[bytes]
 
 
 class EvmPayer:
@@ -79,16 +78,17 @@ class EvmPayer:
             await self._require("", coin + sum(map(prices.cost, gas.values())))
         async with self._lock:
             for one in unmined:
+                transaction = new_transaction(self._endpoints, self._wallet.evm.secret, keep)
                 if one in gas:
-                    fields = {"nonce": await self.free_nonce(), "gas": gas[one]} | prices.fields()
-                    version = await self._sign(one, fields, keep)
-                elif fields := _replacement(versions[one], prices.fields()):
-                    version = await self._sign(one, fields, keep)
+                    numbers = {"nonce": await self.free_nonce(), "gas": gas[one]}
+                    is_sent = await transaction.send(one.fields() | numbers | prices.fields())
                 else:
-                    version = versions[one][-1]
-                if not await self._endpoints.send(version.raw):
+                    transaction.recorded = versions[one]
+                    is_sent = await transaction.resend(partial(_raised_fees, prices.fields()))
+                if not is_sent:
                     return
-                self._held_until[version.numbers["nonce"]] = trio.current_time() + NONCE_HELD_S
+                nonce = fields_of(transaction.versions.raw)["nonce"]
+                self._held_until[nonce] = trio.current_time() + NONCE_HELD_S
 
     async def free_nonce(self) -> int:
         """The next nonce. No endpoint can raise it: behind a gap, a payment could be mined late."""
@@ -101,17 +101,17 @@ class EvmPayer:
             nonce += 1
         return nonce
 
-    async def _stage(self, transfer: EvmTransfer, versions: list[_Version]) -> _Stage:
+    async def _stage(self, transfer: EvmTransfer, versions: SignedTransfer | None) -> _Stage:
         """What has become of a transfer. If endpoints differ, it counts as pending."""
-        if not versions:
+        if versions is None:
             return _Stage.UNSIGNED
-        address, nonce = self._wallet.address, versions[-1].numbers["nonce"]
+        address, nonce = self._wallet.address, fields_of(versions.raw)["nonce"]
 
         async def ask(rpc: Rpc) -> _Stage:
             if await read_nonce(rpc, address) <= nonce:
                 return _Stage.PENDING
-            for raw, _ in versions:
-                receipt = await rpc.call("eth_getTransactionReceipt", "0x" + keccak(raw).hex())
+            for tx in versions.hashes:
+                receipt = await rpc.call("eth_getTransactionReceipt", "0x" + tx.hex())
                 if isinstance(receipt, dict):
                     return _Stage.MINED if integer(receipt.get("status")) else _Stage.REVERTED
             final = await self._endpoints.final_block(rpc)
@@ -129,42 +129,31 @@ class EvmPayer:
         held = max(await self._endpoints.each(lambda rpc: read_balance(rpc, address, asset)))
         check_funds(self._settings, address, asset, held, units)
 
-    async def _sign(
-        self, transfer: EvmTransfer, numbers: dict[str, int], keep: Callable[[bytes], None]
-    ) -> _Version:
-        fields = transfer.fields() | numbers | {"chainId": self._endpoints.chain_id}
-        keep(raw := await sign_fields(self._wallet.evm.secret, fields))
-        return _Version(raw, numbers)
+
+def new_transaction(
+    endpoints: EvmEndpoints, key: bytes, keep: Callable[[bytes], None]
+) -> Transaction[SignedTransfer]:
+    """Begin a transaction that `key` signs, `keep` records, and all endpoints receive."""
+
+    async def sign(fields: Fields) -> bytes:
+        return await sign_fields(key, fields | {"chainId": endpoints.chain_id})
+
+    def record(earlier: SignedTransfer | None, raw: bytes) -> SignedTransfer:
+        keep(raw)
+        return SignedTransfer(raw, [*(earlier.hashes if earlier else ()), keccak(raw)])
+
+    return Transaction(sign, record, lambda versions: endpoints.send(versions.raw))
 
 
-async def sign_fields(key: bytes, fields: dict[str, Any]) -> bytes:
-    """Sign a transaction in a thread, because the library takes half a second to import."""
-
-    def sign() -> bytes:
-        from eth_account import Account
-
-        return bytes(Account.sign_transaction(fields, key).raw_transaction)
-
-    return await trio.to_thread.run_sync(sign)
-
-
-def _versions(transfer: EvmTransfer, signed: Sequence[bytes]) -> list[_Version]:
+def _versions(transfer: EvmTransfer, signed: Sequence[bytes]) -> SignedTransfer | None:
     """Those of a payment's transactions that make this transfer: only a token's have data."""
-    import rlp  # type: ignore[import-untyped]
-
-    versions = []
-    for raw in signed:
-        names, body = (_TYPE_2, raw[1:]) if raw[0] == 2 else (_LEGACY, raw)
-        values = zip(names, rlp.decode(body), strict=False)
-        versions.append(_Version(raw, {name: int.from_bytes(value) for name, value in values}))
-    return [one for one in versions if bool(one.numbers["data"]) == bool(transfer.asset)]
+    own = [raw for raw in signed if (fields_of(raw)["data"] != "0x") == bool(transfer.asset)]
+    return SignedTransfer(own[-1], [keccak(raw) for raw in own]) if own else None
 
 
-def _replacement(versions: list[_Version], fees: dict[str, int]) -> dict[str, int]:
-    """The nonce, gas and fees of a further version, if fees have risen; otherwise nothing."""
-    last = versions[-1].numbers
-    if len(versions) >= SIGNED_ITEMS_MAX or not fees.keys() <= last.keys():
+async def _raised_fees(fees: dict[str, int], newest: Fields) -> Fields:
+    """Return the fees of a replacement if the present `fees` justify one; otherwise nothing."""
+    if not fees.keys() <= newest.keys():
         return {}
-    if all(100 * fee <= REPLACEMENT_PERCENT * last[name] for name, fee in fees.items()):
-        return {}
-    return {"nonce": last["nonce"], "gas": last["gas"]} | outbid(last, fees)
+    has_risen = any(fee >= replacement_fee(newest[name]) for name, fee in fees.items())
+    return outbid(newest, fees) if has_risen else {}

@@ -1,7 +1,6 @@
 """Limits and defaults in docs/trading/chains.md."""
 
-from outcry.client.evm.sending import SIGNED_ITEMS_MAX
-from outcry.evm.sending import FEE_WEI_MAX
+from outcry.evm.sending import FEE_WEI_MAX, SIGNED_ITEMS_MAX
 from outcry.features.crosschain.cli.chains import BALANCES_S_MAX
 from outcry.features.crosschain.client.chains import (
     evm,
