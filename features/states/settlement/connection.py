@@ -2,21 +2,19 @@
 
 import re
 from collections.abc import Sequence
-from contextvars import ContextVar
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Any, NamedTuple, cast
 
-import msgspec
 import trio
 from eth_utils.abi import get_abi_output_types
 from web3 import Web3
 
 from outcry.features.states.settlement.faults import StateCallUnfunded, StateRecordUnusable, refusal
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
-from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.runtime.closing import Closing
-from outcry.primitives.runtime.durable import replace_file
+from outcry.primitives.runtime.records import RecordFolder
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Call, artifacts
 from outcry.settlement._endpoints import Endpoints
@@ -42,8 +40,6 @@ from outcry.settlement.faults import (
 )
 
 COIN = bytes(20)  # in place of a token's contract
-
-_record: ContextVar[Path | None] = ContextVar("record", default=None)
 
 
 class StateCall(NamedTuple):
@@ -94,19 +90,6 @@ def _with_bytes(value: Any) -> Any:
     return bytes.fromhex(value[2:]) if isinstance(value, str) else value
 
 
-class _RecordingSender(Sender):
-    """A sender that writes each version of a transaction to the disk before any endpoint has it."""
-
-    def _broadcast(self, sent: Sent) -> bool:
-        if path := _record.get():
-            try:
-                path.parent.mkdir(parents=True, exist_ok=True)
-                replace_file(path, msgspec.json.encode(sent))
-            except OSError as error:
-                raise StateRecordUnusable(f"cannot write {path}: {error.strerror}") from None
-        return super()._broadcast(sent)
-
-
 class EvmConnection(Closing):
     """The endpoints of one chain, and the key that pays, if any. Several threads may use it."""
 
@@ -122,10 +105,10 @@ class EvmConnection(Closing):
         self.web3 = self._endpoints.web3()
         self._sender: Sender | None = None
         if key:
-            self._sender = _RecordingSender(self._endpoints, key, self.chain_id)
+            self._sender = Sender(self._endpoints, key, self.chain_id)
 
     def share_sender(self, sender: Sender) -> None:
-        """Pay with another connection's account and nonces. Then `send` keeps no file `once`."""
+        """Pay with another connection's account and nonces."""
         self._sender = sender
 
     def close(self) -> None:
@@ -164,26 +147,29 @@ class EvmConnection(Closing):
         it when you have noted the result. If the transaction has surely failed, it is gone.
         Errors: `TransactionReverted`, `StateRecordUnusable`, any other `ChainFault`.
         """
-        sent = _recorded(once, call) if once else None
+        folder, key = (once.parent, once.name) if once else (None, "")
+        records = RecordFolder(folder, has_header=False, suffix="", unusable=StateRecordUnusable)
+        sent, keep = _recorded(records, key, call), partial(records.put, key)
         if sent is None and call.to and call.takes:
             self.allow(call.to, *call.takes)
-        before = _record.set(once)
         try:
             if sent is None:
-                sent = self._submit(call)
+                sent = self.sender.submit(call.to, call.data, call.value, call.gas, keep)
             else:
                 self.sender.send(sent)
             return self.sender.receipt(sent) or trio.run(
-                self.sender.outcome, sent, trio.to_thread.run_sync, trio.Lock()
+                self.sender.outcome, sent, trio.to_thread.run_sync, trio.Lock(), keep
             )
         except TransactionReverted as fault:
-            _remove_record()
+            records.remove(key)
             raise refusal(fault.reason) from None
         except TransactionReplaced:
-            _remove_record()
+            records.remove(key)
             raise
-        finally:
-            _record.reset(before)
+        except (TransactionRefused, ChainUnreachable):
+            if sent is None:  # no endpoint has ever had it
+                records.remove(key)
+            raise
 
     def gas_of(self, call: StateCall) -> int:
         """The gas for a call without coin. Errors: `TransactionReverted` also if none suffices."""
@@ -208,13 +194,6 @@ class EvmConnection(Closing):
                 self.send(erc20.call("approve", spender, 0))
             self.send(erc20.call("approve", spender, amount))
 
-    def _submit(self, call: StateCall) -> Sent:
-        try:
-            return self.sender.submit(call.to, call.data, call.value, call.gas)
-        except (TransactionRefused, ChainUnreachable):
-            _remove_record()
-            raise
-
 
 def _chain_id(urls: Sequence[str]) -> int:
     endpoints = Endpoints(urls)
@@ -226,19 +205,13 @@ def _chain_id(urls: Sequence[str]) -> int:
         endpoints.close()
 
 
-def _remove_record() -> None:
-    if path := _record.get():
-        path.unlink(missing_ok=True)
-
-
-def _recorded(path: Path, call: StateCall) -> Sent | None:
-    try:
-        sent = msgspec.json.decode(path.read_bytes(), type=Sent)
-    except FileNotFoundError:
+def _recorded(records: RecordFolder, key: str, call: StateCall) -> Sent | None:
+    """Return the transaction that an earlier run has signed for this call, if there is one."""
+    if (sent := records.get(key, Sent)) is None:
         return None
-    except (OSError, *UNDECODABLE):
-        raise StateRecordUnusable(f"cannot read the transaction in {path}") from None
+    if sent.hashes[-1:] != [keccak(sent.raw)]:
+        records.reject(key, "is damaged: the transaction does not match its hash")
     wanted = call.to and checksum_address(call.to), "0x" + call.data.hex()
     if (sent.fields.get("to"), sent.fields.get("data")) != wanted:
-        raise StateRecordUnusable(f"{path} has another transaction, which may still be mined")
+        records.reject(key, "has another transaction, which may still be mined")
     return sent

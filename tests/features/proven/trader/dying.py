@@ -2,14 +2,16 @@
 
 import os
 import signal
+from contextvars import ContextVar
 from pathlib import Path
 
 from outcry.cli.main import main
 from outcry.features.proven.client.steps import Steps
-from outcry.features.states.settlement.connection import _record
+from outcry.features.states.settlement.connection import EvmConnection
 from outcry.settlement._sender import Sender
 
 PASSED = Path("passed-points")
+_record = ContextVar("record", default=None)
 
 
 def arm(replace, die):
@@ -32,6 +34,13 @@ def arm(replace, die):
     def saving(steps, **changes):
         around(" ".join(changes), lambda: save(steps, **changes))
 
+    def calling(connection, call, once=None):
+        before = _record.set(once)
+        try:
+            return send(connection, call, once)
+        finally:
+            _record.reset(before)
+
     def sending(sender, sent):
         record = _record.get()  # a node in this process sends without one
         return around(record and record.name, lambda: broadcast(sender, sent))
@@ -42,6 +51,8 @@ def arm(replace, die):
         end(steps)
 
     save, broadcast, end = Steps.save, Sender._broadcast, Steps.end
+    send = EvmConnection.send
+    replace(EvmConnection, "send", calling)
     replace(Steps, "save", saving)
     replace(Sender, "_broadcast", sending)
     replace(Steps, "end", ending)

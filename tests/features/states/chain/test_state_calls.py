@@ -1,5 +1,7 @@
 """The bindings reach the contracts, and a transaction happens once."""
 
+import json
+
 import pytest
 from msgspec.structs import replace
 
@@ -85,6 +87,21 @@ def test_a_transaction_happens_once_across_a_kill(world, tmp_path, monkeypatch, 
         monkeypatch.setattr(Sender, "receipt", lambda *_: None)  # as if it were mined later
         assert chain.send(call, record) == first
     assert world.state.held(ETH) == 100 * 10**6
+
+
+def test_nothing_is_sent_if_the_record_is_unwritable_or_damaged(world, tmp_path, monkeypatch):
+    call, record = world.state.open(7, ETH, 100 * 10**6), tmp_path / "open.json"
+    (unwritable := tmp_path / "link").symlink_to(tmp_path / "missing")
+    with pytest.raises(faults.StateRecordUnusable, match="cannot write"):
+        world.send(call, unwritable / "open.json")
+    with killing(monkeypatch, after=0, arrives=False):
+        world.send(call, record)
+    stored = json.loads(record.read_text())
+    for damaged in ("", "{", json.dumps(stored | {"hashes": []}), json.dumps(stored | {"raw": ""})):
+        record.write_text(damaged)
+        with pytest.raises(faults.StateRecordUnusable, match="damaged"):
+            world.send(call, record)
+    assert world.state.held(ETH) == 0
 
 
 def test_a_deployment_goes_on_after_a_kill_with_its_own_plan(world, tmp_path, monkeypatch):
