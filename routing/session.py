@@ -102,14 +102,15 @@ class Routing:
         the venues. `clock` and `rng` are for tests.
         """
 
-        def reader(endpoints: Sequence[str]) -> ChainReader:
-            return ChainReader(Rpc(endpoints, settings.chain_id), settings.chain_id, clock)
+        def reader(endpoints: Sequence[str], *, only_sends: bool = False) -> ChainReader:
+            rpc = Rpc(endpoints, settings.chain_id, only_sends=only_sends)
+            return ChainReader(rpc, settings.chain_id, clock)
 
         records = RecordStore(Path(folder, f"{settings.chain_id}-{wallet.address}"))
         chain = reader(settings.endpoints)
         relays = [with_fewest_hints(url) for url in settings.private_endpoints]
-        private = reader(relays) if relays else None
         simulator = reader(settings.simulation_endpoints) if settings.simulation_endpoints else None
+        private = reader(relays, only_sends=simulator is not None) if relays else None
         try:
             yield cls(settings, wallet, records, chain, private, trader, rng, simulator)
         finally:

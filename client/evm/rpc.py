@@ -54,10 +54,16 @@ class Rpc:
 
     _IDENTITY = "eth_chainId"  # the method whose answer `_check_identity` gets
 
-    def __init__(self, endpoints: Sequence[str], chain_id: int) -> None:
+    def __init__(
+        self, endpoints: Sequence[str], chain_id: int, *, only_sends: bool = False
+    ) -> None:
+        """With `only_sends`, endpoints need not name their chain: a signed transaction does."""
+        identity = IdentityCheck(
+            self._IDENTITY, [], lambda _url, found: self._check_identity(found)
+        )
         self.failover = Failover(
             endpoints,
-            [IdentityCheck(self._IDENTITY, [], lambda _url, answer: self._check_identity(answer))],
+            [] if only_sends else [identity],
             clock=trio.current_time,
             rest_s=REST_AFTER_FAILURE_S,
             on_event=_log_event,

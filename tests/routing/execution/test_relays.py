@@ -31,7 +31,7 @@ async def protected_swap(scene, public, relay, **settings):
 
 @pytest.mark.extras("anvil")
 async def test_one_endpoint_simulates_a_swap_and_another_receives_it(scene):
-    public, trusted, relay = Manners(), Manners(), Relay(SEND, "eth_chainId")
+    public, trusted, relay = Manners(), Manners(), Relay(SEND)
     swap = await protected_swap(scene, public, relay, simulation_endpoints=scene.urls(trusted))
     scene.assert_traded(swap)
     assert trusted.asked["eth_estimateGas"] > 0
