@@ -56,6 +56,12 @@ STATE_OVERRIDES = Need(
 )
 
 
+def to_follow(contract: str, confirmations: int | str) -> list[Need]:
+    """Return the needs of a program that compares a contract's logs with its state."""
+    finality = [FINALIZED_BLOCK] if confirmations == "finalized" else []
+    return [logs_of(contract), CALLS_BY_HASH, *finality]
+
+
 def logs_of(contract: str) -> Need:
     """Return the need to read the logs of a contract."""
 

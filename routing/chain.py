@@ -11,10 +11,14 @@ from eth_abi.exceptions import DecodingError
 from outcry.client.evm.chain import BALANCE_OF, COIN
 from outcry.client.evm.rpc import Rpc, integer
 from outcry.client.faults import ChainRefused, NodeMisbehaved
+from outcry.client.logs import get_logger
 from outcry.evm.log_spans import LogSpans
 from outcry.evm.logs import LogScan
+from outcry.evm.needs import CALLS_BY_HASH, STATE_OVERRIDES
 from outcry.evm.responses import LOGS
 from outcry.primitives.evm.calldata import calldata, types_in
+
+log = get_logger(__name__)
 
 LOG_SPAN_BLOCKS = 2_000  # asked for first; then as many as the endpoint allows
 LOGS_ITEMS_MAX = 200_000  # of one search; more are refused
@@ -78,7 +82,7 @@ class ChainReader:
 
     def __init__(self, rpc: Rpc, chain_id: int, clock: Callable[[], float] = time.time) -> None:
         self.rpc, self.chain_id, self._clock = rpc, chain_id, clock
-        self._required = 0
+        self._required, self._is_checked = 0, False
         self._head_s, self._seen_s = 0, 0.0
 
     def now_s(self) -> float:
@@ -88,6 +92,13 @@ class ChainReader:
     def require(self, number: int) -> None:
         """From now on, refuse a head before this block."""
         self._required = max(self._required, number)
+
+    async def check_endpoints(self) -> None:
+        """Check once that the endpoints can read pools. Errors: `EndpointUnfit` if none can."""
+        if not self._is_checked:
+            for fault in (await self.rpc.check([CALLS_BY_HASH, STATE_OVERRIDES])).require_one():
+                log.warning("endpoint_unfit", code=fault.code, reason=fault.sentence)
+            self._is_checked = True
 
     async def head(self) -> EvmBlock:
         """The newest block that any endpoint has."""

@@ -127,12 +127,14 @@ class Routing:
         pair = self.tokens.pooled(token), self.tokens.pooled(unit)
         if pair[0] == pair[1]:
             return 1.0
+        await self.chain.check_endpoints()
         pools, _ = await self.reader.pools(pair, await self.chain.head())
         return SplitRouter(pools).price(*pair)
 
     async def quote(self, intent: Intent) -> SwapQuote:
         """The best route for the whole amount at once. Errors: `InvalidIntent`, `NoLiquidity`."""
         terms = intent.terms(self.tokens)
+        await self.chain.check_endpoints()
         snapshot = await self.reader.snapshot(terms)
         route = snapshot.route(terms.amount, await self.wallets.funds(terms, snapshot.block))
         if needs_approvals := await self.needs_approvals(terms.sell, route.sold):

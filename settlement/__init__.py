@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
+    from outcry.settlement._endpoints import Endpoints as Endpoints
     from outcry.settlement._inbox import ChainEntry as ChainEntry
     from outcry.settlement._inbox import ChainView as ChainView
     from outcry.settlement._reading import BlockId as BlockId

@@ -21,6 +21,8 @@ import trio
 from web3 import Web3
 from web3.exceptions import ContractLogicError, Web3Exception, Web3RPCError
 
+from outcry.evm import needs
+from outcry.evm.faults import EndpointUnfit
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.primitives.evm.calldata import calldata
@@ -157,6 +159,16 @@ class Chain:
         """The newest rollup block that `entries_view` came across, and the newest that is deep
         enough. Costs nothing."""
         return self._ledger.rollups
+
+    @property
+    def head_age_s(self) -> float:
+        """The age of the current endpoint's newest block when it was last read."""
+        return self._endpoints.failover.head_age_s
+
+    async def check_endpoints(self) -> list[EndpointUnfit]:
+        """Return a fault for each endpoint through which the vault cannot be followed."""
+        wanted = needs.to_follow(self.deployment.vault, self.confirmations)
+        return (await self._run(partial(self._endpoints.check, wanted), math.inf)).faults
 
     async def head(self) -> BlockId:
         """The newest block, whatever its depth."""

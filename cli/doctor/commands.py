@@ -99,7 +99,9 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         of_running += check_stored_version(config, genesis)
     of_chain = [*checks.check_chain(config, genesis, keys)]
     if genesis is not None and all(item.state != "fail" for item in of_chain):
-        of_chain += vault_checks.check_vault(genesis, config.evm.endpoints)
+        evm = config.evm
+        of_chain += vault_checks.check_capabilities(genesis, evm.endpoints, evm.confirmations)
+        of_chain += vault_checks.check_vault(genesis, evm.endpoints)
     if genesis is not None:
         of_chain += directory_checks.check_directory(directory.chain, genesis.exchange.chain_id)
     return [

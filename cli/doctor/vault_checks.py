@@ -1,17 +1,19 @@
 """Checks that a genesis agrees with its vault on the chain, and its first validators."""
 
 from collections.abc import Iterator, Sequence
+from contextlib import closing
 
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
 from outcry.cli.exits.vault import OLD_KITS
 from outcry.client import text
+from outcry.evm import needs
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.system_accounts import reserve_address
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.settlement.signers import first_signers
 from outcry.primitives.evm.anchors import signers_hash
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import ChainFault, Inspection, inspect
+from outcry.settlement import ChainFault, Endpoints, Inspection, inspect
 
 _LEAVE_IT = "do not use this genesis, and ask its author"
 
@@ -30,6 +32,15 @@ def check_founders(genesis: NetworkGenesis) -> Iterator[Finding]:
     if staking is not None:
         reserve = checksum_address(reserve_address(genesis.network_id()))
         yield ok("reserve", f"validators' rewards are paid from deposits for {reserve}")
+
+
+def check_capabilities(
+    genesis: NetworkGenesis, endpoints: Sequence[str], confirmations: int | str
+) -> list[Finding]:
+    """Report each endpoint that lacks something that a node needs to follow the vault."""
+    wanted = needs.to_follow(checksum_address(genesis.vault), confirmations)
+    with closing(Endpoints(endpoints)) as opened:
+        return [blamed("evm", fault) for fault in opened.check(wanted).faults]
 
 
 def check_vault(genesis: NetworkGenesis, endpoints: Sequence[str]) -> Iterator[Finding]:

@@ -320,6 +320,17 @@ groups:
             Nobody can open a position there, and liquidations wait. Validators with more than two
             thirds of the power have to report prices that agree. Find those that do not with outcry
             oracle status, and tell their operators.
+      - alert: OutcryChainHeadOld
+        expr: outcry_observer_head_age_seconds > 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees no recent block of the EVM chain"
+          description: >-
+            The endpoint answers, but it is frozen or still syncing, or the chain has halted. This
+            node sees no new deposits. Compare the endpoint with a block explorer, and add another
+            provider's endpoint to [evm] in node.toml.
       - alert: OutcryChainUnreachable
         expr: outcry_observer_reachable == 0
         for: 5m

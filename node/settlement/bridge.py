@@ -7,22 +7,27 @@
 Every node watches the chain; a validator also reports what it sees, and sends.
 """
 
-from contextlib import closing
+from contextlib import closing, suppress
 from functools import partial
 from importlib import import_module
 from typing import TYPE_CHECKING, NamedTuple
 
+import structlog
 import trio
 
 from outcry.exchange import Accusation
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.node.keys import NodeKeys
 from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
+from outcry.settlement.faults import ChainFault
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.node.node import Node
     from outcry.node.settlement.anchor import Anchor
     from outcry.settlement import Chain
+
+log = structlog.get_logger(__name__)
 
 
 class Bridge(NamedTuple):
@@ -42,6 +47,8 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
     votes, evm = node.role == "validator", node.config.evm
     chain = module.open_chain(evm, node.genesis, keys.evm if votes else None)
     nursery.start_soon(_close_when_cancelled, chain)
+    nursery.start_soon(_report_unfit_endpoints, chain)
+    mines_on_demand = node.genesis.exchange.chain_id in DEVELOPMENT_CHAINS
     observer = Observer(
         chain,
         poll_ms=evm.fixed_poll_ms,
@@ -50,6 +57,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         accusation=partial(_accusation, node),
         is_linked=node.replica.is_linked,
         epoch=lambda: node.replica.committee.epoch,
+        head_age_s=lambda: 0.0 if mines_on_demand else chain.head_age_s,
     )
     observer.driver = node.agreement if votes else None
     anchor = module.Anchor(
@@ -62,6 +70,13 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         may_send=votes,
     )
     return Bridge(anchor, observer, GasAccount(chain, chain.address) if votes else None)
+
+
+async def _report_unfit_endpoints(chain: "Chain") -> None:
+    """Log what each endpoint lacks. The node goes on, because voting does not need the chain."""
+    with suppress(ChainFault):  # the observer reports an endpoint that does not work at all
+        for fault in await chain.check_endpoints():
+            log.error("endpoint_unfit", code=fault.code, reason=fault.sentence)
 
 
 async def _close_when_cancelled(chain: "Chain") -> None:

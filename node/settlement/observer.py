@@ -52,12 +52,14 @@ class ObserverStatistics:
     number       number of the newest EVM block that the node has read
     entries      deposits and requests in the vault up to this block
     failures     calls of the chain that failed, since start
+    head_age_ms  age of the endpoint's newest block when it was last read; 0 on development chains
     """
 
     reachable: bool
     number: int
     entries: int
     failures: int
+    head_age_ms: int
 
 
 class Observer:
@@ -73,6 +75,7 @@ class Observer:
         is_linked: Callable[[bytes], bool] = lambda _observation: True,
         epoch: Callable[[], int] = lambda: 0,
         settled: Callable[[], int] = lambda: 0,
+        head_age_s: Callable[[], float] = lambda: 0.0,
     ) -> None:
         """`poll_ms` None leaves it to the chain how often to look. `accusation` gives what is to be
         said against another validator, if there is anything. `is_linked` tells whether an
@@ -85,6 +88,7 @@ class Observer:
         self._is_linked = is_linked
         self._epoch = epoch
         self._settled = settled
+        self._head_age_s = head_age_s
         self._backlog = trio.Event()  # set while the newest view has entries
         self._view: ChainView | None = None
         self._observation = b""  # the newest report
@@ -168,7 +172,10 @@ class Observer:
         self._reported_epoch = self._epoch()
 
     def statistics(self) -> ObserverStatistics:
-        return ObserverStatistics(self._reachable, self._number, self._entries, self._failures)
+        age_ms = round(1_000 * self._head_age_s())
+        return ObserverStatistics(
+            self._reachable, self._number, self._entries, self._failures, age_ms
+        )
 
 
 def _fitting(view: "ChainView", start: int) -> list[Entry]:

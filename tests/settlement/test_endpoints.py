@@ -3,6 +3,7 @@
 import json
 import logging
 import math
+import time
 from contextlib import closing
 from functools import partial
 
@@ -387,3 +388,20 @@ def test_an_endpoint_cannot_have_another_address_fetched(make_relay, monkeypatch
     )
     with closing(Endpoints([relay.url])) as endpoints, pytest.raises(ContractLogicError):
         endpoints.web3().eth.call({"to": "0x" + "00" * 20})
+
+
+async def test_a_node_learns_which_of_its_endpoints_gives_no_logs(evm, served, open_chain):
+    url = served(Busy("eth_getLogs", code=-32601, message="not in your plan"))
+    [fault] = await open_chain(url, evm.url).check_endpoints()
+    assert f"{url} cannot read logs" in fault.sentence
+
+
+async def test_a_node_knows_the_age_of_its_only_endpoints_head(served, open_chain):
+    class Frozen(Manners):
+        def answer(self, chain, method, params):
+            found, old = chain(method, *params), {"timestamp": hex(int(time.time()) - 900)}
+            return found | old if method == "eth_getBlockByNumber" else found
+
+    chain = open_chain(served(Frozen()))
+    await chain.entries_view(0, 0)
+    assert 900 <= chain.head_age_s < 960

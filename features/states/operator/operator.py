@@ -18,6 +18,7 @@ from typing import Final, NamedTuple
 
 import trio
 
+from outcry.evm import needs
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.features.states.api import OperatorStatus
 from outcry.features.states.lib.faults import BlockUnprovable, ProversStalled
@@ -135,7 +136,16 @@ class StateOperator(Closing):
         return next((reason for reason, holds in reasons.items() if holds), "")
 
     async def start(self) -> None:
-        """Post the bond, and rebuild. Errors: `ChainFault`."""
+        """Check the endpoints, post the bond, and rebuild.
+
+        Errors: `EndpointUnfit` if no endpoint can follow the state; `ChainFault`.
+        """
+        chain = self._state.chain
+        wanted = needs.to_follow(
+            checksum_address(chain.states.address), self._settings.confirmations
+        )
+        for fault in (await in_thread(chain.check_endpoints, wanted)).require_one():
+            self._say(f"{fault.code}: {fault.sentence}")
         await in_thread(self._calls.post_bond)
         await self.follow()
 

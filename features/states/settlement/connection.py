@@ -10,6 +10,7 @@ import trio
 from eth_utils.abi import get_abi_output_types
 from web3 import Web3
 
+from outcry.evm.needs import EndpointCheck, Need
 from outcry.features.states.settlement.faults import StateCallUnfunded, StateRecordUnusable, refusal
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 from outcry.primitives.evm.anchors import keccak
@@ -121,6 +122,10 @@ class EvmConnection(Closing):
         if self._sender is None:
             raise ReadOnlyChain
         return self._sender
+
+    def check_endpoints(self, needs: Sequence[Need]) -> EndpointCheck:
+        """Test whether each endpoint has the capabilities that the caller needs."""
+        return self._endpoints.check(needs)
 
     def head(self) -> BlockId:
         """The newest block."""

@@ -92,6 +92,10 @@ CASES: dict[str, tuple[Values, Values]] = {
         {"perpetual_price_good": "0+0"},
         {"perpetual_price_good": "1+0"},
     ),
+    "OutcryChainHeadOld": (
+        {"observer_head_age_seconds": "301+15"},
+        {"observer_head_age_seconds": "24+0"},
+    ),
     "OutcryChainUnreachable": ({"observer_reachable": "0+0"}, {"observer_reachable": "1+0"}),
     "OutcryRollupsNotCommitted": (
         {"rollups_pending": "1+0", "anchor_committed": "5+0"},

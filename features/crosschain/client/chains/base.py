@@ -88,6 +88,9 @@ class OtherChain(ABC):
     async def transfer_cost(self, asset: str) -> int:
         """The units of the coin that one payment or sweep of an asset needs, with a margin."""
 
+    async def check_endpoints(self) -> None:  # noqa: B027
+        """Raise `EndpointUnfit` if the endpoints could never show that a payment is final."""
+
     async def check_receiver(self, address: str, asset: str) -> None:  # noqa: B027
         """Raise a `ClientFault` if the chain shows that an address cannot receive an asset."""
 

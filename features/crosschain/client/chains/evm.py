@@ -108,6 +108,9 @@ class EvmChain(OtherChain):
         gas = await self._endpoints.gas(call | {"from": self.address})
         return (await self._endpoints.prices()).cost(gas)
 
+    async def check_endpoints(self) -> None:
+        await self._endpoints.check_final_state(self.address)
+
     async def check_receiver(self, address: str, asset: str) -> None:
         address, name = self.parse_address(address), self.settings.name
         await self._verify(asset)

@@ -7,11 +7,13 @@ from typing import Any, NamedTuple
 
 from outcry.client.evm.rpc import SEND, Rpc, integer
 from outcry.client.faults import ChainRefused, Reverted
+from outcry.evm.faults import EndpointUnfit
 from outcry.evm.refusals import is_nonce_taken
 from outcry.evm.sending import FEE, FEE_WEI_MAX, TIP
 from outcry.features.crosschain.client.chains.base import ChainSettings
 from outcry.features.crosschain.client.chains.endpoints import ChainEndpoints
 from outcry.primitives.evm.calldata import calldata, selector
+from outcry.primitives.evm.endpoints import shown
 from outcry.primitives.evm.gas import OP_ORACLE, gas_limit
 
 OVERSTATED_FACTOR = 2  # one endpoint can raise a price or an estimate by this factor
@@ -72,6 +74,7 @@ class EvmEndpoints(ChainEndpoints):
     def __init__(self, settings: ChainSettings) -> None:
         self.chain_id = int(settings.id.removeprefix("eip155:"))
         super().__init__(settings, lambda url: Rpc([url], self.chain_id))
+        self._has_final_state = False
 
     async def send(self, raw: bytes) -> bool:
         """Give all endpoints a transaction; False if its nonce is taken. Errors: `ChainRefused`."""
@@ -86,6 +89,26 @@ class EvmEndpoints(ChainEndpoints):
         if (confirmations := self._settings.confirmations) is None:
             return "finalized"
         return hex(max(0, integer(await rpc.call("eth_blockNumber")) - confirmations))
+
+    async def check_final_state(self, address: str) -> None:
+        """Check that two endpoints can read a balance at the final block, unless they once did.
+
+        Errors: `EndpointUnfit` if one refuses, as a node does that keeps only recent states.
+        """
+
+        async def ask(rpc: Rpc) -> int:
+            return await read_balance(rpc, address, "", await self.final_block(rpc))
+
+        if self._has_final_state:
+            return
+        answers, faults = await self._gather(ask, enough=2)
+        if len(answers) < 2:
+            for rpc, fault in faults.items():
+                if isinstance(fault, ChainRefused):
+                    need = f"read the state of the final block of {self._settings.name}"
+                    raise EndpointUnfit(shown(rpc.urls[0]), need, fault.told()[0])
+            raise self._too_few(faults)
+        self._has_final_state = True
 
     async def prices(self) -> EvmPrices:
         """The present prices. Errors: `ChainRefused` if the fee cap would pass `FEE_WEI_MAX`."""

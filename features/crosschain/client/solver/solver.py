@@ -129,6 +129,7 @@ class Solver:
 
         async def read(pair: QuotedPair) -> None:
             with self._guard(str(pair)), trio.fail_after(READ_TIMEOUT_S):
+                await pair.chain.check_endpoints()
                 states[pair] = await self._checks.available(pair)
 
         async with trio.open_nursery() as nursery:

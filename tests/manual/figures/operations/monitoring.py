@@ -89,6 +89,7 @@ FIGURES = [
     row("OutcryExecutionBehind", "execution is more than {:.0f} blocks behind"),
     row("OutcryPricesNotReported", "your validator has too few sources for a price"),
     row("OutcryPriceNotGood", "a perpetual market has no good price"),
+    row("OutcryChainHeadOld", "the EVM endpoint's newest block is over {:.0f} seconds old"),
     row("OutcryChainUnreachable", "the EVM chain does not answer"),
     row(
         "OutcryRollupsNotCommitted",
