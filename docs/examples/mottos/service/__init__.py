@@ -1,0 +1,3 @@
+"""A node's part in mottos."""
+
+from outcry.features.mottos.service.routes import ROUTES as ROUTES
