@@ -24,6 +24,9 @@ NOTICE_DAYS_MAX: Final = 3_650  # with more: E101
 PAUSE_HOURS_MAX: Final = 72  # a longer pause is refused with E101
 PAUSE_NAME_CHARS_MAX: Final = 64  # a longer name is refused with E101
 
+MOTION_KINDS: Final[list[str]] = []
+"""The sorted kinds of all motions. Each subclass of `Motion` adds its own when it is defined."""
+
 _MOTION: Final = "outcry/motion/1"
 
 
@@ -33,6 +36,10 @@ class Motion(Action):
     scope = Scope.STAKE
     kind: ClassVar[str]
     majority_ppm: ClassVar[int] = MAJORITY_PPM
+
+    def __init_subclass__(cls) -> None:
+        super().__init_subclass__()
+        MOTION_KINDS[:] = sorted({*MOTION_KINDS, cls.kind})
 
     def topic(self) -> str:
         """What it decides. Motions with the same topic are alternatives to each other."""

@@ -1,27 +1,11 @@
 """The API's responses about operators' motions and resolutions."""
 
-from typing import Annotated, Literal
+from typing import Annotated
 
 import msgspec
 
-from outcry.answers.texts import Hex20, Hex32, Number, one_of
-
-MotionKind = Literal[
-    "pool",
-    "move",
-    "pause",
-    "resume",
-    "token",
-    "perpetual",
-    "issuer",
-    "issuer_removal",
-    "validator",
-    "admission",
-    "terms",
-    "fund",
-    "treasury",
-    "proven",
-]
+from outcry.answers.texts import Hex20, Hex32, Number
+from outcry.exchange.types.resolutions import MOTION_KINDS
 
 
 class MotionView(msgspec.Struct, frozen=True):
@@ -33,7 +17,7 @@ class MotionView(msgspec.Struct, frozen=True):
     when `support_ppm` reaches 800,000, or 666,667 for "validator".
     """
 
-    kind: Annotated[str, one_of(MotionKind)]
+    kind: Annotated[str, msgspec.Meta(extra_json_schema={"enum": MOTION_KINDS})]
     motion: Hex32
     subject: Hex32
     operators: list[Hex20]

@@ -3,7 +3,6 @@
 import json
 from hashlib import sha256
 from pathlib import Path
-from typing import get_args
 
 import pytest
 from msgspec.structs import replace
@@ -11,13 +10,13 @@ from msgspec.structs import replace
 from outcry.client.synchronous import Trader, Viewer
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.membership import operator_wallet
+from outcry.exchange.types.resolutions import MOTION_KINDS
 from outcry.features.proven.cli.doctor import check_keys, check_proven
 from outcry.features.proven.cli.operators.contracts import open_quorum
 from outcry.features.proven.cli.operators.terms_file import TermsFile, TermsFileInvalid
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.proven.types.queries import STATUS
 from outcry.features.proven.types.terms import provers_address
-from outcry.features.staking.types.resolution_responses import MotionKind
 from outcry.features.states.types.keys import development_state_keys
 from outcry.node.config import load_config
 from outcry.settlement import dev_key
@@ -146,7 +145,7 @@ def test_the_doctor_finds_a_missing_or_damaged_key(node, tmp_path):
 def test_motions_that_differ_only_in_a_size_read_differently(node):
     one, other = (OperateState(replace(node.terms, block_s=seconds)) for seconds in (1, 2))
     assert one.text() != other.text()
-    assert one.kind in get_args(MotionKind)
+    assert one.kind in MOTION_KINDS
 
 
 @pytest.mark.parametrize(
