@@ -1,14 +1,16 @@
-"""A new feature needs its folder, a line in the list of features, and a protocol version."""
+"""A new feature with a table and a motion needs its folder, and two lines outside it."""
 
 import os
 import shutil
 import subprocess
 import sys
+from difflib import unified_diff
 from pathlib import Path
 
 import pytest
 
 from outcry.exchange.protocol import NEWEST
+from tests.released.stored_network import RELEASES, unpack
 
 ROOT = Path(__file__).resolve().parents[2]
 RUN_S_MAX = 240
@@ -37,9 +39,28 @@ def checkout_with_mottos(folder):
     shutil.copy(Path(__file__).with_name("using_mottos.py"), folder / "test_mottos.py")
 
 
+def edits_outside_the_feature(folder):
+    """The added and removed lines in the copy's other modules."""
+    for path in (folder / "outcry").rglob("*.py"):
+        name = path.relative_to(folder)
+        old, new = ROOT / name, path.read_text()
+        if "mottos" not in name.parts and old.read_text() != new:
+            _, _, *lines = unified_diff(old.read_text().splitlines(), new.splitlines())
+            yield from (line for line in lines if line[0] in "+-")
+
+
 @pytest.mark.process
 def test_the_sample_works_by_sdk_command_http_stream_and_typescript(tmp_path):
     checkout_with_mottos(tmp_path)
+    edits = ['+    "mottos",', '+        Rules.feature("mottos"),']
+    assert sorted(edits_outside_the_feature(tmp_path)) == sorted(edits)
+    released = unpack(RELEASES[-1], tmp_path / "released")
+    variables = {
+        "PYTHONPATH": str(tmp_path),
+        "PYTHONSAFEPATH": "1",
+        "RELEASED_INDEX": str(released.copy("index.db", "v1", tmp_path)),
+        "RELEASED_NETWORK": released.id.hex(),
+    }
     for words in (
         ["scripts/views.py"],
         ["-m", "pytest", "-q", "-p", "outcry.testing", "test_mottos.py"],
@@ -47,11 +68,11 @@ def test_the_sample_works_by_sdk_command_http_stream_and_typescript(tmp_path):
         done = subprocess.run(
             [sys.executable, *words],
             cwd=tmp_path,
-            env=os.environ | {"PYTHONPATH": str(tmp_path), "PYTHONSAFEPATH": "1"},
+            env=os.environ | variables,
             capture_output=True,
             text=True,
             timeout=RUN_S_MAX,
             check=False,
         )
         assert done.returncode == 0, done.stdout + done.stderr
-    assert "5 passed" in done.stdout
+    assert "8 passed" in done.stdout
