@@ -21,37 +21,50 @@ if TYPE_CHECKING:
 
 
 class Service:
-    """A feature's component of one node. Every method is optional.
+    """The part of a feature that runs inside a node. Every hook is optional.
 
-    A node starts it with `check_machine`, the constructor, `prepare` and `run`, in this order.
+    At startup, the node calls `check_machine`, the constructor, `prepare` and `run`, in that order.
     """
 
     @staticmethod
     def check_machine(_genesis: ExchangeGenesis, /) -> None:
-        """Raise a `LocalFault` if this machine cannot follow the network; no file is open yet."""
+        """Raise a `LocalFault` if this machine lacks something needed to follow the network.
+
+        Called before the node opens any of its files.
+        """
 
     def __init__(self, node: "Node") -> None:
-        """Check the settings. The stored blocks have not been replayed yet."""
+        """Validate the service's settings. Called before the stored blocks are replayed."""
         self._node = node
 
     async def prepare(self) -> None:
-        """Finish starting: after the replay, and before the node takes orders or new blocks."""
+        """Finish initializing the service.
+
+        Called after the stored blocks are replayed, and before the node accepts orders or new
+        blocks.
+        """
 
     async def run(self) -> None:
-        """Work in the background. An exception ends the node."""
+        """Run the service's background tasks. An unhandled exception stops the node."""
 
     def at_checkpoint(self, _record: "ChainRecord", /) -> None:
-        """Look at the exchange right after a new block whose root the validators will sign."""
+        """Inspect the exchange's state at a checkpoint.
+
+        Called right after executing a new block whose state root the validators will sign.
+        """
 
     def tick(self, _now_ms: int, /) -> None:
-        """Do the periodic work of `run` at once, because a virtual clock moves to this time."""
+        """Perform the periodic work of `run` immediately.
+
+        Called when a node with a virtual clock advances it to the given time.
+        """
 
     def metrics(self) -> Iterable[Metric]:
-        """The service's numbers for Prometheus."""
+        """Return the service's Prometheus metrics."""
         return ()
 
     def extend_status(self, status: Status) -> Status:
-        """The node's status with this service's fields filled in."""
+        """Return the node's status with this service's fields filled in."""
         return status
 
 
