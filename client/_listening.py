@@ -33,15 +33,20 @@ class Listener:
     async def history(
         self, room: str, *, limit: int = MESSAGES_DEFAULT, before: str | None = None
     ) -> list[ChatView]:
-        """Messages of a room, oldest first. `before` is a message's CID."""
+        """Return a room's messages, oldest first.
+
+        To fetch earlier messages, pass the CID of a message as `before`.
+        """
         from outcry.client.talk import SignedList, room_path
 
         page = await self._nodes.get(room_path(room), SignedList, limit=limit, before=before)
         return await self._read_messages(room, page)
 
     async def decisions(self, room: str) -> list[ChatView]:
-        """The `Pin`, `Hide` and `Ban` messages of a room's owner and moderators, by time. A
-        `Timeline` that has them leaves out hidden messages.
+        """Return a room's moderation messages in chronological order.
+
+        These are the `Pin`, `Hide` and `Ban` messages of its owner and moderators. Add them to a
+        `Timeline` to filter out hidden messages.
         """
         from outcry.client.talk import SignedList, room_path
 
@@ -57,7 +62,7 @@ class Listener:
         return await trio.to_thread.run_sync(read_talk, *arguments)
 
     async def search(self, room: str, words: str) -> list[ChatView]:
-        """All messages that contain `words`, in any case, oldest first."""
+        """Return the room's messages that contain `words`, ignoring case, oldest first."""
         from outcry.primitives.text.human_text import same_words
 
         found: list[ChatView] = []
@@ -68,14 +73,14 @@ class Listener:
         return found
 
     async def heads(self, room: str) -> list[str]:
-        """The CIDs of the messages that the next one follows."""
+        """Return the CIDs that the room's next message should reference as its predecessors."""
         from outcry.client.talk import SignedList, room_path
 
         return (await self._nodes.get(room_path(room), SignedList, limit=1)).heads
 
     @asynccontextmanager
     async def listen(self, room: str) -> AsyncIterator[AsyncIterator[ChatView]]:
-        """The newest messages of a room, then each new one, every message once."""
+        """Stream a room's recent messages and then each new message, without duplicates."""
         from outcry.client.talk import each_once, room_name
 
         async with self.stream("chat", room=room_name(room)) as updates:

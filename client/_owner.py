@@ -26,24 +26,27 @@ class Owner(Viewer):
         """Have actions accepted in one envelope."""
 
     async def accounts(self) -> list[AccountView]:
-        """All accounts of an owner, the main account first."""
+        """Return all of an owner's accounts, starting with the main account."""
         return await self.accounts_of(self.wallet.account)
 
     async def transfer(self, token: str, amount: Amount, to: int) -> Submission:
-        """Move tokens to another account of this wallet by its number. The first transfer to a
-        number opens that subaccount.
+        """Transfer tokens to this wallet's account with the number `to`.
+
+        The first transfer to a subaccount opens it.
         """
         number, parameters = self.known_tokens.find(token)
         return await self.batch([Transfer(number, amounts.units(amount, parameters), to)])
 
     async def pay(self, token: str, amount: Amount, to: bytes) -> Submission:
-        """Move tokens to another owner's account."""
+        """Transfer tokens to another owner's account."""
         number, parameters = self.known_tokens.find(token)
         check_receiver(self.genesis, to, self.known_tokens)
         return await self.batch([Pay(number, amounts.units(amount, parameters), to)])
 
     async def close_account(self) -> Submission:
-        """Cancel the account's orders, revoke its keys, and move its tokens: from a subaccount to
-        the main account, and from the main account to the wallet's address.
+        """Close the account: cancel its orders, revoke its keys and move its tokens out.
+
+        A subaccount's tokens go to the main account. The main account's tokens are withdrawn to the
+        wallet's address.
         """
         return await self.batch([CloseAccount()])

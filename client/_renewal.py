@@ -59,12 +59,14 @@ class Renewing(Viewer):
 
     @property
     def key(self) -> KeyView | None:
-        """The trading key as an order last found it in the account; None before."""
+        """The trading key's authorization, as last read while sending an order, or None until
+        then.
+        """
         return self._submitter.listed
 
     @property
     def key_renewals(self) -> int:
-        """How often the trading key was renewed since you connected."""
+        """The number of times the trading key has been renewed since you connected."""
         return self._renewal.count
 
     @property

@@ -157,13 +157,15 @@ TRADER_METHODS: Final = {
 
 
 class TraderAliases:
-    """The released methods of a trader that are more than another name."""
+    """`Trader` methods that are kept for compatibility and are not simple aliases."""
 
     async def close(
         self, market: str = "account", size: Amount | None = None, price: Amount | None = None
     ) -> Submission:
-        """With a market, `perpetuals.close_position`. Without arguments, `close_account`, with a
-        warning: it does not close the connection, which ends with the `with` block.
+        """Call `perpetuals.close_position` if you pass a market, or `close_account` otherwise.
+
+        Calling this without arguments issues a warning, because it closes the account rather than
+        the connection. The connection closes when the `with` block exits.
         """
         return await self._close_position_or_account(market, size, price)
 

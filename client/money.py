@@ -59,12 +59,13 @@ class Money(Withdrawing):
         another: bool = False,
         until_credited: bool = False,
     ) -> Mined:
-        """Move tokens from the wallet into the vault; `wait_credited` waits until you can trade
-        with them.
+        """Deposit tokens from the wallet into the vault.
 
-        It is safe to repeat: if the outcome of the same deposit is unknown, this waits for it and
-        sends nothing, unless you want `another`. With `until_credited` this holds until
-        `wait_credited` has seen the deposit.
+        Use `wait_credited` to wait until you can trade with them.
+
+        This call is safe to retry: if an identical deposit has an unknown outcome, it waits for
+        that deposit instead of sending a new one. Pass `another=True` to send a new one anyway. If
+        `until_credited` is true, this protection lasts until `wait_credited` has seen the deposit.
 
         Errors: `InsufficientFunds`; `UnknownRecipient` for a subaccount that is not open.
         """
@@ -95,8 +96,9 @@ class Money(Withdrawing):
     async def wait_credited(
         self, deposit: Mined, *, deadline_s: float = CREDITED_DEADLINE_S
     ) -> AccountView:
-        """Wait until the exchange has credited a deposit. Errors: `NotCredited`; it may still be
-        credited later.
+        """Wait until the exchange has credited a deposit, and return the account.
+
+        Errors: `NotCredited` on timeout. The deposit may still be credited later.
         """
         number = -1 if deposit.entry is None else deposit.entry
 
@@ -129,17 +131,19 @@ class Money(Withdrawing):
         *,
         fee: Amount | None = None,
     ) -> Submission:
-        """Withdraw tokens to the wallet's address on the chain, or to `recipient`. `withdrawal`
-        only makes the action.
+        """Withdraw tokens to the wallet's on-chain address, or to `recipient`.
 
-        `fee`, at most half of them, goes to the sender of the payment. With less than the default,
-        which validators ask for, you have to `claim` the tokens.
+        `withdrawal` builds the action without sending it.
 
-        From version 6 of the protocol on, the wallet's EVM key signs these terms, and no trading
-        key is needed. Before that, and for another owner's account, the trading key signs, and
-        needs the scope `withdraw`.
+        `fee` goes to the sender of the payout transaction, and can be at most half the amount. It
+        defaults to the fee that validators charge. If you offer less, you have to `claim` the
+        tokens yourself.
 
-        Each call is a withdrawal of its own. Only `withdrawing` is safe to repeat.
+        Since protocol version 6, the wallet's EVM key signs the withdrawal, so no trading key is
+        needed. In earlier versions, and for another owner's account, the trading key signs it and
+        needs the `withdraw` scope.
+
+        Every call makes a new withdrawal. Use `withdrawing` if you need to retry safely.
 
         Errors: `PaidToNobody`.
         """
@@ -153,15 +157,15 @@ class Money(Withdrawing):
     async def withdrawing(
         self, action: Withdraw, *, another: bool = False
     ) -> AsyncIterator[Submission]:
-        """Send an action that `withdrawal` made, and yield its `Submission` to `confirm`.
+        """Send an action built by `withdrawal`, and yield a `Submission` to pass to `confirm`.
 
-        If the wallet's EVM key signs, the `with` statement is safe to repeat. After an exception or
-        a crash, the next call with the same terms continues that withdrawal, and sets `begun_ms`.
-        It makes a new one if the earlier body has ended without an exception or still runs, or if
-        you want `another`.
+        If the wallet's EVM key signs the withdrawal, the `with` statement is safe to retry. After
+        an exception or a crash, the next call with the same terms resumes that withdrawal and sets
+        `begun_ms`. A new withdrawal is made if the earlier `with` block exited normally or is still
+        running, or if you pass `another=True`.
 
-        Errors: `RefusedByNode` with E114 if the earlier one was probably executed, but no node
-        shows it.
+        Errors: `RefusedByNode` with E114 if the earlier withdrawal was probably executed, but no
+        node has a record of it.
         """
         status = await self._status_for_signing(action)
         is_begun = self.wallet.withdrawals.has(self._purpose(action))  # whatever a node says now
@@ -197,18 +201,20 @@ class Money(Withdrawing):
         return Withdraw(number, units, receiver, offered)
 
     def is_sent(self, item: Withdraw | ClaimView) -> bool:
-        """Whether a withdrawal's fee is enough for the validators to send it."""
+        """Return whether a withdrawal's fee is high enough for validators to pay it out."""
         wanted = self.known_tokens[item.token].payout_fee_units
         return wanted is not None and item.fee >= wanted
 
     async def withdrawals(self, *, dust: bool = False, later: bool = False) -> list[ClaimView]:
-        """Withdrawals that rollup blocks hold, with their proofs, newest first; `dust` as for
-        `claim`. With `later` also those of tokens that the genesis lacks.
+        """Return the withdrawals included in rollup blocks, with their proofs, newest first.
+
+        Set `dust` to include withdrawals that someone else requested and that are not worth the gas
+        to claim. Set `later` to include tokens that were added after genesis.
         """
         return await self.account_withdrawals(self.wallet.account, dust=dust, later=later)
 
     async def withdrawals_to_others(self, *, later: bool = False) -> list[ClaimView]:
-        """Withdrawals that the owner had paid to other addresses, newest first."""
+        """Return the owner's withdrawals to other addresses, newest first."""
         return await self.account_withdrawals_to_others(self.wallet.account, later=later)
 
     async def receive(
@@ -219,8 +225,10 @@ class Money(Withdrawing):
         deadline_s: float = RECEIVED_DEADLINE_S,
         later: bool = False,
     ) -> list[tuple[ClaimView, Mined]]:
-        """Wait until `count` withdrawals, without those in `before`, are paid, and return each with
-        its transaction. It claims those that validators do not send. `later` as for `withdrawals`.
+        """Wait until `count` withdrawals are paid, and return each with its transaction.
+
+        Withdrawals listed in `before` are not counted. Any that validators do not pay out are
+        claimed for you. Set `later` to include tokens that were added after genesis.
         """
         known = {(item.rollup, item.index) for item in before}
         settled: list[ClaimView] = []
@@ -270,9 +278,9 @@ class Money(Withdrawing):
     async def claim(
         self, *, dust: bool = False, later: bool = False
     ) -> list[tuple[ClaimView, Mined]]:
-        """Claim all withdrawals that can be claimed, and return each with its transaction. With
-        `dust` also those that others asked for, and that are not worth their gas. `later` as
-        for `withdrawals`.
+        """Claim every payable withdrawal, and return each with its transaction.
+
+        `dust` and `later` have the same meaning as in `withdrawals`.
         """
         paid: list[tuple[ClaimView, Mined]] = []
         failure: ClientFault | None = None
@@ -306,11 +314,11 @@ class Money(Withdrawing):
     # Where no node can refuse
 
     async def insist(self, actions: Sequence[Action]) -> Submission:
-        """Send actions for the main account through the vault, where validators cannot leave them
-        out.
+        """Send the main account's actions through the vault, so validators cannot censor them.
 
-        This needs gas but no trading key, and is safe to repeat. The actions have at most 1,024
-        bytes, never expire, and take effect some blocks of the chain later.
+        This forced inclusion costs gas, needs no trading key, and is safe to retry. The encoded
+        actions can take at most 1,024 bytes. They never expire, and take effect several EVM blocks
+        later.
 
         Errors: `MalformedEnvelope`, `PaidToNobody`, `OversizedEnvelope`, `NotMainAccount`.
         """

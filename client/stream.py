@@ -128,7 +128,10 @@ class Stream:
         return self
 
     async def __anext__(self) -> Update:
-        """The next update. Errors: `RefusedByNode`, `StreamBroken`."""
+        """Wait for the next update and return it.
+
+        Errors: `RefusedByNode`, `StreamBroken`.
+        """
         try:
             return await self._receiver.receive()
         except trio.EndOfChannel:
@@ -137,7 +140,7 @@ class Stream:
             raise StopAsyncIteration from None
 
     def statistics(self) -> StreamStatistics:
-        """Connections, snapshots, updates and gaps so far."""
+        """Return the number of connections, snapshots, updates and gaps so far."""
         return StreamStatistics(self._connections, self._snapshots, self._updates, self._gaps)
 
     async def pump(self) -> None:

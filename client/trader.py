@@ -79,10 +79,11 @@ class TraderStatistics:
 
 
 class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
-    """A wallet on a network: all methods of a `Viewer`, and those that sign. Made by `connect`.
+    """A client that signs with a wallet, and also has every `Viewer` method.
 
-    It acts for the account at `address`, which is the wallet's main account unless `subaccount` or
-    `acting_for` made this trader. Methods that return a `Submission` raise the errors of `batch`.
+    Create one with `connect`. It acts for the account at `address`, which is the wallet's main
+    account unless the trader came from `subaccount` or `acting_for`. Methods that return a
+    `Submission` can raise the same errors as `batch`.
     """
 
     def __init__(
@@ -124,18 +125,21 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         join: bool = False,
         join_s: float = JOIN_S,
     ) -> AsyncIterator[Self]:
-        """Connect a wallet. `evm` names endpoints of the EVM chain, which deposits and claims need.
-        Unless `sealed` is False, nobody can read an order before its place in the sequence is
-        fixed.
+        """Connect to a network with a wallet.
 
-        If the network is busy, an order is sent again for `busy_s` seconds, and `on_busy` is called
-        each time. Then `RefusedByNode` is raised, and the order will not be executed.
+        `evm` lists RPC endpoints of the EVM chain, which are needed for deposits and claims. Unless
+        `sealed` is False, orders stay encrypted until their position in the sequence is fixed.
 
-        If the network runs a protocol version with a known theft, a warning is logged, or passed to
-        `on_unsafe`: now, and before the first request that notices another such version.
+        If the network is busy, an order is retried for `busy_s` seconds, and `on_busy` is called on
+        each retry. After that, `RefusedByNode` is raised and the order will not be executed.
 
-        With `join`, orders and cancels that come while an envelope is under way share the next one,
-        which follows it after `join_s` seconds unless it is full. Each call keeps its own result.
+        If the network runs a protocol version with a known vulnerability that allows theft, a
+        warning is logged or passed to `on_unsafe`. This happens on connecting, and again before the
+        first request that detects another such version.
+
+        If `join` is true, orders and cancellations made while an envelope is in flight are batched
+        into the next envelope. That envelope is sent `join_s` seconds after the previous one, or
+        sooner if it is full. Each call still gets its own result.
 
         Errors: `NetworkMismatch`, `ChainUnreachable`, `WrongChain`.
         """
@@ -169,7 +173,7 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
             yield
 
     def statistics(self) -> TraderStatistics:
-        """Envelopes sent, envelopes signed again, taken nonces, and `http_statistics`."""
+        """Return counts of sent and re-signed envelopes, nonce collisions, and HTTP requests."""
         submitter = self._submitter
         return TraderStatistics(
             self.http_statistics(),
@@ -180,7 +184,10 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
 
     @property
     def chain(self) -> Chain:
-        """The EVM chain. Errors: `NoChain` if you connected without `evm`."""
+        """The wallet's connection to the EVM chain.
+
+        Errors: `NoChain` if you connected without `evm`.
+        """
         if self._chain is None:
             raise NoChain
         return self._chain
@@ -188,21 +195,24 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     # Accounts
 
     def subaccount(self, number: int) -> Self:
-        """A trader for the wallet's subaccount with this number; 0 is the main account. Chat
-        messages always come from the main account.
+        """Return a trader for the wallet's subaccount `number`, where 0 is the main account.
+
+        Chat messages are always sent from the main account.
         """
         address = subaccount_address(self.network, self.wallet.account, number)
         return self._beside(address, self.wallet.account, number)
 
     def acting_for(self, account: bytes) -> Self:
-        """A trader for another owner's account, if the owner has authorized this wallet's trading
-        key.
+        """Return a trader for another owner's account.
+
+        The owner must have authorized this wallet's trading key.
         """
         return self._beside(account, account, 0)
 
     async def all_accounts(self) -> dict[int, Self]:
-        """A trader for each account of this account's owner, by its number. Isolated positions and
-        their orders are among them.
+        """Return a trader for each of the owner's accounts, keyed by subaccount number.
+
+        This includes the subaccounts that hold isolated positions and their orders.
         """
         own = await self.account(self.address)
         owner = parse_address(own.owner or own.address)
@@ -221,8 +231,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         return other
 
     def through_vault(self) -> Self:
-        """A trader that sends its actions through the vault, for the main account only; see
-        `insist`.
+        """Return a trader that sends its actions through the vault, as `insist` does.
+
+        This works only for the main account.
         """
         other = copy(self)
         other._is_insisting = True
@@ -233,14 +244,15 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     async def commit(
         self, order: Place, on_committed: Callable[[Commit], None] = lambda _: None
     ) -> Submission:
-        """Place an order in the next auction that nobody can read before its book has closed, and
-        return the envelope that reveals it.
+        """Place a commit-reveal order in the next auction, and return the revealing envelope.
 
-        `on_committed` is called once a bond is reserved. The account loses it if the program ends
-        before the reveal, or if the order cannot enter the book by then.
+        Nobody can read the order until the auction's book has closed.
 
-        If nodes fail on the way, this call goes on by itself while the commitment can still be
-        executed, and then until the auction. It gives up after an hour without a new block.
+        `on_committed` is called once the bond is reserved. The account forfeits the bond if the
+        program exits before the reveal, or if the order cannot enter the book at that point.
+
+        If nodes fail, this call keeps retrying for as long as the commitment can be executed, and
+        then until the auction. It gives up after an hour without a new block.
 
         Errors: `NoCommitments`; those of an order that cannot enter the book; `NotExecuted` if the
         commitment can have no effect any more, or if the auction was missed; those of `confirm`.
@@ -262,8 +274,10 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
 
     @asynccontextmanager
     async def switch(self, seconds: float = SILENCE_S) -> AsyncIterator[None]:
-        """Cancel all orders of the account if this program is silent for `seconds`, or if the body
-        ends by an exception.
+        """Keep a dead man's switch armed for the duration of the `with` block.
+
+        All of the account's orders are cancelled if this program sends no heartbeat for `seconds`,
+        or if the block exits with an exception.
         """
         say = partial(self.cancel_after, seconds)
         await self.confirm(await say())
@@ -272,19 +286,20 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         await self.cancel_after(0)
 
     async def refer(self, referrer: bytes) -> Submission:
-        """Name the account that referred this one, once, before the first trade."""
+        """Set this account's referrer. You can do this only once, before the first trade."""
         return await self.batch([Refer(referrer)])
 
     async def batch(
         self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
     ) -> Submission:
-        """Sign up to 64 actions in one envelope, and have a node accept it.
+        """Sign up to 64 actions as one envelope, and submit it to a node.
 
-        They are executed in order within `lifetime_blocks` blocks, or never. A rejected one does
-        not stop the others, unless `Together` is among them.
+        The actions are executed in order, or expire after `lifetime_blocks` blocks. A rejected
+        action does not affect the others, unless the envelope contains `Together`.
 
-        Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable` and `NotSent` if nothing
-        happened; `OutcomeUnknown` and `ReceiptInvalid` if it may be executed.
+        Errors: `MalformedEnvelope`, `RefusedByNode`, `NodeUnreachable` and `NotSent` mean that
+        nothing was executed. After `OutcomeUnknown` or `ReceiptInvalid`, the envelope may still be
+        executed.
         """
         if self._is_insisting:
             return await self.insist(actions)
@@ -303,12 +318,13 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     async def sign(
         self, actions: Sequence[Action], *, lifetime_blocks: int = LIFETIME_BLOCKS
     ) -> bytes:
-        """A signed envelope with the next nonce, for `send_many`."""
+        """Sign an envelope with the next nonce, and return its bytes for `send_many`."""
         return await self._submitter.sign(actions, lifetime_blocks)
 
     async def send_many(self, wires: Sequence[bytes]) -> list[Submission | RefusedByNode]:
-        """Send signed envelopes in as few requests as possible, with one result for each. After an
-        error, send the same bytes again, never newly signed ones.
+        """Send signed envelopes in as few requests as possible, and return a result for each.
+
+        To retry after an error, resend the same bytes. Never sign the actions again.
         """
         return await self._submitter.deliver_many(wires)
 
@@ -322,11 +338,11 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         *,
         broker: bytes = NOBODY,
     ) -> Submission:
-        """Let the wallet's trading key, or `key`, act with `scope` for `valid_s` seconds. Scope 0
-        revokes it.
+        """Authorize the wallet's trading key, or `key`, with `scope` for `valid_s` seconds.
 
-        It acts for all accounts of the wallet, or only for this trader's subaccount. `broker` is
-        the address of another person who holds the key.
+        A scope of 0 revokes the key. The authorization covers all of the wallet's accounts, or only
+        the subaccount if this trader acts for one. If someone else holds the key, pass their
+        address as `broker`.
         """
         status = await self.status()
         account = await self.account(self.wallet.account)
@@ -351,7 +367,10 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     # What the account has and did
 
     async def balances(self) -> list[BalanceView]:
-        """Free and reserved units of the genesis' tokens; `all_balances` also has later ones."""
+        """Return the account's free and reserved balances, in units.
+
+        `balances` covers the genesis tokens, and `all_balances` also covers tokens added later.
+        """
         return (await self.account(self.address)).balances
 
     async def all_balances(self) -> list[BalanceView]:
@@ -361,12 +380,14 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     async def orders(
         self, market: str | None = None, *, closed: bool = False, limit: int = ROWS_DEFAULT
     ) -> list[OrderView]:
-        """Open orders, newest first; with `closed` also those that ended."""
+        """Return open orders, newest first. Set `closed` to include closed orders."""
         return await self.account_orders(self.address, market=market, closed=closed, limit=limit)
 
     async def fills(self, market: str, *, limit: int = ROWS_DEFAULT) -> list[FillView]:
-        """Trades in one market's book, newest first. `account_fills` also has private trades,
-        deleveraging and the end of a market.
+        """Return the account's order book fills in one market, newest first.
+
+        Use `account_fills` to include private trades, auto-deleveraging and a market's final
+        settlement.
         """
         return await self.account_trades(self.address, market, limit=limit)
 
@@ -375,10 +396,12 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     async def say(
         self, room: str, what: "str | Body", *, lasts_s: float = 0, heads: Sequence[str] = ()
     ) -> str:
-        """Send a message, a text or one of `outcry.talk`, to a public room, and return its CID.
-        Nodes delete it after `lasts_s` seconds, unless that is 0.
+        """Send a message to a public room, and return its CID.
 
-        `heads` are the CIDs of its predecessors, by default the newest that the node has.
+        `what` is a string or a message body from `outcry.talk`. If `lasts_s` is not 0, nodes delete
+        the message after that many seconds.
+
+        `heads` lists the CIDs of the preceding messages, and defaults to the node's latest ones.
         """
         from outcry.chat.bodies import Say
 
@@ -395,8 +418,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         return await self._renewing(post)
 
     def private(self, path: str | Path) -> "AbstractAsyncContextManager[Private]":
-        """Groups and direct messages with end-to-end encryption. The file at `path` is created if
-        there is none.
+        """Open the wallet's end-to-end encrypted groups and direct messages.
+
+        This device's state is stored at `path`, which is created if it does not exist.
 
         Errors: `KeyNotAuthorized`, `DeviceInUse`, `DeviceDamaged`, OSError, `AccountUnproven`,
         `KeysUnproven`.
@@ -414,7 +438,8 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
     async def put_file(
         self, path: str | Path, *, name: str = "", progress: Progress = no_progress
     ) -> FileView:
-        """Store a file on a node for the main account, in place of its file of the same name.
+        """Upload a file to a node, replacing the main account's file of the same name.
+
         Errors: OSError; E417 if the account's storage is full.
         """
         wallet, account = self.wallet.trading, self._submitter.holder
@@ -427,11 +452,11 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         return await self._renewing(partial(files.put, self._nodes, Path(path), sign, progress))
 
     async def files(self) -> FilesView:
-        """The files that a main account stores on the node that answers."""
+        """Return the files that a main account has stored on the connected node."""
         return await self.files_of(self._submitter.holder)
 
     async def remove_file(self, cid: str) -> None:
-        """Delete a file of the main account from the node that answers."""
+        """Delete one of the main account's files from the connected node."""
         key = self.wallet.trading
         request = RemoveFile(self._submitter.holder, key.public, from_text(cid), _now_ms())
         wire = sign_file_request(request, key, self.network)

@@ -66,11 +66,11 @@ DEPTH_DEFAULT = 100
 
 
 class Viewer(Listener, ViewerFeatures):
-    """One network, read through its nodes, without a wallet. Made by `connect`.
+    """A read-only client for a network, which needs no wallet. Create one with `connect`.
 
-    A call raises `NodeUnreachable`, `NodeMisbehaved` or `RefusedByNode` if no node gives an answer.
-    docs/programming/sdk.md lists the errors that many calls share; each method names its other
-    ones.
+    A call raises `NodeUnreachable`, `NodeMisbehaved` or `RefusedByNode` if no node returns a usable
+    response. docs/programming/sdk.md lists the common errors, and each method documents any
+    additional ones.
     """
 
     genesis: NetworkGenesis
@@ -100,8 +100,9 @@ class Viewer(Listener, ViewerFeatures):
     async def connect(
         cls, url: str | Sequence[str], *, network: bytes | None = None
     ) -> AsyncIterator[Self]:
-        """Connect through one node or several. Errors: `NetworkMismatch` if the network's id is not
-        `network`, 32 bytes.
+        """Connect to a network through one or more nodes.
+
+        Errors: `NetworkMismatch` if the network's 32-byte id differs from `network`.
         """
         async with open_nodes(url) as nodes:
             genesis, status = await verified_genesis(nodes, network)
@@ -111,29 +112,30 @@ class Viewer(Listener, ViewerFeatures):
 
     @property
     def endpoints(self) -> list[str]:
-        """The addresses of the nodes; the first one is asked next."""
+        """The URLs of the nodes. The next request goes to the first one."""
         return list(self._nodes.endpoints)
 
     def http_statistics(self) -> HttpStatistics:
-        """Requests, failures and changes of node so far."""
+        """Return the number of HTTP requests, failures and node failovers so far."""
         return self._nodes.statistics()
 
     def grid(self, market: str) -> Grid:
-        """A market's steps of price and size, with conversions from and to text."""
+        """Return a market's tick and lot sizes, with methods to parse and format amounts."""
         grid = self._grids.get(market) or Grid(self.genesis, market, self._known)
         return self._grids.setdefault(grid.symbol, grid)
 
     async def query(self, query: Query[Response], **parameters: Any) -> Response:
-        """The response to a query that a feature declares, as the node gives it."""
+        """Run a query that a feature declares, and return the node's response unchanged."""
         return await Namespace(self)._query(query, **parameters)
 
     async def status(self) -> views.Status:
-        """The state of the node that answers."""
+        """Return the status of the connected node."""
         return await self._nodes.get("/v1/status", views.Status)
 
     async def export(self, first: int, last: int) -> bytes:
-        """The blocks and batches of these heights as a CARv1 archive of up to 16 MiB. You have to
-        verify it.
+        """Export the blocks and batches from height `first` to `last` as a CARv1 archive.
+
+        The archive can be up to 16 MiB. This method does not verify it, so you have to.
         """
         parameters = {"from": first, "to": last}
         try:
@@ -144,7 +146,7 @@ class Viewer(Listener, ViewerFeatures):
     async def get_file(
         self, cid: str, path: str | Path, *, key: bytes = b"", progress: Progress | None = None
     ) -> int:
-        """Download a file, and return its size. `key` decrypts a file of a private room.
+        """Download a file and return its size. Pass `key` to decrypt a private room's file.
 
         Errors: `FileUnproven`, `Unreadable`, OSError.
         """
@@ -156,11 +158,14 @@ class Viewer(Listener, ViewerFeatures):
         return await trio.to_thread.run_sync(files.decrypt, Path(path), key) if key else size
 
     async def files_of(self, account: bytes) -> views.FilesView:
-        """The files that a main account stores on the node that answers."""
+        """Return the files that a main account has stored on the connected node."""
         return await self._nodes.get("/v1/files", views.FilesView, account="0x" + account.hex())
 
     async def seal_group(self) -> Group:
-        """The validators that open sealed orders now, for `exchange.envelope.seal_envelope`.
+        """Return the group of validators that currently decrypts sealed orders.
+
+        Pass the result to `exchange.envelope.seal_envelope`.
+
         Errors: `KeysUnproven`.
         """
         if self._seals is None:
@@ -168,22 +173,29 @@ class Viewer(Listener, ViewerFeatures):
         return await self._seals.group()
 
     async def validators_proven(self) -> ValidatorSet:
-        """The present validators, proven from the genesis. Errors: `KeysUnproven`."""
+        """Return the current validator set, verified all the way back to genesis.
+
+        Errors: `KeysUnproven`.
+        """
         from outcry.client.envelopes.proofs import founders
 
         return founders(self.genesis) if self._seals is None else await self._seals.validators()
 
     async def proven_counter(self, tag: str) -> list[Any] | None:
-        """What the validators have signed under a tag in the counters of a recent state root; None
-        if there is no such item. Errors: ValueError if the node does not prove it.
+        """Return the counter stored under `tag` in a recent state root that validators signed.
+
+        Returns None if there is no such counter.
+
+        Errors: ValueError if the node does not provide a valid proof.
         """
         from outcry.client.envelopes.proofs import proven_counter
 
         return await proven_counter(self._nodes, self.genesis, self.validators_proven, tag)
 
     async def markets(self) -> list[views.MarketView]:
-        """All spot markets that take orders. Call it before you trade in one that was opened after
-        you connected, or use a token that was admitted since.
+        """Return all open spot markets, and refresh the client's list of markets and tokens.
+
+        Call this before using a market or token that was added after you connected.
         """
         listed = await self._nodes.get("/v1/markets", views.MarketList)
         found = [*listed.markets, *listed.later_markets]
@@ -194,11 +206,11 @@ class Viewer(Listener, ViewerFeatures):
         return [market for market in found if not market.closed]
 
     def symbols(self) -> list[str]:
-        """The names of all known spot markets, closed ones included."""
+        """Return the symbols of all known spot markets, including closed ones."""
         return self._known.symbols()
 
     async def learn_markets(self, status: views.Status) -> None:
-        """Read which markets were opened after the genesis, as `connect` does."""
+        """Load the markets that were opened after genesis. `connect` does this for you."""
         version = 1 if status.protocol is None else status.protocol.version
         if version > 1:
             await self.markets()
@@ -209,17 +221,17 @@ class Viewer(Listener, ViewerFeatures):
             await self.perpetuals()
 
     def rates(self, market: str) -> list[RateView]:
-        """A market's fees in millionths, without a tier first, then by tier."""
+        """Return a market's fee rates in parts per million: the base rate, then each tier."""
         _, parameters = self._known.find(market)
         tiers = [] if parameters.is_perpetual else self.genesis.exchange.fees.tiers
         return market_rates(parameters, tiers)
 
     async def fees(self) -> views.FeesView:
-        """The receivers of all fees, and their sums so far."""
+        """Return the recipients of fees, and the total that each has received."""
         return await self._nodes.get("/v1/fees", views.FeesView)
 
     async def market_statistics(self, market: str | None = None) -> list[StatisticsView]:
-        """The last 24 hours of one market, or of all spot markets."""
+        """Return 24-hour statistics for one market, or for all spot markets."""
         if market is None:
             found = await self._nodes.get("/v1/markets/statistics", AllStatistics)
             return [*found.statistics, *found.later_statistics]
@@ -228,7 +240,10 @@ class Viewer(Listener, ViewerFeatures):
     async def book(
         self, market: str, depth: int = DEPTH_DEFAULT, *, group: Amount | None = None
     ) -> BookView:
-        """The best `depth` levels of each side. A `group` such as "0.05" merges prices."""
+        """Return the order book, with the best `depth` price levels on each side.
+
+        Pass a price increment such as "0.05" as `group` to aggregate levels.
+        """
         ticks = None if group is None else self.grid(market).price(group)
         path = f"{self._market(market)}/book"
         return await self._nodes.get(path, BookView, depth=depth, group=ticks)
@@ -236,7 +251,7 @@ class Viewer(Listener, ViewerFeatures):
     async def trades(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[TradeView]:
-        """A market's trades, newest first."""
+        """Return amarket's trades, newest first."""
         path = f"{self._market(market)}/trades"
         return (await self._nodes.get(path, Trades, limit=limit, before=before)).trades
 
@@ -249,7 +264,10 @@ class Viewer(Listener, ViewerFeatures):
         end_ms: Time | None = None,
         limit: int = ROWS_DEFAULT,
     ) -> list[CandleView]:
-        """Candles, oldest first; without a start the newest ones. `end_ms` is exclusive."""
+        """Return a market's OHLCV candles, oldest first.
+
+        If you omit `start_ms`, the most recent candles are returned. `end_ms` is exclusive.
+        """
         start, end = (None if it is None else read_time(it) for it in (start_ms, end_ms))
         given: dict[str, Any] = {"interval": interval, "from": start, "to": end}
         path = f"{self._market(market)}/candles"
@@ -259,7 +277,10 @@ class Viewer(Listener, ViewerFeatures):
     async def tape(
         self, market: str, *, after: int | None = None
     ) -> AsyncIterator[AsyncIterator[TradeView]]:
-        """Every trade of a market, once and in order, from now on or after number `after`."""
+        """Stream a market's trades in order, without gaps or duplicates.
+
+        The stream starts now, or after the trade with the number `after`.
+        """
         from outcry.client.markets.tape import whole_tape
 
         symbol = self.grid(market).symbol
@@ -271,7 +292,7 @@ class Viewer(Listener, ViewerFeatures):
             yield whole_tape(updates, read, after)
 
     async def account(self, address: bytes) -> views.AccountView:
-        """An account's balances, keys and nonces."""
+        """Return an account's balances, keys and nonces."""
         path = f"/v1/accounts/{checksum_address(address)}"
         found = await self._nodes.get(path, views.AccountView)
         await self._learn_tokens(item.token for item in found.later_balances)
@@ -283,20 +304,21 @@ class Viewer(Listener, ViewerFeatures):
             await self.markets()
 
     async def accounts_of(self, owner: bytes) -> list[views.AccountView]:
-        """All accounts of an owner, the main account first."""
+        """Return all of an owner's accounts, starting with the main account."""
         path = f"/v1/owners/{checksum_address(owner)}/accounts"
         return (await self._nodes.get(path, views.OwnAccounts)).accounts
 
     async def account_risk(self, address: bytes, *, reference: str | None = None) -> RiskView:
-        """An account's value, value at risk, Sharpe ratio and maximum drawdown, in the token
-        `reference`.
+        """Return an account's value, value at risk, Sharpe ratio and maximum drawdown.
+
+        Values are denominated in the token `reference`.
         """
         symbol = None if reference is None else find_token(self.genesis, reference)[1].symbol
         path = f"/v1/accounts/{checksum_address(address)}/risk"
         return await self._nodes.get(path, RiskView, reference=symbol)
 
     async def allowance(self, address: bytes) -> AllowanceView:
-        """How much work an account's owner may ask for now, and how fast that refills."""
+        """Return the remaining work allowance of an account's owner, and its refill rate."""
         path = f"/v1/accounts/{checksum_address(address)}/allowance"
         return await self._nodes.get(path, AllowanceView)
 
@@ -309,7 +331,7 @@ class Viewer(Listener, ViewerFeatures):
         limit: int = ROWS_DEFAULT,
         before: int | None = None,
     ) -> list[views.OrderView]:
-        """Open orders, newest first; with `closed` also those that ended."""
+        """Return open orders, newest first. Set `closed` to include closed orders."""
         symbol = None if market is None else self._known.find(market)[1].symbol
         found = await self._nodes.get(
             f"/v1/accounts/{checksum_address(address)}/orders",
@@ -322,23 +344,23 @@ class Viewer(Listener, ViewerFeatures):
         return found.orders
 
     async def account_waiting_orders(self, address: bytes) -> list[orders.WaitingOrderView]:
-        """Orders that wait for a price, oldest first."""
+        """Return the conditional orders that are waiting for their trigger, oldest first."""
         path = f"/v1/accounts/{checksum_address(address)}/waiting-orders"
         return (await self._nodes.get(path, orders.WaitingOrders)).orders
 
     async def account_parent_orders(self, address: bytes) -> list[orders.ParentOrderView]:
-        """Orders that the exchange trades in parts, oldest first."""
+        """Return the account's parent orders, such as TWAP and iceberg orders, oldest first."""
         path = f"/v1/accounts/{checksum_address(address)}/parent-orders"
         return (await self._nodes.get(path, orders.ParentOrders)).orders
 
     async def account_offers(self, address: bytes) -> list[orders.OfferView]:
-        """Private offers that the account makes or can accept, oldest first."""
+        """Return the private offers that the account has made or can accept, oldest first."""
         return await all_offers(self._nodes, address)
 
     async def account_private_trades(
         self, address: bytes, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[orders.PrivateTradeView]:
-        """Private trades, newest first."""
+        """Return the account's private trades, newest first."""
         path = f"/v1/accounts/{checksum_address(address)}/private-trades"
         return (
             await self._nodes.get(path, orders.PrivateTrades, limit=limit, before=before)
@@ -347,7 +369,7 @@ class Viewer(Listener, ViewerFeatures):
     async def account_trades(
         self, address: bytes, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[views.FillView]:
-        """Trades in one market, newest first."""
+        """Return an account's trades in one market, newest first."""
         found = await self._nodes.get(
             f"/v1/accounts/{checksum_address(address)}/trades",
             views.FillList,
@@ -365,9 +387,11 @@ class Viewer(Listener, ViewerFeatures):
         limit: int = ROWS_DEFAULT,
         isolated: bool = False,
     ) -> list[AccountFillView]:
-        """All purchases and sales with their `cause` and `realised` profit, newest first: trades,
-        private trades, liquidations, deleveraging and the end of a market. With `isolated` also
-        those of isolated subaccounts. A node of an earlier release lists only a `market`'s trades.
+        """Return an account's fills with their `cause` and `realised` PnL, newest first.
+
+        This covers trades, private trades, liquidations, auto-deleveraging and a market's final
+        settlement. Set `isolated` to include isolated subaccounts. Nodes running an older release
+        return only the trades in `market`.
         """
         symbol = None if market is None else self._known.find(market)[1].symbol
         try:
@@ -393,26 +417,30 @@ class Viewer(Listener, ViewerFeatures):
     async def account_withdrawals(
         self, address: bytes, *, dust: bool = False, later: bool = False
     ) -> list[ClaimView]:
-        """Withdrawals that rollup blocks hold, with their proofs, newest first. With `dust` also
-        those that others asked for, and that are not worth the gas of a claim. With `later` also
-        those of tokens that the genesis lacks.
+        """Return the withdrawals included in rollup blocks, with their proofs, newest first.
+
+        Set `dust` to include withdrawals that someone else requested and that are not worth the gas
+        to claim. Set `later` to include tokens that were added after genesis.
         """
         return (await all_claims(self._nodes, address, dust=dust, later=later)).withdrawals
 
     async def account_withdrawals_to_others(
         self, address: bytes, *, later: bool = False
     ) -> list[ClaimView]:
-        """Withdrawals that the owner had paid to other addresses, newest first."""
+        """Return the owner's withdrawals to other addresses, newest first."""
         return (await all_claims(self._nodes, address, dust=False, later=later)).given
 
     async def envelope(self, identity: bytes | str) -> views.EnvelopeView:
-        """The status of an envelope. Errors: E404 if the node does not know it."""
+        """Return the status of an envelope.
+
+        Errors: E404 if the node does not know it.
+        """
         path = f"/v1/envelopes/0x{envelope_id(identity).hex()}"
         return await self._nodes.get(path, views.EnvelopeView)
 
     @property
     def staking(self) -> StakingGenesis:
-        """The rules of staking."""
+        """The network's staking parameters."""
         staking = self.genesis.exchange.staking
         if staking is None:
             raise NoStaking
@@ -424,15 +452,16 @@ class Viewer(Listener, ViewerFeatures):
         return self.genesis.exchange.tokens[self.staking.token]
 
     def stake_text(self, units: int) -> str:
-        """Units of the stake token as text, such as "1000 ETH"."""
+        """Format an amount of the stake token as text, such as "1000 ETH"."""
         return f"{amounts.text(units, self.stake_token)} {self.stake_token.symbol}"
 
     def stream(self, channel: str, **key: str) -> AbstractAsyncContextManager[Stream]:
-        """Updates of a channel of the API, with its parameters.
+        """Subscribe to a WebSocket channel, passing its parameters as keyword arguments.
 
             async with viewer.stream("trades", market="BTC-USD") as updates: ...
 
-        After a lost connection it goes on with a new snapshot. To miss no trade, use `tape`.
+        If the connection drops, the stream reconnects and starts with a new snapshot. Use `tape` if
+        you must not miss any trades.
         """
         from outcry.client.stream import open_stream
 

@@ -21,14 +21,17 @@ if TYPE_CHECKING:
 
 
 class RoutingTrader(TraderNamespace):
-    """Swaps over Outcry and the exchanges of its EVM chain."""
+    """`trader.routing`: swaps routed across Outcry and the DEXs on its EVM chain."""
 
     @asynccontextmanager
     async def session(
         self, settings: RoutingSettings | None = None, folder: Path | str | None = None
     ) -> AsyncIterator[Routing]:
-        """Swaps over Outcry and outside exchanges. By default, the settings and the folder of
-        records are those that commands use. Errors: `InvalidRoutingSettings`, `RecordUnusable`.
+        """Open a session for routing swaps across Outcry and external exchanges.
+
+        `settings` and the `folder` for swap records default to those that the command line uses.
+
+        Errors: `InvalidRoutingSettings`, `RecordUnusable`.
         """
         from outcry.routing.session import Routing
         from outcry.routing.settings_file import load_settings, settings_for
@@ -44,7 +47,10 @@ class RoutingTrader(TraderNamespace):
             yield routing
 
     async def quote(self, intent: Intent) -> SwapQuote:
-        """The same call in a session of its own, which has to find the pools again."""
+        """Call the `Routing` method of the same name in a temporary session.
+
+        Each call has to discover the pools again, so use `session` if you make several.
+        """
         async with self.session() as routing:
             return await routing.quote(intent)
 

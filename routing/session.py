@@ -45,7 +45,10 @@ _SWAP_ID = re.compile(r"[a-z0-9][a-z0-9_-]{0,63}")
 
 
 class Routing:
-    """Quotes and swaps. Its `tokens`, `gas`, `wallets` and `controls` can be used alone, too."""
+    """A session for quoting and executing swaps.
+
+    Its `tokens`, `gas`, `wallets` and `controls` attributes can also be used directly.
+    """
 
     def __init__(
         self,
@@ -98,8 +101,9 @@ class Routing:
         clock: Callable[[], float] = time.time,
         rng: Random | None = None,
     ) -> AsyncIterator[Self]:
-        """Swap with a wallet, and keep the records in `folder`. With a `trader`, Outcry is one of
-        the venues. `clock` and `rng` are for tests.
+        """Open a routing session for a wallet, storing its swap records in `folder`.
+
+        Pass a `trader` to include Outcry as a venue. `clock` and `rng` are intended for tests.
         """
 
         def reader(endpoints: Sequence[str], *, only_sends: bool = False) -> ChainReader:
@@ -119,11 +123,14 @@ class Routing:
                     await one.rpc.aclose()
 
     def add_venue(self, venue: Venue) -> None:
-        """Route over a further venue, such as one made from `venues/template.py`."""
+        """Add a venue to route through, such as one based on `venues/template.py`."""
         self.reader.venues[venue.name] = venue
 
     async def price(self, token: ChainToken, unit: ChainToken) -> float | None:
-        """The units of `unit` that one unit of `token` is worth; None if no pools connect them."""
+        """Return the price of one unit of `token` in units of `unit`.
+
+        Returns None if no pools connect the two tokens.
+        """
         pair = self.tokens.pooled(token), self.tokens.pooled(unit)
         if pair[0] == pair[1]:
             return 1.0
@@ -132,7 +139,10 @@ class Routing:
         return SplitRouter(pools).price(*pair)
 
     async def quote(self, intent: Intent) -> SwapQuote:
-        """The best route for the whole amount at once. Errors: `InvalidIntent`, `NoLiquidity`."""
+        """Quote the best route for swapping the whole amount at once.
+
+        Errors: `InvalidIntent`, `NoLiquidity`.
+        """
         terms = intent.terms(self.tokens)
         await self.chain.check_endpoints()
         snapshot = await self.reader.snapshot(terms)
@@ -164,7 +174,10 @@ class Routing:
         )
 
     async def needs_approvals(self, token: ChainToken, amount: int) -> bool:
-        """Whether selling so much is the Safe's matter. It is if the token has no price."""
+        """Return whether a sale is large enough to need approval from the Safe's owners.
+
+        If a Safe is configured, selling a token that has no price always needs approval.
+        """
         if (safe := self.settings.safe) is None:
             return False
         unit = self.tokens.find(safe.token)
@@ -172,8 +185,10 @@ class Routing:
         return price is None or amount * Fraction(price) > unit.units(safe.above)
 
     async def dry_run(self, quote: SwapQuote) -> SimulatedSwap | None:
-        """Check a swap, and simulate its part on the chain; nothing is signed. None if it has no
-        such part, or if its addresses get their money later, or only need it for a slice.
+        """Validate a swap and simulate its on-chain part, without signing anything.
+
+        Returns None if the swap has no on-chain part, or if its addresses are funded later or only
+        need funds for one slice.
         """
         await self._check(quote)
         order = split(quote.terms, quote.order, quote.route).get("chain")
@@ -189,8 +204,9 @@ class Routing:
     async def swap(
         self, quote: SwapQuote, *, swap_id: str = "", progress: SwapProgress = lambda _: None
     ) -> Swap:
-        """Carry out a quote. The result's `state` says whether all has traded. If there is a swap
-        with this `swap_id` already, that one goes on instead.
+        """Execute a quote. The result's `state` tells you whether it was filled completely.
+
+        If a swap with this `swap_id` already exists, that swap is resumed instead.
 
         Errors: `LimitExceeded`, `BalanceTooLow`, and those of `resume`.
         """
@@ -203,9 +219,10 @@ class Routing:
         return swap
 
     async def resume(self, swap_id: str, *, progress: SwapProgress = lambda _: None) -> Swap:
-        """Go on with a swap whose program has ended.
+        """Resume a swap after the program that was running it has exited.
 
-        Errors: `UnknownSwap`; `AlreadyRunning`, `SwapsPaused` and `TradePending` leave it open.
+        Errors: `UnknownSwap`. After `AlreadyRunning`, `SwapsPaused` or `TradePending`, the swap
+        remains open.
         """
         async with self.records.lock(f"swaps/{self.status(swap_id).id}"):
             swap = self.status(swap_id)
@@ -213,8 +230,10 @@ class Routing:
         return swap
 
     async def stop(self, swap_id: str, *, progress: SwapProgress = lambda _: None) -> Swap:
-        """Let a swap sign nothing more, and wait for what it has signed. If another program runs
-        the swap, that one waits, and the result is still open.
+        """Stop a swap from signing more trades, and wait for those it has already signed.
+
+        If another program is running the swap, that program does the waiting, and the swap returned
+        here is still open.
         """
         self.controls.stop(self.status(swap_id))
         with suppress(faults.AlreadyRunning):
@@ -222,13 +241,16 @@ class Routing:
         return self.status(swap_id)
 
     def status(self, swap_id: str) -> Swap:
-        """A swap as it was last stored. Errors: `UnknownSwap`."""
+        """Return the last saved state of a swap.
+
+        Errors: `UnknownSwap`.
+        """
         if _SWAP_ID.fullmatch(swap_id) and (swap := self.records.get(f"swaps/{swap_id}", Swap)):
             return swap
         raise faults.UnknownSwap(f"there is no swap {swap_id[:64]!r}")
 
     def swaps(self) -> list[Swap]:
-        """All swaps, the oldest first."""
+        """Return all swaps, oldest first."""
         return sorted(map(self.status, self.records.names("swaps")), key=lambda one: one.begun_s)
 
     async def _begin(self, swap_id: str, quote: SwapQuote) -> Swap:

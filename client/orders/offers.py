@@ -22,21 +22,21 @@ class Offers(Orders):
         good_for_s: float | None = None,
         client_id: str = "",
     ) -> Submission:
-        """Offer to buy or sell `size` base tokens at `price`, to the account `to` only."""
+        """Make a private offer to the account `to`, to trade `size` base tokens at `price`."""
         order = self.order(market, side, size, price, client_id=client_id)
         until_ms = 0 if good_for_s is None else await self.after(good_for_s)
         return await self.batch([Offer(order, to, until_ms)])
 
     async def accept(self, offer: OfferView, size: Amount | None = None) -> Submission:
-        """Accept a private offer: all that is left of it, or `size`."""
+        """Accept a private offer. `size` defaults to the offer's entire remaining size."""
         number, _ = self._known.find(offer.market)
         lots = offer.left if size is None else self.grid(offer.market).size(size)
         return await self.batch([Accept(number, offer.offer, lots)])
 
     async def private_trades(self, *, limit: int = ROWS_DEFAULT) -> list[PrivateTradeView]:
-        """Private trades, newest first."""
+        """Return the account's private trades, newest first."""
         return await self.account_private_trades(self.address, limit=limit)
 
     async def offers(self) -> list[OfferView]:
-        """Private offers that the account makes or can accept, oldest first."""
+        """Return the private offers that the account has made or can accept, oldest first."""
         return await self.account_offers(self.address)

@@ -51,7 +51,7 @@ _NOT_FOUND, _TOO_MANY = 404, 429
 
 
 class Outcomes(Renewing):
-    """The methods of `Trader` that wait for envelopes of an account."""
+    """The methods of `Trader` that wait for an account's envelopes to be executed."""
 
     address: bytes
     _number: int
@@ -60,8 +60,10 @@ class Outcomes(Renewing):
     async def confirm(
         self, sent: Submission | bytes | str, *, deadline_s: float | None = None
     ) -> EnvelopeView:
-        """Wait until everything in an envelope has been carried out. Errors: `OrderRejected` with
-        the code of the first rejected action; those of `wait_executed`.
+        """Wait until an envelope has been executed, and check that every action succeeded.
+
+        Errors: `OrderRejected` with the code of the first rejected action; those of
+        `wait_executed`.
         """
         given = sent if is_joined(sent) else _id_of(sent)
         done = await self.wait_executed(given, deadline_s=deadline_s)
@@ -72,10 +74,10 @@ class Outcomes(Renewing):
     async def wait_executed(
         self, identity: Submission | bytes | str, *, deadline_s: float | None = None
     ) -> EnvelopeView:
-        """Wait until an envelope has been executed, even if actions of it were rejected.
+        """Wait until an envelope has been executed, even if some of its actions were rejected.
 
         Errors: `RefusedByNode` if the whole envelope was rejected; `NotExecuted` after `deadline_s`
-        seconds, by default 30, or 600 `through_vault`.
+        seconds, which defaults to 30, or to 600 for a trader from `through_vault`.
         """
         return own_status(identity, await self._executed(identity, deadline_s))
 
@@ -150,14 +152,17 @@ class Outcomes(Renewing):
 
     @staticmethod
     def check_actions(executed: EnvelopeView, actions: int = 0) -> None:
-        """Raise `RefusedByNode` for the first rejected action. `confirm` explains it better."""
+        """Raise `RefusedByNode` for the first rejected action of an executed envelope.
+
+        Prefer `confirm`, which gives a more detailed error message.
+        """
         for position, code in executed.rejections:
             why, advice = reason(executed, code)
             which = "" if actions == 1 else f"action {position + 1} was "
             raise faults.RefusedByNode(code, f"{which}refused when its turn came: {why}", advice)
 
     async def placed_by(self, identity: Submission | bytes | str) -> list[OrderView]:
-        """The orders that an executed envelope placed."""
+        """Return the orders that an executed envelope placed."""
         sent, identity = identity, self._submitter.lately.newest(_id_of(identity))
         try:
             status = await self.envelope(identity)
@@ -177,13 +182,18 @@ class Outcomes(Renewing):
     async def order_result(
         self, sent: Submission | bytes | str, *, deadline_s: float | None = None
     ) -> OrderResult:
-        """Wait until an envelope has been executed, and return what became of its orders.
+        """Wait until an envelope has been executed, and return the outcome of its orders.
 
-        `placed` has each `order` with its `fills`, `average_price` and `fee`. `parents` still trade
-        in parts, `waiting` ones wait for a price or their entry, and older orders were `cancelled`
-        to prevent a self-trade. `rejections` has the position and code of each rejected action.
-        It reads this account's history back to the envelope; for an isolated order, call it on
-        `perpetuals.holder_of_order`. Errors: those of `wait_executed`.
+        In the result, `placed` lists each `order` with its `fills`, `average_price` and `fee`.
+        `parents` lists the parent orders that are still running, and `waiting` the orders that are
+        waiting for a trigger price or an entry order. `cancelled` lists older orders that
+        self-trade prevention removed. `rejections` gives the index and error code of each rejected
+        action.
+
+        This method searches this account's history for the envelope. For an isolated order, call it
+        on the trader returned by `perpetuals.holder_of_order`.
+
+        Errors: those of `wait_executed`.
         """
         done = await self._executed(sent, deadline_s)
         envelope, height = done.id, done.height or 0

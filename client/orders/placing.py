@@ -73,8 +73,10 @@ class Orders(Viewer):
         take_profit: Amount | None = None,
         stop_loss: Amount | None = None,
     ) -> Submission:
-        """Buy or sell `size` base tokens at `price` or better, or at the market's price without
-        one. `take_profit` and `stop_loss` are prices at which the trade is reversed; see `bracket`.
+        """Place an order to buy or sell `size` base tokens at `price` or better.
+
+        Omit `price` to place a market order. `take_profit` and `stop_loss` attach exit orders at
+        those prices; see `bracket`.
         """
         order = self.order(market, Side.BUY, size, price, lifetime, client_id, self_trade)
         entry = await self.timed(order, good_for_s)
@@ -110,9 +112,11 @@ class Orders(Viewer):
         *,
         reduce_only: bool = False,
     ) -> Place:
-        """The action that places an order. With `reduce_only`, a sale sells no more than is free
-        when it is executed. In a perpetual market such an order only makes the position smaller, on
-        either side, and its `size` can be "all".
+        """Build an order action without sending it.
+
+        In a spot market, `reduce_only` limits a sell order to the free balance at the time of
+        execution. In a perpetual market, a reduce-only order on either side can only shrink the
+        position, and its `size` can be "all".
         """
         grid = self.grid(market)
         ticks = 0 if price is None else grid.price(price)
@@ -122,17 +126,20 @@ class Orders(Viewer):
         return kind(grid.market, side_of(side), ticks, lots, chosen, self_trade, client_id)
 
     def symbol_of(self, order: Place) -> str:
-        """The market of an action that `order` has made."""
+        """Return the market symbol of an action built by `order`."""
         return self._known[order.market].symbol
 
     async def timed(self, order: Place, good_for_s: float | None) -> Place | PlaceUntil:
-        """The action that places `order` and ends it after the given seconds; None means never."""
+        """Build an action that places `order` with an expiry `good_for_s` seconds from now.
+
+        If `good_for_s` is None, the order never expires.
+        """
         if good_for_s is None:
             return order
         return PlaceUntil(order, await self.after(good_for_s))
 
     async def after(self, seconds: float) -> int:
-        """The block time the given seconds from now, in milliseconds."""
+        """Return the current block time plus `seconds`, as a timestamp in milliseconds."""
         return (await self.status()).time_ms + milliseconds(seconds)
 
     def bracket(
@@ -141,12 +148,13 @@ class Orders(Viewer):
         take_profit: Amount | None = None,
         stop_loss: Amount | None = None,
     ) -> Place | PlaceUntil | Bracket:
-        """The action that places `entry` and, once it is done, its exits: a limit order at
-        `take_profit`, and a market order once the price has reached `stop_loss`. The first exit
-        ends the other. In a perpetual market both are reduce-only market orders that wait for the
-        mark.
+        """Build a bracket order: `entry`, followed by exit orders once the entry is done.
 
-        Their client ids are the entry's, or a random one, with "-profit" and "-stop".
+        The take-profit is a limit order at `take_profit`, and the stop-loss is a market order that
+        triggers at `stop_loss`. Whichever executes first cancels the other. In a perpetual market,
+        both are reduce-only market orders triggered by the mark price.
+
+        The exits use the entry's client id, or a random id, followed by "-profit" or "-stop".
         """
         if take_profit is None and stop_loss is None:
             return entry
@@ -182,9 +190,10 @@ class Orders(Viewer):
         lifetime: Lifetime = Lifetime.GTC,
         self_trade: SelfTrade = SelfTrade.CANCEL_RESTING,
     ) -> list[Place]:
-        """The actions that place 2 to 64 limit orders from the price `first` to `last`, for `size`
-        in all. The last one is `growth` times as large as the first. Client ids end in "-1", "-2"
-        and so on.
+        """Build a scaled order: 2 to 64 limit orders priced from `first` to `last`.
+
+        Their sizes add up to `size`, and the last order is `growth` times as large as the first.
+        Their client ids end in "-1", "-2" and so on.
         """
         grid, times = self.grid(market), Fraction(number(growth, "growth"))
         prices = grid.price(first), grid.price(last)
@@ -203,13 +212,16 @@ class Orders(Viewer):
         other: str = "",
         instead_of: int | str = 0,
     ) -> Conditional:
-        """Place `order` once its market trades at `price` or beyond. `when` only makes the action.
+        """Create a stop order that places `order` once the market trades at or beyond `price`.
 
-        With `trail` the price follows the market's best price at this distance. `other` is the
-        client id of an order that ends if this one is triggered, and the reverse. `instead_of` is a
-        waiting order to replace, which stays if this one is rejected.
+        `when` builds the action, and `place_when` also sends it.
 
-        In a perpetual market it waits for the mark, and opens a position unless it is reduce-only.
+        If you set `trail`, the trigger follows the market's best price at that distance. `other` is
+        the client id of an order to link with this one, so that one cancels the other. `instead_of`
+        identifies a waiting order to replace, which is kept if the new order is rejected.
+
+        In a perpetual market, the order is triggered by the mark price, and can open a position
+        unless it is reduce-only.
         """
         grid = self.grid(self._known[order.market].symbol)
         distance = 0 if trail is None else grid.price(trail)
@@ -234,9 +246,11 @@ class Orders(Viewer):
     async def trail(
         self, market: str, side: Side | str, size: Amount, distance: Amount, *, client_id: str = ""
     ) -> Submission:
-        """Trade at the market's price once that has turned by `distance` from its best: in quote
-        tokens, or a percentage such as "3%". In a perpetual market it follows the mark, and is
-        reduce-only.
+        """Place a trailing stop order.
+
+        It triggers a market order when the price retraces by `distance` from its best level. Give
+        `distance` in quote tokens, or as a percentage such as "3%". In a perpetual market, the stop
+        follows the mark price and is reduce-only.
         """
         side, grid = side_of(side), self.grid(market)
         price = await self._followed(grid, side)
@@ -276,9 +290,10 @@ class Orders(Viewer):
         *,
         client_id: str = "",
     ) -> list[Action]:
-        """The actions that place a limit order at `price`, and a market order once the price has
-        reached `stop`. The first one ends the other. In a perpetual market they are as the exits of
-        a `bracket`.
+        """Build a one-cancels-the-other (OCO) pair of orders.
+
+        One is a limit order at `price`, and the other is a market order that triggers at `stop`. In
+        a perpetual market, they behave like the exits of a `bracket`.
         """
         grid, name, side = self.grid(market), client_id or token_hex(4), side_of(side)
         if (grid.price(price) > grid.price(stop)) != (side is Side.SELL):
@@ -295,13 +310,15 @@ class Orders(Viewer):
         return [Together(), order, self.when(turned, happens, stop, other=name)]
 
     def iceberg(self, order: Place | PlaceUntil, visible: Amount) -> Iceberg:
-        """The action that places `order` and shows `visible` base tokens of it at a time."""
+        """Build an iceberg order, which shows only `visible` base tokens of `order` at a time."""
         grid = self.grid(self._known[order.market].symbol)
         return Iceberg(order, grid.size(visible))
 
     def twap(self, order: Place, seconds: float, slices: int | None = None) -> Twap:
-        """The action that trades `order`, which needs a price, in even slices within a day at most.
-        By default there is a slice every 10 seconds.
+        """Build a TWAP order, which trades `order` in equal slices over `seconds`.
+
+        `order` must have a limit price, and the duration can be at most a day. By default, a slice
+        is traded every 10 seconds.
         """
         wanted = slices or min(int(seconds / SLICE_S_DEFAULT) + 1, SLICES_MAX)
         order = msgspec.structs.replace(order, lifetime=Lifetime.IOC)
@@ -310,14 +327,18 @@ class Orders(Viewer):
     def participate(
         self, order: Place, percent: Amount, seconds: float = SPAN_MS_MAX / 1_000
     ) -> Participate:
-        """The action that trades `order`, which needs a price, as `percent` of the market's other
-        volume, for a day at most.
+        """Build a percentage-of-volume order, which trades `percent` of the market's other volume.
+
+        `order` must have a limit price, and the duration can be at most a day.
         """
         order = msgspec.structs.replace(order, lifetime=Lifetime.IOC)
         return Participate(order, ppm(percent), milliseconds(seconds))
 
     def all_or_none(self, order: Place) -> AllOrNone:
-        """The action that trades all of `order`, which needs a price, once that is possible."""
+        """Build an all-or-none order, which waits until `order` can be filled completely.
+
+        `order` must have a limit price.
+        """
         return AllOrNone(msgspec.structs.replace(order, lifetime=Lifetime.FOK))
 
     async def replace(
@@ -330,8 +351,10 @@ class Orders(Viewer):
         post_only: bool = False,
         self_trade: SelfTrade = SelfTrade.CANCEL_RESTING,
     ) -> Submission:
-        """Change size and price of an open order. `size` includes what is filled. The old order
-        stays if the new one cannot be placed, or with `post_only` if it would trade at once.
+        """Amend the size and price of an open order.
+
+        `size` includes the part that is already filled. The old order is kept if the new one cannot
+        be placed, or if `post_only` is true and the new one would trade immediately.
         """
         grid = self.grid(market)
         wanted = grid.price(price), grid.size(size)
@@ -355,31 +378,38 @@ class Orders(Viewer):
         return await self.batch([CancelClient(number, name) for name in found or [client_id]])
 
     async def cancel_all(self, market: str | None = None) -> Submission:
-        """Cancel this account's open and waiting orders, in one market or in all. Those of isolated
-        positions and other subaccounts stay: see `all_accounts`.
+        """Cancel this account's open and waiting orders, in one market or in all markets.
+
+        Orders of isolated positions and other subaccounts are not affected; use `all_accounts` to
+        reach them.
         """
         number = None if market is None else self._known.find(market)[0]
         return await self.batch([CancelAll(number)])
 
     async def fence(self) -> Submission:
-        """Cancel all orders, and reject all that the trading key has signed so far, even if it is
-        still on its way. To stop a program that still runs, revoke its key.
+        """Cancel all orders, and invalidate everything that the trading key has signed so far.
+
+        This includes envelopes that are still in flight. To stop a program that is still running,
+        revoke its key.
         """
         return await self.batch([Fence()])
 
     async def cancel_after(self, seconds: float) -> Submission:
-        """Cancel all orders after the given seconds, from 5 seconds to a day, unless you call this
-        again. 0 switches it off.
+        """Set a dead man's switch that cancels all orders unless you call this again in time.
+
+        The timeout can range from 5 seconds to a day. Pass 0 to disable the switch.
         """
         return await self.batch([CancelAfter(milliseconds(seconds))])
 
     async def waiting_orders(self) -> list[WaitingOrderView]:
-        """Orders that wait for a price, oldest first."""
+        """Return the conditional orders that are waiting for their trigger, oldest first."""
         return await self.account_waiting_orders(self.address)
 
     async def order_numbers(self, market: str | None = None) -> list[int]:
-        """The numbers of all that `cancel_all` is about: open, waiting and parent orders, and the
-        account's own private and backstop offers.
+        """Return the numbers of the orders that `cancel_all` would cancel.
+
+        These are the account's open, waiting and parent orders, and its own private and backstop
+        offers.
         """
         address, most = self.address, OPEN_ORDERS_PER_ACCOUNT_MAX
         markets = {it.order: it.market for it in await self.account_orders(address, limit=most)}
@@ -396,14 +426,14 @@ class Orders(Viewer):
     async def order_history(
         self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[OrderView]:
-        """All orders but those that still wait, newest first."""
+        """Return the account's order history, newest first, excluding untriggered orders."""
         symbol = None if market is None else self._known.find(market)[1].symbol
         path = f"/v1/accounts/{checksum_address(self.address)}/orders"
         parameters = {"status": "history", "market": symbol, "limit": limit, "before": before}
         return (await self._nodes.get(path, OrderList, **parameters)).orders
 
     async def parent_orders(self) -> list[ParentOrderView]:
-        """Orders that the exchange trades in parts, oldest first."""
+        """Return the account's parent orders, such as TWAP and iceberg orders, oldest first."""
         return await self.account_parent_orders(self.address)
 
 

@@ -36,7 +36,10 @@ class Listener(Generic[T]):
         return self
 
     async def __anext__(self) -> T:
-        """Errors: `StreamBroken`, `RefusedByNode`."""
+        """Wait for the next event and return it.
+
+        Errors: `StreamBroken`, `RefusedByNode`.
+        """
         try:
             return await self._receiver.receive()
         except trio.EndOfChannel:

@@ -64,7 +64,10 @@ class Private:
 
     @property
     def until_ms(self) -> int:
-        """When the trading key ends. Renew it before, or other members remove this device."""
+        """The time at which the trading key expires, in milliseconds.
+
+        Renew the key before then, or other members will remove this device from their rooms.
+        """
         return self._keeper.until_ms
 
     # ---- who belongs ---------------------------------------------------------------------------
@@ -88,7 +91,7 @@ class Private:
         ]
 
     async def found(self, name: str) -> str:
-        """Create a group of your own, and return its room."""
+        """Create a group that you own, and return its room name."""
         async with self._keeper.changing() as now_ms:
             group = self._keeper.device.found(composed(name.removeprefix("+")), now_ms)
         return self._keeper.name(group)
@@ -111,7 +114,7 @@ class Private:
         return room
 
     async def invite(self, room: str, who: str) -> None:
-        """Invite an account to a group of your own, or your own other devices to any room.
+        """Invite an account to a group that you own, or invite your other devices to any room.
 
         Errors: `NotPermitted`, `GroupFull`; those of `direct`.
         """
@@ -123,7 +126,10 @@ class Private:
             self._keeper.device.invite(group.id, account, keys, now_ms)
 
     async def remove(self, room: str, who: str) -> None:
-        """Remove an account from a group of your own. Errors: `NotPermitted`."""
+        """Remove an account from a group that you own.
+
+        Errors: `NotPermitted`.
+        """
         group, account = self._group(await self.called(room)), await self._account(who)
         async with self._keeper.changing():
             self._keeper.device.remove(group.id, account)
@@ -139,7 +145,9 @@ class Private:
         self._group(room)
 
     async def leave(self, room: str) -> None:
-        """Leave a room with all devices of the account, and delete its messages here."""
+        """Leave a room on all of the account's devices, and delete its messages from this
+        device.
+        """
         room = await self.called(room)
         for group in self._groups(room) or [self._group(room)]:
             await self._keeper.leave(group.id)
@@ -147,8 +155,10 @@ class Private:
     # ---- talk ----------------------------------------------------------------------------------
 
     async def say(self, room: str, what: str | PrivateBody, *, lasts_s: float = 0) -> str:
-        """Send a message to a room, and return its CID. If no node can be reached, do not send it
-        again: it is sent later, as long as this program runs.
+        """Send a message to a room, and return its CID.
+
+        If no node is reachable, do not resend the message. It is queued and sent later, provided
+        that this program keeps running.
         """
         room = await self.called(room) if room.startswith("+") else await self.direct(room)
         group, body = self._group(room), as_sent(Say(what) if isinstance(what, str) else what)
@@ -162,8 +172,10 @@ class Private:
     async def history(
         self, room: str, *, limit: int = MESSAGES_DEFAULT, before: str | None = None
     ) -> list[ChatView]:
-        """Messages of a room, oldest first. `before` is a message's CID. Reading direct messages
-        accepts the invitation to them.
+        """Return a room's messages, oldest first.
+
+        To fetch earlier messages, pass the CID of a message as `before`. Reading direct messages
+        accepts the invitation to that conversation.
         """
         found = await self._all(room)
         cids = [one.cid for one in found]
@@ -171,24 +183,25 @@ class Private:
         return found[max(0, end - limit) : end]
 
     async def search(self, room: str, words: str) -> list[ChatView]:
-        """All messages that contain `words`, in any case."""
+        """Return the room's messages that contain `words`, ignoring case."""
         found = await self._all(room)
         return [one for one in found if same_words(words) in same_words(one.text)]
 
     @asynccontextmanager
     async def listen(self, room: str) -> AsyncIterator[AsyncIterator[ChatView]]:
-        """The newest messages of a room, then each new one, every message once."""
+        """Stream a room's recent messages and then each new message, without duplicates."""
         called = await self.called(room)
         with self._keeper.listening() as events:
             yield self._each(called, await self.history(room), events)
 
     def events(self) -> AbstractContextManager[Listener[Happened]]:
-        """All events from now on, such as members who join and leave, each with its room."""
+        """Subscribe to future events, such as members joining or leaving, each with its room."""
         return self._keeper.listening()
 
     async def attach(self, path: str | Path, *, progress: Progress = no_progress) -> Attach:
-        """Encrypt a file and store it on a node. Give the result to `say`; members use
-        `Trader.get_file`.
+        """Encrypt a file, upload it to a node, and return an attachment to pass to `say`.
+
+        Members of the room download the file with `Trader.get_file`.
         """
         with TemporaryDirectory() as folder:
             sealed = Path(folder) / f"private-{token_hex(8)}"  # what nodes read
@@ -199,13 +212,13 @@ class Private:
     # ---- backups -------------------------------------------------------------------------------
 
     async def backup(self, passphrase: str) -> bytes:
-        """All groups with the keys of their history, encrypted."""
+        """Return an encrypted backup of all groups, including the keys to their history."""
         async with self._keeper.changing() as now_ms:
             work = self._keeper.device.backup
             return await trio.to_thread.run_sync(work, passphrase, now_ms)
 
     async def restore(self, data: bytes, passphrase: str) -> None:
-        """Add the groups of a backup of the same account.
+        """Restore the groups from a backup of the same account, adding them to this device.
 
         Errors: `KeystoreUnreadable`, `WrongPassphrase`, `DeviceDamaged`.
         """
@@ -217,7 +230,7 @@ class Private:
     # ---- names ---------------------------------------------------------------------------------
 
     async def called(self, room: str) -> str:
-        """The name of a room in `groups` and `events`."""
+        """Return a room's canonical name, as used in `groups` and `events`."""
         if room.startswith("+"):
             return room_called(room[1:])
         return f"@{_hexed(await self._account(room))}"

@@ -30,8 +30,11 @@ class ListingsTrader(TraderNamespace):
         pool_fee_percent: Amount | None = None,
         requirement: ClaimRequirement | None = None,
     ) -> Submission:
-        """Open a market, such as XOM-USD; with a `requirement`, only for owners with such a claim.
-        Errors: `MarketRefused`; `InsufficientFunds` for the bond.
+        """Open a spot market, such as XOM-USD.
+
+        Pass a `requirement` to restrict it to owners who hold a matching credential claim.
+
+        Errors: `MarketRefused`; `InsufficientFunds` if the account cannot cover the bond.
         """
         await self._client.markets()
         symbol, tokens = market_symbol(market), self._client.known_tokens
@@ -70,7 +73,7 @@ class ListingsTrader(TraderNamespace):
         return await self._client.batch([opening])
 
     async def close_market(self, market: str) -> Submission:
-        """Close a market that anyone has opened: cancel its orders, and release its bond."""
+        """Close a user-listed market, cancelling its orders and releasing its bond."""
         return await self._client.batch([CloseMarket(self._client.grid(market).market)])
 
 

@@ -27,16 +27,18 @@ class ModerationViewer(Namespace):
     """The marketplace's terms and reports. docs/operations/moderation.md has the rules."""
 
     async def terms(self) -> ShopTermsView:
-        """The terms of the marketplace, with the goods that it forbids."""
+        """Return the marketplace's terms, including the list of prohibited goods."""
         return await self._query(types.TERMS)
 
     async def proposed_terms(self) -> list[ProposedTerms]:
-        """The terms that operators vote for, the best supported first."""
+        """Return the proposed terms that operators are voting on, most supported first."""
         return (await self._query(types.PROPOSED_TERMS)).proposals
 
     async def reports(self, operator: bytes | None = None) -> list[ReportedListingView]:
-        """The reported listings, the most reported first. With an `operator`, only those that it
-        has neither dismissed nor voted against."""
+        """Return the reported listings, most reported first.
+
+        Pass an `operator` to exclude the listings that it has dismissed or voted to delist.
+        """
         found: list[ReportedListingView] = []
         after, address = 0, None if operator is None else "0x" + operator.hex()
         for _ in range(PAGES_MAX):
@@ -49,7 +51,7 @@ class ModerationViewer(Namespace):
 
 
 class ModerationTrader(ModerationViewer, TraderNamespace):
-    """Reporting a listing, and what operators do about it with a key of the scope `stake`."""
+    """Methods that report and moderate listings. Operators need a key with the `stake` scope."""
 
     async def report(self, listing: int, reason: ReportReason, remark: str = "") -> Submission:
         """Report a listing to all operators. The report and your address are public."""
@@ -63,22 +65,26 @@ class ModerationTrader(ModerationViewer, TraderNamespace):
         return await self._client.batch([action])
 
     async def dismiss(self, *listings: int) -> Submission:
-        """Take listings out of your queue, until they are reported again."""
+        """Remove listings from your moderation queue until they are reported again."""
         actions = [types.DismissReports(listing) for listing in listings]
         for action in actions:
             self._check(action, _NO_NUMBER)
         return await self._client.batch(actions)
 
     async def delist(self, listing: int) -> Submission:
-        """Vote to take a listing off the network. A third of the power does that."""
+        """Vote to remove a listing from the network. This takes a third of the voting power."""
         from outcry.features.marketplace.types.actions import Delist
 
         self._check(Delist(listing), _NO_NUMBER)
         return await self._client.batch([Delist(listing)])
 
     def terms_motion(self, text: str) -> SetShopTerms:
-        """The motion to replace the terms, for `batch`. It is the same whichever system saved the
-        text. Errors: `MotionRefused`."""
+        """Build a governance motion to replace the marketplace's terms, to pass to `batch`.
+
+        The text is normalized, so the motion is the same whichever system it was saved on.
+
+        Errors: `MotionRefused`.
+        """
         motion = SetShopTerms(composed(harmless(text)).strip())
         motion.check()
         return motion

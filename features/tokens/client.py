@@ -31,11 +31,11 @@ class TokensViewer(Namespace):
     """The SDK's queries about proposed tokens. docs/operations/tokens.md has the rules."""
 
     async def proposals(self) -> list[TokenProposalView]:
-        """The open proposals with the validators' reports, oldest first."""
+        """Return the open proposals with the validators' reports, oldest first."""
         return (await self._query(PROPOSALS)).proposals
 
     def fee(self) -> int:
-        """What a proposal burns, in units of the stake token."""
+        """Return the fee that is burned for a token proposal, in units of the stake token."""
         return proposal_fee(self._client.staking)
 
 
@@ -43,8 +43,9 @@ class TokensTrader(TokensViewer, TraderNamespace):
     """Proposing tokens, and an operator's motions for tokens and perpetual markets."""
 
     async def propose(self, symbol: str, contract: bytes, *, decimals: int = 6) -> Submission:
-        """Burn the `fee`, and have validators try an ERC-20 contract. The trading key needs the
-        scopes `transfer` and `withdraw`.
+        """Propose an ERC-20 token for validators to test. This burns the proposal `fee`.
+
+        The trading key needs the `transfer` and `withdraw` scopes.
         """
         action = ProposeToken(symbol.strip().upper(), contract, decimals)
         wanted = f"{_SYMBOL}, an address of 20 bytes, and 0 to {DECIMALS_MAX} decimals"
@@ -54,7 +55,10 @@ class TokensTrader(TokensViewer, TraderNamespace):
     async def admission(
         self, proposal: int, contract: bytes, *, size: Amount, payout_fee: Amount | None = None
     ) -> AdmitToken:
-        """The motion to admit a token, for `batch`. `size` is an amount that is worth about a cent.
+        """Build a governance motion to admit a token, to pass to `batch`.
+
+        `size` is an amount of the token that is worth about one cent.
+
         Errors: `UnknownProposal` unless the proposal is for this `contract`; `TrialNotPassed`.
         """
         found = next((one for one in await self.proposals() if one.number == proposal), None)
@@ -74,7 +78,10 @@ class TokensTrader(TokensViewer, TraderNamespace):
     def perpetual_listing(
         self, asset: str, *, price_step: Amount, size_step: Amount
     ) -> ListPerpetual:
-        """The motion to list a perpetual market, for `batch`. `size_step` is a power of ten."""
+        """Build a governance motion to list a perpetual market, to pass to `batch`.
+
+        `size_step` must be a power of ten.
+        """
         margin = margin_token(self._client.genesis.exchange)
         if margin is None:
             raise NotPerpetual("this network has no dollar token; open a spot market instead")

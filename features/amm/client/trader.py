@@ -34,25 +34,32 @@ class AmmTrader(AmmViewer, TraderNamespace):
     """`trader.liquidity`: conversions, groups, positions and sponsorships."""
 
     async def convert(self, quote: Quote) -> Submission:
-        """Carry out a quote, all or nothing. Errors: on execution E680 beyond its slippage."""
+        """Execute a quoted conversion atomically.
+
+        Errors: E680 on execution if the slippage limit is exceeded.
+        """
         return await self._client.batch([quote.action])
 
     async def pay(self, quote: Quote, to: bytes) -> Submission:
-        """Convert, and pay another account the quote's exact output, or else all that it brings."""
+        """Execute a quoted conversion, and pay the proceeds to another account.
+
+        The recipient gets the quote's exact output if it has one, and the entire output otherwise.
+        """
         check_receiver(self._client.genesis, to, self._client.known_tokens)
         return await self._client.batch([ConvertAndPay(**asdict(quote.action), to=to)])
 
     async def group(
         self, actions: Sequence[Action], *, borrow: Mapping[str, Amount] | None = None
     ) -> Submission:
-        """Carry out all actions, or none. `borrow` has flash loans by token, which the end of the
-        envelope takes back.
+        """Execute actions atomically, so that either all of them succeed or none does.
+
+        `borrow` maps tokens to flash loan amounts, which are repaid at the end of the envelope.
         """
         loans = [FlashLoan(*self._units(*loan)) for loan in (borrow or {}).items()]
         return await self._client.batch([Together(), *loans, *actions])
 
     async def positions(self, market: str | None = None) -> list[LiquidityPositionView]:
-        """The account's liquidity positions, oldest first."""
+        """Return the account's liquidity positions, oldest first."""
         symbol = None if market is None else self._client.grid(market).symbol
         found = await self.account(self._client.address)
         return [one for one in found.positions if symbol in (None, one.market)]
@@ -70,12 +77,14 @@ class AmmTrader(AmmViewer, TraderNamespace):
         cover: bool = False,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
     ) -> PositionPlan:
-        """Plan a position between two prices, for `add`. `deposit` has the most of one token or
-        both. With `swap`, the default for one token, a part is first converted into the other.
-        `price` is for an empty pool.
+        """Plan a liquidity position between the prices `low` and `high`, to pass to `add`.
 
-        The plan has the rounded `low` and `high`, the `price`, the units of `base` and `quote`,
-        the `swap`, and its `actions`.
+        `deposit` gives the maximum amount of one or both tokens. If `swap` is true, which is the
+        default for a single token, part of the deposit is first converted into the other token.
+        `price` sets the price of an empty pool.
+
+        The plan contains the rounded `low` and `high`, the `price`, the `base` and `quote` amounts
+        in units, the `swap`, and the `actions` to send.
 
         Errors: `InvalidRange`, `DepositTooSmall`, `NoPoolPrice`, `PoolPriceMoved`, `NoRoute`,
         `MarketHalted`, `CoverRefused`.
@@ -104,8 +113,11 @@ class AmmTrader(AmmViewer, TraderNamespace):
         swap: bool = True,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
     ) -> PositionPlan:
-        """Plan to end a position, and to put its tokens and fees into a new range. A range order
-        stays one, and swaps nothing. Errors: `UnknownPosition`, and those of `plan`.
+        """Plan to close a position and reinvest its tokens and fees in a new price range.
+
+        A range order remains a range order, and its tokens are not swapped.
+
+        Errors: `UnknownPosition`, and those of `plan`.
         """
         held = await self.account(self._client.address)
         old = next((one for one in held.positions if one.position == position), None)
@@ -126,9 +138,12 @@ class AmmTrader(AmmViewer, TraderNamespace):
         return Planner(snapshot, request).plan()
 
     async def add(self, plan: PositionPlan) -> Submission:
-        """Send a plan in one envelope. If one of its actions is refused, the others stand.
+        """Add liquidity by sending a plan's actions in one envelope.
 
-        Errors: `InsufficientFunds` and `TooManyPositions`, before a swap without its deposit.
+        If one action is rejected, the others still take effect.
+
+        Errors: `InsufficientFunds` and `TooManyPositions`, which are checked up front to avoid
+        swapping for a deposit that would fail.
         """
         if plan.swap is not None and plan.replaces is None:
             await self._check_funds(plan, plan.swap)
@@ -137,21 +152,30 @@ class AmmTrader(AmmViewer, TraderNamespace):
         return await self._client.batch(plan.actions)
 
     async def remove(self, position: int) -> Submission:
-        """End a position, and get its tokens and earnings."""
+        """Close a liquidity position, and collect its tokens and earnings."""
         return await self._client.batch([RemoveLiquidity(position)])
 
     async def collect(self, position: int) -> Submission:
-        """Get a position's fees and rewards. Errors: on execution E677 in its first minute."""
+        """Collect a position's fees and rewards.
+
+        Errors: E677 on execution if the position is less than a minute old.
+        """
         return await self._client.batch([Collect(position)])
 
     async def fund_reward(self, market: str, token: str, amount: Amount, days: int) -> Submission:
-        """Let an amount flow evenly to a pool's liquidity in range. You cannot end it early."""
+        """Fund a reward that is paid evenly over `days` to a pool's in-range liquidity.
+
+        The reward cannot be cancelled.
+        """
         action = FundReward(self._client.grid(market).market, *self._units(token, amount), days)
         self._check(action, f"no reward lasts that long; give 1 to {REWARD_DAYS_MAX} days")
         return await self._client.batch([action])
 
     async def set_cover(self, market: str, amount: Amount) -> Submission:
-        """Offer so many quote tokens as cover for new positions; 0 takes back what is free."""
+        """Offer `amount` quote tokens as impermanent loss cover for new positions.
+
+        Pass 0 to withdraw the uncommitted part of your offer.
+        """
         grid = self._client.grid(market)
         units = 0 if str(amount).strip() == "0" else amounts.units(amount, grid.quote)
         return await self._client.batch([SetCover(grid.market, units)])

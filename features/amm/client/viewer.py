@@ -35,21 +35,27 @@ class AmmViewer(Namespace):
     """`viewer.liquidity`: pools, positions, and quotes for conversions."""
 
     async def pools(self) -> list[LiquidityPoolView]:
-        """The pools of all continuous spot markets; none before version 7 of the protocol."""
+        """Return the liquidity pools of all continuous spot markets.
+
+        The list is empty before protocol version 7.
+        """
         return (await self._query(queries.POOLS)).pools
 
     async def pool(self, market: str) -> LiquidityPoolDetail:
-        """A market's pool with its bounds. Errors: E671 if it has none."""
+        """Return a market's liquidity pool, including its range boundaries.
+
+        Errors: E671 if the market has no pool.
+        """
         return await self._query(queries.POOL, symbol=self._client.grid(market).symbol)
 
     async def account(self, address: bytes) -> AccountLiquidity:
-        """An account's `positions`, and the `rewards` and `cover` that it sponsors."""
+        """Return an account's `positions`, and the `rewards` and `cover` that it sponsors."""
         return await self._query(queries.POSITIONS, address="0x" + address.hex())
 
     async def account_history(
         self, address: bytes, *, limit: int = queries.ROWS, before: int | None = None
     ) -> list[LiquidityEntryView]:
-        """An account's payments to and from pools, newest first."""
+        """Return an account's payments to and from pools, newest first."""
         try:
             found = await self._query(
                 queries.HISTORY, address="0x" + address.hex(), limit=limit, before=before
@@ -61,12 +67,15 @@ class AmmViewer(Namespace):
         return found.entries
 
     def price_at(self, market: str, tick: int) -> str:
-        """The price at a pool tick, such as a position's `lower` or `upper`."""
+        """Return the price at a pool tick, such as a position's `lower` or `upper`."""
         return bound_text(self._client.grid(market), tick)
 
     def performance(self, position: LiquidityPositionView, token: str | None = None) -> Performance:
-        """A position's `value`, `fees`, `rewards`, and its `loss` and `gain` against `holding`, in
-        units of one of its tokens: by default the quote token.
+        """Compare a liquidity position with simply holding its tokens.
+
+        The result has the position's `value`, `fees` and `rewards`, and its `loss` and `gain`
+        relative to `holding`. Amounts are in units of `token`, which can be either token of the
+        market and defaults to the quote token.
         """
         side = 1 if token is None else self._side(position.market, token)
         return Performance.of(position, position.fees[side].token)
@@ -81,11 +90,14 @@ class AmmViewer(Namespace):
         slippage_percent: Amount = SLIPPAGE_PERCENT,
         via: Sequence[str] = (),
     ) -> Quote:
-        """The best conversion of `amount` of the token `give`, or with `exact_output` into `amount`
-        of the token `get`. `via` names the markets of the route instead.
+        """Quote the best conversion from the token `give` to the token `get`.
 
-        The quote has the `legs`, the units `given` and `got`, `impact_ppm`, and the `action` for a
-        group. The node learns neither the amount nor the direction.
+        `amount` is the input, or the output if `exact_output` is true. To choose the route
+        yourself, list its markets in `via`.
+
+        The quote contains the `legs`, the amounts `given` and `got` in units, the price impact
+        `impact_ppm`, and an `action` that you can use in a group. The node learns neither the
+        amount nor the direction.
 
         Errors: `NoRoute`, `InvalidRoute`.
         """

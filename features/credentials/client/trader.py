@@ -22,13 +22,16 @@ PROOF_NAME: Final = "credential-proof"  # each showing replaces the file of the 
 
 
 class CredentialsTrader(CredentialsViewer, TraderNamespace):
-    """Showing credentials. The trading key needs the scopes `transfer` and `chat`."""
+    """Methods that present credentials. The trading key needs the `transfer` and `chat` scopes."""
 
     async def show(
         self, credential: HeldCredential, *, age: int = 0, country: bool = False
     ) -> Submission:
-        """Pay the fee, and show in public that you are at least `age` years old, and with `country`
-        where you live. Errors: `UnknownIssuer`, `CredentialUnusable`, `AnonCredsMissing`.
+        """Prove publicly that you are at least `age` years old, for a fee.
+
+        If `country` is true, your country of residence is disclosed as well.
+
+        Errors: `UnknownIssuer`, `CredentialUnusable`, `AnonCredsMissing`.
         """
         client, issuer = self._client, credential.issuer
         numbers = {one.fingerprint: one.number for one in await self.issuers()}
@@ -47,8 +50,11 @@ class CredentialsTrader(CredentialsViewer, TraderNamespace):
         return await client.batch([ShowCredential(claim, cid_of(proof, RAW), fee_max)])
 
     async def wait_checked(self, seconds: float = 30) -> OwnerClaimsView:
-        """Your claims, once validators have accepted the showing that you confirmed last. If that
-        takes longer than `seconds`, its `reason` says why. Errors: `ShowingRefused`.
+        """Wait for validators to accept your last confirmed showing, and return your claims.
+
+        If the showing is still pending after `seconds`, its `reason` explains the delay.
+
+        Errors: `ShowingRefused`.
         """
         found = await self.claims_of(self._client.address)
         with trio.move_on_after(seconds):

@@ -10,16 +10,19 @@ class CredentialsViewer(Namespace):
     """The SDK's queries about credentials. docs/trading/credentials.md has the rules."""
 
     async def issuers(self) -> list[IssuerView]:
-        """The admitted issuers, oldest first. Errors: `NoCredentials`."""
+        """Return the admitted credential issuers, oldest first.
+
+        Errors: `NoCredentials`.
+        """
         found = await self._query(queries.ISSUERS)
         if not found.is_available:
             raise NoCredentials("credentials need staking, and version 7 of the protocol")
         return found.issuers
 
     async def claims_of(self, account: bytes) -> OwnerClaimsView:
-        """The valid claims of an account's owner, and the state of the newest showing."""
+        """Return the valid claims of an account's owner, and the status of the latest showing."""
         return await self._query(queries.CLAIMS, address=f"0x{account.hex()}")
 
     async def restrictions(self) -> RestrictionsView:
-        """The markets and community rooms that require a claim."""
+        """Return the markets and community rooms that require a claim."""
         return await self._query(queries.RESTRICTIONS)

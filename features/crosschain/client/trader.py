@@ -39,8 +39,11 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         turn_ms: int = SOLVER_TURN_MS,
         solver: bytes | str | None = None,
     ) -> Self:
-        """These methods with other chains than those of the commands, as a list or a file. Solvers
-        refuse another `turn_ms` than their own. With a `solver`, new swaps use only its quotes.
+        """Return a copy of this namespace with different settings.
+
+        `chains` is a list or a file that replaces the chains used by the command line. `turn_ms`
+        must match the solver's own value, or the solver refuses the swap. If you pass a `solver`,
+        new swaps use only its quotes.
         """
         other = type(self)(self._client)
         other._chains, other._turn_ms = chains, turn_ms
@@ -57,10 +60,14 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
     ) -> CrosschainQuote:
-        """The best quote that costs at most `max_cost` percent: what you get (`gets`), its `cost`,
-        `gas` and `expected_s`, and the solver's `record`. Solvers that have failed you in the last
-        hour come last. If the same swap was interrupted, the quote `continues` it, unless you want
-        `another`. The cost counts one of the asset as `price` of its token, by default 1.
+        """Return the best quote for a cross-chain deposit that costs at most `max_cost` percent.
+
+        The quote contains the amount you receive (`gets`), its `cost`, `gas` and `expected_s`, and
+        the solver's track `record`. Solvers that have failed you in the last hour are ranked last.
+        To compute the cost, the asset is valued at `price` tokens, which defaults to 1.
+
+        If an identical swap was interrupted, the quote `continues` it, unless you pass
+        `another=True`.
 
         Errors: `NoSolverQuote`, `SwapTooCostly`, `QuoteImplausible`, `SwapNeedsOwner`.
         """
@@ -80,15 +87,17 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         max_cost: Amount = COST_PERCENT_MAX,
         another: bool = False,
     ) -> CrosschainQuote:
-        """As `quote_deposit`. By default it goes `to` the wallet's own address, in the first
-        `asset` that your list has for the token.
+        """Return the best quote for a cross-chain withdrawal; see `quote_deposit` for details.
+
+        `to` defaults to the wallet's own address, and `asset` to the first asset that your chain
+        list has for the token.
         """
         async with self._session() as session:
             intent = session.withdrawal_intent(token, amount, chain, to, asset, price)
             return await session.quote(intent, max_cost, another=another)
 
     async def check_funds(self, quote: CrosschainQuote) -> None:
-        """Check that you have the money for a quote, as `swap` does.
+        """Check that you have enough funds for a quote. `swap` does this for you.
 
         Errors: `InsufficientFunds`, `ChainFundsShort`.
         """
@@ -103,11 +112,13 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         another: bool = False,
         on_progress: OnSwapProgress | None = None,
     ) -> CrosschainSwap:
-        """Carry out a quote, with its solver or one that is as good. The result has what you have
-        `received`. If nodes or endpoints fail, it goes on trying, and tells `on_progress`.
+        """Execute a quote with its solver, or with another that offers equally good terms.
 
-        It is safe to repeat: it continues an interrupted swap of the same amount on the terms of
-        that one, unless you want `another`.
+        The result includes the amount `received`. If nodes or endpoints fail, this method keeps
+        retrying and reports to `on_progress`.
+
+        This call is safe to retry: it resumes an interrupted swap of the same amount on that swap's
+        original terms, unless you pass `another=True`.
 
         Errors: `InsufficientFunds`, `ChainFundsShort`, `SwapNotOpened`, `SwapUndone`.
         """
@@ -125,7 +136,7 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         another: bool = False,
         on_progress: OnSwapProgress | None = None,
     ) -> CrosschainSwap:
-        """Quote and `swap` in one call. If a solver opens no lock, it asks the next one."""
+        """Get a quote and execute it, trying the next solver if one fails to open a lock."""
         async with self._session(on_progress) as session:
             intent = session.deposit_intent(asset, amount, chain, price)
             return await session.swap(intent, max_cost, another=another)
@@ -149,7 +160,10 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
             return await session.swap(intent, max_cost, another=another)
 
     async def pending(self) -> list[CrosschainSwap]:
-        """The swaps that `resume` would continue, by the nodes' word. It asks no other chain."""
+        """Return the swaps that `resume` would continue.
+
+        This relies on what the nodes report, and does not query any other chain.
+        """
         async with self._session() as session:
             return await session.pending()
 
@@ -160,8 +174,10 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
         past: bool = False,
         on_progress: OnSwapProgress | None = None,
     ) -> list[CrosschainSwap]:
-        """Finish all pending swaps, or one, and return each with its `state`. The recovery phrase
-        is enough. With `past` it also sweeps what has arrived late for ended swaps.
+        """Finish all pending swaps, or only `swap_id`, and return each with its `state`.
+
+        This needs nothing but the wallet's recovery phrase. Set `past` to also sweep funds that
+        arrived after their swap had ended.
 
         Errors: `NoPendingSwap`.
         """
@@ -171,9 +187,12 @@ class CrosschainTrader(CrosschainViewer, TraderNamespace):
     async def cancel(
         self, swap_id: bytes, *, on_progress: OnSwapProgress | None = None
     ) -> CrosschainSwap:
-        """Undo a pending swap, and wait for its end. If it is paid already, it may complete
-        instead: see the result's `state`. A withdrawal's payment then goes to your own address,
-        not to another receiver. Errors: `NoPendingSwap`.
+        """Cancel a pending swap, and wait until it has ended.
+
+        A swap that has already been paid may complete instead, so check the result's `state`. In
+        that case, a withdrawal is paid to your own address, even if it named another recipient.
+
+        Errors: `NoPendingSwap`.
         """
         async with self._session(on_progress) as session:
             return await session.cancel(swap_id)

@@ -44,13 +44,17 @@ _NO_ROUTE: Final = "E404"
 class CrosschainViewer(Namespace):
     """`viewer.crosschain`: solvers, their quotes, and locks.
 
-    If the network has no cross-chain swaps, lists are empty. Only `proven_lock` proves a lock.
+    If the network does not support cross-chain swaps, all lists are empty. Only `proven_lock`
+    verifies the lock that it returns.
     """
 
     _silent_polls = 0  # each moves the next poll to another node
 
     async def solvers(self, address: bytes | None = None) -> SolverList:
-        """The least bond, and all solvers with a bond, largest first; or the one at `address`."""
+        """Return the minimum bond and all bonded solvers, largest bond first.
+
+        Pass `address` to look up a single solver.
+        """
         first = await self._ask(None, queries.SOLVERS, address=address and _hex(address))
         pages = [first or SolverList(0, 0, 0, [], None)]
         while (last := pages[-1]).next is not None and len(pages) < PAGES_MAX:
@@ -59,7 +63,7 @@ class CrosschainViewer(Namespace):
         return SolverList(last.time_ms, last.bond_token, last.bond_min, [*solvers.values()], None)
 
     async def sheets(self) -> list[QuotingSolver]:
-        """The solvers whose quotes are signed and have not expired, largest bond first."""
+        """Return the solvers that have signed, unexpired quotes, largest bond first."""
         listed = await self.solvers()
         return [
             QuotingSolver(solver, sheet)
@@ -71,7 +75,7 @@ class CrosschainViewer(Namespace):
         ]
 
     async def lock(self, lock_id: bytes) -> SeenLock | None:
-        """A lock from the first node that has it, also one that the exchange has forgotten."""
+        """Return a lock from the first node that has it, even if the exchange has pruned it."""
         faults = []
         for endpoint in self._client.endpoints:
             try:
@@ -87,11 +91,13 @@ class CrosschainViewer(Namespace):
     async def proven_lock(
         self, lock_id: bytes, *, since_ms: int = 0, revision: int = 0
     ) -> SeenLock | None:
-        """A lock in a state that the validators have signed; None if no node's state has it.
+        """Return a lock verified against a signed state, or None if no node's state contains it.
 
-        It asks one node after the other for a state from the second of block time `since_ms` on, in
-        which the lock has at least this `revision`. If none has that, you get the newest proven
-        state, so check it. Errors: `KeysUnproven`; `NodeMisbehaved` if all proofs are false.
+        The nodes are asked in turn for a state that is no older than the block time `since_ms`,
+        rounded down to the second, and in which the lock has reached `revision`. If no node has
+        one, the lock comes from the latest verified state, so check the result.
+
+        Errors: `KeysUnproven`; `NodeMisbehaved` if all proofs are invalid.
         """
         client, proven, faults = self._client, [], []
         since_ms = queries.signed_since(max(0, since_ms))
@@ -109,8 +115,10 @@ class CrosschainViewer(Namespace):
         return max(proven, key=lambda seen: seen.height, default=None)
 
     async def proven_absence(self, lock_id: bytes, *, since_ms: int = 0) -> int | None:
-        """The block time of a signed state without this lock, from `since_ms` on; None if no node
-        proves one. After its terms have expired, such a lock was never opened, or is forgotten.
+        """Verify that a lock is absent from a signed state at or after `since_ms`.
+
+        Returns the block time of that state, or None if no node provides a proof. A lock that is
+        absent after its terms have expired was either never opened or has been pruned.
         """
         client = self._client
         asked = {"lock": _hex(lock_id), "since_ms": since_ms + queries.SIGNED_EVERY_MS}
@@ -124,7 +132,7 @@ class CrosschainViewer(Namespace):
         return None
 
     async def pending_locks(self, address: bytes) -> list[SeenLock]:
-        """The locks for which an account may still have to act, by the word of any node."""
+        """Return the locks that any node reports as possibly needing action from an account."""
         found: dict[str, list[SeenLock]] = {endpoint: [] for endpoint in self._client.endpoints}
         faults: list[ClientFault] = []
 
@@ -150,7 +158,7 @@ class CrosschainViewer(Namespace):
         return sorted(own.values(), key=lambda seen: seen.lock.terms.expires_ms)
 
     async def lock_history(self, address: bytes, *, limit: int = 100) -> list[SeenLock]:
-        """An account's newest locks, also ended ones, as far as the node's index goes back."""
+        """Return an account's latest locks from the node's index, including finished ones."""
         found: list[SeenLock] = []
         before = None
         for _ in range(PAGES_MAX):
@@ -163,7 +171,7 @@ class CrosschainViewer(Namespace):
     async def wait_for_change(
         self, lock_id: bytes, known: SwapLock | None, *, timeout_s: float
     ) -> SeenLock | None:
-        """Wait until a node has the lock in a later state than `known`; None after `timeout_s`."""
+        """Wait for a newer revision of a lock than `known`, and return it, or None on timeout."""
         revision = known.revision if known else queries.REFUSED_REVISION
         with trio.move_on_after(timeout_s):
             while True:
@@ -175,7 +183,7 @@ class CrosschainViewer(Namespace):
         return None
 
     async def relay(self, message: RelayedRequest | RelayedRefusal) -> None:
-        """Send a request to its solver, or a refusal to its trader. You can repeat it.
+        """Relay a request to its solver, or a refusal to its trader. This is safe to retry.
 
         Errors: `Unanswered`; `RefusedByNode`, after which that node still has the message.
         """
@@ -184,9 +192,9 @@ class CrosschainViewer(Namespace):
     async def wait_for_answer(
         self, relayed: RelayedRequest, *, timeout_s: float
     ) -> SeenLock | RelayedRefusal | None:
-        """Wait for the lock of a relayed request, or its solver's refusal; None after `timeout_s`.
+        """Wait for the solver to answer a relayed request with a lock or a refusal.
 
-        While neither comes, it sends the request to all nodes.
+        While waiting, this resends the request to all nodes. Returns None after `timeout_s`.
         """
         terms, network = relayed.request.terms, self._client.network
         lock_id = terms.lock_id(network)
@@ -205,9 +213,9 @@ class CrosschainViewer(Namespace):
     async def requests(
         self, solver: bytes, *, after: int = 0, wait_ms: int = POLL_MS
     ) -> tuple[list[RelayedRequest], int]:
-        """A solver's unanswered requests, and the next call's `after`; it waits for the first one.
+        """Wait for a solver's unanswered requests, and return them with the next `after` cursor.
 
-        A request can come twice. Check its signatures before you act on it.
+        A request may be delivered twice. Verify its signatures before you act on it.
         """
         asked = {"address": _hex(solver), "after": after, "wait_ms": min(wait_ms, POLL_MS)}
         page = await self._query(queries.REQUESTS, **asked)

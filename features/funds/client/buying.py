@@ -51,7 +51,7 @@ class _Purchase(Record):
 
 
 class ShareBuyer(Shareholder):
-    """A shielded wallet's purchases of shares."""
+    """The methods of a shielded wallet that buy fund shares."""
 
     async def buy_shares(
         self,
@@ -63,14 +63,17 @@ class ShareBuyer(Shareholder):
         fee_max: Amount | None = None,
         approve: FundApproval | None = None,
     ) -> TradedShares:
-        """Buy a standard number of shares with notes of both tokens. With a `token`, buy the
-        largest standard size worth at most `amount` of it. `fee_max` is in the quote token.
+        """Buy a standard number of fund shares, paying with notes of both of the fund's tokens.
 
-        Before anything is sent, `approve` is called with a `FundPreview` of `amounts`, `fees`,
-        `score` and `warnings`, and can raise to stop. It is safe to repeat, like `pay`.
+        If you pass `token`, this buys the largest standard size that is worth at most `amount` of
+        that token. `fee_max` is denominated in the quote token.
+
+        Before anything is sent, `approve` is called with a `FundPreview` of the `amounts`, `fees`,
+        `score` and `warnings`, and can raise an exception to abort. Like `pay`, this call is safe
+        to retry.
 
         Errors: those of `pay`; `UnknownFund`, `SharesNotStandard`, `FundUnavailable`,
-        `DepositTooSmall`, `PurchaseThroughVault`; E969 beyond the slippage.
+        `DepositTooSmall`, `PurchaseThroughVault`; E969 if the slippage limit is exceeded.
         """
         request = PurchaseRequest.read(self._viewer, fund, amount, token, slippage_percent)
         if self._carrying is not None and self._carrying._is_insisting:

@@ -45,7 +45,7 @@ class _Redemption(Record):
 
 
 class ShareRedeemer(Shareholder):
-    """A shielded wallet's redemptions of shares."""
+    """The methods of a shielded wallet that redeem fund shares."""
 
     async def redeem_shares(
         self,
@@ -56,9 +56,11 @@ class ShareRedeemer(Shareholder):
         fee_max: Amount | None = None,
         approve: FundApproval | None = None,
     ) -> TradedShares:
-        """Turn shares, or "all", into notes of both tokens. Each standard size among them waits up
-        to a minute and pays a fee, with a random pause of up to `pause_s` seconds in between.
-        `fee_max` and `approve` are as in `buy_shares`. It is safe to repeat.
+        """Redeem a number of shares, or "all", for notes of both of the fund's tokens.
+
+        The shares are split into standard sizes. Each part waits up to a minute and pays its own
+        fee, with a random pause of up to `pause_s` seconds between parts. `fee_max` and `approve`
+        work as in `buy_shares`. This call is safe to retry.
 
         Errors: those of `pay`; `UnknownFund`, `SharesUnfit`, `Overtaken`.
         """

@@ -48,10 +48,13 @@ class TradedShares:
 
 
 class Shareholder(Spender):
-    """The part of a shielded wallet that knows funds."""
+    """The methods of a shielded wallet that read its fund holdings."""
 
     async def fund_holdings(self) -> list[FundHolding]:
-        """The wallet's `shares` of each `fund`, and their present `proceeds` in both tokens."""
+        """Return the wallet's `shares` in each `fund`, and the `proceeds` of redeeming them now.
+
+        The proceeds are given in both of the fund's tokens.
+        """
         async with self._looking() as wallet:
             held = wallet.balances()
         return [

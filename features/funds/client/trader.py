@@ -31,9 +31,11 @@ class FundsTrader(FundsViewer, TraderNamespace):
         approve: FundApproval | None = None,
         progress: Stages = silent,
     ) -> JoinedQueue:
-        """Take a ticket that buys shares with the account's money, in a batch of at least `level`
-        owners: 10, 50 or 100. The shares become a note of the wallet. The other arguments are those
-        of `buy_shares`. After an interruption, the same call finds the ticket or its shares.
+        """Join a queue to buy fund shares with the account's balance.
+
+        Your ticket is executed in a batch of at least `level` owners (10, 50 or 100), and the
+        wallet receives the shares as a note. The other arguments work as in `buy_shares`. If the
+        call is interrupted, repeating it finds the existing ticket or its shares.
 
         Errors: `UnknownFund`, `SharesNotStandard`, `FundUnavailable`, `DepositTooSmall`,
         `TicketRefused`, `ShieldedForOther`; those of `notes.keep_keys` and `confirm`.
@@ -47,11 +49,14 @@ class FundsTrader(FundsViewer, TraderNamespace):
         return await joiner.join(trader, request, level, approve)
 
     async def tickets(self) -> list[QueueTicketView]:
-        """The account's waiting tickets, oldest first."""
+        """Return the account's waiting tickets, oldest first."""
         return await self.account_tickets(self._client.address)
 
     async def cancel(self, ticket: int) -> Submission:
-        """Leave a queue, at no cost. Errors: on execution E973."""
+        """Cancel a ticket and leave its queue, free of charge.
+
+        Errors: E973 on execution if the account has no such waiting ticket.
+        """
         action = CancelTicket(ticket)
         self._check(action, "no ticket has this number; see outcry fund tickets")
         return await self._client.batch([action])
@@ -59,12 +64,15 @@ class FundsTrader(FundsViewer, TraderNamespace):
     async def allocate(
         self, fund: int, shares: Amount, *, stake: Amount = 0, dollars: Amount = 0
     ) -> Submission:
-        """As the treasury, reserve stake tokens for a queue's fees and dollars for its wait, for an
-        hour. Errors: those of `allocation`; on execution E974.
+        """Reserve treasury funds for a queue for one hour. Only the treasury can call this.
+
+        `stake` pays the fees of the queue's tickets, and `dollars` pays interest on their wait.
+
+        Errors: those of `allocation`; on execution E974.
         """
         action = await self.allocation(fund, shares, stake=stake, dollars=dollars)
         return await self._client.batch([action])
 
     async def release(self, fund: int, shares: Amount) -> Submission:
-        """As the treasury, free what is left of a queue's allocation."""
+        """Release the rest of a queue's allocation. Only the treasury can call this."""
         return await self.allocate(fund, shares)

@@ -36,38 +36,46 @@ TARGET_PERCENT: Final = "50"
 
 
 class FundsViewer(Namespace):
-    """`viewer.funds`: funds, queues and the treasury. A shielded wallet buys and redeems."""
+    """`viewer.funds`: funds, queues and the treasury. Use a shielded wallet to trade shares."""
 
     async def all(self) -> list[FundView]:
-        """All funds. `assets()` of each gives the `cost` and the `proceeds` of any shares."""
+        """Return all funds. Use a fund's `assets()` to get the `cost` and `proceeds` of shares."""
         funds = (await self._query(queries.FUNDS)).funds
         if not all(_is_possible(one, len(self._client.genesis.exchange.tokens)) for one in funds):
             raise NodeMisbehaved(self._client.endpoints[0], "a fund that cannot exist")
         return funds
 
     async def get(self, fund: int) -> FundView:
-        """One fund; the node does not learn which. Errors: `UnknownFund`."""
+        """Return one fund, without revealing to the node which one you asked for.
+
+        Errors: `UnknownFund`.
+        """
         for one in await self.all():
             if one.fund == fund:
                 return one
         raise UnknownFund(f"there is no fund {fund}")
 
     async def queues(self) -> list[FundQueueView]:
-        """The sizes that were bought or are waited for, with the estimated wait of each level."""
+        """Return the queue of every size that has past purchases or waiting tickets.
+
+        Each queue includes the estimated wait for each level.
+        """
         return (await self._query(queries.QUEUES)).queues
 
     async def account_tickets(self, address: bytes) -> list[QueueTicketView]:
-        """An account's waiting tickets, oldest first."""
+        """Return an account's waiting tickets, oldest first."""
         return (await self._query(queries.TICKETS, address="0x" + address.hex())).tickets
 
     async def treasury(self) -> TreasuryView:
-        """The treasury's account, its free money, and its allocations."""
+        """Return the treasury's account, free balances and allocations."""
         return await self._query(queries.TREASURY)
 
     async def allocation(
         self, fund: int, shares: Amount, *, stake: Amount = 0, dollars: Amount = 0
     ) -> Allocate:
-        """The treasury's action that replaces a queue's allocation; without amounts it releases it.
+        """Build the treasury action that replaces a queue's allocation.
+
+        If you omit the amounts, the action releases the allocation.
 
         Errors: `UnknownFund`, `SharesNotStandard`, `AmountOffGrid`, `NotTreasury`.
         """
@@ -80,13 +88,17 @@ class FundsViewer(Namespace):
         target_percent: Amount = TARGET_PERCENT,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
     ) -> RebalanceProposal:
-        """The stake token's part of the treasury's value, and its band around the target. Outside
-        of that the proposal has an `order`. Nothing is sent. Errors: `NoRebalancing`.
+        """Propose how to rebalance the treasury, without sending anything.
+
+        The proposal gives the stake token's share of the treasury's value, and a tolerance band
+        around the target. If the share is outside the band, it also includes an `order`.
+
+        Errors: `NoRebalancing`.
         """
         return await propose_rebalance(self._client, target_percent, slippage_percent)
 
     def vault_transaction(self, actions: Sequence[Action]) -> VaultTransaction:
-        """The transaction by which a shared wallet sends actions through the vault.
+        """Build the transaction that a multisig wallet uses to send actions through the vault.
 
         Errors: `MalformedEnvelope`, `PaidToNobody`, `OversizedEnvelope`.
         """

@@ -17,14 +17,15 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
     """`trader.leases`: storage leases for a wallet's files."""
 
     async def __call__(self) -> LeasesView:
-        """An account's files that validators store, where they are, and the price of more."""
+        """Return an account's leased files, where they are stored, and the price of storage."""
         return await self._client.leases_of(self._client.address)
 
     async def lease_file(self, path: str | Path, seconds: float) -> Submission:
-        """Have validators store a file for at least this many seconds, or that much longer. Put it
-        on a node first: they fetch it from there.
+        """Lease storage for a file for at least `seconds`, or extend its lease by that long.
 
-        Errors: OSError; `LeasesFull` for an empty file or above 1 GiB.
+        Upload the file to a node first, so that validators can fetch it.
+
+        Errors: OSError; `LeasesFull` if the file is empty or larger than 1 GiB.
         """
         cid, size, pieces = await trio.to_thread.run_sync(measure_lease, Path(path))
         epochs = max(1, -(-milliseconds(seconds) // self._client.genesis.epoch_ms))
@@ -32,7 +33,7 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
         return await self._client.batch([Lease(cid, size, pieces, epochs)])
 
     async def end_lease(self, cid: str) -> Submission:
-        """Have validators delete a file. Nothing is paid back."""
+        """End a file's lease, so that validators delete it. There is no refund."""
         return await self._client.batch([EndLease(from_text(cid))])
 
 

@@ -14,6 +14,6 @@ class LeasesViewer(Namespace):
     """The SDK's queries about storage leases. docs/trading/files.md has their rules."""
 
     async def of(self, account: bytes) -> LeasesView:
-        """An account's files that validators store, where they are, and the price of more."""
+        """Return an account's leased files, where they are stored, and the price of storage."""
         found = await self._query(types.LEASES, account="0x" + account.hex())
         return LeasesView(*astuple(found))

@@ -55,15 +55,19 @@ class LoanPosition:
 
 
 class Borrower(GoalRunner):
-    """A shielded wallet's borrowing methods. If you leave out `position`, it must have only one.
+    """A shielded wallet's borrowing methods.
 
-    All changes are safe to repeat. They raise the errors of `pay`, and `NoLoans`, `NoSuchPosition`,
-    `AmountUnfit`, `NotCovered` and `Overtaken`. If the tree of notes is full, the fee for `pledge`
-    and `take_out` includes the surcharge that `Viewer.loans` names; `fee_max` bounds the sum.
+    You can omit `position` if the wallet has only one. Methods that change a position are safe to
+    retry. They raise the same errors as `pay`, as well as `NoLoans`, `NoSuchPosition`,
+    `AmountUnfit`, `NotCovered` and `Overtaken`. If the note tree is full, the fee for `pledge` and
+    `take_out` includes the surcharge reported by `Viewer.loans`, and `fee_max` limits the total.
     """
 
     async def positions(self) -> list[LoanPosition]:
-        """All positions of the wallet, at the last good prices. Errors: `NoLoans`."""
+        """Return the wallet's loan positions, valued at the last reliable oracle prices.
+
+        Errors: `NoLoans`.
+        """
         loans = await self._viewer.loans()
         async with self._looking() as wallet:
             return [self._shown(own, loans) for own in wallet.positions()]
@@ -71,8 +75,10 @@ class Borrower(GoalRunner):
     async def open_position(
         self, *, fee_token: str | None = None, fee_max: Amount | None = None
     ) -> LoanPosition:
-        """Open an empty position. Validators can read it, and do not learn whose it is. Notes pay
-        the fee: of `fee_token`, or else of a collateral token or of the lent token.
+        """Open an empty loan position.
+
+        Validators can read the position, but cannot identify its owner. The fee is paid from notes
+        of `fee_token`, which defaults to a collateral token or the lent token.
 
         Errors: those of `pay`; `NoLoans`, `NotOpened`.
         """
@@ -105,8 +111,10 @@ class Borrower(GoalRunner):
         position: int | None = None,
         fee_max: Amount | None = None,
     ) -> Dealt:
-        """Move an amount, or "all", from notes into a position. Everybody sees the token only. The
-        fee comes on top. A weak position takes only what makes it healthy.
+        """Add an amount of collateral, or "all", from notes to a position.
+
+        Only the token is public. The fee is charged in addition to the amount. An
+        undercollateralized position accepts only an amount that makes it healthy again.
         """
         return await self._move(token, amount, 1, position, fee_max)
 
@@ -120,22 +128,31 @@ class Borrower(GoalRunner):
         position: int | None = None,
         fee_max: Amount | None = None,
     ) -> Dealt:
-        """Move an amount, or "all", from a position into a note. The fee comes out of it."""
+        """Withdraw an amount of collateral, or "all", from a position into a note.
+
+        The fee is deducted from the amount.
+        """
         return await self._move(token, amount, -1, position, fee_max)
 
     async def borrow(
         self, amount: Amount, *, position: int | None = None, fee_max: Amount | None = None
     ) -> Dealt:
-        """Borrow about an amount of the lent token as notes; the fees come out of it. It is rounded
-        to three digits, and sent in standard parts that everybody sees. Errors: `LendersShort`.
+        """Borrow approximately `amount` of the lent token, and receive it as notes.
+
+        The amount is rounded to three significant digits and split into standard denominations,
+        which are public. Fees are deducted from it.
+
+        Errors: `LendersShort`.
         """
         return await self._owe(amount, 1, position, fee_max)
 
     async def repay(
         self, amount: Amount, *, position: int | None = None, fee_max: Amount | None = None
     ) -> Dealt:
-        """Repay about an amount, or "all", from notes; rounded and sent like a loan. The fees come
-        on top. A weak position takes only what makes it healthy.
+        """Repay approximately `amount`, or "all", from notes.
+
+        The amount is rounded and split as in `borrow`, and fees are charged in addition to it. An
+        undercollateralized position accepts only a repayment that makes it healthy again.
         """
         return await self._owe(amount, -1, position, fee_max)
 

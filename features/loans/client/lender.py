@@ -27,15 +27,20 @@ class Lender(GoalRunner):
     """A shielded wallet's lending methods."""
 
     async def lent(self) -> LentBalance:
-        """The wallet's shares, and what they are worth with their interest. Errors: `NoLoans`."""
+        """Return the wallet's lending shares, and their value including interest.
+
+        Errors: `NoLoans`.
+        """
         loans = await self._viewer.loans()
         async with self._looking() as wallet:
             shares = wallet.balances().get(loans.shares, 0)
         return LentBalance(shares, loans.lenders.units_for(shares))
 
     async def lend(self, amount: Amount, *, fee_max: Amount | None = None) -> Dealt:
-        """Lend an amount of the lent token, or "all", from notes. Everybody sees the amount, and
-        nobody who lends. The fee comes on top. It is safe to repeat, like `pay`.
+        """Lend an amount, or "all", from your notes of the lent token.
+
+        The amount is public, but the lender is not. The fee is charged in addition to the amount.
+        Like `pay`, this call is safe to retry.
 
         Errors: those of `pay`; `NoLoans`, `LendersWait`, `AmountUnfit`.
         """
@@ -60,8 +65,10 @@ class Lender(GoalRunner):
         return Dealt([sent.movement], sent.fees, sent.begun_ms)
 
     async def redeem(self, amount: Amount, *, fee_max: Amount | None = None) -> Dealt:
-        """Turn shares that are worth an amount, or "all", into a note of the lent token. The fee
-        comes out of that, so shares that are worth no more than it stay. It is safe to repeat.
+        """Redeem lending shares worth `amount`, or "all", for a note of the lent token.
+
+        The fee is deducted from the proceeds, so shares worth no more than the fee are not
+        redeemed. This call is safe to retry.
 
         Errors: those of `lend`; `LendersShort` if too much is lent out; `Overtaken`.
         """

@@ -15,12 +15,13 @@ from outcry.features.notes.client.progress import Stages, silent
 
 
 class LoansTrader(LoansViewer, TraderNamespace):
-    """`trader.loans`: an account's part in the liquidation of private positions."""
+    """`trader.loans`: liquidating private loan positions and bidding for their collateral."""
 
     async def bid(self, token: str, amount: Amount, discount: Amount) -> Submission:
-        """Set an amount of the lent token aside to buy seized collateral, at `discount` percent
-        below the index or cheaper. It replaces your bid for that token, and stands until it is
-        filled.
+        """Bid for seized collateral at `discount` percent or more below the index price.
+
+        This reserves `amount` of the lent token. The bid replaces your previous bid for `token`,
+        and stays open until it is filled.
 
         Errors: `NoLoans`, `UnknownSymbol`, `AmountOffGrid`.
         """
@@ -30,16 +31,19 @@ class LoansTrader(LoansViewer, TraderNamespace):
         return await self._client.batch([bid])
 
     async def end_bid(self, token: str) -> Submission:
-        """Free what is left of your bid for seized collateral in a token."""
+        """Cancel your bid for seized collateral in `token`, releasing the unspent amount."""
         return await self._client.batch([Bid(find_collateral(self._client.genesis, token), 0, 0)])
 
     async def liquidate_exposed(
         self, *, keys: str | Path | None = None, progress: Stages = silent
     ) -> int:
-        """Liquidate all weak positions whose secrets validators have published, for the reward of a
-        liquidator; returns how many. `keys` and `progress` are as for a shielded wallet.
+        """Liquidate all undercollateralized positions whose secrets validators have published.
 
-        Errors: `NoLoans`, `LogUnproven`, `NoProvingKeys`; `RefusedByNode` if another was first.
+        You earn the liquidator's reward. Returns the number of positions liquidated. `keys` and
+        `progress` work as in `notes.wallet`.
+
+        Errors: `NoLoans`, `LogUnproven`, `NoProvingKeys`; `RefusedByNode` if another liquidator got
+        there first.
         """
         from outcry.features.loans.client.liquidator import liquidate_exposed
 

@@ -32,7 +32,8 @@ class LoansViewer(Namespace):
     """The SDK's queries about a network's loans. docs/trading/loans.md has their rules."""
 
     async def __call__(self) -> LoansView:
-        """What lenders own and earn, the prices of collateral, and what is on sale.
+        """Return the lenders' assets and yield, collateral prices, and the collateral on sale.
+
         Errors: `NoLoans`.
         """
         terms = terms_or_refusal(self._client.genesis)
@@ -46,7 +47,10 @@ class LoansViewer(Namespace):
     async def rounds(
         self, *, limit: int = ROUNDS_DEFAULT, before: int | None = None
     ) -> list[RoundView]:
-        """Liquidation rounds with their sums, newest first; `before` is the number of one."""
+        """Return liquidation rounds and their totals, newest first.
+
+        To fetch earlier rounds, pass a round number as `before`.
+        """
         terms = terms_or_refusal(self._client.genesis)
         view = await self._query(queries.ROUNDS, limit=limit, before=before)
         if not all(_is_round(one, terms) for one in view.rounds):
@@ -56,7 +60,7 @@ class LoansViewer(Namespace):
         return view.rounds
 
     async def bids(self) -> list[BidView]:
-        """Everybody's bids for seized collateral, in the order in which they are filled."""
+        """Return all bids for seized collateral, in the order in which they would be filled."""
         terms = terms_or_refusal(self._client.genesis)
         page = await self._query(queries.BIDS)
         bids = list(page.bids)

@@ -73,10 +73,11 @@ class BuyingMethods(ShopSender):
         pay_with: str | None = None,
         slippage_percent: Amount = SLIPPAGE_PERCENT,
     ) -> PurchaseQuote:
-        """The `total` of a purchase in units, and its `conversion` if you `pay_with` another token.
+        """Quote the `total` price of a purchase, in units.
 
-        `variant` and `shipping` are names, or places such as "1". `arbiter` is one that the
-        listing names; without one, a dispute gets a drawn one.
+        If you `pay_with` another token, the quote includes the `conversion`. Select `variant` and
+        `shipping` by name, or by position, such as "1". `arbiter` must be one of the listing's
+        arbiters. If you omit it, an arbiter is drawn at random in the event of a dispute.
 
         Errors: `UnknownListing`, `PurchaseRefused`, `OutOfStock`, `NoRoute`.
         """
@@ -105,8 +106,9 @@ class BuyingMethods(ShopSender):
     async def buy(
         self, quote: PurchaseQuote, *, address: str = "", message: str = "", another: bool = False
     ) -> PurchaseView:
-        """Pay for a quote into escrow, and wait for the purchase. Only the seller can read
-        `address` and `message`.
+        """Pay the quoted price into escrow, and wait until the purchase has been created.
+
+        Only the seller can read `address` and `message`.
 
         Errors: `PurchaseRepeated` if you have an open or interrupted purchase from this listing,
         unless you ask for `another`; E363 if the listing has changed; those of `confirm`.

@@ -15,18 +15,20 @@ def bid_cost(bid: Amount | None, table: ServicePrices) -> int:
 
 
 class FeaturingMethods(ShopSender):
-    """The methods of a seller who wants a listing to come first."""
+    """The methods of `trader.marketplace` that promote a listing."""
 
     async def feature(
         self, listing: int, bid: Amount | None = None, *, fee_max: int | None = None
     ) -> Submission:
-        """Bid dollars for a featured week, by default the lowest price. If a place is free, you
-        get it at once. `fee_max` is as in `trader.pricing`.
+        """Bid to have a listing featured for a week.
+
+        `bid` is in dollars, and defaults to the minimum price. If a slot is available, you get it
+        immediately. `fee_max` works as in `trader.pricing`.
         """
         cost = bid_cost(bid, self._client.pricing.table)
         bound = await self._client.pricing.fee_max(cost) if fee_max is None else fee_max
         return await self._send(BidForPlacement(listing, cost, bound))
 
     async def cancel_bid(self, listing: int) -> Submission:
-        """Take back a bid that still waits for a featured place."""
+        """Cancel a bid that is still waiting for a featured slot."""
         return await self._send(CancelPlacementBid(listing))

@@ -33,7 +33,10 @@ class ListingMethods(ShopSender):
     """The methods of `trader.marketplace` for listings and the profile."""
 
     async def draft(self, number: int) -> ListingDraft:
-        """One of your listings as a draft. Use `dataclasses.replace`, then `publish`."""
+        """Return one of your listings as a draft.
+
+        Edit the draft with `dataclasses.replace`, and then pass it to `publish`.
+        """
         view = await self._query(queries.LISTING, number=number)
         if parse_address(view.seller.address) != self._client.address:
             raise UnknownListing(f"listing {number} is not yours")
@@ -42,8 +45,11 @@ class ListingMethods(ShopSender):
         return draft_of(origin, await self._token(view.token))
 
     async def plan(self, draft: ListingDraft) -> ListingPlan:
-        """Check a draft and prepare its pictures, without sending anything. `action.fee_max` is the
-        most that it costs. Errors: `DraftInvalid`, `PictureInvalid`, OSError.
+        """Validate a draft and prepare its pictures, without sending anything.
+
+        The plan's `action.fee_max` is the maximum cost of publishing it.
+
+        Errors: `DraftInvalid`, `PictureInvalid`, OSError.
         """
         await self._token(draft.token)
         tokens = self._client.known_tokens
@@ -71,14 +77,14 @@ class ListingMethods(ShopSender):
         return await self._client.pricing.fee_max(cost)
 
     async def upload(self, plan: ListingPlan) -> SetListing:
-        """Upload the files of a plan, and return its action, to send many in one `batch`."""
+        """Upload a plan's files and return its action, so you can `batch` several listings."""
         await self._upload([plan.bundle])
         return plan.action
 
     async def publish(self, draft: ListingDraft | ListingPlan) -> int:
-        """Publish a listing or a revision, wait for its execution, and return its number.
+        """Publish or revise a listing, wait for execution, and return the listing's number.
 
-        Errors: those of `plan` and `confirm`; E363 if a piece was sold since `draft` was read.
+        Errors: those of `plan` and `confirm`; E363 if an item has been sold since `draft` was read.
         """
         earlier = await self._newest()
         action = await self.upload(
@@ -98,7 +104,7 @@ class ListingMethods(ShopSender):
         return {(card.number, card.bundle) for card in page.listings}
 
     async def close(self, number: int) -> Submission:
-        """Stop selling. The bond is free when the listing's last purchase has ended."""
+        """Close a listing. Its bond is released once its last purchase has ended."""
         return await self._send(CloseListing(number))
 
     async def set_profile(
@@ -108,7 +114,7 @@ class ListingMethods(ShopSender):
         location: str | None = None,
         picture: str | Path | bytes | None = None,
     ) -> Submission:
-        """Publish your profile, or change the given parts of it."""
+        """Publish your profile, or update only the fields that you pass."""
         old = await self._profile(self._client.address)
         texts = {"about": about, "location": location}
         document = replace(old.document, **{k: v for k, v in texts.items() if v is not None})
@@ -121,5 +127,5 @@ class ListingMethods(ShopSender):
         return await self._send(SetProfile(await self._upload(parts, terms.PROFILE_BYTES_MAX)))
 
     async def remove_profile(self) -> Submission:
-        """Remove your profile, and free its bond."""
+        """Remove your profile and release its bond."""
         return await self._send(SetProfile(None))

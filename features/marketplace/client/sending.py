@@ -39,10 +39,13 @@ T = TypeVar("T")
 
 
 class ShopSender(MarketplaceViewer, TraderNamespace):
-    """The base of the marketplace's methods that sign."""
+    """The base class for marketplace methods that sign and send actions."""
 
     def role_in(self, purchase: PurchaseView) -> Role | None:
-        """Your role in a purchase, which is also the name of the field with your `steps`."""
+        """Return your role in a purchase, or None if you are not a party to it.
+
+        The purchase's field of the same name lists the `steps` that you can take.
+        """
         me = "0x" + self._client.address.hex()
         parties = ((role, getattr(purchase, role)) for role in get_args(Role))
         return next((role for role, one in parties if one and one.address.lower() == me), None)

@@ -34,7 +34,10 @@ class StepMethods(ShopSender):
     """The methods of `trader.marketplace` for the steps of a purchase."""
 
     async def order_note(self, purchase: int) -> OrderNote:
-        """The buyer's `address` and `message`, for the seller of an open purchase, on any device.
+        """Decrypt the buyer's `address` and `message`.
+
+        Only the seller can do this, from any device, while the purchase is open.
+
         Errors: `BundleUnreadable`.
         """
         view, role = await self._own(purchase)
@@ -44,11 +47,11 @@ class StepMethods(ShopSender):
         return sealing.open_document(sealed, self._secret, OrderNote)
 
     async def accept(self, purchase: int) -> Submission:
-        """Promise to ship. The buyer can no longer cancel."""
+        """Accept a purchase and commit to shipping it. The buyer can then no longer cancel."""
         return await self._step(actions.AcceptPurchase(purchase))
 
     async def cancel(self, purchase: int) -> Submission:
-        """Give all money back to the buyer, before the seller has accepted."""
+        """Cancel a purchase that the seller has not yet accepted, refunding the buyer in full."""
         return await self._step(actions.CancelPurchase(purchase))
 
     async def ship(
@@ -59,8 +62,10 @@ class StepMethods(ShopSender):
         *,
         progress: Progress = no_progress,
     ) -> Submission:
-        """Accept a purchase if need be, and say that it is on its way. Only the buyer can read the
-        `message`, such as a tracking number, and the `files`. You pay for their storage.
+        """Mark a purchase as shipped, accepting it first if necessary.
+
+        Only the buyer can read the `message`, such as a tracking number, and the `files`. You pay
+        for storing them.
         """
         view = await self._allowed(purchase, "ship", "accept")
         delivery, fee_max, pricing = None, 0, self._client.pricing
@@ -73,8 +78,10 @@ class StepMethods(ShopSender):
         return await self._send(*first, actions.ShipPurchase(purchase, delivery, fee_max))
 
     async def delivery_note(self, purchase: int) -> DeliveryNote:
-        """The seller's `message`, for the buyer. Errors: `BundleUnreadable`, also for a delivery
-        with larger files: `download` it.
+        """Decrypt the seller's delivery `message`. Only the buyer can do this.
+
+        Errors: `BundleUnreadable`, which is also raised if the delivery has large files. Use
+        `download` for those.
         """
         sealed = await self._read(await self._delivery_cid(purchase), NOTE_BYTES_MAX)
         return sealing.open_document(sealed, self._secret, DeliveryNote)
@@ -82,8 +89,11 @@ class StepMethods(ShopSender):
     async def download(
         self, purchase: int, folder: str | Path, *, progress: Progress = no_progress
     ) -> SavedDelivery:
-        """Save the `files` of a delivery, and return them with the seller's `message`. They get
-        safe names, and replace no file. Errors: `BundleUnreadable`, OSError.
+        """Save a delivery's `files` to `folder`, and return them with the seller's `message`.
+
+        File names are sanitized, and existing files are never overwritten.
+
+        Errors: `BundleUnreadable`, OSError.
         """
         cid = await self._delivery_cid(purchase)
         async with self._fetched(cid, LEASE_BYTES_MAX, progress) as path:
@@ -94,18 +104,22 @@ class StepMethods(ShopSender):
         return SavedDelivery(note.message, paths)
 
     async def confirm(self, purchase: int) -> Submission:
-        """Release the money to the seller."""
+        """Confirm receipt of a purchase, releasing the escrowed payment to the seller."""
         return await self._step(actions.ConfirmPurchase(purchase))
 
     async def refund(self, purchase: int, refund: Amount = "all") -> Submission:
-        """Give money back. Here and below, `refund` is the sum of all refunds, or "all"."""
+        """Refund the buyer in part or in full.
+
+        As in `split` and `rule`, `refund` is the total including earlier refunds, or "all".
+        """
         return await self._step(
             actions.RefundPurchase(purchase, await self._units(purchase, refund))
         )
 
     async def split(self, purchase: int, refund: Amount | None) -> Submission:
-        """Offer to end a purchase with this refund; None takes the offer back. It ends if the
-        other side offers the same.
+        """Offer to settle a purchase with the given refund, or pass None to retract your offer.
+
+        The purchase is settled when both parties offer the same amount.
         """
         units = None if refund is None else await self._units(purchase, refund)
         return await self._step(actions.ProposeSplit(purchase, units))
@@ -115,11 +129,14 @@ class StepMethods(ShopSender):
         return await self._step(actions.DisputePurchase(purchase))
 
     async def rule(self, purchase: int, refund: Amount) -> Submission:
-        """Decide as the arbiter what the buyer gets back."""
+        """Decide a dispute as its arbiter, by setting the buyer's refund."""
         return await self._step(actions.RuleDispute(purchase, await self._units(purchase, refund)))
 
     async def appeal(self, purchase: int) -> Submission:
-        """Ask a drawn arbiter for a final ruling, for the purchase's `appeal_deposit`."""
+        """Appeal to a randomly drawn arbiter, whose ruling is final.
+
+        This requires the purchase's `appeal_deposit`.
+        """
         return await self._step(actions.AppealRuling(purchase))
 
     async def _step(self, step: actions.PurchaseStep) -> Submission:

@@ -36,8 +36,9 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
 
     @asynccontextmanager
     async def watch(self) -> AsyncIterator[AsyncIterator[PurchaseView]]:
-        """The purchases in which it is your turn, then each of yours that changes. After a lost
-        connection it begins again.
+        """Stream the purchases that await your action, and then every change to your purchases.
+
+        If the connection drops, the stream starts over.
         """
         stream = self._client.stream("account", account="0x" + self._client.address.hex())
         async with stream as updates, aclosing(self._changes(updates)) as changes:
@@ -55,8 +56,10 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
 
     @asynccontextmanager
     async def room(self, purchase: int, path: str | Path) -> AsyncIterator[PurchaseRoom]:
-        """The private room of a purchase, with `say(text)` and `history()`. Entering invites the
-        other parties. `path` and the errors are those of `Trader.private`.
+        """Open a purchase's private chat room, and invite the other parties.
+
+        The room has `say(text)` and `history()` methods. See `Trader.private` for `path` and the
+        possible errors.
         """
         from outcry.features.marketplace.client.rooms import PurchaseRoom  # it loads Olm
 
@@ -67,8 +70,9 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
             yield room
 
     async def review(self, purchase: int, stars: int, text: str = "") -> Submission:
-        """Review the other side of an ended purchase. The review is sealed until both sides have
-        written theirs, or the time for reviews is over.
+        """Review the other party to a finished purchase.
+
+        The review stays sealed until both parties have submitted theirs, or the review period ends.
         """
         if stars not in range(1, terms.STARS_MAX + 1):
             raise DraftInvalid(f"a review cannot have {stars} stars; give 1 to {terms.STARS_MAX}")
@@ -90,13 +94,13 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
         return [sealing.seal_key(key, decode_node_record(one.node).sealing) for one in chosen]
 
     async def open_review(self, purchase: int) -> Submission:
-        """Publish your review if it is due, and validators have not done so."""
+        """Reveal your sealed review, if it is due and validators have not yet revealed it."""
         await self._allowed(purchase, "open_review")  # or the action would show the key too early
         key = sealing.review_key(self._client.network, self._secret, purchase)
         return await self._send(actions.OpenReview(purchase, key))
 
     async def answer(self, purchase: int, text: str) -> Submission:
-        """Answer a buyer's published review, once."""
+        """Reply to a buyer's published review. You can reply only once."""
         await self._allowed(purchase, "answer")
         line = bundles.document_line(ReviewDocument(text))
         file = await self._upload([line], terms.NOTE_BYTES_MAX)
@@ -105,7 +109,10 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
     async def register_arbiter(
         self, bond: Amount, fee_percent: Amount, languages: Sequence[str]
     ) -> Submission:
-        """Take disputes, or change your terms. `bond` is your whole bond, in the stake token."""
+        """Register as an arbiter, or update your terms.
+
+        `bond` is your total bond, denominated in the stake token.
+        """
         if not all(re.fullmatch("[a-z]{2,3}", language) for language in languages):
             raise DraftInvalid("a language is no code of ISO 639; write it like en")
         units = amounts.units(bond, self._client.stake_token)
@@ -113,5 +120,5 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
         return await self._send(actions.SetArbiter(units, fee_ppm, list(languages)))
 
     async def retire_arbiter(self) -> Submission:
-        """Take no more disputes. The bond is free 30 days after the last one has ended."""
+        """Retire as an arbiter. Your bond is released 30 days after your last dispute ends."""
         return await self._send(actions.RetireArbiter())

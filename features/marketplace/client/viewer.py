@@ -39,7 +39,7 @@ class MarketplaceViewer(Namespace):
     """`viewer.marketplace`: listings, members, purchases and reviews."""
 
     async def overview(self) -> responses.ShopView:
-        """The number of listings in each category, the bonds and the commission."""
+        """Return the number of listings in each category, the bonds and the commission."""
         return await self._query(queries.SHOP)
 
     async def search(
@@ -52,7 +52,9 @@ class MarketplaceViewer(Namespace):
         seller: bytes | None = None,
         **filters: str | int | None,
     ) -> responses.ListingCards:
-        """A page of listings. Bounds of the price need a `token`. The `filters` are `category`,
+        """Search the listings, and return one page of results.
+
+        `price_min` and `price_max` require a `token`. The supported `filters` are `category`,
         `kind`, `destination`, `stars_min`, `order`, `offset` and `limit`.
         """
         unit = await self._token(token) if token else None
@@ -65,7 +67,7 @@ class MarketplaceViewer(Namespace):
         return await self._query(queries.SEARCH, words=words, token=symbol, seller=whose, **filters)
 
     async def listings_of(self, seller: bytes) -> list[responses.ListingCard]:
-        """All open listings of a seller, newest first."""
+        """Return all open listings of a seller, newest first."""
         found: dict[int, responses.ListingCard] = {}
         limit = queries.PAGE_ITEMS_MAX
         for offset in range(0, queries.OFFSET_ITEMS_MAX, limit):
@@ -76,8 +78,12 @@ class MarketplaceViewer(Namespace):
         return sorted(found.values(), key=lambda card: -card.number)
 
     async def listing(self, number: int) -> ListingDetails:
-        """A listing: its `view` with units, its `document`, and its named `variants` and
-        `shipping` options. Errors: `BundleUnreadable`.
+        """Return the details of a listing.
+
+        The result contains its `view`, with amounts in units, its `document`, and its named
+        `variants` and `shipping` options.
+
+        Errors: `BundleUnreadable`.
         """
         view = await self._query(queries.LISTING, number=number)
         if view.text is None:
@@ -96,28 +102,33 @@ class MarketplaceViewer(Namespace):
     async def save_listing(
         self, bundle: str, folder: str | Path, *, progress: Progress = no_progress
     ) -> list[Path]:
-        """Save the text, pictures and documents of the `bundle` of a listing or a purchase."""
+        """Save the text, pictures and documents in a listing's or purchase's `bundle` to
+        `folder`.
+        """
         async with self._fetched(bundle, PREMIUM_BUNDLE_BYTES_MAX, progress) as path:
             return await trio.to_thread.run_sync(saving.save_listing, path, Path(folder))
 
     async def member(self, address: bytes) -> responses.ShopMemberView:
-        """An owner's reputation as a seller and as a buyer."""
+        """Return an owner's reputation as a seller and as a buyer."""
         return await self._query(queries.MEMBER, address="0x" + address.hex())
 
     async def profile(self, address: bytes) -> ProfileDocument:
-        """An owner's profile, which is empty if it has none. Errors: `BundleUnreadable`."""
+        """Return an owner's profile, or an empty profile if none has been published.
+
+        Errors: `BundleUnreadable`.
+        """
         return (await self._profile(address)).document
 
     async def placements(self, category: str | None = None) -> PlacementAuctions:
-        """The featured places of one category or of all, and the bids that wait for one."""
+        """Return the featured slots and pending bids, for one category or for all categories."""
         return await self._query(PLACEMENTS, category=category)
 
     async def arbiters(self) -> list[responses.ArbiterView]:
-        """All arbiters, the largest bond first."""
+        """Return all arbiters, largest bond first."""
         return (await self._query(queries.ARBITERS)).arbiters
 
     async def purchase(self, number: int) -> responses.PurchaseView:
-        """A purchase, with the steps that each party can take."""
+        """Return apurchase, with the steps that each party can take."""
         found = await self._query(queries.PURCHASE, number=number)
         await self._token(found.token)  # it may be newer than this connection
         return found
@@ -125,23 +136,27 @@ class MarketplaceViewer(Namespace):
     async def purchases_of(
         self, address: bytes, **filters: str | int | None
     ) -> responses.PurchaseList:
-        """A page of an owner's purchases, sales and cases, newest first. The `filters` are `role`,
-        `only` ("open" or "turn"), `before` and `limit`.
+        """Return a page of an owner's purchases, sales and arbitration cases, newest first.
+
+        The supported `filters` are `role`, `only` ("open" or "turn"), `before` and `limit`.
         """
         return await self._query(queries.PURCHASES, address="0x" + address.hex(), **filters)
 
     async def all_purchases_of(
         self, address: bytes, **filters: str | None
     ) -> list[responses.PurchaseView]:
-        """The purchases of all pages, by `role` and `only`."""
+        """Return the purchases from all pages of `purchases_of`, filtered by `role` and `only`."""
         return (await purchase_pages(self._client, address, **filters)).purchases
 
     async def reviews(self, address: bytes, **filters: int | None) -> responses.ReviewList:
-        """A page of the reviews of an owner. The `filters` are `listing`, `before` and `limit`."""
+        """Return a page of the reviews that an owner has received.
+
+        The supported `filters` are `listing`, `before` and `limit`.
+        """
         return await self._query(queries.REVIEWS, address="0x" + address.hex(), **filters)
 
     def money_text(self, units: int, token: str) -> str:
-        """Units of a token as text, such as "12.5 USD"."""
+        """Format an amount in units as text, such as "12.5 USD"."""
         found = self._client.known_tokens.find(token)[1]
         return f"{amounts.text(units, found)} {found.symbol}"
 

@@ -13,10 +13,10 @@ class NamesTrader(NamesViewer, TraderNamespace):
     """`trader.names`: the name of a wallet's accounts."""
 
     async def take(self, name: str) -> Submission:
-        """Take a name for all accounts of the wallet, or release it with an empty one.
+        """Register a name for all of the wallet's accounts, or pass "" to release your name.
 
-        Errors: `NamesResting` for a third name while two are yours; on execution E282 if it is
-        taken.
+        Errors: `NamesResting` if two other names are still reserved for you; E282 on execution if
+        the name is taken.
         """
         self._check(
             TakeName(name),

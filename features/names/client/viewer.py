@@ -11,7 +11,7 @@ class NamesViewer(Namespace):
     """The names of a network's owners."""
 
     async def __call__(self, accounts: Iterable[str]) -> dict[str, str]:
-        """The owners' names of these accounts, by address, without those that have none."""
+        """Return a mapping from account addresses to owner names, omitting unnamed accounts."""
         requested = list(dict.fromkeys(accounts))
         found: dict[str, str] = {}
         for start in range(0, len(requested), NAMES_ITEMS_MAX):
@@ -22,8 +22,9 @@ class NamesViewer(Namespace):
         return found
 
     async def account_of(self, who: str) -> bytes:
-        """The main account of the owner with this name, or the account at a "0x…" address. Errors:
-        `InvalidKey`, and E474 for an unknown name.
+        """Resolve an owner's name to their main account, or parse a "0x…" address.
+
+        Errors: `InvalidKey`, and E474 for an unknown name.
         """
         from outcry.client.wallet import parse_address
 

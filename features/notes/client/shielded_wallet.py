@@ -59,25 +59,28 @@ class PrivateBalance:
 class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
     """The private notes, shares and positions of one wallet. Made by `viewer.notes.wallet`.
 
-    Each call first reads what the pool's log has gained. It raises `NoPool` or `LogUnproven` if no
-    node proves that. The first one on a machine also fetches the proving keys: without them, notes
-    cannot leave the vault once the nodes are gone.
+    Every call first syncs the new entries of the pool's log, and raises `NoPool` or `LogUnproven`
+    if no node can prove them. The first call on a machine also downloads the proving keys, which
+    you need to withdraw notes from the vault if the nodes disappear.
     """
 
     @property
     def address(self) -> str:
-        """Where the wallet is paid. It does not show which account that is."""
+        """The wallet's private address for receiving payments. It does not reveal the account."""
         return self._viewing.address.text()
 
     @property
     def viewing_key(self) -> str:
-        """A key that reads all notes and payments of the wallet, for ever, and spends nothing."""
+        """A key that reveals all of the wallet's past and future notes and payments.
+
+        It cannot be used to spend.
+        """
         return self._viewing.text()
 
     # Reading
 
     async def balances(self) -> list[PrivateBalance]:
-        """The sum of the unspent notes, for each token that has some."""
+        """Return the total value of unspent notes for each token that the wallet holds."""
         genesis = self._viewer.genesis.exchange
         async with self._looking() as wallet:
             notes = Counter(note.token for note in wallet.notes())
@@ -87,15 +90,20 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
             ]
 
     async def history(self) -> list[Movement]:
-        """All receipts, spends, merges, lending, collateral and borrowing, newest first."""
+        """Return the wallet's private transaction history, newest first.
+
+        It covers receipts, spends, note merges, lending, collateral and borrowing.
+        """
         async with self._looking() as wallet:
             return wallet.history[::-1]
 
     async def wait_received(
         self, *, after: int | None = None, deadline_s: float = RECEIVED_DEADLINE_S
     ) -> list[Movement]:
-        """Wait for payments to the wallet, from now on or behind the entry `after`. Returns them
-        oldest first, or none after `deadline_s` seconds.
+        """Wait for incoming payments, and return them oldest first.
+
+        Only payments that arrive from now on count, or those after the log entry `after` if you
+        pass it. Returns an empty list if none arrives within `deadline_s` seconds.
         """
         async with self._looking() as wallet:
             first = wallet.entries if after is None else after + 1
@@ -112,14 +120,16 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
     async def pay(
         self, token: str, amount: Amount, to: str, *, memo: str = "", fee_max: Amount | None = None
     ) -> Sent:
-        """Pay an amount, or "all", to a private address. Only the payee reads the `memo`. The fee
-        comes on top; `fee_max` allows a dearer proof than is usual.
+        """Pay an amount, or "all", to a private address.
 
-        It is safe to repeat: if the outcome of the same payment is unknown, this finishes that one.
-        So give equal payments different memos.
+        Only the payee can read the `memo`. The fee is charged in addition to the amount; set
+        `fee_max` to accept a higher fee than usual.
+
+        This call is safe to retry: if an identical payment has an unknown outcome, it finishes that
+        payment instead. To make two equal payments, give them different memos.
 
         Errors: `Mistyped`, `MemoTooLong`, `OnlyViewing`, `NotesTooSmall`, `NoCarrier`,
-        `CarrierTooDear`, `NoProvingKeys`; `Unsettled` if it may be executed.
+        `CarrierTooDear`, `NoProvingKeys`; `Unsettled` if the payment may still be executed.
         """
         number, _ = find_token(self._viewer.genesis, token)
         payee = PrivateAddress.parse(to)
@@ -135,9 +145,11 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
         fee_max: Amount | None = None,
         approve: Approval | None = None,
     ) -> Sent:
-        """Move an amount, or "all", from notes to any account. Everybody sees amount and account.
-        Before anything is sent, `approve` is called with the units and their `Assessment`, and can
-        raise to stop. It is safe to repeat, like `pay`.
+        """Unshield an amount, or "all", from notes to any account.
+
+        The amount and the account are public. Before anything is sent, `approve` is called with the
+        amount in units and its privacy `Assessment`, and can raise an exception to abort. Like
+        `pay`, this call is safe to retry.
 
         Errors: those of `pay`; `InvalidKey`; `PaidToNobody`; `DayLimitReached`.
         """
@@ -155,7 +167,7 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
         )
 
     async def assess(self, token: str, amount: Amount, to: bytes) -> Assessment:
-        """Among how many owners a withdrawal would hide now, and the habits that give it away."""
+        """Estimate a withdrawal's anonymity set, and list the patterns that could identify you."""
         _check_account(to)
         number, parameters = find_token(self._viewer.genesis, token)
         units = amounts.units(amount, parameters)
@@ -165,8 +177,10 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
         return await self._assess(number, units, fee, to)
 
     def through_account(self) -> Self:
-        """A shielded wallet that needs no relayer: its account brings the proofs, and everybody
-        sees that. If a `Trader` made this shielded wallet, it is the trader's account.
+        """Return a shielded wallet that submits proofs from its own account, without a relayer.
+
+        Everyone can see which account submitted them. If this shielded wallet came from a `Trader`,
+        that trader's account is used.
         """
         other, viewer = copy(self), self._viewer
         other._carrying = (
@@ -179,8 +193,9 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
     # Showing
 
     async def show(self, entry: int) -> str:
-        """The proof of one payment from or to the wallet, or of a trade with a fund, for
-        `check_payment`.
+        """Create a proof that discloses one of the wallet's payments or fund trades.
+
+        The payment can be incoming or outgoing. Verify the proof with `check_payment`.
 
         Errors: `NoSuchEntry`, `NothingToShow`.
         """
@@ -191,8 +206,9 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
         return disclose(self._viewing, entry, found).text()
 
     async def show_origin(self, entry: int, accounts: AssociationSet) -> str:
-        """The proof that one of these accounts shielded the money of a withdrawal or of a trade
-        with a fund, not which one, for `check_origin`.
+        """Prove that one of `accounts` shielded the money behind a withdrawal or fund trade.
+
+        The proof does not reveal which account it was. Verify it with `check_origin`.
 
         Errors: `NoSuchEntry`, `NotAssociated`, `NoProvingKeys`.
         """

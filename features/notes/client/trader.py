@@ -29,8 +29,10 @@ class NotesTrader(NotesViewer, TraderNamespace):
     _has_sought_keys = False
 
     async def keep_keys(self, keys: str | Path | None = None, *, progress: Stages = silent) -> None:
-        """Save the proving keys on this machine, from a node or from the file `keys`. Without them
-        no note can be spent, so `shield` tries this first, and logs a warning if it fails.
+        """Save the proving keys on this machine, from a node or from the file `keys`.
+
+        Notes cannot be spent without these keys, so `shield` calls this first and logs a warning if
+        it fails.
 
         Errors: `NoPool`, `NoProvingKeys`, `KeysNotSaved`, `KeysUnusable`.
         """
@@ -43,8 +45,9 @@ class NotesTrader(NotesViewer, TraderNamespace):
         await Prover(self._client._nodes, self._log(progress), file, progress).require()
 
     async def shield(self, token: str, amount: Amount, *, memo: str = "") -> Submission:
-        """Turn free money into a private note of the wallet (`notes.wallet`). The network's fee
-        comes on top. Everybody sees the account and the amount.
+        """Shield part of the free balance as a private note, to be spent with `notes.wallet`.
+
+        The network fee is charged in addition to the amount. The account and the amount are public.
 
         Errors: `NoPool`, `MemoTooLong`, `KernelMissing`; `ShieldedForOther` if the account is
         another owner's.

@@ -22,8 +22,9 @@ class NotesViewer(Namespace):
     """The SDK's queries about private payments. docs/trading/private-payments.md has the rules."""
 
     async def pool(self) -> PoolView:
-        """The sums in the pool of private notes, its fees, and the node's offer to carry proofs.
-        Errors: `NoPool` if the network's vault cannot pay notes.
+        """Return the shielded pool's totals and fees, and the node's offer to relay proofs.
+
+        Errors: `NoPool` if the network's vault does not support notes.
         """
         if not self._client.genesis.exchange.pays_notes:  # its nodes may not know the question
             from outcry.features.notes.client.faults import NoPool
@@ -34,8 +35,11 @@ class NotesViewer(Namespace):
         return await pool_of(self._client._nodes, len(self._client.genesis.exchange.tokens))
 
     async def log(self, *, progress: Stages = silent) -> list[bytes]:
-        """All that is public of private payments, as validators have signed it: the entries for
-        `primitives.notes.entries.decode_entry`, the oldest first. Errors: `NoPool`, `LogUnproven`.
+        """Return the shielded pool's public log, verified against the validators' signatures.
+
+        Entries are listed oldest first. Decode them with `primitives.notes.entries.decode_entry`.
+
+        Errors: `NoPool`, `LogUnproven`.
         """
         log = self._log(progress)
         await log.catch_up()
@@ -44,10 +48,14 @@ class NotesViewer(Namespace):
     def wallet(
         self, key: Wallet | str, *, keys: str | Path | None = None, progress: Stages = silent
     ) -> ShieldedWallet:
-        """The private notes of a wallet, which needs no account; with the text of a viewing key,
-        only to read. `keys` names a file with the proving keys, if no node serves them.
+        """Open a shielded wallet. No exchange account is required.
 
-        `progress` is called with what goes on, how much is done, and how much there is or 0.
+        `key` is a wallet, or a viewing key string for read-only access. `keys` is the path of a
+        file with the proving keys, in case no node serves them.
+
+        `progress` is called with a description of the current task, the amount of work done, and
+        the total, which is 0 if unknown.
+
         Errors: `Mistyped`, `KernelMissing`.
         """
         from outcry.features.notes.client.shielded_wallet import ShieldedWallet
@@ -56,8 +64,9 @@ class NotesViewer(Namespace):
         return ShieldedWallet(self._client, self._client._nodes, key, file, progress)
 
     async def check_payment(self, proof: str, *, progress: Stages = silent) -> ShownPayment:
-        """The payment that `ShieldedWallet.show` has proved. Errors: `Mistyped`, `NoSuchEntry`,
-        `FalseDisclosure`, `NoPool`, `LogUnproven`.
+        """Verify a proof from `ShieldedWallet.show`, and return the payment that it discloses.
+
+        Errors: `Mistyped`, `NoSuchEntry`, `FalseDisclosure`, `NoPool`, `LogUnproven`.
         """
         from outcry.features.notes.client.checks import check_payment
 
@@ -66,8 +75,10 @@ class NotesViewer(Namespace):
     async def check_origin(
         self, proof: str, accounts: AssociationSet, *, progress: Stages = silent
     ) -> ShownOrigin:
-        """The withdrawal that `ShieldedWallet.show_origin` has proved to come from one of these
-        accounts.
+        """Verify a proof from `ShieldedWallet.show_origin`, and return its withdrawal.
+
+        The proof shows that the money came from one of `accounts`.
+
         Errors: those of `check_payment`.
         """
         from outcry.features.notes.client.checks import check_origin

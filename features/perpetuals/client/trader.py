@@ -71,54 +71,68 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     """The SDK's methods for margin and positions. docs/trading/perpetuals.md has the rules."""
 
     async def add_margin(self, token: str, amount: Amount) -> Submission:
-        """Move free tokens into the account's margin: dollars, or whole lots of collateral."""
+        """Move dollars, or whole lots of a collateral token, from the free balance to margin."""
         number, parameters = find_token(self._client.genesis, token)
         return await self._client.batch([AddMargin(number, amounts.units(amount, parameters))])
 
     async def remove_margin(self, token: str, amount: Amount | None = None) -> Submission:
-        """Move tokens from the margin to the free balance; by default all that may leave."""
+        """Move tokens from margin to the free balance. `amount` defaults to the maximum allowed."""
         number, parameters = find_token(self._client.genesis, token)
         units = 0 if amount is None else amounts.units(amount, parameters)
         return await self._client.batch([RemoveMargin(number, units)])
 
     async def margin(self) -> MarginView:
-        """The account's margin, without isolated positions."""
+        """Return the account's cross margin, which excludes isolated positions."""
         return (await self._client.account_margins(self._client.address))[0]
 
     async def margin_history(
         self, market: str | None = None, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[MarginEntryView]:
-        """All that has changed an account's margin, newest first: trades, funding, liquidations."""
+        """Return every change to an account's margin, newest first.
+
+        This includes trades, funding payments and liquidations.
+        """
         return await self._client.account_margin_history(
             self._client.address, market=market, limit=limit, before=before
         )
 
     async def positions(self) -> list[PositionView]:
-        """The account's positions, then the isolated ones. A size below 0 is short."""
+        """Return the account's cross-margin positions, followed by its isolated positions.
+
+        Short positions have a negative size.
+        """
         margins = await self._client.account_margins(self._client.address)
         return [position for margin in margins for position in margin.positions]
 
     async def position(self, market: str) -> PositionView | None:
-        """The account's position in a market; if it has none, the isolated one, or None."""
+        """Return the account's position in a market, or None if it has none.
+
+        A cross-margin position takes precedence over an isolated one.
+        """
         symbol = self._symbol(market)
         return next(
             (item for item in await self._client.positions() if item.market == symbol), None
         )
 
     async def holder_of(self, market: str) -> Trader:
-        """The trader that has the `position`: this one, or that of an isolated subaccount. Errors:
-        `NoPosition`.
+        """Return the trader whose account holds the `position` in a market.
+
+        That is either this trader or the trader of an isolated subaccount.
+
+        Errors: `NoPosition`.
         """
         return (await self._held(market))[0]
 
     async def isolated(self, market: str) -> Trader | None:
-        """A trader for the account's isolated subaccount in a market, if there is one."""
+        """Return atrader for the account's isolated subaccount in a market, if there is one."""
         symbol = self._symbol(market)
         margins = await self._client.account_margins(self._client.address)
         return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)
 
     async def holder_of_order(self, market: str, identity: bytes | str) -> Trader | None:
-        """A trader for the subaccount in which an executed `isolate` placed its order, if any."""
+        """Return a trader for the subaccount where an executed `isolate` placed its order, if
+        any.
+        """
         client = self._client
         holders = [await self.isolated(market)]
         if holders == [None]:  # it has not traded, and its subaccount is free again
@@ -129,25 +143,33 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         return None
 
     async def set_leverage(self, market: str, leverage: int) -> Submission:
-        """Let the account's position and orders in a market need at least their value divided by
-        `leverage` as margin. Errors: `LeverageTooHigh`.
+        """Set the account's leverage in a market.
+
+        Its position and orders then require margin of at least their value divided by `leverage`.
+
+        Errors: `LeverageTooHigh`.
         """
         number, terms = self._client._known.find_perpetual(market)
         return await self._client.batch([SetLeverage(number, _allowed(terms, leverage))])
 
     async def has_atomic_orders(self) -> bool:
-        """Whether the network takes an order with its leverage, margin or exits as one action."""
+        """Return whether the network supports atomic orders.
+
+        These combine an order with its leverage, margin or exits in a single action.
+        """
         protocol = (await self._client.status()).protocol
         return protocol is not None and protocol.version >= LEVERAGED_VERSION
 
     async def place(
         self, order: OrderAction, leverage: int, margin: Amount | None = None
     ) -> Submission:
-        """Add `margin` of the free dollars, set the `leverage`, and place `order`, all or nothing.
+        """Atomically add `margin` from the free dollar balance, set `leverage` and place `order`.
 
-        For a parent order, or without `has_atomic_orders`, this waits for the execution, and takes
-        margin and leverage back if the order was refused. Errors: `LeverageTooHigh`; in that case
-        also those of `confirm`, with a note on what stays.
+        For a parent order, or if `has_atomic_orders` is false, this waits for execution and rolls
+        back the margin and leverage if the order is rejected. It can then raise the same errors as
+        `confirm`, with a note about anything that was not rolled back.
+
+        Errors: `LeverageTooHigh`.
         """
         if (market := market_of(order)) is None:
             raise InvalidOrder("this action is no order; make one with order, bracket or when")
@@ -162,9 +184,13 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     async def close_position(
         self, market: str, size: Amount | None = None, price: Amount | None = None
     ) -> Submission:
-        """Close the `position` in a market: all of it, a `size`, or a part such as "50%". It trades
-        at once, at `price` or better, and within 5% of the mark; what the book does not take stays
-        open, and so do positions of the others among `all_accounts`. Errors: `NoPosition`.
+        """Close the `position` in a market, fully or in part.
+
+        `size` is an amount or a percentage such as "50%". The order trades immediately, at `price`
+        or better and within 5% of the mark price. Any part that the book cannot fill stays open.
+        Positions in the owner's other accounts are not affected; see `all_accounts`.
+
+        Errors: `NoPosition`.
         """
         holder, position = await self._held(market)
         grid = self._client.grid(market)
@@ -178,12 +204,16 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         stop_loss: Amount | None = None,
         size: Amount | None = None,
     ) -> Submission:
-        """Close the `position` in a market once the mark reaches `take_profit` or `stop_loss`. Both
-        end with the position.
+        """Set a take-profit or stop-loss (TP/SL) for the `position` in a market.
 
-        Without a `size` they are for the whole position, however it changes, and replace earlier
-        ones of that kind; their client ids are "position-profit" and "position-stop". With a `size`
-        they are added, and the first one ends the other. Errors: `NoPosition`, `TriggerReached`.
+        Both are triggered by the mark price, and are cancelled when the position closes.
+
+        If you omit `size`, the orders cover the whole position even as it changes, and replace
+        earlier orders of that kind. Their client ids are "position-profit" and "position-stop". If
+        you pass `size`, they are added to the existing orders, and whichever triggers first cancels
+        the other.
+
+        Errors: `NoPosition`, `TriggerReached`.
         """
         if take_profit is None and stop_loss is None:
             raise InvalidOrder("nothing protects the position; give a take-profit or a stop-loss")
@@ -215,12 +245,16 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         take_profit: Amount | None = None,
         stop_loss: Amount | None = None,
     ) -> Submission:
-        """Place `order` in a subaccount that risks `margin` of the main account's free dollars, and
-        no more. The money comes back when there is neither a position nor an order.
+        """Place `order` with isolated margin, in a subaccount that can lose at most `margin`.
 
-        `leverage` is by default that of the isolated position in this market, or else of the main
-        account. The exits are those of `bracket`, and need `has_atomic_orders`. Errors:
-        `LeverageTooHigh`.
+        The margin comes from the main account's free dollars, and is returned once the subaccount
+        has no position and no orders.
+
+        `leverage` defaults to that of the isolated position in this market, or else to that of the
+        main account. `take_profit` and `stop_loss` work as in `bracket`, and require
+        `has_atomic_orders`.
+
+        Errors: `LeverageTooHigh`.
         """
         terms = self._client.terms(self._client.symbol_of(order))
         if isinstance(order, Reduce):
@@ -237,8 +271,10 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     async def backstop(
         self, market: str, side: Side | str, size: Amount, price: Amount | None = None
     ) -> Submission:
-        """Offer to take over up to `size` of what the book leaves of liquidations, at their
-        discount, but at no worse than `price`. `margin` lists the offer, and `cancel` ends it.
+        """Offer to take over up to `size` of liquidated positions that the book cannot absorb.
+
+        You trade at the liquidation discount, and never at a worse price than `price`. Use `margin`
+        to see the offer and `cancel` to withdraw it.
         """
         symbol = self._symbol(market)
         return await self._client.batch(
@@ -248,8 +284,12 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
     async def preview(
         self, order: Place, leverage: int | None = None, isolated: Amount | None = None
     ) -> PreviewView:
-        """The margin and the liquidation price if `order` were filled, with another `leverage`, or
-        with `isolated` dollars as by `isolate`. Nothing is sent. Errors: `LeverageTooHigh`.
+        """Preview the margin and liquidation price that would result from filling `order`.
+
+        Pass `leverage` to try a different leverage, or a dollar amount as `isolated` to preview
+        `isolate`. Nothing is signed or submitted.
+
+        Errors: `LeverageTooHigh`.
         """
         terms = self._client.terms(self._client.symbol_of(order))
         units = None

@@ -21,8 +21,9 @@ class PerpetualsViewer(Namespace):
     """The SDK's queries about perpetual futures. docs/trading/perpetuals.md has their rules."""
 
     async def __call__(self) -> list[responses.PerpetualView]:
-        """All perpetual markets, with their prices and funding. If the network has got them after
-        you connected, call it before you trade there.
+        """Return all perpetual markets, with their prices and funding rates.
+
+        Call this before trading in a perpetual market that was added after you connected.
         """
         found = (await self._query(queries.PERPETUALS)).markets
         self._client._known.learn_perpetuals({view.symbol: view.id for view in found})
@@ -39,21 +40,21 @@ class PerpetualsViewer(Namespace):
             self._client._known.learn_listed(view.id, terms)
 
     def symbols(self) -> list[str]:
-        """The names of all known perpetual markets."""
+        """Return the names of all known perpetual markets."""
         return self._client._known.perpetual_symbols()
 
     def terms(self, market: str) -> Terms:
-        """A perpetual market's tiers of margin, highest leverage and collateral."""
+        """Return a perpetual market's margin tiers, maximum leverage and collateral terms."""
         return self._client._known.find_perpetual(market)[1]
 
     async def market(self, market: str) -> responses.PerpetualView:
-        """One perpetual market."""
+        """Return one perpetual market, with its prices and funding rate."""
         return await self._query(queries.PERPETUAL, symbol=self._symbol(market))
 
     async def funding(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[responses.InstalmentView]:
-        """The instalments of a market's funding, newest first."""
+        """Return a market's funding history, newest first."""
         return (
             await self._query(
                 queries.INSTALMENTS, symbol=self._symbol(market), limit=limit, before=before
@@ -63,7 +64,7 @@ class PerpetualsViewer(Namespace):
     async def liquidations(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[responses.LiquidationView]:
-        """A market's liquidations, newest first."""
+        """Return amarket's liquidations, newest first."""
         return (
             await self._query(
                 queries.LIQUIDATIONS, symbol=self._symbol(market), limit=limit, before=before
@@ -71,15 +72,19 @@ class PerpetualsViewer(Namespace):
         ).liquidations
 
     async def insurance(self) -> responses.InsuranceView:
-        """The money that pays for bankrupt accounts, and a count of all margins."""
+        """Return the insurance fund, which covers bankrupt accounts, and the total of all
+        margins.
+        """
         return await self._query(queries.INSURANCE)
 
     async def oracle(self) -> responses.OracleView:
-        """The prices that validators have reported, and the sources of the node that answers."""
+        """Return the oracle prices that validators reported, and the connected node's sources."""
         return await self._query(queries.ORACLE)
 
     async def account_margins(self, address: bytes) -> list[responses.MarginView]:
-        """An account's margin and positions, then those of its isolated subaccounts."""
+        """Return an account's margin and positions, followed by those of its isolated
+        subaccounts.
+        """
         found = (await self._query(queries.MARGINS, address=checksum_address(address))).margins
         if not found:
             raise NodeMisbehaved(self._client._nodes.endpoints[0], "with no margin of the account")
@@ -93,7 +98,10 @@ class PerpetualsViewer(Namespace):
         limit: int = ROWS_DEFAULT,
         before: int | None = None,
     ) -> list[responses.MarginEntryView]:
-        """All that has changed an account's margin, newest first: trades, funding, liquidations."""
+        """Return every change to an account's margin, newest first.
+
+        This includes trades, funding payments and liquidations.
+        """
         symbol = None if market is None else self._symbol(market)
         found = await self._query(
             queries.MARGIN_ENTRIES,

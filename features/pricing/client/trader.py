@@ -26,12 +26,15 @@ from outcry.primitives.ipfs.cid import from_text
 
 
 class PricingTrader(PricingViewer, TraderNamespace):
-    """Buying services for at most `fee_max` units, by default 2% more than the node quotes."""
+    """`trader.pricing`: methods that buy services.
+
+    Each pays at most `fee_max` units, which defaults to 2% more than the node's quote.
+    """
 
     async def subscribe(
         self, plan: Plan, months: int = 1, *, fee_max: int | None = None
     ) -> Submission:
-        """Begin or extend "premium_chat" or "group_video", by months of 30 days."""
+        """Start or extend a "premium_chat" or "group_video" subscription, in 30-day months."""
         action = BuySubscription(plan, months, 0)
         wanted = f"premium_chat or group_video, for 1 to {actions.MONTHS_MAX} months"
         self._check(action, f"there is no such plan; choose {wanted}")
@@ -40,14 +43,14 @@ class PricingTrader(PricingViewer, TraderNamespace):
     async def lease_file(
         self, path: str | Path, days: int, *, fee_max: int | None = None
     ) -> Submission:
-        """Like `leases.lease_file`, but paid: it takes none of the free space."""
+        """Buy a storage lease for a file. Unlike `leases.lease_file`, this uses no free quota."""
         file = FileToLease(*await trio.to_thread.run_sync(measure_lease, Path(path)))
         action = BuyLease(file, days, 0)
         self._check(action, f"no such lease is sold; take 1 to {actions.LEASE_DAYS_MAX} days")
         return await self._buy(action, lease_cost(self.table, file.size, days), fee_max)
 
     async def buy_downloads(self, gigabytes: int, *, fee_max: int | None = None) -> Submission:
-        """Buy credit at the node that answers. The trading key needs the scope `withdraw`."""
+        """Buy download credit at the connected node. The trading key needs the `withdraw` scope."""
         recipient = (await self.download_credit(self._client.address)).recipient
         if recipient is None:
             await self.prices()
@@ -59,7 +62,7 @@ class PricingTrader(PricingViewer, TraderNamespace):
     async def get_file(
         self, cid: str, path: str | Path, *, key: bytes = b"", progress: Progress = no_progress
     ) -> int:
-        """Like the viewer's `get_file`, but use credit if all free downloads are in use."""
+        """Download a file like `Viewer.get_file`, spending credit if all free slots are busy."""
         client, locate = self._client, partial(self._locate, cid)
         get = partial(files.get, client._nodes, cid, Path(path), progress, locate)
         size = await client._renewing(get)

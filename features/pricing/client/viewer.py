@@ -26,46 +26,51 @@ class PricingViewer(Namespace):
 
     @property
     def table(self) -> ServicePrices:
-        """The prices of the genesis."""
+        """The table of service prices defined in the genesis."""
         return self._client.genesis.exchange.prices
 
     async def is_available(self) -> bool:
-        """Whether the network sells services."""
+        """Return whether the network sells services."""
         return await self._if_sold(queries.PRICES) is not None
 
     async def prices(self) -> PriceList:
-        """What services cost, and the stake token's price. Errors: `NoPaidServices`."""
+        """Return the prices of services, and the price of the stake token.
+
+        Errors: `NoPaidServices`.
+        """
         if found := await self._if_sold(queries.PRICES):
             return found
         raise NoPaidServices
 
     async def fee_max(self, cost: int) -> int:
-        """The bound to sign for a cost: its units of the stake token now, and 2% more."""
+        """Return the fee limit to sign for `cost`: its current value in stake token units plus
+        2%.
+        """
         found = await self.prices()
         units = units_for(cost, found.token_price, self._client.known_tokens[found.token].decimals)
         return units + units * SLIPPAGE_PERCENT // 100
 
     async def subscriptions(self, address: bytes) -> OwnerSubscriptions:
-        """Until when an account's owner has each plan."""
+        """Return the expiry time of each subscription that an account's owner holds."""
         found = await self._if_sold(queries.SUBSCRIPTIONS, address=f"0x{address.hex()}")
         return found or OwnerSubscriptions(None, None)
 
     async def download_credit(self, address: bytes) -> DownloadCreditView:
-        """A main account's unused credit at the node that answers."""
+        """Return a main account's unused download credit at the connected node."""
         found = await self._if_sold(queries.DOWNLOAD_CREDIT, address=f"0x{address.hex()}")
         return found or DownloadCreditView(None, 0)
 
     async def payments(
         self, address: bytes, *, limit: int = 100, before: int | None = None
     ) -> list[ServicePaymentView]:
-        """An account's payments for services, newest first."""
+        """Return an account's payments for services, newest first."""
         found = await self._if_sold(
             queries.PAYMENTS, address=f"0x{address.hex()}", limit=limit, before=before
         )
         return found.payments if found else []
 
     async def validator_income(self) -> list[IncomeSources]:
-        """What validators have earned in each token, by source."""
+        """Return the validators' income in each token, broken down by source."""
         found = await self._if_sold(queries.INCOME)
         return found.sources if found else []
 

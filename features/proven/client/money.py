@@ -85,10 +85,14 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
         deadline_s: float = STEP_S,
         on_step: Callable[[str], None] = lambda _: None,
     ) -> None:
-        """Move tokens to your other ledger, through your wallet on the chain, and wait until they
-        are there. The withdrawal's fee comes on top, and the wallet pays gas.
+        """Move tokens between your signed and proven balances, and wait until they arrive.
 
-        After an error or a crash, the same call continues this move, unless you want `another`.
+        The tokens pass through your on-chain wallet, which pays the gas. The withdrawal fee is
+        charged in addition to the amount.
+
+        After an error or a crash, repeating the call resumes the same move, unless you pass
+        `another=True`.
+
         Errors: `ProvenStepLate` if a step takes more than `deadline_s`; those of `withdraw`.
         """
         if to not in ("proven", "signed"):
@@ -115,8 +119,12 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
     async def deposit(
         self, token: str, amount: Amount, *, another: bool = False, deadline_s: float = STEP_S
     ) -> None:
-        """Deposit from the wallet, and wait until you can trade. It first keeps the exit's proving
-        key, and is safe to repeat like `move`. Errors: `ExitKeyMissing`, `ProvenStepLate`.
+        """Deposit tokens from the wallet into the proven ledger, and wait until you can trade.
+
+        The proving key for an emergency exit is saved first. Like `move`, this call is safe to
+        retry.
+
+        Errors: `ExitKeyMissing`, `ProvenStepLate`.
         """
         async with self._session.chain() as (owner, checked):
             given = _Sum.of(checked, token, amount)
@@ -127,8 +135,10 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
     async def withdraw(
         self, token: str, amount: Amount, *, max_fee: Amount | None = None, another: bool = False
     ) -> ProvenMovementView:
-        """Withdraw to the wallet, which is paid when the block is final. The fee comes on top, and
-        is at most `max_fee` tokens, by default 1%. It is safe to repeat like `move`.
+        """Withdraw tokens to the wallet. They are paid out once the block is final.
+
+        The fee is charged in addition to the amount, and is limited to `max_fee` tokens, or 1% by
+        default. Like `move`, this call is safe to retry.
 
         Errors: `OperatorFeeHigh`, `StateBalanceShort`, `ProvenMarketsWait`, `ProvenPaymentLapsed`.
         """
@@ -145,8 +155,10 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
         max_fee: Amount | None = None,
         another: bool = False,
     ) -> ProvenMovementView:
-        """As `withdraw`, but to another account of the proven ledger: by its number, or by its
-        owner's address, which the chain resolves.
+        """Transfer tokens to another account in the proven ledger.
+
+        `to` is an account number, or an owner's address to look up on the chain. Fees, retries and
+        errors are the same as for `withdraw`.
         """
         async with self._session.chain() as (owner, checked):
             paid = _Sum.of(checked, token, amount)
@@ -157,14 +169,16 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
             return await self._pay(paid, payee, max_fee, steps)
 
     async def force_withdrawal(self, token: str) -> int:
-        """Demand a token's whole balance through the contract. Return the time in seconds after
-        which anybody can close the state, unless that is final.
+        """Request a forced withdrawal of a token's entire balance through the contract.
+
+        Returns the deadline in seconds. If the withdrawal is not final by then, anyone can close
+        the state.
         """
         async with self._session.chain() as (owner, checked):
             return await in_thread(owner.force_withdrawal, str(checked.find(token)[0]))
 
     async def claim(self) -> list[str]:
-        """Have the contract pay your final withdrawals that nobody has sent, with a line each."""
+        """Claim your final but unpaid withdrawals, and return a line of text about each."""
         async with self._session.chain() as (owner, _):
             return await in_thread(owner.claim)
 

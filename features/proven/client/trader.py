@@ -46,14 +46,14 @@ class ProvenTrader(ProvenMoney):
     """The methods of `trader.proven`, for the wallet's newest account in the proven ledger."""
 
     async def balances(self) -> list[ProvenBalanceView]:
-        """Free and reserved units, and those in the last `final` block."""
+        """Return your free and reserved balances in units, and those in the last `final` block."""
         accounts = await self.accounts_of(self._client.wallet.account)
         return accounts[-1].balances if accounts else []
 
     async def orders(
         self, *, closed: bool = False, limit: int = queries.ROWS
     ) -> list[ProvenOrderView]:
-        """Your open orders, newest first; with `closed` also those that have left the book."""
+        """Return open orders, newest first. Set `closed` to include closed orders."""
         return await self.orders_of(self._client.wallet.account, closed=closed, limit=limit)
 
     async def buy(
@@ -66,9 +66,11 @@ class ProvenTrader(ProvenMoney):
         good_for_s: float | None = None,
         max_fee: Amount | None = None,
     ) -> ProvenSubmission:
-        """Send a sealed order, whose id is `order`. For a market order, give `Lifetime.IOC` and
-        the worst `price`. By default it expires after a day, or if it is immediate after a minute,
-        and its fee is at most 1 percent. `placement` only signs the action, for `batch`.
+        """Place a sealed order in a proven market. The result's `order` is its id.
+
+        For a market order, pass `Lifetime.IOC` and the worst `price` that you accept. By default, a
+        resting order expires after a day, an immediate order expires after a minute, and the fee is
+        limited to 1 percent. `placement` signs the action without sending it, for use with `batch`.
 
         Errors: `ProvenStateDoubtful`, `OperatorFeeHigh`, `StateAccountMissing`, `StateKeyForeign`;
         `NoChain` if the wallet has not checked the contracts yet.
@@ -115,8 +117,10 @@ class ProvenTrader(ProvenMoney):
         return PlaceProven(consent, lifetime)
 
     async def cancel(self, order: int | None = None) -> Submission:
-        """Take an order out of its book, or all. That is free, and binds no colluding validators.
-        `cancellation` only makes the action.
+        """Cancel one order, or all of your orders if you omit `order`.
+
+        Cancelling is free, but colluding validators could still execute the order; use `revoke` to
+        rule that out. `cancellation` builds the action without sending it.
         """
         return await self._client.batch([await self.cancellation(order)])
 
@@ -125,8 +129,12 @@ class ProvenTrader(ProvenMoney):
         return CancelProven(await self._session.account(), order)
 
     async def revoke(self, order: int | None = None, *, token: str, max_fee: Amount) -> Submission:
-        """Cancel an order, or all orders and payments, so that nobody can execute them once this is
-        final. It costs the fee of a payment in `token`. Errors: `OperatorFeeHigh`.
+        """Revoke one order, or all of your orders and payments.
+
+        Once the revocation is final, nobody can execute them. It costs the same fee as a payment in
+        `token`.
+
+        Errors: `OperatorFeeHigh`.
         """
 
         def ending(lowest: int) -> int:
@@ -150,8 +158,10 @@ class ProvenTrader(ProvenMoney):
         *,
         deadline_s: float = STEP_S,
     ) -> ProvenOrderDetail:
-        """Wait until an order has reached this state or a later one, and return it with its fills.
-        It is "open" while a part is in the book; waiting for that returns any executed order.
+        """Wait until an order reaches `state` or a later state, and return it with its fills.
+
+        An order is "open" while any part of it is in the book. Waiting for "open" returns as soon
+        as the order has been executed, whatever its state.
 
         Errors: `ProvenOrderEnded`, `ProvenStepLate`, and those of `confirm`.
         """

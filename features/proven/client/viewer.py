@@ -55,7 +55,8 @@ class ProvenViewer(Namespace):
     """The methods of `viewer.proven`. Prices are in ticks, sizes in lots, and amounts in units."""
 
     async def status(self) -> ProvenStateView:
-        """The proven state with its markets, and why they are `waiting`.
+        """Return the proven state and its markets. If they are on hold, `waiting` says why.
+
         Errors: `NoProvenState`.
         """
         if (state := (await self._query(queries.STATUS)).operated) is None:
@@ -65,22 +66,22 @@ class ProvenViewer(Namespace):
         return state
 
     async def grid(self, market: str) -> Grid:
-        """A proven market's steps of price and size, with conversions from and to text."""
+        """Return a proven market's tick and lot sizes, with methods to parse and format amounts."""
         return find_grid(await self.status(), market)
 
     async def book(self, market: str, depth: int = queries.ROWS) -> ProvenBook:
-        """The best `depth` levels of each side."""
+        """Return a proven market's order book, with the best `depth` price levels on each side."""
         return await self._query(queries.BOOK, symbol=market_symbol(market), depth=depth)
 
     async def trades(
         self, market: str, *, limit: int = queries.ROWS, before: int | None = None
     ) -> list[ProvenTradeView]:
-        """A market's trades with their `state`, newest first."""
+        """Return amarket's trades with their `state`, newest first."""
         symbol = market_symbol(market)
         return (await self._query(queries.TRADES, symbol=symbol, limit=limit, before=before)).trades
 
     async def accounts_of(self, owner: bytes) -> list[ProvenAccountView]:
-        """An owner's accounts in the proven ledger, oldest first."""
+        """Return an owner's accounts in the proven ledger, oldest first."""
         found: list[ProvenAccountView] = []
         for _ in range(PAGES_MAX):
             page = await self._query(
@@ -94,7 +95,7 @@ class ProvenViewer(Namespace):
     async def orders_of(
         self, owner: bytes, *, closed: bool = False, limit: int = queries.ROWS
     ) -> list[ProvenOrderView]:
-        """Open orders, newest first; with `closed` also those that have left the book."""
+        """Return open orders, newest first. Set `closed` to include closed orders."""
         status = "all" if closed else "open"
         return (
             await self._query(
@@ -110,7 +111,7 @@ class ProvenViewer(Namespace):
         limit: int = queries.ROWS,
         before: int | None = None,
     ) -> list[ProvenFillView | ProvenMovementView]:
-        """Fills, deposits and payments with their `state`, newest first."""
+        """Return fills, deposits and payments with their `state`, newest first."""
         given = {"only": only, "limit": limit, "before": before}
         return (await self._query(queries.HISTORY, address=f"0x{owner.hex()}", **given)).entries
 

@@ -23,9 +23,11 @@ class RoomsTrader(RoomsViewer, TraderNamespace):
         moderators: Iterable[bytes] = (),
         requirement: ClaimRequirement | None = None,
     ) -> Submission:
-        """Open a community room, `#name` in the chat, or change all settings of your own. `slow_s`
-        is the time between two messages of an account. Nodes delete messages after `keep_hours`,
-        unless that is 0. A new room can have a `requirement` for writers, which never changes.
+        """Create the community room `#name`, or replace all settings of a room that you own.
+
+        `slow_s` is the minimum time between an account's messages (slow mode). If `keep_hours` is
+        not 0, nodes delete messages after that many hours. A new room can have a credential
+        `requirement` for posting, which cannot be changed later.
         """
         name = self._room(name)
         action = SetRoom(name, about, round(slow_s * 1_000), keep_hours, list(moderators))

@@ -9,5 +9,5 @@ class RoomsViewer(Namespace):
     """The SDK's query for a network's public chat rooms."""
 
     async def __call__(self) -> list[RoomView]:
-        """All public chat rooms."""
+        """Return all public chat rooms."""
         return (await self._query(types.ROOMS)).rooms

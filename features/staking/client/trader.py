@@ -21,8 +21,9 @@ class StakingTrader(StakingViewer, TraderNamespace):
     """`trader.validators`: the actions of a validator's operator."""
 
     async def join(self, keys: ValidatorKeys, stake: Amount) -> Submission:
-        """Register a validator with `keys`, made by `prove_keys`. The trading key needs the scope
-        STAKE.
+        """Register a validator, using `keys` from `prove_keys`.
+
+        The trading key needs the `stake` scope.
         """
         return await self._client.batch([Join(keys, await self._client.check_stake(stake))])
 
@@ -32,8 +33,9 @@ class StakingTrader(StakingViewer, TraderNamespace):
         return await self._client.batch([TopUp(units)])
 
     async def check_stake(self, stake: Amount, *, joins: bool = True) -> int:
-        """The units of a stake, after checking that the account has them free and, if it `joins`,
-        that they are enough.
+        """Check that the account's free balance covers `stake`, and return the stake in units.
+
+        If `joins` is true, also check that the stake is large enough to register a validator.
 
         Errors: `AlreadyRegistered`, `StakeTooSmall`, `InsufficientFunds`.
         """
@@ -63,7 +65,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
             )
 
     async def leave(self) -> Submission:
-        """End the validator's registration."""
+        """Deregister the account's validator."""
         return await self._staked([Leave()])
 
     async def unjail(self) -> Submission:
@@ -71,15 +73,17 @@ class StakingTrader(StakingViewer, TraderNamespace):
         return await self._staked([Unjail()])
 
     async def rotate_keys(self, keys: ValidatorKeys) -> Submission:
-        """Replace the validator's keys from the next validator set on."""
+        """Rotate the validator's keys, taking effect with the next validator set."""
         return await self._staked([RotateKeys(keys)])
 
     def candidate_motion(self, operator: bytes) -> AdmitValidator:
-        """The motion to admit the validator of `operator`; an operator votes with `batch`."""
+        """Build a governance motion to admit `operator`'s validator. To vote, pass it to
+        `batch`.
+        """
         return AdmitValidator(operator)
 
     def admission_motion(self, *, is_required: bool) -> SetAdmission:
-        """The motion to require that candidates are admitted, or to end that requirement."""
+        """Build a governance motion that sets whether new validators need to be admitted."""
         return SetAdmission(is_required)
 
     async def _staked(self, actions: Sequence[Action]) -> Submission:
@@ -88,7 +92,9 @@ class StakingTrader(StakingViewer, TraderNamespace):
         return await self._client.batch(actions)
 
     async def authorize_staking(self, valid_s: float = AUTHORIZED_S) -> Submission | None:
-        """Give the wallet's trading key the scope STAKE; None if it has that already."""
+        """Grant the `stake` scope to the wallet's trading key. Returns None if it already has
+        it.
+        """
         _ = self._client.staking
         if self._client._is_insisting:
             return None

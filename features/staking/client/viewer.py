@@ -34,28 +34,30 @@ class StakingViewer(Namespace):
     """The SDK's queries about validators. docs/operations/validating.md has their rules."""
 
     async def __call__(self) -> ValidatorsView:
-        """All registered validators."""
+        """Return all registered validators."""
         found = await self._query(queries.VALIDATORS)
         return ValidatorsView(*astuple(found))
 
     async def get(self, who: str) -> ValidatorView:
-        """One validator, by its name or its operator's address."""
+        """Look up a validator by its name or its operator's address."""
         return await self._query(queries.VALIDATOR, who=who)
 
     async def score(self, who: str, epoch: int | None = None) -> ScoreView:
-        """A validator's work in an epoch, by default the last complete one."""
+        """Return a validator's participation score for an epoch, by default the last complete
+        one.
+        """
         return await self._query(queries.SCORE, who=who, epoch=epoch)
 
     async def evidence(self, *, limit: int = ROWS_DEFAULT) -> list[ContradictionView]:
-        """Contradictory signatures of validators that blocks prove, newest first."""
+        """Return the evidence of double-signing that blocks have recorded, newest first."""
         return (await self._query(queries.EVIDENCE, limit=limit)).proofs
 
     async def resolutions(self) -> ResolutionsView:
-        """Operators' open motions, and the successor of this network as the node reports it."""
+        """Return the open governance motions, and the successor network that the node reports."""
         return await self._query(queries.RESOLUTIONS)
 
     async def takeover(self) -> TakeoverView:
-        """An estimate of what a third of the power costs, and the value of the vault."""
+        """Estimate the cost of acquiring a third of the voting power, and the vault's value."""
         return await self._query(queries.TAKEOVER)
 
     async def check_joining(self, units: int) -> None:

@@ -79,8 +79,11 @@ class SheetMethods(ListingMethods):
     async def import_listings(
         self, plan: ImportPlan, *, progress: Progress = no_progress
     ) -> list[ImportItem]:
-        """Publish a plan's listings one by one, and return its items with their numbers. If it is
-        interrupted, plan and import the file again. Errors: those of `publish`.
+        """Publish a plan's listings one by one, and return its items with their listing numbers.
+
+        To resume an interrupted import, plan and import the same file again.
+
+        Errors: those of `publish`.
         """
         due = [item for item in plan.items if item.step in _PUBLISHING]
         listed = _by_handle(await self._own_cards())
@@ -96,7 +99,10 @@ class SheetMethods(ListingMethods):
         return plan.items
 
     async def sales(self) -> SalesTable:
-        """Your sales as a table with `rows()` and `csv()`. It may lack `forgotten` ones."""
+        """Return your sales as a table with `rows()` and `csv()` methods.
+
+        The table may omit sales that the node no longer stores; see its `forgotten` field.
+        """
         found = await purchase_pages(self._client, self._client.address, role="seller")
         tokens = {sale.token: await self._token(sale.token) for sale in found.purchases}
         return SalesTable(found.purchases, found.forgotten, tokens)
