@@ -186,7 +186,7 @@ class ChatService:
         return True, change
 
     def _check_rate(self, room: Room, entry: Entry, now_ms: int) -> None:
-        """Errors: `RateLimited`."""
+        """Raise `RateLimited` if a message exceeds a rate limit or the room's slow mode."""
         is_passing = entry.kind is Kind.PASSING
         if not is_passing and room.is_minute_full(entry):
             raise faults.RateLimited(MINUTE_MS - entry.time_ms % MINUTE_MS)
@@ -336,7 +336,10 @@ class ChatService:
             return Absorbed(total.kept, shown, refused, following)
 
     def _absorb(self, wire: bytes, room: Room, now_ms: int, changes: Changes) -> None:
-        """Errors: every `ChatFault` that is no matter of when or where a message arrives."""
+        """Validate a message received during synchronization, and add it to the room.
+
+        Errors: any `ChatFault` that does not depend on when or where the message arrives.
+        """
         cid = cid_of_wire(wire)
         if cid in room:  # not worth a signature
             room.offer(cid)

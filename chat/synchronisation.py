@@ -165,7 +165,7 @@ def decode_response(data: bytes, network: bytes) -> SyncResponse:
 
 
 def _check_ranges(ranges: Sequence[Range]) -> None:
-    """Errors: `MalformedSync`."""
+    """Raise `MalformedSync` unless the ranges start at the first message and ascend."""
     starts = [item.start for item in ranges]
     if starts[0] is not None or None in starts[1:]:
         raise MalformedSync("the first range, and only that, begins at the first message")

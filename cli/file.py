@@ -330,7 +330,7 @@ def remove(options: OwnerOptions, cid: CidArgument) -> None:
 
 
 def _check(cid: str) -> None:
-    """Errors: BadParameter, exit code 2."""
+    """Raise BadParameter (exit code 2) unless the text is a valid CID."""
     from outcry.primitives.ipfs.cid import from_text
 
     try:

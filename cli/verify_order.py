@@ -126,7 +126,7 @@ class _Query:
 
 
 def _check_reached(height: int, newest: int) -> None:
-    """Errors: `CheckFailed` for a block that cannot be proven to be final yet."""
+    """Raise `CheckFailed` if the block is too recent to be proven final."""
     from outcry.node.audit.faults import CheckFailed
 
     if height > newest - PROVING_BLOCKS:

@@ -141,7 +141,7 @@ def withdraw(
 
 
 def _check_receiving(evm: str, *, wait: bool) -> None:
-    """Errors: BadParameter if other options rule out `--receive`."""
+    """Raise BadParameter if other options conflict with `--receive`."""
     if not evm:
         raise typer.BadParameter(
             "--receive needs an endpoint of the chain; add --evm URL, or set OUTCRY_EVM"

@@ -81,7 +81,7 @@ def check_receivers(genesis: NetworkGenesis, actions: Iterable[Action]) -> None:
 def check_receiver(
     genesis: NetworkGenesis, address: bytes, tokens: KnownTokens | None = None
 ) -> None:
-    """Errors: `PaidToNobody` for the zero address, the vault, and the contracts of tokens."""
+    """Raise `PaidToNobody` for the zero address, the vault or a token contract."""
     whose = "the zero address" if address == _NOBODY else ""
     if address == genesis.vault:
         whose = "the exchange's own vault"

@@ -83,7 +83,7 @@ class Money(Withdrawing):
         )
 
     async def _check_owned(self, number: int, units: int) -> None:
-        """Errors: `InsufficientFunds`."""
+        """Raise `InsufficientFunds` if the wallet's on-chain balance is below `units`."""
         parameters = self.known_tokens[number]
         owned = await self.chain.token_balance(number) // self.known_tokens.contracts[number].scale
         if owned < units:

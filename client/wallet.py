@@ -55,7 +55,10 @@ class Wallet:
     )
 
     def __init__(self, evm_secret: bytes, trading_seed: bytes, spending: bytes = b"") -> None:
-        """Errors: `InvalidKey` unless both are 32 bytes that make a key."""
+        """Create a wallet from its secret keys.
+
+        Errors: `InvalidKey` unless `evm_secret` and `trading_seed` are valid 32-byte keys.
+        """
         try:
             self.evm = EvmKey(evm_secret)
             self.trading = SigningKey(trading_seed)

@@ -207,7 +207,10 @@ def _check_list(what: str, values: Any, items_max: int) -> None:
 
 
 def _late_votes(data: Any) -> tuple[LateVote, ...]:
-    """Errors: `BadBlock` when they do not ascend by round and voter, or are too many."""
+    """Decode a block's late votes.
+
+    Errors: `BadBlock` if there are too many, or they are not sorted by round and voter.
+    """
     if data == _NO_LATE_VOTES:
         return ()
     votes: list[LateVote] = _record(list[LateVote], data, LATE_BYTES_MAX)

@@ -66,5 +66,8 @@ class EpochStart(Record):
 
 
 def decode_epoch_start(wire: bytes) -> EpochStart:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode the record that starts an epoch.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     return codec.decode(EpochStart, wire, bytes_max=EPOCH_START_BYTES_MAX)

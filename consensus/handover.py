@@ -32,7 +32,10 @@ def make_handover(block: Block, qc: QuorumCertificate) -> bytes:
 
 
 def decode_handover(wire: bytes) -> Handover:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode the proof that an epoch has ended.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     return codec.decode(Handover, wire, bytes_max=HANDOVER_BYTES_MAX)
 
 

@@ -123,7 +123,10 @@ def sign_draft(key: Signer, network: bytes, draft: ReportLink) -> ReportLink:
 
 
 def decode_link(wire: bytes) -> ReportLink:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode one link of a validator's report.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     return codec.decode(ReportLink, wire, bytes_max=LINK_BYTES_MAX)
 
 

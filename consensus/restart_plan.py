@@ -193,7 +193,7 @@ class RestartPlan:
         return self._safety is not None and self._safety.high_qc == genesis_certificate(begins, cid)
 
     def _check_epoch(self, point: RestartPoint, begins: int, now_ms: int) -> None:
-        """Errors: `RestartEpochUnsafe`."""
+        """Raise `RestartEpochUnsafe` if the restart epoch is too early or too far ahead."""
         first = self.first_epoch(point, now_ms)
         last = self.first_epoch(point, now_ms + SKIPPED_AHEAD_MS_MAX)
         if begins < first:

@@ -242,7 +242,10 @@ class Cluster:
     # One node
 
     def node(self, name: str) -> NodeState:
-        """Errors: `UnknownNode`."""
+        """Return the node with the given name.
+
+        Errors: `UnknownNode`.
+        """
         for node in self.state.nodes:
             if node.name == name:
                 return node

@@ -102,7 +102,10 @@ class Layout:
         return self.cluster.exists()
 
     def load(self) -> ClusterState:
-        """Errors: `NoCluster`."""
+        """Load the saved description of the development network.
+
+        Errors: `NoCluster`.
+        """
         try:
             data = self.cluster.read_bytes()
             if len(data) > STATE_FILE_BYTES_MAX:

@@ -50,7 +50,10 @@ def read_markets(texts: Sequence[str] = ()) -> list[Market]:
 
 
 def _read(text: str) -> Market:
-    """Errors: `MarketUnreadable`."""
+    """Parse a `--market` value of the form NAME:RULE,RULE.
+
+    Errors: `MarketUnreadable`.
+    """
     symbol, _, spec = text.partition(":")
     parts = [rule.partition("=") for rule in spec.split(",") if rule]
     given = {name: value or "true" for name, _, value in parts}

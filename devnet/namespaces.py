@@ -46,7 +46,10 @@ class Weather:
 
 
 def check_permitted() -> None:
-    """Errors: `NamespacesForbidden`, `PacketDeviceMissing`."""
+    """Check that this user can create network namespaces and TUN devices.
+
+    Errors: `NamespacesForbidden`, `PacketDeviceMissing`.
+    """
     if shutil.which("ip", path=_PATHS) is None:
         raise NamespacesForbidden(
             "the command ip is not installed; install iproute2, or leave out --network"

@@ -67,7 +67,10 @@ async def why_not_good(viewer: Viewer, market: PerpetualView) -> str:
 
 
 def _named(markets: Sequence[PerpetualView], name: str) -> PerpetualView:
-    """Errors: `UnknownSymbol`."""
+    """Find a perpetual market by its symbol or asset.
+
+    Errors: `UnknownSymbol`.
+    """
     wanted = market_symbol(name)
     for view in markets:
         if wanted in (view.symbol, view.symbol.replace("-", ""), view.asset):

@@ -89,7 +89,10 @@ class DemoReport(msgspec.Struct, frozen=True):
 
 
 def load_report(path: Path) -> DemoReport:
-    """Errors: `ReportUnreadable`."""
+    """Load a demo report from a file.
+
+    Errors: `ReportUnreadable`.
+    """
     try:
         if path.stat().st_size > REPORT_BYTES_MAX:
             raise ReportUnreadable(f"{path} is too large for a report")

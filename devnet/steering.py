@@ -113,7 +113,10 @@ def _asset(name: str) -> str:
 
 
 def _positive(written: str | Fraction, what: str) -> Fraction:
-    """Errors: `SteeringRefused`."""
+    """Parse a positive number.
+
+    Errors: `SteeringRefused`.
+    """
     try:
         number = Fraction(str(written))
     except (ValueError, ZeroDivisionError):

@@ -285,7 +285,10 @@ def _version_in(wire: bytes) -> int:
 
 
 def _decode(wire: bytes) -> Transaction:
-    """Errors: `OversizedEnvelope`, `MalformedEnvelope`."""
+    """Decode a transaction, enforcing the size limit.
+
+    Errors: `OversizedEnvelope`, `MalformedEnvelope`.
+    """
     if len(wire) > ENVELOPE_BYTES_MAX:
         raise OversizedEnvelope(len(wire), ENVELOPE_BYTES_MAX)
     try:

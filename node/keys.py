@@ -122,7 +122,7 @@ class KeptElsewhere:
         """Have the signer know what others heard it sign."""
 
     def sign_as(self, _domain: str, _network: bytes, _body: bytes, _whole: bytes = b"") -> bytes:
-        """Errors: `SignerAway`, always."""
+        """Raise `SignerAway`, because the key is not on this machine."""
         raise SignerAway("[signer] address", self.trouble)
 
 

@@ -47,6 +47,6 @@ class Budget:
         return nullcontext() if peer.is_trusted else self.held.hold(peer.host, cut, size)
 
     def check(self, peer: Peer) -> None:
-        """Errors: `StrangersBusy` if its address has to wait for too long already."""
+        """Raise `StrangersBusy` if an untrusted peer's address has too large a backlog."""
         if not peer.is_trusted and self._pace.owed_s(peer.host) > DEBT_S_MAX:
             raise StrangersBusy(DEBT_S_MAX)

@@ -342,7 +342,10 @@ class Gossip:
         return useful
 
     async def _take(self, subscription: _Subscription, message: GossipMessage) -> float:
-        """Errors: `GossipRefused` for what is wrong."""
+        """Pass a gossip message to its subscriber.
+
+        Errors: `GossipRefused` if the message is invalid.
+        """
         try:
             return await subscription.take(message)
         except RemoteFault as fault:

@@ -93,8 +93,11 @@ class Exits(Closing):
     """The emergency exits of `owner` (20 bytes; None for nobody) from the vault of `deployment`."""
 
     def __init__(self, endpoints: Sequence[str], vault: bytes, owner: bytes | None = None) -> None:
-        """Errors: `ChainMismatch` where there is no contract, `ChainContradiction` where it is no
-        vault, `ChainUnreachable`."""
+        """Connect to a vault and discover its deployment.
+
+        Errors: `ChainMismatch` if the address has no contract; `ChainContradiction` if the contract
+        is not a vault; `ChainUnreachable`.
+        """
         self._vault = checksum_address(vault)
         self._owner = owner
         self._endpoints = Endpoints(endpoints, vault=self._vault)

@@ -88,12 +88,12 @@ class PoolExit:
         self.exits = exits
 
     def check_current(self) -> None:
-        """Errors: `PoolOutdated` unless that is the state of the vault's last rollup block."""
+        """Raise `PoolOutdated` unless the loaded log matches the vault's last rollup block."""
         if balance_root(self.last.accounts_root, self.last.annex) != self.exits.last_root():
             raise PoolOutdated("this log of the pool is not that of the vault's last rollup block")
 
     def check_tree(self, root: int) -> None:
-        """Errors: `PoolLogDiffers` unless validators signed this root, which the log gives."""
+        """Raise `PoolLogDiffers` unless the root computed from the log is the signed one."""
         if to_word(root) != self.last.annex.notes:
             raise PoolLogDiffers("notes")
 

@@ -81,7 +81,10 @@ class Web3Signer:
         )
 
     def _ask(self, method: str, path: str, body: dict[str, str] | None = None) -> str:
-        """Errors: `TransactionRefused`."""
+        """Send an HTTP request to Web3Signer and return the response body.
+
+        Errors: `TransactionRefused`.
+        """
         read = bytearray()
         try:
             with self._http.stream(method, self._url + path, json=body) as answer:

@@ -130,7 +130,10 @@ class Credentials:
 
 
 def _read(plain: bytes) -> Invitation | Advance:
-    """Errors: `MalformedMessage`."""
+    """Decode decrypted content as an `Invitation` or an `Advance`.
+
+    Errors: `MalformedMessage`.
+    """
     try:
         return codec.decode(Invitation, plain, bytes_max=CONTENT_BYTES_MAX)
     except Malformed as fault:

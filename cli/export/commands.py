@@ -125,7 +125,10 @@ def export(
 
 
 def _span(year: int | None, start: str, end: str, zone: str) -> Span:
-    """Errors: BadParameter."""
+    """Parse the date and time zone options into the period to export.
+
+    Errors: BadParameter.
+    """
     try:
         known = UTC if zone.upper() == "UTC" else ZoneInfo(zone)
     except (ZoneInfoNotFoundError, ValueError, OSError):

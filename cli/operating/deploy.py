@@ -131,7 +131,10 @@ def check(
 
 
 def _wei(coins: str) -> int:
-    """Errors: BadParameter."""
+    """Convert the value of `--gas-money` to wei.
+
+    Errors: BadParameter.
+    """
     from outcry.primitives.codec import Malformed
 
     try:
@@ -141,7 +144,10 @@ def _wei(coins: str) -> int:
 
 
 def _only_endpoint(rpc: str) -> str:
-    """Errors: BadParameter if there are several."""
+    """Return the single endpoint given in `--rpc`.
+
+    Errors: BadParameter if there are several.
+    """
     url, *others = chain_endpoints(rpc)
     if others:
         raise typer.BadParameter(

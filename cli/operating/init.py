@@ -220,7 +220,7 @@ def make_node(
 
 
 def _check_plan(plan: Plan) -> None:
-    """Errors: BadParameter."""
+    """Raise BadParameter if an option for the new node is invalid."""
     from outcry.node.config import EVM_ENDPOINTS_MAX, split_listen
 
     if not NAME_PATTERN.fullmatch(plan.name):

@@ -167,7 +167,10 @@ def _place(config_path: Path) -> Place:
 
 
 def _make_directory(folder: Path) -> None:
-    """Errors: `StorageUnusable`."""
+    """Create a directory and any missing parents.
+
+    Errors: `StorageUnusable`.
+    """
     from outcry.storage.faults import StorageUnusable
 
     try:

@@ -354,7 +354,10 @@ def _text(cid: bytes) -> str:
 
 
 def _cid(text: str) -> bytes:
-    """Errors: BadParameter, exit code 2."""
+    """Parse a CID given on the command line.
+
+    Errors: BadParameter, exit code 2.
+    """
     from outcry.primitives.ipfs.cid import from_text
 
     try:

@@ -391,7 +391,10 @@ def _authorize(
 
 
 def _scope(text: str) -> "Scope":
-    """Errors: BadParameter."""
+    """Parse a comma-separated list of scope names.
+
+    Errors: BadParameter.
+    """
     from outcry.exchange.envelope import Scope
 
     wanted = Scope(0)
@@ -404,7 +407,10 @@ def _scope(text: str) -> "Scope":
 
 
 def _public_key(text: str) -> bytes:
-    """Errors: BadParameter."""
+    """Parse a public trading key from hex.
+
+    Errors: BadParameter.
+    """
     try:
         public = bytes.fromhex(text.removeprefix("0x"))
     except ValueError:

@@ -105,7 +105,7 @@ def _checked(
 
 
 def _check_signed(view: SignedProofView, known: ValidatorSet, network: bytes) -> None:
-    """Errors: ValueError unless these validators have signed the parts of the root."""
+    """Raise ValueError unless the known validators signed the state root in the proof."""
     proof = view.proof
     parts = map(_bytes, (proof.accounts_root, proof.history, proof.counters))
     message = statement(view.epoch, proof.height, digest(_STATE, network, *parts))

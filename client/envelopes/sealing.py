@@ -129,7 +129,10 @@ class Seals:
 
 
 def _certificate(view: SealingView) -> SetCertificate:
-    """Errors: `Malformed`, `Oversized`; ValueError for what is no hex."""
+    """Decode a validator set certificate and check its epoch.
+
+    Errors: `Malformed`, `Oversized`, `BadValidatorSet`; ValueError for invalid hex.
+    """
     wire = bytes.fromhex(view.certificate.removeprefix("0x"))
     found = codec.decode(SetCertificate, wire, bytes_max=SET_CERTIFICATE_BYTES_MAX)
     if found.following().epoch != view.epoch:

@@ -410,7 +410,10 @@ class Submitter:
     def _sign(
         self, nonce: int, last_valid: int, actions: Sequence[Action], group: Group | None
     ) -> bytes:
-        """Errors: `MalformedEnvelope`, `PaidToNobody`, before anything is signed."""
+        """Validate the actions and sign them as an envelope.
+
+        Errors: `MalformedEnvelope`, `PaidToNobody`, before anything is signed.
+        """
         given = list(actions)
         check_actions(given)
         if self._version >= SEALED_CHECKS_VERSION:

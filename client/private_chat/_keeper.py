@@ -350,7 +350,10 @@ class Keeper:
         replace_file(self._path, self.device.to_bytes(), mode=_MODE)
 
     def _load(self, data: bytes) -> Device:
-        """Errors: `DeviceDamaged`."""
+        """Load this device's state from its stored bytes.
+
+        Errors: `DeviceDamaged`.
+        """
         return Device.from_bytes(*self._me, self.keys.authorize, data)
 
     async def _send(self) -> None:

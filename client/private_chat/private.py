@@ -236,7 +236,10 @@ class Private:
         return f"@{_hexed(await self._account(room))}"
 
     async def _account(self, who: str) -> bytes:
-        """Errors: `InvalidKey`; `RefusedByNode` (E474) for a name that nobody has."""
+        """Resolve a name or address to an account.
+
+        Errors: `InvalidKey`; `RefusedByNode` (E474) for a name that nobody has.
+        """
         return await self._trader.account_of(who.removeprefix("@"))
 
     async def _chat_keys(self, account: bytes, who: str) -> list[bytes]:

@@ -79,9 +79,9 @@ class TradingKey:
         self.nonces = NonceWindow()
 
     def check(self, needed: int, time_ms: int) -> None:
-        """Errors: `KeyNotAuthorized` when it expired or lacks a part of the scope `needed`.
+        """Raise `KeyNotAuthorized` if the key has expired or lacks part of the `needed` scope.
 
-        Nothing is known to be needed for an envelope that is still sealed.
+        `needed` is empty for a sealed envelope, whose actions are not known yet.
         """
         if not self.scope or not (needed or self.scope & _ACTING):
             raise KeyNotAuthorized(

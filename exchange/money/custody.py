@@ -28,7 +28,7 @@ class Custodian(Feature, ABC):
 
     @abstractmethod
     def check_unbound(self, account: Account) -> None:
-        """Errors: `AccountBound` if `leave` could not free all that an account holds at once."""
+        """Raise `AccountBound` if `leave` could not release all of the account's funds at once."""
 
     @abstractmethod
     def give_back(self, account: Account, token: int, units: int, source: bytes) -> None:

@@ -234,8 +234,10 @@ class Fees(Feature):
     # ---- what must hold, and questions --------------------------------------------------------
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if somebody got more or less of the fees than due, or the fee
-        collector does not hold what is left of them."""
+        """Check that every recipient got its share of fees and the collector holds the rest.
+
+        Errors: `StateCorrupt`.
+        """
         owed = [0] * len(self._owed)
         for (_, token, _), millionths in self._earned.items():
             owed[token] += millionths

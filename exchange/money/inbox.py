@@ -259,7 +259,7 @@ def deposited(paid: Iterable[tuple[bytes, int, int]]) -> list[Entry]:
 
 
 def check_chained(previous: bytes, entry: Entry) -> None:
-    """Errors: `EntryMismatch` when `entry` does not continue the running hash `previous`."""
+    """Raise `EntryMismatch` unless `entry` continues the running hash `previous`."""
     if not entry.follows(previous):
         raise EntryMismatch(
             f"entry {entry.index} does not continue the running hash of the entries before it: "

@@ -42,7 +42,7 @@ class NonceWindow:
         return bool(self.gaps >> behind & 1)
 
     def check(self, nonce: int) -> None:
-        """Errors: `NonceUsed` when `nonce` was used or is outside the window."""
+        """Raise `NonceUsed` if `nonce` has been used or is outside the window."""
         if not self.is_free(nonce):
             raise NonceUsed(nonce, self.range)
 

@@ -113,7 +113,7 @@ class Owners(Feature):
                 withdraw(replace(request, action=Withdraw(token, wallet.free, account.address)))
 
     def _check_unbound(self, account: Account) -> None:
-        """Errors: `AccountBound`."""
+        """Raise `AccountBound` if anything prevents the account from being closed."""
         registry, commitments = self.context.registry, self.context.the(Commitments)
         for one in (account, *account.subaccounts.values()):
             if registry is not None and registry.registration(one.address) is not None:
@@ -194,7 +194,7 @@ class Owners(Feature):
             )
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if a key of a broker may do too much."""
+        """Raise `StateCorrupt` if a broker's key has a scope that brokers may not have."""
         for account in self.context.accounts.by_index:
             for public, key in account.keys.items():
                 if key.broker != NOBODY and key.scope & ~BROKER_SCOPES:

@@ -275,7 +275,7 @@ class Rollups(Feature):
         return encode_pool_update(self.commitment, entries, listed)
 
     def _check_owed(self) -> None:
-        """Errors: `StateCorrupt` if what is published is not what the vault owes."""
+        """Raise `StateCorrupt` if the published balances differ from what the vault owes."""
         owed = list(map(add, self.context.supply, self.context.the(WithdrawalQueue).units))
         hidden = [] if self.commitment is None else self.commitment.hidden
         without_shares = hidden[: len(self.context.genesis.tokens)]
@@ -331,7 +331,7 @@ class Rollups(Feature):
         self.replant()
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` when the leaves do not add up, or a change was not noticed."""
+        """Raise `StateCorrupt` if the leaves do not add up or a balance change was missed."""
         accounts, waiting = (
             self.context.accounts.by_index,
             self.context.the(WithdrawalQueue).by_account(),

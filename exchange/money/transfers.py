@@ -68,7 +68,7 @@ class Transfers(Feature):
         return account
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` when an account and its owner do not know each other."""
+        """Raise `StateCorrupt` if an account and its owner do not reference each other."""
         for account in self.context.accounts.by_index:
             owner, number = account.owner, account.number
             known = owner.subaccounts.get(number) if number else account

@@ -116,7 +116,7 @@ class Volumes(Feature):
             self.context.engine.emit(TierChanged(account.address, tier))
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` when the days do not add up, or a tier is not what follows."""
+        """Raise `StateCorrupt` if a total volume or fee tier disagrees with the daily volumes."""
         found: Counter[Account] = Counter()
         for _, traded in self._days:
             found.update(traded)

@@ -124,7 +124,7 @@ class WithdrawalQueue(Feature):
         self._put(self._insisting, request, request.action)
 
     def check_room(self, account: Account, count: int) -> None:
-        """Errors: `TooManyWithdrawals` when the account's owner cannot ask for `count` more."""
+        """Raise `TooManyWithdrawals` if `count` more would exceed the owner's limit."""
         owner = account.owner
         waiting = sum(item.withdrawals for item in (owner, *owner.subaccounts.values()))
         if waiting + count > WITHDRAWALS_PER_OWNER_MAX:

@@ -394,8 +394,11 @@ def _goes_off_at_once(book: Book, entry: Place, action: Conditional) -> bool:
 def check_exits(
     book: Book, account: Account, entry: Place, exits: Sequence[Place | Conditional]
 ) -> None:
-    """Errors: `AuctionMarket`, `WrongExit`, `TriggerReached`, `ReducesNothing`, `InvalidOrder`,
-    `DuplicateClientId`."""
+    """Validate a bracket's exit orders against its entry order.
+
+    Errors: `AuctionMarket`, `WrongExit`, `TriggerReached`, `ReducesNothing`, `InvalidOrder`,
+    `DuplicateClientId`.
+    """
     if book.auction_ms:
         raise AuctionMarket(
             f"{book.symbol} trades in regular auctions, where no exit can wait; "

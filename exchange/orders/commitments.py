@@ -163,7 +163,7 @@ class _Auction:
         self._counts: Counter[Account] = Counter()
 
     def check_room(self, account: Account) -> None:
-        """Errors: `TooManyWaiting` when the owner of the account has no more."""
+        """Raise `TooManyWaiting` if the owner has reached its limit of queued actions."""
         owner = account.owner
         mine = sum(self._counts[one] for one in (owner, *owner.subaccounts.values()))
         if mine >= WAITING_OWNER_ITEMS_MAX:
@@ -172,7 +172,10 @@ class _Auction:
             )
 
     def commit(self, hidden: _Hidden) -> None:
-        """Errors: `TooManyWaiting`."""
+        """Add a commitment to the auction.
+
+        Errors: `TooManyWaiting`.
+        """
         self.check_room(hidden.account)
         if len(self.hidden) >= WAITING_ITEMS_MAX:
             raise TooManyWaiting(
@@ -187,7 +190,10 @@ class _Auction:
         self.hidden[hidden.account, hidden.action.hash] = hidden
 
     def wait(self, request: ActionContext) -> None:
-        """Errors: `TooManyWaiting`."""
+        """Queue an action for the auction.
+
+        Errors: `TooManyWaiting`.
+        """
         self.check_room(request.account)
         if len(self.waiting) >= WAITING_ITEMS_MAX and not isinstance(request.action, _CANCELLING):
             raise TooManyWaiting(

@@ -300,7 +300,10 @@ class Offers(Feature):
 
 
 def _check(book: Book, account: Account, action: Offer) -> None:
-    """Errors: `AuctionMarket`, `InvalidOrder`."""
+    """Validate a private offer.
+
+    Errors: `AuctionMarket`, `InvalidOrder`.
+    """
     order = action.order
     if book.auction_ms:
         raise AuctionMarket(

@@ -446,7 +446,10 @@ class TurnForEveryMarket(Feature):
 
 
 def _check(book: Book, action: ParentAction) -> None:
-    """Errors: `AuctionMarket`, `InvalidOrder`, `PartsTooSmall`."""
+    """Validate a parent order.
+
+    Errors: `AuctionMarket`, `InvalidOrder`, `PartsTooSmall`.
+    """
     order, lifetime = action.order, _LIFETIMES[type(action)]
     if book.auction_ms:
         raise AuctionMarket(

@@ -19,7 +19,7 @@ from outcry.exchange.types.faults import ReducesNothing
 
 
 def check_reduces(order: Place) -> None:
-    """Errors: `ReducesNothing` for a purchase of tokens that is to reduce."""
+    """Raise `ReducesNothing` for a reduce-only buy order in a spot market."""
     if isinstance(order, Reduce) and order.side is Side.BUY:
         raise ReducesNothing(f"a purchase reduces nothing; {ReducesNothing.advice}")
 

@@ -189,7 +189,10 @@ class Trial:
             )
 
     def take(self, action: Action) -> None:
-        """Errors: those with which the action would be refused in its turn; `NotTogether`."""
+        """Simulate the next action of an all-or-none envelope.
+
+        Errors: `NotTogether`, or the error that executing the action would raise.
+        """
         if isinstance(action, Cancel):
             self._leave(self._find(action.market, action.order))
         elif isinstance(action, CancelClient):

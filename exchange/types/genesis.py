@@ -390,7 +390,7 @@ def _check_services(genesis: ExchangeGenesis, budgets: list[Budget]) -> None:
 
 
 def _check_pool(genesis: ExchangeGenesis, terms: PoolTerms) -> None:
-    """Errors: `InvalidGenesis`."""
+    """Raise `InvalidGenesis` if the shielded pool's terms do not fit the genesis."""
     if not genesis.pays_notes:
         raise InvalidGenesis("a pool of private notes needs the second vault")
     if flaw := terms.contradiction(len(genesis.tokens), genesis.chain_id):
@@ -398,7 +398,7 @@ def _check_pool(genesis: ExchangeGenesis, terms: PoolTerms) -> None:
 
 
 def _check_staking(genesis: ExchangeGenesis, staking: StakingGenesis) -> None:
-    """Errors: `InvalidGenesis`."""
+    """Raise `InvalidGenesis` if the staking parameters are inconsistent."""
     operators = staking.operators
     if staking.token >= len(genesis.tokens):
         raise InvalidGenesis(f"token {staking.token}, the one to be staked, does not exist")
@@ -413,7 +413,7 @@ def _check_staking(genesis: ExchangeGenesis, staking: StakingGenesis) -> None:
 
 
 def _check_fees(genesis: ExchangeGenesis, fees: FeeRules) -> None:
-    """Errors: `InvalidGenesis`."""
+    """Raise `InvalidGenesis` if the fee schedule is inconsistent."""
     tiers = fees.tiers
     if fees.volume_token >= len(genesis.tokens):
         raise InvalidGenesis(

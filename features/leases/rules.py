@@ -351,7 +351,10 @@ class Leases(StakedFeature):
         return size <= free
 
     def _pay(self, account: Account, units: int) -> None:
-        """Errors: `InsufficientFunds`."""
+        """Charge an account for a lease.
+
+        Errors: `InsufficientFunds`.
+        """
         self.context.money.check_free(account, self.token, units, "the lease")
         if units:
             self.context.money.pay(account, self._pool, self.token, units)

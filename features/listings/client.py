@@ -85,7 +85,10 @@ def _with_pool_fee(action: OpenMarket, percent: Amount) -> OpenMarketWithPoolFee
 
 
 def _ppm(percent: Amount | None, usual: int) -> int:
-    """Errors: `AmountOffGrid`."""
+    """Convert a percentage to parts per million, or return `usual` if it is None.
+
+    Errors: `AmountOffGrid`.
+    """
     if percent is None:
         return usual
     return amounts.ppm_or_zero(percent)

@@ -182,7 +182,7 @@ class Listings(StakedFeature):
         self.context.engine.emit(MarketOpened(request.source, account.address, number, self.bond))
 
     def _check(self, action: OpenMarket) -> None:
-        """Errors: `MarketRefused`."""
+        """Raise `MarketRefused` if the market cannot be opened."""
         check_terms(action, self.context.genesis, self.context.tokens)
         if action.symbol in self._names:
             raise MarketRefused(
@@ -256,7 +256,7 @@ class Listings(StakedFeature):
         return found
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if a closed market has orders that nobody cancels."""
+        """Raise `StateCorrupt` if a closed market has orders that are not being cancelled."""
         for number in set(self._closed) - set(self._clearing):
             if next(owners_in(self.context.engine.books[number]), None) is not None:
                 raise StateCorrupt(f"market {number} is closed and still has orders")

@@ -135,7 +135,7 @@ def check_terms(
 
 
 def _check_steps(action: OpenMarket, base: Token, quote: Token) -> None:
-    """Errors: `MarketRefused`."""
+    """Raise `MarketRefused` if the lot or tick size is out of range."""
     whole, least = 10**base.decimals, least_lot_units(action.maker_ppm, action.taker_ppm)
     if action.lot_units < least:
         lot = format_units(least, base.decimals)

@@ -82,7 +82,10 @@ class Names(Feature):
             self._call(owner, action.name, request.source)
 
     def _check(self, owner: Account, name: str) -> None:
-        """Errors: `NameTaken`, `NamesResting`."""
+        """Check that the owner may take this name.
+
+        Errors: `NameTaken`, `NamesResting`.
+        """
         other = self._owners.get(name, owner)
         if other is not owner and (other.name == name or name in self.resting(other)):
             raise NameTaken(f"{name} belongs to another owner, or did lately; choose another name")
@@ -127,7 +130,7 @@ class Names(Feature):
             self._left.setdefault(owner, {})[item.name] = item.until_ms
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` when a name is not that of exactly one owner."""
+        """Raise `StateCorrupt` unless every name belongs to exactly one owner."""
         accounts = self.context.accounts.by_index
         known = [(account.name, account) for account in accounts if account.name]
         known += [(name, owner) for owner, left in self._left.items() for name in left]

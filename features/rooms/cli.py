@@ -207,7 +207,10 @@ def _sign(name: str) -> str:
 
 
 async def _check_bond(trader: "Trader") -> None:
-    """Errors: BadParameter, exit code 2, if the account cannot pay the bond; those of `account`."""
+    """Check that the account can pay a room's bond.
+
+    Errors: BadParameter (exit code 2) if it cannot; those of `account`.
+    """
     from outcry.features.rooms.rules import bond_units
 
     bond = bond_units(trader.staking.stake_min)

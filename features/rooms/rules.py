@@ -130,14 +130,20 @@ class Rooms(Feature):
         )
 
     def _own(self, account: Account, name: str) -> Room:
-        """Errors: `NotYourRoom`."""
+        """Return the account's room with this name.
+
+        Errors: `NotYourRoom`.
+        """
         room = self._open.get(name)
         if room is None or room.account is not account:
             raise NotYourRoom(f"#{name} is not a room of this account; {NotYourRoom.advice}")
         return room
 
     def _reserve(self, account: Account) -> None:
-        """Errors: `RoomsFull`, `InsufficientFunds`."""
+        """Reserve the bond for a new room.
+
+        Errors: `RoomsFull`, `InsufficientFunds`.
+        """
         if len(self._open) >= ROOMS_ITEMS_MAX:
             raise RoomsFull(f"{ROOMS_ITEMS_MAX} rooms are open; {RoomsFull.advice}")
         self.context.money.check_free(account, self._token, self.bond, "the bond of a room")

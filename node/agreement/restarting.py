@@ -68,7 +68,10 @@ class StoppedNode:
         snapshots: SnapshotFolder,
         rollup_height: int,
     ) -> None:
-        """Errors: those of `RestartPlan`."""
+        """Load the stored state that a stopped node needs for a joint restart.
+
+        Errors: those of `RestartPlan`.
+        """
         self._index = index
         self._journal = journal
         network = genesis.network_id()

@@ -270,7 +270,10 @@ class _Stream:
             self._refuse(self._middleware.count_mistake(), None if request is None else request.id)
 
     def _count_message(self) -> None:
-        """Errors: `TooManyRequests`."""
+        """Count one incoming message against the stream's rate limit.
+
+        Errors: `TooManyRequests`.
+        """
         second = int(trio.current_time())
         if second != self._second:
             self._second, self._in_second = second, 0
@@ -306,7 +309,11 @@ class _Stream:
             await self._submit(request)
 
     async def _subscribe(self, request: Subscribe) -> None:
-        """Errors: `BadRequest`, `UnknownMarket`, `TooManySubscriptions`, the snapshot's."""
+        """Subscribe to a topic and send its snapshot.
+
+        Errors: `BadRequest`, `UnknownMarket`, `TooManySubscriptions`, or any error from building
+        the snapshot.
+        """
         topic = self._topic(request)
         if topic in self._subscriptions:
             raise BadRequest(
@@ -322,7 +329,10 @@ class _Stream:
             )
 
     def _unsubscribe(self, request: Unsubscribe) -> None:
-        """Errors: `BadRequest`, `UnknownMarket`, `NotSubscribed`."""
+        """End a subscription and acknowledge the request.
+
+        Errors: `BadRequest`, `UnknownMarket`, `NotSubscribed`.
+        """
         topic = self._topic(request)
         subscription = self._subscriptions.pop(topic, None)
         if subscription is None:
@@ -331,7 +341,10 @@ class _Stream:
         self._say(UnsubscribedMessage(**topic.fields(), id=request.id))
 
     async def _submit(self, request: Submit) -> None:
-        """Errors: `BadRequest`, `TooManyRequests`."""
+        """Submit envelopes and reply with their receipts.
+
+        Errors: `BadRequest`, `TooManyRequests`.
+        """
         wires = [unhexed(text) for text in request.envelopes]
         found = await submit_many(self._services, self._client, wires)
         self._say(ReceiptsMessage(request.id, found.results))

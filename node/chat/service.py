@@ -399,7 +399,10 @@ class ChatNode:
 
 
 def _unpack(payload: bytes) -> list[bytes]:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode a payload into its individual chat messages.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     wires: list[bytes] = codec.decode(_Pack, payload, bytes_max=_PACK_BYTES_MAX)
     return wires
 

@@ -68,7 +68,7 @@ def check_genesis(genesis: NetworkGenesis) -> None:
 
 
 def _check_version(version: int) -> None:
-    """Errors: `GenesisInvalid`."""
+    """Raise `GenesisInvalid` if this release does not support the protocol version."""
     from outcry.exchange.protocol import NEWEST  # all rules of the exchange: slow to import
 
     if version > NEWEST:

@@ -222,7 +222,10 @@ def load_network_file(path: Path) -> NetworkPlan:
 
 
 def _read(path: Path) -> str:
-    """Errors: `GenesisInvalid`."""
+    """Read a network file as text.
+
+    Errors: `GenesisInvalid`.
+    """
     try:
         return read_text(path, bytes_max=FILE_BYTES_MAX)
     except OSError as error:
@@ -299,7 +302,7 @@ def _pool_fees(markets: list[MarketSection]) -> list[int] | None:
 
 
 def _check_times(spec: NetworkFile) -> None:
-    """Errors: `Malformed`."""
+    """Raise `Malformed` if a timeout or the dispute window is too short to be safe."""
     # Requests are carried out at once, but the vault hears of it with the next rollup block.
     least_s = 2 * min(SILENCE_MS_MAX // 1_000, spec.epoch_s)
     if min(spec.silence_s, spec.deadline_s) < least_s:
@@ -317,7 +320,10 @@ def _check_times(spec: NetworkFile) -> None:
 def _pool(
     section: PoolSection, ids: Mapping[str, int], tokens: list[genesis.Token], folder: Path
 ) -> genesis.PoolTerms:
-    """Errors: `Malformed`, `KeysUnusable`."""
+    """Build the shielded pool's terms from its section of the network file.
+
+    Errors: `Malformed`, `KeysUnusable`.
+    """
 
     def in_units(amounts: Mapping[str, AmountSetting]) -> dict[str, int]:
         named = ((tokens[_id(ids, symbol.upper())], amount) for symbol, amount in amounts.items())
@@ -339,7 +345,10 @@ def _keys(path: Path) -> ValidatorGenesis:
 def _market(
     section: MarketSection, ids: Mapping[str, int], tokens: list[genesis.Token]
 ) -> genesis.Market:
-    """Errors: `Malformed`."""
+    """Build a market from its section of the network file.
+
+    Errors: `Malformed`.
+    """
     base, quote = _id(ids, section.base), _id(ids, section.quote)
     lot_units = parse_units(section.lot, tokens[base].decimals)
     try:
@@ -371,7 +380,10 @@ def _changed(usual: R, overrides: dict[str, Any]) -> R:
 
 
 def _id(ids: Mapping[str, int], symbol: str) -> int:
-    """Errors: `Malformed`."""
+    """Return the id of the token with this symbol.
+
+    Errors: `Malformed`.
+    """
     if symbol not in ids:
         raise Malformed(f"there is no token {symbol}, only {', '.join(ids)}")
     return ids[symbol]

@@ -184,7 +184,10 @@ class Intake:
         return await self._lane.run_batch(sign, taken)
 
     def _sign(self, taken: Taken) -> Receipt:
-        """Errors: `ReceiptMissing`."""
+        """Sign the receipt for an accepted envelope.
+
+        Errors: `ReceiptMissing`.
+        """
         try:
             return sign_receipt(self._key, self._domain.network, *taken)
         except SignerAway as fault:
@@ -473,7 +476,7 @@ class Intake:
         return verdict
 
     def _check_seal_time(self, admitted: Admitted) -> None:
-        """Errors: `BadSeal` for what might get its place only when its seal is too old."""
+        """Raise `BadSeal` if the envelope's seal might expire before it is sequenced."""
         envelope, groups = admitted.transaction, self._unsealing.groups
         if self.driver is None or not isinstance(envelope, SealedEnvelope):
             return

@@ -80,7 +80,10 @@ class Screening:
         return await lane.run_batch(check, wires, at_once_max)
 
     def _vouch(self, admitted: Admitted, secret: bytes) -> None:
-        """Errors: `BadSeal`, `BadBox`."""
+        """Verify a sealed envelope against the newest validator group, and vouch for it.
+
+        Errors: `BadSeal`, `BadBox`.
+        """
         self._unsealing.vouch(admitted, self._unsealing.groups.newest, secret)
 
     def _try_box(self, admitted: Admitted, secret: bytes) -> None:

@@ -40,6 +40,9 @@ def encode_signers(signers: Signers) -> bytes:
 
 
 def decode_signers(wire: bytes) -> Signers:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode a `Signers` record.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     found: Signers = codec.decode(Signers, wire, bytes_max=SIGNERS_BYTES_MAX)
     return found

@@ -127,12 +127,18 @@ Answer = Standing | Signature | Refusal
 
 
 def decode_question(data: bytes) -> Question:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode a request to the remote signer.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     found: Question = codec.decode(Question, data, bytes_max=MESSAGE_BYTES_MAX)  # type: ignore[arg-type]
     return found
 
 
 def decode_answer(data: bytes) -> Answer:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode a response from the remote signer.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     found: Answer = codec.decode(Answer, data, bytes_max=MESSAGE_BYTES_MAX)  # type: ignore[arg-type]
     return found

@@ -296,7 +296,10 @@ def _slot(item: Heard) -> bytes:
 
 
 def _ask(channel: Channel, question: Question) -> Answer:
-    """Errors: `ChannelBroken`."""
+    """Send a request to the remote signer and return its response.
+
+    Errors: `ChannelBroken`.
+    """
     channel.send(codec.encode(question))
     try:
         return decode_answer(channel.receive())

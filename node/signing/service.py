@@ -59,7 +59,10 @@ class Service:
     """A remote signer's server; it listens as soon as it is made."""
 
     def __init__(self, guard: Guard, secret: bytes, listen: tuple[str, int]) -> None:
-        """Errors: OSError if the port cannot be had."""
+        """Start listening for connections.
+
+        Errors: OSError if the port cannot be bound.
+        """
         self._guard = guard
         self._secret = secret
         self._open: set[socket.socket] = set()

@@ -82,7 +82,10 @@ class _GuardedNoise(NoiseTransport):
         self._limiter = limiter
 
     async def secure_inbound(self, conn: IRawConnection) -> ISecureConn:
-        """Errors: `HandshakesExceeded`, those of libp2p."""
+        """Perform an inbound Noise handshake, subject to the rate limit.
+
+        Errors: `HandshakesExceeded`, those of libp2p.
+        """
         self._limiter.check_keys(remote_host(conn))
         return await super().secure_inbound(conn)
 

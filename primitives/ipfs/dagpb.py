@@ -98,7 +98,10 @@ def _encode_link(link: NodeLink) -> bytes:
 
 
 def _decode_link(data: bytes) -> NodeLink:
-    """Errors: `NotDagPb`, ValueError."""
+    """Decode one link of a DAG-PB node.
+
+    Errors: `NotDagPb`, ValueError.
+    """
     found = list(islice(protobuf.read(data), _SIZE + 1))  # one more than there can be
     fields = [field for field, _ in found]
     values = dict(found)

@@ -200,7 +200,10 @@ PoolEntry: TypeAlias = (
 
 
 def decode_entry(wire: bytes) -> PoolEntry:
-    """Errors: `Malformed`, `Oversized`."""
+    """Decode an entry of the shielded pool's log.
+
+    Errors: `Malformed`, `Oversized`.
+    """
     entry: PoolEntry = codec.decode(
         PoolEntry,  # type: ignore[arg-type]  # a union is a form, not a class
         wire,

@@ -82,7 +82,10 @@ class _GrowingTree:
         return from_word(bytes(top[:])) if top else self._edge()[-1]
 
     def append(self, leaves: Sequence[int]) -> None:
-        """Errors: ValueError if one is no scalar or has no room; then nothing changed."""
+        """Append leaves to the tree.
+
+        Errors: ValueError if a leaf is not a scalar or does not fit. The tree is then unchanged.
+        """
         room = CHILDREN ** (len(self._levels) - 1) - self._size
         if len(leaves) > room:
             raise ValueError(f"the tree has room for {room} more leaves, not for {len(leaves)}")
@@ -114,7 +117,10 @@ class Frontier(_GrowingTree):
     """The note tree's frontier: just enough nodes to append leaves and compute the root."""
 
     def __init__(self, size: int = 0, nodes: Sequence[int] = ()) -> None:
-        """Errors: ValueError if a frontier of this `size` cannot have these `nodes`."""
+        """Restore a frontier from its size and nodes.
+
+        Errors: ValueError if `nodes` does not match `size`.
+        """
         counts = [count % CHILDREN for count in _finished(size, DEPTH)]
         if len(nodes) != sum(counts):
             raise ValueError(f"{size} leaves need {sum(counts)} nodes, not {len(nodes)}")
@@ -126,7 +132,10 @@ class Frontier(_GrowingTree):
         return tuple(_scalars(b"".join(level[:] for level in self._levels)))
 
     def append(self, leaves: Sequence[int]) -> None:
-        """Errors: ValueError if one is no scalar or has no room; then nothing changed."""
+        """Append leaves to the tree.
+
+        Errors: ValueError if a leaf is not a scalar or does not fit. The tree is then unchanged.
+        """
         super().append(leaves)
         self._levels = [bytearray(_orphans(level)) for level in self._levels]
 

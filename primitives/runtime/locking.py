@@ -66,7 +66,11 @@ class FileLock:
     """A lock on `<path>.lock`, held until `release` or the end of the process, however it ends."""
 
     def __init__(self, path: Path, in_use: Callable[[Path, str], LocalFault]) -> None:
-        """Errors: what `in_use(path, process id)` makes, when another process holds it."""
+        """Acquire the lock for `path`.
+
+        Errors: the exception returned by `in_use(path, process_id)`, if another process holds the
+        lock.
+        """
         lock = path.with_name(path.name + ".lock")
         self._descriptor = os.open(lock, os.O_RDWR | os.O_CREAT, 0o644)
         is_ours = try_lock(self._descriptor)

@@ -62,7 +62,10 @@ class Butterflies(NamedTuple):
 
 
 def butterflies(group: Group, first: bytes, second: bytes) -> Butterflies:
-    """Errors: ValueError unless both are equally many points of the curve."""
+    """Compute the FFT butterfly of each pair of curve points.
+
+    Errors: ValueError unless both inputs hold the same number of valid points.
+    """
     both, count = bytearray(2 * len(first)), group.count(first)
     function = f"{group.name}_butterflies"
     if len(second) != len(first) or not kernel.call(function, both, first, second, count):

@@ -72,7 +72,7 @@ class Standing(NamedTuple):
         return min(len(self.first.receipts), len(self.present.receipts)) >= CONTRIBUTORS_MIN
 
     def expect(self, account: bytes) -> None:
-        """Errors: `ContributorMissing` unless it has contributed to both rounds."""
+        """Raise `ContributorMissing` unless the account has contributed to both rounds."""
         for name, chain in (("first", self.first), ("second", self.second)):
             if chain is None or account not in chain.receipts:
                 raise ContributorMissing(

@@ -34,7 +34,10 @@ class Deployer(Closing):
     """One key that deploys, mints and gives gas money on one chain."""
 
     def __init__(self, endpoint: str, key: bytes) -> None:
-        """Errors: `ChainUnreachable` when `endpoint` does not answer."""
+        """Connect to the chain on which to deploy.
+
+        Errors: `ChainUnreachable` when `endpoint` does not answer.
+        """
         self._endpoints = Endpoints([endpoint])
         self._web3 = self._endpoints.web3()
         self.chain_id = self._web3.eth.chain_id

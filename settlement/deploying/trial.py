@@ -108,7 +108,7 @@ def unsound_tokens(web3: Web3, deployment: Deployment) -> dict[str, str]:
 
 
 def _check_counted(web3: Web3, token: TokenDeployment) -> None:
-    """Errors: `TokenUnsound` for a token whose balances move by themselves."""
+    """Raise `TokenUnsound` for a rebasing token, whose balances change without transfers."""
     for function in _SHARES:
         argument = 1 if "(uint256)(" in function else checksum_address(_RECEIVER)
         try:

@@ -9,7 +9,7 @@ class Violation(Exception):
 
 
 def require(condition: object, sentence: str) -> None:
-    """Errors: `Violation` with this `sentence`, unless the `condition` holds."""
+    """Raise `Violation` with the message `sentence` unless `condition` is true."""
     if not condition:
         raise Violation(sentence)
 

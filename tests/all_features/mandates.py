@@ -126,7 +126,10 @@ class Mandates:
             mandate.left.update(dict(self._bond("void")))
 
     def _read_transaction(self, item: Admitted, time_ms: int) -> None:
-        """Errors: `Violation` if a key has signed it that its owner has not authorized for that."""
+        """Record what a transaction authorizes.
+
+        Errors: `Violation` if it is signed by a key that lacks the owner's authorization.
+        """
         match signed := item.transaction:
             case Authorization():
                 self._know(signed.account)

@@ -136,7 +136,7 @@ class RollupReader:
         self._waiting: Counter[tuple[bytes, bytes, int, int]] = Counter()
 
     def check(self, result: BlockResult) -> None:
-        """Errors: `Violation`."""
+        """Raise `Violation` if a rollup block disagrees with the ledger."""
         owner_of = self._ledger.mandates.owner_of
         for event in result.events:
             if type(event) is Withdrawn:

@@ -101,7 +101,7 @@ class Proportion:
         self._costly: deque[bool] = deque(maxlen=RECENT_BLOCKS)
 
     def check(self, steps: int, block: BlockInput, result: BlockResult) -> None:
-        """Errors: `Violation`."""
+        """Raise `Violation` if too many blocks cost more than their inputs and events explain."""
         inputs = sum(1 + len(getattr(item, "actions", ())) for item in block.transactions)
         inputs += max((len(seen.entries) for _, seen in block.observations), default=0)
         allowed = FREE_STEPS + INPUT_STEPS * inputs + EVENT_STEPS * len(result.events)

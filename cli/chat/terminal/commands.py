@@ -111,7 +111,7 @@ class Commands:
         return line
 
     def check_own(self, line: Line) -> None:
-        """Errors: `Misused` for a message of another account."""
+        """Raise `Misused` if the message belongs to another account."""
         if line.account != self.trader.address:
             who = self.session.conversation.who("0x" + line.account.hex())
             raise Misused(f"only {who} can change that message; to hide it, use /block or /hide")

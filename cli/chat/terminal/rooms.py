@@ -182,7 +182,7 @@ class PrivateRoom:
 
 
 async def check_room(room: Room) -> None:
-    """Errors: BadParameter for an unknown public room, and for a conversation with yourself."""
+    """Raise BadParameter for an unknown public room or a conversation with yourself."""
     if is_private(room.name):
         who = room.name.removeprefix("@")
         if who != room.name and await room.viewer.names.account_of(who) == speaker(room).address:

@@ -147,7 +147,10 @@ class _Run:
             return await self._report(http, watch, injection, orders, first)
 
     async def _fund(self, http: httpx.AsyncClient, accounts: list[Account]) -> None:
-        """Errors: `ChaosFailed` when the exchange does not credit what was deposited in time."""
+        """Fund the accounts that will send orders.
+
+        Errors: `ChaosFailed` if the deposits are not credited in time.
+        """
         with trio.move_on_after(2 * FUNDING_S_MAX):
             try:
                 await fund(http, self._cluster.state, self._genesis, accounts, self._progress)

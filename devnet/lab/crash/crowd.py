@@ -138,7 +138,10 @@ class _Crowd:
         self._outcomes = Outcomes()
 
     async def open(self, size: int) -> None:
-        """Errors: `PriceNotGood`."""
+        """Close the crowd's positions and open new ones.
+
+        Errors: `PriceNotGood`.
+        """
         await self._close()
         sign = 1 if self._losing is Side.BUY else -1
         wanted = holders(size, sign * self._lots(POSITION_DOLLARS), self._view.leverage_max)

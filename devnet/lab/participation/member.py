@@ -255,7 +255,10 @@ class Member:
         return out
 
     def _write(self, entries: Iterable[consensus.Entry]) -> None:
-        """Errors: `JournalContradiction` when something is signed twice in one slot."""
+        """Write entries to the simulated journal.
+
+        Errors: `JournalContradiction` when something is signed twice in one slot.
+        """
         for entry in entries:
             slots = self._disk.journal.setdefault(entry.kind, {})
             if (

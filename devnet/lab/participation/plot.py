@@ -57,7 +57,7 @@ class Panel:
 
 
 def require_matplotlib() -> None:
-    """Errors: `PlotLibraryMissing`."""
+    """Raise `PlotLibraryMissing` if matplotlib is not installed."""
     try:
         import matplotlib  # noqa: F401
     except ImportError:

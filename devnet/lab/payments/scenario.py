@@ -121,7 +121,10 @@ async def run_scenario(cluster: Cluster, scenario: Scenario, progress: Progress)
 
 
 def _cheater(cluster: Cluster, name: str) -> NodeState:
-    """Errors: `UnknownNode`, `NotRunning`."""
+    """Select the validator that will cheat, by default the last running one.
+
+    Errors: `UnknownNode`, `NotRunning`.
+    """
     validators = [node for node in cluster.state.nodes if node.role == "validator"]
     stopped = cluster.stopped()
     running = [node for node in validators if node.name not in stopped]

@@ -114,7 +114,10 @@ def _threads(client: Any, address: str) -> int:
 
 
 def _distributed() -> Any:
-    """Errors: `DaskMissing`."""
+    """Import and return `dask.distributed`.
+
+    Errors: `DaskMissing`.
+    """
     try:
         return import_module("dask.distributed")
     except ImportError as error:
@@ -122,7 +125,10 @@ def _distributed() -> Any:
 
 
 def _connect(distributed: Any, address: str) -> Any:
-    """Errors: `DaskUnreachable`."""
+    """Connect to a Dask scheduler.
+
+    Errors: `DaskUnreachable`.
+    """
     try:
         asyncio.run(_greet(distributed, address))
         return distributed.Client(address, timeout=CONNECT_TIMEOUT_S)

@@ -105,7 +105,10 @@ class Disk:
         return str(path) in self._files
 
     def connect(self, path: Path) -> apsw.Connection:
-        """Errors: `apsw.IOError` while the power is off."""
+        """Open a SQLite database on the simulated disk.
+
+        Errors: `apsw.IOError` while the power is off.
+        """
         return apsw.Connection(f"/{self._number}{path}", vfs=_VFS_NAME)
 
     def sync_directory(self, _path: Path) -> None:
@@ -210,7 +213,10 @@ class Disk:
         return name in self._files
 
     def write(self, file: SimulatedFile, data: bytes, offset: int) -> None:
-        """Errors: `apsw.FullError`."""
+        """Write to a simulated file.
+
+        Errors: `apsw.FullError`.
+        """
         end = offset + len(data)
         grows = end - len(file.content)
         if grows > 0 and self.bytes_max is not None and self._size() + grows > self.bytes_max:

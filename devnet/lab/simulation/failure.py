@@ -74,7 +74,10 @@ def write_failure(directory: Path, world: World) -> Path:
 
 
 def read_failure(path: Path) -> Failure:
-    """Errors: `FailureUnreadable`."""
+    """Load a failed simulation from a file.
+
+    Errors: `FailureUnreadable`.
+    """
     try:
         if path.stat().st_size > FILE_BYTES_MAX:
             raise FailureUnreadable(f"{path} has more than {FILE_BYTES_MAX} bytes")

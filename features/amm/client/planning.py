@@ -110,8 +110,10 @@ class Planner:
         self._target = request.price or self._suggested_price()
 
     def plan(self) -> PositionPlan:
-        """Errors: `InvalidRange`, `NoRoute`, `PoolPriceMoved`, `DepositTooSmall`,
-        `CoverRefused`."""
+        """Compute the amounts and actions that open the requested position.
+
+        Errors: `InvalidRange`, `NoRoute`, `PoolPriceMoved`, `DepositTooSmall`, `CoverRefused`.
+        """
         request, grid = self._request, self._grid
         bounds = request.lower, request.upper
         swap = self._balancing_swap() if request.may_swap else None

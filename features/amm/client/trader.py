@@ -210,7 +210,10 @@ class AmmTrader(AmmViewer, TraderNamespace):
 
 
 def _bounds(snapshot: PoolSnapshot, low: Amount, high: Amount) -> tuple[int, int]:
-    """Errors: `AmountOffGrid`, `InvalidRange`."""
+    """Round a price range to the pool's tick spacing.
+
+    Errors: `AmountOffGrid`, `InvalidRange`.
+    """
     grid, spacing = snapshot.grid, snapshot.pool.spacing
     lower, upper = bound_of(grid, low, spacing), bound_of(grid, high, spacing)
     if lower >= upper:

@@ -123,7 +123,10 @@ class AmmViewer(Namespace):
         return quote
 
     def _route(self, symbols: Sequence[str], token: int, last: int) -> Route:
-        """Errors: `UnknownSymbol`, `InvalidRoute`."""
+        """Convert market symbols into a route from `token` to `last`.
+
+        Errors: `UnknownSymbol`, `InvalidRoute`.
+        """
         route: Route = ()
         for number, market in map(self._client._known.find, symbols):
             if market.is_perpetual or number in route or token not in (market.base, market.quote):

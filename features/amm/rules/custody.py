@@ -160,7 +160,7 @@ class Custody:
         return found
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if a value is out of date, or the pools cannot pay all claims."""
+        """Raise `StateCorrupt` if a valuation is stale or the pools cannot pay all claims."""
         self.revalued()
         for account in {*self._claims, *self._cover}:
             if self._values[account] != self._value(account):

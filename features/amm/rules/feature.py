@@ -200,8 +200,10 @@ class Amm(Custodian):
     # ---- what must hold, and what is kept -----------------------------------------------------
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if the liquidity in range is not that of the positions, or see
-        `QuoteGuard.audit` and `Custody.audit`."""
+        """Raise `StateCorrupt` if a pool's in-range liquidity does not match its positions.
+
+        This also runs `QuoteGuard.audit` and `Custody.audit`.
+        """
         for pool in self.pools.values():
             point, positions = pool.curve.point, pool.positions.values()
             in_range = (one.liquidity for one in positions if one.lower <= point.tick < one.upper)

@@ -19,7 +19,10 @@ SHOWN_REWARDS_MAX: Final = 1_000  # of one sponsor; further ones are listed only
 
 
 def _amm(exchange: Exchange) -> Amm:
-    """Errors: `NoLiquidityPool` before the upgrade."""
+    """Return the exchange's AMM feature.
+
+    Errors: `NoLiquidityPool` before protocol version 7.
+    """
     amm = exchange.context.get(Amm)
     if amm is None:
         raise NoLiquidityPool(

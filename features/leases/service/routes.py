@@ -51,7 +51,10 @@ async def read_leases(call: Call[FileQuery, Nothing]) -> LeasesOfFile:
 
 
 def _leases(node: NodeInterface) -> Leases:
-    """Errors: `NoStaking`."""
+    """Return the exchange's storage leases.
+
+    Errors: `NoStaking`.
+    """
     if node.exchange.leases is None:
         raise NoStaking
     return node.exchange.leases

@@ -97,7 +97,10 @@ def settle(
 
 
 def _keeper_of(path: Path) -> "Keeper":
-    """Errors: `ConfigInvalid`, `WatchKeysUnusable`, those of the keystore."""
+    """Load the watch keys of the node whose configuration is at `path`.
+
+    Errors: `ConfigInvalid`, `WatchKeysUnusable`, those of the keystore.
+    """
     from outcry.features.loans.service.keeping import keeper_from, kept_at
     from outcry.node.config import load_config
     from outcry.node.keys import load_keys

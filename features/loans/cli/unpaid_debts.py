@@ -25,7 +25,10 @@ class DebtSettlement:
     def __init__(
         self, exits: Exits, loans: LoanExit, keeper: Keeper | None, owner: Wallet | None
     ) -> None:
-        """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""
+        """Scan the pool's log for the positions whose debts can be settled.
+
+        Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain.
+        """
         self._exits, self._loans, self._way = exits, loans, loans.way
         wires = self._way.last.entries
         own = [] if owner is None else NoteExit(self._way, owner).positions

@@ -159,7 +159,10 @@ class Borrower(GoalRunner):
     # Opening
 
     async def _watch_key(self) -> bytes:
-        """Errors: `NotOpened`."""
+        """Wait for the validators' watch key and return it.
+
+        Errors: `NotOpened`.
+        """
 
         async def ask() -> str | None:
             loans = await self._viewer.loans()
@@ -182,7 +185,7 @@ class Borrower(GoalRunner):
         return next(rich, terms.token)
 
     async def _check_fee(self, token: int, fee: int) -> None:
-        """Errors: `NotesTooSmall`."""
+        """Raise `NotesTooSmall` if the wallet's notes cannot pay the fee."""
         async with self._holdings.newest(RECENT_S) as wallet:
             held = most_at_once(wallet.notes(), token)
         if held < fee:
@@ -292,7 +295,7 @@ class Borrower(GoalRunner):
         return shares
 
     def _check_debt(self, before: Position, basis: Basis, shares: int) -> None:
-        """Errors: `NotCovered`."""
+        """Raise `NotCovered` if the collateral would not cover the changed debt."""
         if shares > 0 and not any(before.pledges):
             raise NotCovered("the position is empty; add collateral first: outcry loan add")
         if basis.spare(replace(before, debt=before.debt + shares), is_relief=shares < 0) < 0:
@@ -340,7 +343,10 @@ def _standing(state: PlanningState, number: int) -> tuple[Position, Basis]:
 
 
 def _chosen(wallet: Wallet, number: int | None) -> OwnPosition:
-    """Errors: `NoSuchPosition`."""
+    """Return the position with this number, or the wallet's only position.
+
+    Errors: `NoSuchPosition`.
+    """
     found = wallet.positions()
     if not found:
         raise NoSuchPosition("the wallet has no position; open one with: outcry loan open")

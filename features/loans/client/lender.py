@@ -94,7 +94,10 @@ class Lender(GoalRunner):
         return await self._pursue(Strategy(aim, relayers, self._calm_loans, size, step))
 
     async def _calm_loans(self) -> LoansView:
-        """Errors: `LendersWait`, before notes are merged for nothing."""
+        """Return the state of the lending pool, provided that lending is not suspended.
+
+        Errors: `LendersWait`, raised early to avoid merging notes needlessly.
+        """
         loans = await self._viewer.loans()
         if loans.is_selling:
             raise LendersWait(f"seized collateral is on sale; {LendersWait.advice}")
@@ -105,7 +108,10 @@ class Lender(GoalRunner):
         raise LendersWait(f"another round may follow in seconds; {LendersWait.advice}")
 
     def _check_redemption(self, state: PlanningState, shares: int, held: int) -> None:
-        """Errors: `AmountUnfit`, `LendersShort`."""
+        """Check that the wallet can redeem this many shares.
+
+        Errors: `AmountUnfit`, `LendersShort`.
+        """
         token, lenders, fee = state.loans.token, state.loans.lenders, state.fee
         units, own = lenders.units_for(shares), self._text(token, lenders.units_for(held))
         if not state.wallet.notes(state.loans.shares):

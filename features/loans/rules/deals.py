@@ -201,7 +201,7 @@ class Deals:
         return case._replace(rate=rate, spare_entries=SPARE_ENTRIES)
 
     def _check_room(self, deal: Deal) -> None:
-        """Errors: `TreeFull`."""
+        """Raise `TreeFull` if the note tree has no room for the deal."""
         spare, is_way_out = self.spare, self._is_way_out(deal)
         if spare is None or not is_way_out:
             self._notes.check_room(DEAL_LEAVES_MAX - SPARE_LEAVES * is_way_out)
@@ -222,7 +222,10 @@ class Deals:
         return units // self._terms.dollar
 
     def _check_conversion(self, deal: Deal, operation: Conversion) -> None:
-        """Errors: `DeedMalformed`, `LendersWait`, `PoolShort`, `LendersShort`."""
+        """Validate a conversion between the lent token and lending shares.
+
+        Errors: `DeedMalformed`, `LendersWait`, `PoolShort`, `LendersShort`.
+        """
         terms, lenders = self._terms, self._lenders
         if {deal.token, operation.into} != {terms.token, terms.shares}:
             raise _malformed("lenders take the lent token for shares, and shares for it")
@@ -238,7 +241,10 @@ class Deals:
             self._check_cash(lenders.units_for(deal.out))
 
     def _check_change(self, deal: Deal, change: Change) -> None:
-        """Errors: `DeedMalformed`, `PricesMoved`, `PoolShort`, `LendersShort`."""
+        """Validate a change to a position's collateral or debt.
+
+        Errors: `DeedMalformed`, `PricesMoved`, `PoolShort`, `LendersShort`.
+        """
         if change.slot != self._terms.slot_of(deal.token):
             raise _malformed(f"token {deal.token} does not have this slot")
         if deal.token == self._terms.token:

@@ -165,7 +165,7 @@ class Loans(LoanFeature):
         return self.sale.reserved()
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if the log gives other debts or shares than the lenders count."""
+        """Raise `StateCorrupt` if the lenders' debt or share totals disagree with the log."""
         owed = shares = 0
         for entry in map(decode_entry, self._notes.entries):
             shares += sum(units for token, units in hidden_by(entry) if token == self.terms.shares)

@@ -83,8 +83,11 @@ class Rounds:
         context.engine.emit(RoundHeld(request.source, liquidator, len(positions), entry))
 
     def _check(self, round_: Liquidate, liquidator: bytes, _height: int) -> Case:
-        """Errors: `PoolClosed`, `NotAScalar`, `NoteSpent`, `RootUnknown`, `PricesMoved`,
-        `RoundMalformed`, `PoolShort`."""
+        """Validate a liquidation round, and return the proofs to verify.
+
+        Errors: `PoolClosed`, `NotAScalar`, `NoteSpent`, `RootUnknown`, `PricesMoved`,
+        `RoundMalformed`, `PoolShort`.
+        """
         notes, takings = self._notes, round_.takings
         key = notes.open_terms().keys.liquidation
         words = (word for one in takings for word in (one.nullifier, one.leaf, one.sums))
@@ -115,7 +118,10 @@ class Rounds:
             self._notes.check_hidden(token, units)
 
     def _check_unpriced(self, round_: Liquidate) -> None:
-        """Errors: `PricesMoved`. Only the sums of one position show that nothing is left."""
+        """Raise `PricesMoved` if a round seizes too much collateral that has no reliable price.
+
+        Seizing everything is allowed, but only the totals of a single position can show that.
+        """
         sums = round_.taken, round_.debt, round_.quote
         is_all = len(round_.takings) == 1 and cover.takes_all(*sums)
         if not is_all and not cover.is_minor(*sums, self._quotes.unpriced(round_.quote)):

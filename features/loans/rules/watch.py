@@ -143,7 +143,7 @@ class Watch:
     # ---- positions ----------------------------------------------------------------------------
 
     def check_key(self, public: bytes) -> None:
-        """Errors: `NotWatched` unless a new position may be sealed to this key."""
+        """Raise `NotWatched` unless a new position may be sealed to this key."""
         if public != self.public:
             raise NotWatched(f"this is not the validators' watch key; {NotWatched.advice}")
 

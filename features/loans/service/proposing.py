@@ -95,7 +95,10 @@ class Proposer:
     async def _propose(
         self, provers: Provers, batch: list[bytes], quote: Quote, blocks: Blocks
     ) -> None:
-        """Errors: those of a block that would refuse it; `CarrierBusy`; `Untrue`."""
+        """Prove and submit a liquidation round for a batch of positions.
+
+        Errors: `CarrierBusy`, `Untrue`, or the error with which a block would reject the round.
+        """
         exchange, liquidator, began = self._exchange, self._account.address, monotonic()
         if not self._account.has_bond():
             raise CarrierBondMissing(

@@ -21,7 +21,10 @@ BIDS_PER_TOKEN_ITEMS_MAX: Final = 1_000  # in one answer; more are on the next p
 
 
 def _loans_of(exchange: Exchange) -> Loans:
-    """Errors: `NoLoans`, `PoolClosed`."""
+    """Return the exchange's loans feature.
+
+    Errors: `NoLoans`, `PoolClosed`.
+    """
     if exchange.loans is None:
         raise NoLoans
     open_pool(exchange)

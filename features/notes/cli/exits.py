@@ -36,7 +36,10 @@ class NoteExit:
     yet, and all `positions` of the wallet with this `account`, as of the last rollup block."""
 
     def __init__(self, way: PoolExit, owner: Wallet) -> None:
-        """Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain."""
+        """Scan the pool's log for the owner's notes.
+
+        Errors: `PoolLogDiffers`, `KernelMissing`, and those of the chain.
+        """
         self.way, self.account = way, owner.account
         self._key = spending_key_of(owner)
         self._wallet = notes.Wallet(self._key.viewing)

@@ -149,7 +149,10 @@ def _print_true(result: dict[str, Any], more: dict[str, str]) -> None:
 
 
 def _accounts_in(path: Path) -> "AssociationSet":
-    """Errors: `ListUnusable`; BadParameter, exit code 2."""
+    """Read an association set from a file of addresses.
+
+    Errors: `ListUnusable`; BadParameter, exit code 2.
+    """
     from outcry.features.notes.lib.association import AssociationSet
 
     return AssociationSet.parse(read_file(path, LIST_BYTES_MAX))

@@ -78,7 +78,10 @@ def shield(
 
 
 async def _all_but_the_fee(trader: "Trader", token: str) -> str:
-    """Errors: `NoPool`; BadParameter if nothing is left."""
+    """Return the account's free balance minus the shielding fee, as text.
+
+    Errors: `NoPool`; BadParameter if nothing is left.
+    """
     from outcry.client.genesis import find_token
     from outcry.features.notes.client.faults import NoPool
 

@@ -164,7 +164,10 @@ class ProvenLog:
             raise LogUnproven(self._nodes.endpoints[0], str(error)) from None
 
     async def _signed(self) -> PoolCounters:
-        """Errors: those of `_UNPROVEN`."""
+        """Fetch the pool's counters from a state that the validators signed.
+
+        Errors: those of `_UNPROVEN`.
+        """
         signed = await self._viewer.proven_counter(_COUNTER)
         if signed is None:
             raise ValueError("the signed state has no pool")
@@ -262,7 +265,10 @@ def _page_file(number: int) -> str:
 
 
 def _named_keys(data: bytes, digest: bytes) -> VerifyingKeys:
-    """Errors: those of `_UNPROVEN`, unless these are the keys with this digest."""
+    """Decode verifying keys, and check that they match `digest`.
+
+    Errors: those of `_UNPROVEN`.
+    """
     keys = codec.decode(VerifyingKeys, data, bytes_max=len(data))
     if keys.digest() != digest:
         raise ValueError("the validators signed other keys")

@@ -83,7 +83,10 @@ class NodeRelayer:
 
     @asynccontextmanager
     async def _connected(self) -> AsyncIterator[Nodes]:
-        """Errors: `Unanswered` if the work in here takes too long, however slowly bytes come."""
+        """Connect to the relayer, with a deadline for the whole `with` block.
+
+        Errors: `Unanswered` if the deadline passes, even while bytes are still arriving.
+        """
         with trio.move_on_after(EXECUTED_DEADLINE_S):
             async with open_nodes(self.endpoint) as node:
                 yield node

@@ -249,7 +249,7 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
             )
 
     async def _check_day(self, token: int, units: int) -> None:
-        """Errors: `DayLimitReached`, before notes are merged for nothing."""
+        """Raise `DayLimitReached` up front, to avoid merging notes for a refused withdrawal."""
         may_leave = (await self._viewer.pool()).tokens[token].may_leave
         if units > may_leave:
             raise DayLimitReached(
@@ -272,7 +272,10 @@ async def _nothing(_units: int, _fee: int) -> None:
 
 
 def _check_account(to: object) -> None:
-    """Errors: `InvalidKey`, above all for text, which is how `pay` takes its address."""
+    """Raise `InvalidKey` unless `to` is an address in bytes.
+
+    Passing a string is an easy mistake, because `pay` takes its address as text.
+    """
     if not isinstance(to, bytes) or len(to) != ADDRESS_BYTES:
         raise InvalidKey(
             f"an account is given as {ADDRESS_BYTES} bytes; convert its text with parse_address"

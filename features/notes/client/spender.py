@@ -105,7 +105,10 @@ class Spender:
     async def _relayers(
         self, token: int, allowed: int | None, surcharge: Surcharge | None
     ) -> list[Relayer]:
-        """Errors: `NoCarrier`, `CarrierTooDear`."""
+        """Return the relayers whose fees are within the limit.
+
+        Errors: `NoCarrier`, `CarrierTooDear`.
+        """
         exchange = self._viewer.genesis.exchange
         if allowed is None:
             allowed = fee_allowed(exchange.tokens[token], await self._pool.network_fee(token))

@@ -42,7 +42,10 @@ class AssociationSet:
     """An association set of `accounts`, ascending; input order and repeats do not change `root`."""
 
     def __init__(self, accounts: Iterable[bytes]) -> None:
-        """Errors: `ListUnusable`."""
+        """Build the Merkle tree of a set of accounts.
+
+        Errors: `ListUnusable`.
+        """
         self.accounts = sorted(set(accounts) - {GIVEN_UP})
         if not 0 < len(self.accounts) <= ACCOUNTS_MAX:
             raise ListUnusable(f"a list has 1 to {ACCOUNTS_MAX} accounts, not {len(self.accounts)}")
@@ -105,7 +108,7 @@ class Association(Record):
     def check(
         self, network: bytes, entry: PoolEntry, accounts: AssociationSet, keys: VerifyingKeys
     ) -> None:
-        """Errors: `FalseDisclosure` unless it holds for this entry and these accounts."""
+        """Raise `FalseDisclosure` unless the proof is valid for this entry and these accounts."""
         if self.root != to_word(accounts.root):
             raise FalseDisclosure("this proof is for another list of accounts; ask for that list")
         if not _shows_origin(entry):

@@ -294,7 +294,7 @@ class Notes(PoolMotions):
         return Case(spend.nullifiers, [Check.of(key, spend.proof, claim)], self.verifier.rate)
 
     def _check_recipient(self, spend: Spend) -> None:
-        """Errors: `UnknownRecipient`."""
+        """Raise `UnknownRecipient` if a spend's recipient is missing, unexpected or unusable."""
         recipient = spend.recipient
         if (recipient == NO_RECIPIENT) != (spend.out == spend.fee):
             raise UnknownRecipient(
@@ -375,7 +375,7 @@ class Notes(PoolMotions):
         return Counter(dict(enumerate(self.log.hidden)))
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if the entries give another pool, or too much has left today."""
+        """Raise `StateCorrupt` if the pool disagrees with its log or exceeds its daily limit."""
         log = self.log
         again = Log.replayed(len(log.hidden), log.entries, self.context.new_buffer)
         kept, found = (

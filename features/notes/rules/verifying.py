@@ -91,7 +91,7 @@ class Verifier:
             raise PoolBusy(f"the pool has all the work that it takes at once; {PoolBusy.advice}")
 
     def _check_bond(self, sender: bytes) -> None:
-        """Errors: `CarrierBondMissing`."""
+        """Raise `CarrierBondMissing` if the sender could not pay the bond for an invalid proof."""
         account = self._context.accounts.get(sender)
         if account is None or not self._context.the(VoidBonds).has_bond(account):
             raise CarrierBondMissing(

@@ -229,7 +229,10 @@ class Relayer:
         return queued
 
     async def _send(self, spends: list[_QueuedSpend]) -> None:
-        """Errors: `CarrierBusy`, then none was sent."""
+        """Submit queued spends, and record the outcome of each.
+
+        Errors: `CarrierBusy`, in which case nothing was sent.
+        """
         await self._account.authorize()
         loads = list(loads_of([queued.spend for queued in spends]))
         rest = iter(spends)

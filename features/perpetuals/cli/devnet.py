@@ -146,7 +146,7 @@ async def _steer(cluster: "Cluster", asset: str, price_text: str) -> list[dict[s
 
 
 def _check_price(viewer: "Viewer", view: "PerpetualView", ticks: int) -> None:
-    """Errors: BadParameter for a price that would end the market, or that no mark can have."""
+    """Raise BadParameter if the price would end the market or exceeds the maximum mark price."""
     from outcry.features.perpetuals.rules.guards import ENDING_TICKS_MIN
     from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 

@@ -199,7 +199,10 @@ def _most(viewer: "Viewer", token: str, amount: str) -> str:
 
 
 async def _isolated(trader: "Trader", market: str) -> "Trader":
-    """Errors: BadParameter, exit code 2."""
+    """Return the trader of the isolated position in a market.
+
+    Errors: BadParameter, exit code 2.
+    """
     found = await trader.perpetuals.isolated(market)
     if found is None:
         raise typer.BadParameter(

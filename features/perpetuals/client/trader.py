@@ -379,7 +379,10 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
 
 
 def _allowed(terms: Terms, leverage: int) -> int:
-    """Errors: `AmountOffGrid`, `LeverageTooHigh`."""
+    """Return `leverage` after checking that the market allows it.
+
+    Errors: `AmountOffGrid`, `LeverageTooHigh`.
+    """
     if type(leverage) is not int or leverage < 1:
         raise AmountOffGrid(f"the leverage cannot be {leverage!r}; give a whole number from 1 on")
     if leverage > terms.leverage_max:
@@ -424,7 +427,7 @@ def _lots(grid: Grid, held: int, size: Amount | None) -> int:
 
 
 def _check_waits(grid: Grid, waiting: Conditional, position: PositionView) -> None:
-    """Errors: `TriggerReached`, before either of two exits is sent."""
+    """Raise `TriggerReached` if an exit would trigger immediately. Called before any is sent."""
     rises = waiting.when is Trigger.RISES
     if waiting.price > position.mark if rises else waiting.price < position.mark:
         return

@@ -273,6 +273,6 @@ def _paid_in(margin: Margin) -> int:
 
 
 def _check_solvent(margin: Margin) -> None:
-    """Errors: `StateCorrupt`."""
+    """Raise `StateCorrupt` if a margin account has a negative value."""
     if margin.value() < 0:
         raise StateCorrupt(f"the margin of account {margin.index} is worth less than nothing")

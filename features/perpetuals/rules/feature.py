@@ -261,7 +261,10 @@ class Perpetuals(PerpetualQueries, Custodian):
             self.backstops.place(self._order_entry(action.order.market), request, action)
 
     def _order_entry(self, number: int) -> OrderEntry:
-        """Errors: `UnknownMarket`, `NotPerpetual`."""
+        """Return the order entry of the perpetual market with this number.
+
+        Errors: `UnknownMarket`, `NotPerpetual`.
+        """
         return self.find(self.context.engine.open_for(number).market).order_entry
 
     def _set_leverage(self, margin: Margin, contract: Contract, times: int, source: bytes) -> None:
@@ -367,7 +370,10 @@ class Perpetuals(PerpetualQueries, Custodian):
         return found
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt`, also if an account has reached its limit without an alarm."""
+        """Audit the clearinghouse, and check that every account at its limit has an alarm.
+
+        Errors: `StateCorrupt`.
+        """
         self.clearing.audit()
         for margin in (
             set(self.clearing.margins.values()) - self.clearing.changed - self.alarms.near

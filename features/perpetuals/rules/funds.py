@@ -114,7 +114,10 @@ class Funds:
         return 1 if token == self._clearing.token else self._priced(token)[1].lot_units
 
     def _lots(self, token: int, units: int) -> tuple[Contract, int]:
-        """Errors: `CollateralRefused`."""
+        """Convert collateral to whole lots, and return them with the contract that prices it.
+
+        Errors: `CollateralRefused`.
+        """
         contract, collateral = self._priced(token)
         lots, rest = divmod(units, collateral.lot_units)
         if rest:
@@ -125,7 +128,10 @@ class Funds:
         return contract, lots
 
     def _priced(self, token: int) -> tuple[Contract, Collateral]:
-        """Errors: `CollateralRefused`."""
+        """Return the contract that prices a collateral token, and its collateral terms.
+
+        Errors: `CollateralRefused`.
+        """
         for contract in self._clearing.contracts.values():
             collateral = contract.terms.collateral
             if collateral is not None and collateral.token == token and not contract.book.is_closed:

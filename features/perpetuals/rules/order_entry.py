@@ -181,7 +181,7 @@ class OrderEntry:
         return order.number != self._clearing.of(order.account).forced
 
     def check_own(self, order: Order) -> None:
-        """Errors: `BeingLiquidated` for an order that its account has not given."""
+        """Raise `BeingLiquidated` if the order was placed by a liquidation."""
         if not self.is_own(order):
             raise BeingLiquidated(
                 f"order {order.number} is a liquidation; {BeingLiquidated.advice}"
@@ -316,7 +316,7 @@ class OrderEntry:
             raise NoPosition(f"the account has no {kind} position in {symbol}; {NoPosition.advice}")
 
     def _check_market(self, margin: Margin) -> None:
-        """Errors: `IsolationRefused`."""
+        """Raise `IsolationRefused` if the subaccount is isolated in a different market."""
         if margin.isolated is not None and margin.isolated is not self.contract:
             raise IsolationRefused(
                 f"this subaccount is isolated in {margin.isolated.book.symbol}; trade "
@@ -324,7 +324,7 @@ class OrderEntry:
             )
 
     def _check_band(self, way: int, price: int) -> None:
-        """Errors: `FarFromMark`."""
+        """Raise `FarFromMark` if the price is outside the band around the mark price."""
         if is_beyond_band(self._clearing, self.contract, way, price):
             low, high = band(self.contract)
             raise FarFromMark(

@@ -55,7 +55,7 @@ class PerpetualSafeguards(Feature):
         return Perpetuals.is_in(genesis)
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` if an account has orders that no review would come to."""
+        """Raise `StateCorrupt` if an account has orders but is not scheduled for review."""
         for margin in self._clearing.margins.values():
             if self._clearing.has_orders(margin) and margin not in self._clearing.reviewed:
                 raise StateCorrupt(f"the orders of account {margin.index} are never reviewed")

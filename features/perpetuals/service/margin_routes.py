@@ -137,7 +137,7 @@ def _entry(exchange: Exchange, row: MarginEntryRow) -> responses.MarginEntryView
 
 
 def _check_figures(after: Margin) -> None:
-    """Errors: `PositionTooLarge` if they are beyond what answers can say."""
+    """Raise `PositionTooLarge` if an amount is too large for an API response."""
     sums = after.cash, after.value, after.equity, after.initial, after.free
     if max(map(abs, (*sums, *(item.cost for item in after.positions)))) > AMOUNT_MAX:
         raise PositionTooLarge(f"the order is worth more than {AMOUNT_MAX} units; make it smaller")

@@ -124,7 +124,10 @@ def verify(
 
 
 def _read(path: Path) -> bytes:
-    """Errors: `EvidenceInvalid`."""
+    """Read an evidence file, stopping just past the size limit.
+
+    Errors: `EvidenceInvalid`.
+    """
     from outcry.features.staking.cli.evidence_file import FILE_BYTES_MAX
 
     try:

@@ -56,7 +56,7 @@ class StakingTrader(StakingViewer, TraderNamespace):
         return units
 
     async def _check_unregistered(self) -> None:
-        """Errors: `AlreadyRegistered`."""
+        """Raise `AlreadyRegistered` if the account already has a validator."""
         known = (await self._client.validators()).find("0x" + self._client.address.hex())
         if known is not None:
             raise AlreadyRegistered(
@@ -87,7 +87,10 @@ class StakingTrader(StakingViewer, TraderNamespace):
         return SetAdmission(is_required)
 
     async def _staked(self, actions: Sequence[Action]) -> Submission:
-        """Errors: `NoStaking`, before anything is signed."""
+        """Send actions that require a network with staking.
+
+        Errors: `NoStaking`, before anything is signed.
+        """
         _ = self._client.staking
         return await self._client.batch(actions)
 

@@ -241,7 +241,10 @@ class Staking(StakedFeature, ValidatorRegistry):
         self._emit(KeysRotated(source, account.address, keys.consensus, node))
 
     def _staying(self, account: Account) -> Registrant:
-        """Errors: `NotRegistered`, `RegistrationLeaving`."""
+        """Return the account's validator registration, provided that it is not leaving.
+
+        Errors: `NotRegistered`, `RegistrationLeaving`.
+        """
         registrant = self._registry.known(account.address)
         if registrant.leaving:
             raise RegistrationLeaving(f"the validator is leaving; {RegistrationLeaving.advice}")
@@ -259,7 +262,7 @@ class Staking(StakedFeature, ValidatorRegistry):
             )
 
     def _check_free(self, account: Account, units: int) -> None:
-        """Errors: `InsufficientFunds`."""
+        """Raise `InsufficientFunds` if the free balance does not cover the stake."""
         free = account.wallets[self.token].free
         if free < units:
             raise InsufficientFunds(
@@ -441,8 +444,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         self._moved.clear()
 
     def audit(self) -> None:
-        """Errors: `StateCorrupt` when a stake has no registration, or the digest of the registry is
-        out of date."""
+        """Raise `StateCorrupt` if a stake has no registration or the registry digest is stale."""
         if self._digest and self._digest != self._registry.digest():
             raise StateCorrupt("the digest of all registrations is out of date")
         for account in self.context.accounts.by_index:

@@ -190,7 +190,10 @@ class Validators(Service):
     # ---- who is who ---------------------------------------------------------------------------
 
     def _participation(self) -> Participation:
-        """Errors: `NoStaking`."""
+        """Return the record of the validators' participation.
+
+        Errors: `NoStaking`.
+        """
         if self._known is None:
             raise NoStaking
         return self._known

@@ -182,7 +182,10 @@ class Scores:
         return next((other for other in closed if other > epoch), kept.epoch)
 
     def _opening(self, epoch: int) -> Opening:
-        """Errors: `EpochNotKept`."""
+        """Return the record of an epoch's start.
+
+        Errors: `EpochNotKept`.
+        """
         found = self._participation.opening(epoch)
         if found is None:
             raise EpochNotKept(epoch, self._oldest(), self._participation.epoch)
@@ -240,7 +243,10 @@ class Scores:
             return look
 
     def _allow(self, now: float) -> None:
-        """Errors: `TooManyRequests`."""
+        """Count one score computation against the rate limit.
+
+        Errors: `TooManyRequests`.
+        """
         if len(self._began) >= LOOKS_PER_MINUTE_MAX:
             self._refused += 1
             wait_s = self._began[0] + _WINDOW_S - now
@@ -283,7 +289,7 @@ def _look_again(
 
 
 def _check_member(operator: bytes, members: ValidatorSet) -> None:
-    """Errors: `NotInSet`."""
+    """Raise `NotInSet` unless the operator's validator is in the set."""
     if members.member(operator) is None:
         raise NotInSet(operator, members.epoch)
 

@@ -115,7 +115,10 @@ class Tokens(StakedFeature):
         context.engine.emit(TokenProposed(request.source, proposer, number, *astuple(terms)))
 
     def _burn_fee(self, request: ActionContext) -> None:
-        """Errors: `TokenRefused`, `InsufficientFunds`."""
+        """Burn the fee for a token proposal.
+
+        Errors: `TokenRefused`, `InsufficientFunds`.
+        """
         context, staking = self.context, self.context.genesis.staking
         assert staking is not None, "see `is_in`"
         fee, address = proposal_fee(staking), burn_address(context.network)
@@ -144,7 +147,10 @@ class Tokens(StakedFeature):
         return len(self.context.tokens) + 1  # lenders' shares have one of the ids
 
     def _check_terms(self, terms: ProposeToken) -> None:
-        """Errors: `TokenRefused`, `SymbolTaken`."""
+        """Check that the network could admit a token with these terms.
+
+        Errors: `TokenRefused`, `SymbolTaken`.
+        """
         context = self.context
         if context.genesis.vault_version == 1:
             raise TokenRefused("this network's vault takes no new tokens; move to a new one first")
@@ -159,7 +165,10 @@ class Tokens(StakedFeature):
         check_symbol(terms.symbol, (token.symbol for token in context.tokens.values()))
 
     def _check_motion(self, motion: AdmitToken) -> None:
-        """Errors: `UnknownProposal`, `TokenRefused`, `SymbolTaken`, `TrialNotPassed`."""
+        """Check that a motion refers to an open proposal whose token has passed its trial.
+
+        Errors: `UnknownProposal`, `TokenRefused`, `SymbolTaken`, `TrialNotPassed`.
+        """
         proposal, named = self.proposals().get(motion.proposal), (motion.symbol, motion.contract)
         if proposal is None or (proposal.terms.symbol, proposal.terms.contract) != named:
             raise UnknownProposal(

@@ -216,7 +216,10 @@ def _submit_only(path: str) -> Callable[[Call[Nothing, OneEnvelope]], Awaitable[
     allowed, needed, name = _TAKEN[path]
 
     async def submit_only(call: Call[Nothing, OneEnvelope]) -> ReceiptView:
-        """Errors: `WrongActions`, and the envelope's fault."""
+        """Submit an envelope, provided that this route accepts its actions.
+
+        Errors: `WrongActions`, and the envelope's fault.
+        """
         wire = unhexed(call.body.envelope)
         kinds = _kinds(wire)
         if kinds and not (kinds <= set(allowed) and kinds & set(needed)):

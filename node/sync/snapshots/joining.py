@@ -286,7 +286,10 @@ class Joining:
     # Getting it
 
     async def _begin_with(self, offer: _Offered, progress: Progress) -> State:
-        """Errors: `SnapshotInvalid`, `SnapshotMalformed`, `BlocksUnavailable`."""
+        """Download and verify an offered snapshot, and return its state.
+
+        Errors: `SnapshotInvalid`, `SnapshotMalformed`, `BlocksUnavailable`.
+        """
         holders = offer.by
         manifest = (await self._fetch([offer.root], holders))[offer.root]
         snapshot = await trio.to_thread.run_sync(self._folder.begin, offer.root, manifest)

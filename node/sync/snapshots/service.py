@@ -90,8 +90,11 @@ class Snapshots:
         self._signed_root = b""  # of the newest snapshot for which enough signatures are here
 
     def _committee_of(self, epoch: int) -> Committee:
-        """Errors: `WrongEpoch` for an older epoch than the one before, unless a snapshot that is
-        here was taken before it: after a restart that is signed again."""
+        """Return the committee of an epoch.
+
+        Errors: `WrongEpoch` if the epoch is older than the previous one, unless a stored snapshot
+        was taken just before it. Such a snapshot is signed again after a restart.
+        """
         present = self._replica.committee
         if present.epoch == epoch:
             return present

@@ -61,7 +61,10 @@ class ToldBooks:
         return {number: order.left for number, order in self.orders.items()}
 
     def hear(self, event: events.Event) -> None:
-        """Errors: `AssertionError` when it cannot have happened."""
+        """Apply an event to the books, and raise `AssertionError` if it is impossible.
+
+        Errors: `AssertionError` when it cannot have happened.
+        """
         orders = self.orders
         self._turns += 1
         if isinstance(event, events.Placed):

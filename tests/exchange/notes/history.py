@@ -157,7 +157,10 @@ class History:
 
 
 def play(seed):
-    """Errors: `Broken`."""
+    """Run the random history for a seed and return it.
+
+    Errors: `Broken`.
+    """
     history = History(seed)
     try:
         for _ in range(STEPS):

@@ -66,7 +66,10 @@ class Plan:
         return self.rounds or ROUNDS_BY_VALIDATORS.get(self.validators, ROUNDS_DEFAULT)
 
     def space(self) -> Space:
-        """Errors: `NoSuchScenario` when there are no such scenarios."""
+        """Return the space of scenarios that this plan searches.
+
+        Errors: `NoSuchScenario` when there are no such scenarios.
+        """
         try:
             return Space(self.validators, self.scripted)
         except ValueError as error:
@@ -251,7 +254,10 @@ def write_failure(directory: Path, case: Case) -> Path:
 
 
 def load_failure(path: Path) -> FailureFile:
-    """Errors: `TwinsFileUnreadable`."""
+    """Load a failed Twins scenario from a file.
+
+    Errors: `TwinsFileUnreadable`.
+    """
     try:
         if path.stat().st_size > FAILURE_FILE_BYTES_MAX:
             raise TwinsFileUnreadable(f"{path} is too large for a failure")

@@ -109,7 +109,10 @@ def _source(
 
 
 def _simulated(kind: str, rest: str, config: Config, genesis: NetworkGenesis) -> Simulated:
-    """Errors: `ConfigInvalid`."""
+    """Create a simulated price source, which only development chains allow.
+
+    Errors: `ConfigInvalid`.
+    """
     if not is_development(genesis):
         raise ConfigInvalid(
             f"{_WHERE} has {kind}, which makes prices up, and chain {genesis.exchange.chain_id} is "

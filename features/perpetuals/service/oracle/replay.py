@@ -121,7 +121,10 @@ def _rows(text: str) -> Iterator[Row]:
 
 
 def _point(line: int, cells: Mapping[str, str], tick: Fraction) -> Point:
-    """Errors: `LineRefused`."""
+    """Parse one row of a price file.
+
+    Errors: `LineRefused`.
+    """
     if bool(cells["ticks"]) == bool(cells["price"]):
         raise LineRefused(line, "write either ticks or a price in dollars")
     price = _whole(line, cells, "ticks") * tick if cells["ticks"] else _number(line, cells, "price")
@@ -131,7 +134,10 @@ def _point(line: int, cells: Mapping[str, str], tick: Fraction) -> Point:
 
 
 def _number(line: int, cells: Mapping[str, str], column: str) -> Fraction:
-    """Errors: `LineRefused`."""
+    """Parse a cell as an unsigned number.
+
+    Errors: `LineRefused`.
+    """
     if not _NUMBER.fullmatch(cells[column]):
         raise LineRefused(
             line, f"{column} is {cells[column]!r}; write a number without a sign, such as 600"
@@ -140,7 +146,10 @@ def _number(line: int, cells: Mapping[str, str], column: str) -> Fraction:
 
 
 def _whole(line: int, cells: Mapping[str, str], column: str) -> int:
-    """Errors: `LineRefused`."""
+    """Parse a cell as an unsigned integer.
+
+    Errors: `LineRefused`.
+    """
     number = _number(line, cells, column)
     if number.denominator != 1:
         raise LineRefused(line, f"{column} is {cells[column]}; write a whole number")
