@@ -46,9 +46,9 @@ class Denomination(Protocol):
 
 
 def number(value: Amount, what: str, unit: str = "") -> Decimal:
-    """`value` as a finite number above zero. Its digits may be grouped, and its `unit` may follow.
+    """Parse `value` as a finite positive number, allowing digit grouping and a trailing `unit`.
 
-    Errors: `AmountOffGrid`. Floats are refused: 0.1 is not a tenth.
+    Errors: `AmountOffGrid`. Floats are rejected because they cannot represent 0.1 exactly.
     """
     if isinstance(value, bool | float) or not isinstance(value, Decimal | str | int):
         raise AmountOffGrid(f"{what} {value!r} is not exact; give it as text such as '0.1'")
@@ -79,7 +79,10 @@ def number(value: Amount, what: str, unit: str = "") -> Decimal:
 
 
 def units(value: Amount, token: Denomination, units_max: int = AMOUNT_MAX) -> int:
-    """Units of `token` for an amount of whole tokens. Errors: `AmountOffGrid`."""
+    """Convert a decimal amount of `token` to integer units.
+
+    Errors: `AmountOffGrid`.
+    """
     step = to_tokens(1, token.decimals)
     return _steps(
         number(value, "amount", token.symbol), step, f"amount of {token.symbol}", units_max
@@ -87,41 +90,50 @@ def units(value: Amount, token: Denomination, units_max: int = AMOUNT_MAX) -> in
 
 
 def ppm(percent: Amount, ppm_max: int = RATE_PPM_MAX) -> int:
-    """Parts per million for a percentage, such as of a market's volume. Errors: `AmountOffGrid`."""
+    """Convert a percentage to parts per million.
+
+    Errors: `AmountOffGrid`.
+    """
     return _steps(number(percent, "percentage", "%"), Decimal("0.0001"), "percentage", ppm_max)
 
 
 def ppm_or_zero(percent: Amount, ppm_max: int = RATE_PPM_MAX) -> int:
-    """As `ppm`, for a percentage that may be 0."""
+    """Convert a percentage to parts per million. Unlike `ppm`, this accepts 0."""
     return 0 if re.fullmatch(r"0+([.,]0*)?\s*%?", str(percent).strip()) else ppm(percent, ppm_max)
 
 
 def milliseconds(seconds: float) -> int:
-    """Whole milliseconds for a duration, rounded towards zero. Errors: `AmountOffGrid`."""
+    """Convert seconds to whole milliseconds, rounding towards zero.
+
+    Errors: `AmountOffGrid`.
+    """
     try:
         return int(+seconds * 1_000)  # the sign refuses a text, which would be repeated
     except (TypeError, ValueError, OverflowError):
-        raise AmountOffGrid(f"{quoted(seconds)} is no duration; give a number of seconds") from None
+        raise AmountOffGrid(
+            f"{quoted(seconds)} is not a duration; give a number of seconds"
+        ) from None
 
 
 def text(amount: int, token: Token) -> str:
-    """`amount` units of `token` as people write it, without trailing zeros."""
+    """Format `amount` units of `token` as a decimal string without trailing zeros."""
     return format_units(amount, token.decimals)
 
 
 def plain(value: Decimal) -> str:
-    """A number without exponent and without trailing zeros."""
+    """Format a number without an exponent or trailing zeros."""
     shown = f"{value:f}"
     return shown.rstrip("0").rstrip(".") if "." in shown else shown
 
 
 class Grid:
-    """The tick and lot size of one market, and conversions of its prices and sizes.
+    """A market's tick and lot sizes, with methods to parse and format prices and sizes.
 
-    `size_step` is one lot in base tokens; `price_step` one tick in quote tokens per base token.
+    `size_step` is one lot, in base tokens. `price_step` is one tick, in quote tokens per base
+    token.
 
-    In a market that `is_perpetual`, `quote` is the token of the margin, and `base` only names the
-    asset: the network need not have such a token.
+    If `is_perpetual` is true, `quote` is the margin token, and `base` only names the underlying
+    asset, which need not exist as a token on the network.
     """
 
     def __init__(
@@ -155,61 +167,70 @@ class Grid:
         self.price_step = _EXACT.divide(tick, self.size_step)
 
     def price(self, value: Amount) -> int:
-        """Ticks for a price in quote tokens per base token. Errors: `AmountOffGrid`."""
+        """Convert a price in quote tokens per base token to ticks.
+
+        Errors: `AmountOffGrid`.
+        """
         wanted = number(value, "price", self.quote.symbol)
         exact = _EXACT.multiply(wanted, self.size_step)
         what = f"price in {self.symbol}"
         return _steps(exact, self._tick_per_lot, what, PRICE_TICKS_MAX, shown=(wanted, self))
 
     def size(self, value: Amount) -> int:
-        """Lots for a size in base tokens. Errors: `AmountOffGrid`."""
+        """Convert a size in base tokens to lots.
+
+        Errors: `AmountOffGrid`.
+        """
         wanted = number(value, "size", self.base.symbol)
         return _steps(wanted, self.size_step, f"size in {self.symbol}", SIZE_LOTS_MAX)
 
     def reduction(self, value: Amount) -> int:
-        """Lots for the size of a reduce-only order, which can be "all" in a perpetual market."""
+        """Convert a reduce-only order's size to lots. Perpetual markets also accept "all"."""
         is_all = self.is_perpetual and str(value).strip().lower() == _ALL
         return SIZE_LOTS_MAX if is_all else self.size(value)
 
     def price_text(self, ticks: int | Decimal) -> str:
-        """The price of `ticks` ticks as people write it."""
+        """Format a price in ticks as a decimal string."""
         whole = _EXACT.multiply(Decimal(ticks), self._tick_per_lot)
         return plain(_EXACT.divide(whole, self.size_step))
 
     def size_text(self, lots: int) -> str:
-        """The size of `lots` lots as people write it."""
+        """Format a size in lots as a decimal string."""
         return plain(_EXACT.multiply(Decimal(lots), self.size_step))
 
     def ordered_text(self, lots: int) -> str:
-        """The size of an order: as `size_text`, but "all" for one that closes a whole position."""
+        """Format an order's size like `size_text`, or as "all" if it closes a whole position."""
         return _ALL if self.is_perpetual and lots == SIZE_LOTS_MAX else self.size_text(lots)
 
     def position_text(self, lots: int) -> str:
-        """A position, such as "short 0.5 BTC"."""
+        """Format a position's size as text, such as "short 0.5 BTC"."""
         return f"{'long' if lots > 0 else 'short'} {self.size_text(abs(lots))} {self.base.symbol}"
 
     def money_text(self, units: int) -> str:
-        """Units of the quote token, such as "12.5 USD"."""
+        """Format units of the quote token as text, such as "12.5 USD"."""
         return f"{text(units, self.quote)} {self.quote.symbol}"
 
     def value_text(self, ticks: int, lots: int) -> str:
-        """The value of `lots` lots at a price of `ticks` ticks, in quote tokens."""
+        """Format the notional value of `lots` at a price of `ticks`, in quote tokens."""
         return plain(_EXACT.multiply(Decimal(ticks * lots), self._tick_per_lot))
 
     def average_text(self, trades: Sequence[tuple[int, int]]) -> str:
-        """The mean price of (ticks, lots), rounded to a hundredth of a tick."""
+        """Format the average price of (ticks, lots) pairs, rounded to a hundredth of a tick."""
         hundredths = 100 * sum(price * size for price, size in trades)
         return self.price_text(Decimal(round(hundredths / sum(size for _, size in trades))) / 100)
 
     def mean_text(self, quote_units: int, lots: int) -> str:
-        """The mean price of `lots` for the given quote units, rounded as by `average_text`."""
+        """Format the average price of `lots` that cost `quote_units`, like `average_text`."""
         paid = to_tokens(quote_units, self.quote.decimals)
         ticks = _EXACT.divide(_EXACT.divide(paid, self._tick_per_lot), Decimal(lots))
         return self.price_text(round(ticks, 2))
 
     def fee_text(self, side: str, units: int) -> str:
-        """The fee on a trade, which is a part of what `side` ("buy" or "sell") gets. In a perpetual
-        market both pay it from their margin."""
+        """Format a trading fee with the symbol of the token that it is paid in.
+
+        In a spot market, that is the token which `side` ("buy" or "sell") receives. In a perpetual
+        market, both sides pay from their margin.
+        """
         token = self.base if side == "buy" and not self.is_perpetual else self.quote
         return f"{text(units, token)} {token.symbol}"
 

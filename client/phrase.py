@@ -35,16 +35,19 @@ _ENGLISH: Final = Mnemonic()
 
 
 def phrase_of(wallet: Wallet) -> str:
-    """The words that bring back a wallet's accounts and private notes."""
+    """Return the recovery phrase that restores a wallet's accounts and private notes."""
     return f"{MARK} {_ENGLISH.to_mnemonic(wallet.evm.secret)}"
 
 
 def wallet_of(phrase: str, *, number: int = 0, passphrase: str = "") -> Wallet:
-    """The wallet of a phrase. Case, numbers and signs between the words do not matter, and four
-    letters of a word suffice.
+    """Restore a wallet from a recovery phrase.
 
-    The phrase of another program has many accounts, counted by `number`, and may have a
-    `passphrase`. Errors: `InvalidPhrase`.
+    Case, numbering and punctuation are ignored, and the first four letters of each word are enough.
+
+    For a BIP-39 phrase from another wallet program, `number` selects the account, and `passphrase`
+    is the phrase's optional passphrase.
+
+    Errors: `InvalidPhrase`.
     """
     words = words_in(phrase)
     if words[:1] != [MARK]:
@@ -61,9 +64,11 @@ def wallet_of(phrase: str, *, number: int = 0, passphrase: str = "") -> Wallet:
 
 
 def words_in(text: str) -> list[str]:
-    """The words of a phrase as somebody wrote it down, without a heading before the mark.
+    """Extract the words of a recovery phrase from text, skipping any heading before `MARK`.
 
-    If they are numbered, text may follow them too, as on the screen of `outcry wallet phrase`.
+    If the words are numbered, as in the output of `outcry wallet phrase`, trailing text is ignored
+    too.
+
     Errors: `InvalidPhrase` if there are several phrases.
     """
     text = re.sub(r"\S+", lambda part: harmless(part[0]), text[:PHRASE_CHARS_MAX].lower())

@@ -54,13 +54,15 @@ _PASSING = frozenset({"E412", "E483", "E484", "E485", "E487", "E494"})  # reconn
 
 @dataclass(frozen=True, slots=True)
 class Update:
-    """One message of a channel; `data` is as the API documents it for that channel.
+    """One message from a channel. The API reference describes `data` for each channel.
 
-    `height` is that of the block that caused it. `book` is the whole book after it, in ticks
-    and lots, on channel "book" only. `events` is what the block did to the account, in order, on
-    channel "account" only: see `outcry.answers.account_events`. A later node may tell of more than
-    this version knows; that is in `data` alone. If `more` is true, the next update has more of the
+    `height` is the block that caused the update. If `more` is true, the next update continues the
     same block.
+
+    On the "book" channel, `book` is the full order book after the update, in ticks and lots. On the
+    "account" channel, `events` lists the block's effects on the account in order; see
+    `outcry.answers.account_events`. Events from a newer node that this release does not recognize
+    appear only in `data`.
     """
 
     channel: str
@@ -73,8 +75,9 @@ class Update:
     more: bool = False
 
     def events_of(self, kind: type[E]) -> list[E]:
-        """Those `events` of type `other` that are of a feature's class, such as `BidSet`, as
-        instances of it. Errors: `NodeMisbehaved`, also if the node is older than release 0.3.0.
+        """Decode the `other` events that belong to a feature's event class, such as `BidSet`.
+
+        Errors: `NodeMisbehaved`, which is also raised if the node is older than release 0.3.0.
         """
         name = kind.stream_name()
         found = [one for one in self.events if isinstance(one, OtherView) and one.name == name]
@@ -87,7 +90,7 @@ class Update:
 
 @dataclass(frozen=True, slots=True)
 class StreamStatistics:
-    """Connections, snapshots and updates of a stream, and the gaps that it noticed."""
+    """Counts of a stream's connections, snapshots, updates and detected gaps."""
 
     connections: int
     snapshots: int

@@ -31,11 +31,11 @@ SEEN_CIDS_MAX = 2_048  # more than a node sends in a snapshot, so that none is s
 
 @dataclass(frozen=True, slots=True)
 class ChatView:
-    """A message of a room, as its author signed it.
+    """A chat message, as signed by its author.
 
-    `heads` are those that it follows, `time_ms` is its author's clock, `until_ms` when it ends, or
-    0. `body` is what it says: see `chat.bodies`. `block` is what its CID names, empty in private
-    rooms.
+    `heads` lists the CIDs of the preceding messages. `time_ms` is the time on the author's clock,
+    and `until_ms` is the expiry time, or 0 for none. `body` is the content; see `chat.bodies`.
+    `block` holds the bytes that the CID identifies, and is empty in private rooms.
     """
 
     cid: str
@@ -49,7 +49,7 @@ class ChatView:
 
     @property
     def text(self) -> str:
-        """Its words, or a file's name; empty for what has none, such as a reaction."""
+        """The message's text or file name. Empty if it has neither, as with a reaction."""
         return getattr(self.body, "text", "") or getattr(self.body, "name", "")
 
 
@@ -87,7 +87,7 @@ class AllSaid(msgspec.Struct, frozen=True):
 
 
 def room_name(text: str) -> str:
-    """A room as nodes call it: `#pit`, `listing-7`, or the symbol of a market."""
+    """Return a room's canonical name, such as `#pit`, `listing-7` or a market symbol."""
     return text.lower() if re.match(r"#|listing-[0-9]+\Z", text) else market_symbol(text)
 
 

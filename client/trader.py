@@ -70,7 +70,7 @@ SEQUENCE_AHEAD_NS_MAX = 86_400 * 10**9  # of the clock; a higher sequence is not
 
 @dataclass(frozen=True)
 class TraderStatistics:
-    """The work of a trader since it was connected."""
+    """Counts of a trader's requests and envelopes since it connected."""
 
     http: HttpStatistics
     envelopes_sent: int

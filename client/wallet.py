@@ -34,11 +34,12 @@ _DEVELOPMENT_SCRYPT_N = 1 << 12
 
 
 class Wallet:
-    """The keys of one account. `evm` owns it, `trading` signs for it.
+    """An account's keys: the `evm` key that owns it, and the `trading` key that signs for it.
 
-    `notes` are of what it sent to the EVM chain and has not heard of yet, `payments` likewise of
-    private payments, and `withdrawals` of `withdrawing`; they lie beside its file. If it has an
-    imported `spending` key, its private notes are that key's, and not those of `evm`.
+    Operations whose outcome is still unknown are recorded next to the wallet's file: EVM
+    transactions in `notes`, private payments in `payments`, and calls to `withdrawing` in
+    `withdrawals`. If the wallet has an imported `spending` key, its private notes belong to that
+    key instead of `evm`.
     """
 
     __slots__ = (
@@ -74,15 +75,16 @@ class Wallet:
 
     @classmethod
     def create(cls) -> Self:
-        """Two fresh keys from the operating system's randomness."""
+        """Create a wallet with two new keys from the operating system's random number generator."""
         return cls(secrets.token_bytes(SECRET_BYTES), secrets.token_bytes(SECRET_BYTES))
 
     @classmethod
     def from_hex(cls, text: str) -> Self:
-        """The wallet of an EVM private key in hex, with or without 0x.
+        """Create a wallet from an EVM private key in hex, with or without the 0x prefix.
 
-        The trading key is derived from it one way, so the same EVM key gives the same wallet on
-        every machine, and a stolen trading key says nothing about the EVM key.
+        The trading key is derived with a one-way function, so the same EVM key gives the same
+        wallet on every machine, and a stolen trading key reveals nothing about the EVM key.
+
         Errors: `InvalidKey`.
         """
         digits = harmless(text).strip().removeprefix("0x")
@@ -96,7 +98,7 @@ class Wallet:
 
     @classmethod
     def load(cls, path: Path | str, passphrase: str, *, allow_unrecorded: bool = False) -> Self:
-        """The wallet in a keystore file.
+        """Load a wallet from a keystore file.
 
         Deposits, withdrawals and payments stop with `RecordUnusable` if their record beside this
         file is damaged or cannot be written. With `allow_unrecorded` they are sent anyway, and a
@@ -107,7 +109,7 @@ class Wallet:
         named = keystore.read(Path(path), passphrase)
         if set(named) - {_SPENDING} != {_EVM, _TRADING}:
             raise WalletInvalid(
-                f"{path} holds other keys than a wallet's; name another file in --wallet, or make "
+                f"{path} does not hold a wallet's keys; name another file in --wallet, or make "
                 "a wallet with: outcry wallet new"
             )
         found = cls(named[_EVM], named[_TRADING], named.get(_SPENDING, b""))
@@ -118,10 +120,11 @@ class Wallet:
     def save(
         self, path: Path | str, passphrase: str, *, replace: bool = False, light: bool = False
     ) -> None:
-        """Write the keystore, readable by its owner only.
+        """Save the wallet to a keystore file that only its owner can read.
 
-        `light` spends less on the passphrase, for development networks.
-        Errors: `WalletExists` unless `replace`.
+        `light` selects a faster but weaker key derivation, for development networks.
+
+        Errors: `WalletExists` if the file exists and `replace` is false.
         """
         if not replace and Path(path).exists():
             raise WalletExists(path)
@@ -160,20 +163,20 @@ class Wallet:
 
     @property
     def account(self) -> bytes:
-        """The 20 bytes of the account's address."""
+        """The account's address, as 20 bytes."""
         return self.evm.address
 
     @property
     def address(self) -> str:
-        """The account's address as people write it (EIP-55)."""
+        """The account's address, as a checksummed hex string (EIP-55)."""
         return checksum_address(self.evm.address)
 
     def with_new_trading_key(self) -> "Wallet":
-        """The same account with a fresh trading key, which its owner must authorise."""
+        """Return a copy of the wallet with a new trading key, which you then have to authorize."""
         return Wallet(self.evm.secret, secrets.token_bytes(SECRET_BYTES), self.spending)
 
     def sign_transaction(self, fields: dict[str, Any]) -> bytes:
-        """The raw bytes of an EVM transaction; `fields` as eth-account takes them."""
+        """Sign an EVM transaction given in eth-account's format, and return its raw bytes."""
         # Half a second to import, and most commands never sign a transaction.
         from eth_account import Account
 
@@ -184,7 +187,7 @@ class Wallet:
 
 
 class SolanaKey:
-    """A wallet's key on Solana. It follows from the EVM key, and does not reveal that."""
+    """A wallet's Solana key, which is derived from its EVM key without revealing it."""
 
     def __init__(self, evm: EvmKey) -> None:
         self._seed = digest("outcry/crosschain/solana-key/1", bytes(32), evm.secret)
@@ -192,13 +195,15 @@ class SolanaKey:
         self.address = b58encode(self.signer.public).decode()
 
     def export(self) -> str:
-        """The private key as Solana's wallets import it: seed and public key in base58."""
+        """Export the private key for Solana wallets, as the seed and public key in base58."""
         return b58encode(self._seed + self.signer.public).decode()
 
 
 def parse_address(text: str) -> bytes:
-    """The 20 bytes of an address in hex. If it mixes capital and small letters, its checksum must
-    be right. Invisible characters and spaces around it are ignored.
+    """Parse a hex address into 20 bytes.
+
+    A mixed-case address must have a valid checksum. Invisible characters and surrounding spaces are
+    ignored.
 
     Errors: `InvalidKey`.
     """

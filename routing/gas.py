@@ -29,7 +29,7 @@ PERCENTILES: dict[Urgency, int] = {"low": 10, "normal": 50, "high": 80, "urgent"
 
 @dataclass(frozen=True)
 class GasFees:
-    """Wei for one gas: the next block's base fee, the tip, and the most to allow for both."""
+    """Gas prices in wei: the next block's base fee, the priority fee, and the maximum total."""
 
     base: int
     tip: int
@@ -38,8 +38,10 @@ class GasFees:
 
 @dataclass(frozen=True)
 class GasReport:
-    """The fees after a block. `trend_percent` compares the base fee with its recent mean, and
-    `data_fee` is the wei that a rollup adds to a usual swap.
+    """Gas fee estimates as of one block.
+
+    `trend_percent` compares the base fee with its recent average. `data_fee` is the extra fee, in
+    wei, that a rollup charges for a typical swap.
     """
 
     block: int
@@ -49,7 +51,7 @@ class GasReport:
 
     @property
     def trend(self) -> Literal["rising", "steady", "falling"]:
-        """Where the base fee has gone lately."""
+        """Whether the base fee has recently been rising, falling or steady."""
         if abs(self.trend_percent) < TREND_PERCENT_MIN:
             return "steady"
         return "rising" if self.trend_percent > 0 else "falling"
@@ -70,13 +72,13 @@ class GasOracle:
         self._rollup_oracles: list[bytes] | None = None
 
     async def fees(self, urgency: Urgency, block: EvmBlock) -> GasFees:
-        """The fees for a transaction that is sent after this block."""
+        """Estimate the fees for a transaction sent after this block."""
         bases, tips = await self._history(block)
         tip = max(TIP_WEI_MIN, tips[list(PERCENTILES).index(urgency)])
         return GasFees(bases[-1], tip, BASE_FEE_FACTOR * bases[-1] + tip)
 
     async def data_fee(self, size_bytes: int, block: EvmBlock) -> int:
-        """The wei that a rollup charges to publish a transaction of this size; 0 elsewhere."""
+        """Return a rollup's L1 data fee in wei for a transaction of this size, or 0 on an L1."""
         chain = self._chain
         if self._rollup_oracles is None:
             known = OP_ORACLE, ARBITRUM_ORACLE
@@ -95,7 +97,7 @@ class GasOracle:
         return 0
 
     async def report(self, block: EvmBlock) -> GasReport:
-        """The fees of all urgencies, and their trend."""
+        """Return the fee estimates for every urgency level, and the trend of the base fee."""
         bases, _ = await self._history(block)
         trend_percent = 100 * (bases[-1] * len(bases) / sum(bases) - 1) if any(bases) else 0.0
         fees = {urgency: await self.fees(urgency, block) for urgency in PERCENTILES}

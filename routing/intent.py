@@ -24,7 +24,10 @@ Protection = Literal["none", "basic", "enhanced", "maximum"]
 
 
 class SwapOrder(msgspec.Struct, frozen=True):
-    """Sell `amount` for at least `bound`, or with `is_exact_output` buy it for at most that."""
+    """An order to sell `amount` for at least `bound`.
+
+    If `is_exact_output` is true, it is an order to buy `amount` for at most `bound`.
+    """
 
     sell: ChainToken
     buy: ChainToken
@@ -34,16 +37,16 @@ class SwapOrder(msgspec.Struct, frozen=True):
 
     @property
     def sold_max(self) -> int:
-        """The most input."""
+        """The maximum amount to sell."""
         return self.bound if self.is_exact_output else self.amount
 
     @property
     def bought_min(self) -> int:
-        """The least output."""
+        """The minimum amount to buy."""
         return self.amount if self.is_exact_output else self.bound
 
     def admits(self, sold: int, bought: int) -> bool:
-        """Whether a trade is within both."""
+        """Return whether a trade satisfies both `sold_max` and `bought_min`."""
         return sold <= self.sold_max and bought >= self.bought_min
 
 
@@ -87,10 +90,12 @@ class SwapTerms(msgspec.Struct, frozen=True):
 
 @dataclass(frozen=True)
 class Intent:
-    """Sell `amount` of one token for another, or with `exact_output` buy so much of the other.
+    """A request to swap `amount` of the token `sell` for the token `buy`.
 
-    Slippage counts from the first quote. `limit_price` is the least of `buy` for one `sell`.
-    No `venues` means all. Swaps with one `label` share an address if wallets rotate by strategy.
+    If `exact_output` is true, `amount` is the amount to buy instead. Slippage is measured from the
+    first quote. `limit_price` is the minimum amount of `buy` to receive for one `sell`. If `venues`
+    is empty, all venues are used. Swaps with the same `label` share an address if wallets rotate by
+    strategy.
     """
 
     amount: Amount
@@ -156,9 +161,9 @@ class Intent:
         if self.strategy != "immediate" and not is_possible:
             raise InvalidIntent(f"that number of slices does not fit; give 1 to {most}")
         if type(self.exact_output) is not bool:
-            raise InvalidIntent("exact_output is no truth value; give True or False")
+            raise InvalidIntent("exact_output is not a boolean; give True or False")
         if not (isinstance(self.label, str) and self.label.isprintable()):
-            raise InvalidIntent("the label is no text; use printable characters")
+            raise InvalidIntent("the label is not text; use printable characters")
         to = self.receiver
         if to is not None and not (isinstance(to, bytes) and len(to) == ADDRESS_BYTES and any(to)):
-            raise InvalidIntent("the receiver is no address; give its 20 bytes, not all zero")
+            raise InvalidIntent("the receiver is not an address; give its 20 bytes, not all zero")

@@ -24,10 +24,11 @@ HOP_BYTES, HOP_GAS = 200, 100_000  # of a usual hop: they turn a rollup's data f
 
 @dataclass(frozen=True)
 class SwapQuote:
-    """The best route at a block, and the `order` that bounds the whole swap.
+    """The best route as of one block, and the `order` that sets the limits for the whole swap.
 
-    `gas_cost` is in the bought token, and None if no pool gives the coin a price. `single` is the
-    best route on one venue. `skipped` says why venues were left out.
+    `gas_cost` is denominated in the token being bought, and is None if no pool prices the native
+    coin. `single` is the best route that uses only one venue. `skipped` gives the reason for each
+    venue that was left out.
     """
 
     terms: SwapTerms

@@ -17,7 +17,7 @@ class Section(msgspec.Struct, frozen=True, forbid_unknown_fields=True, kw_only=T
 
 
 class VenueSettings(Section, frozen=True):
-    """An exchange on the chain. It is used only if its factory has this hash of its code."""
+    """Settings for an on-chain exchange, used only if its factory's code matches `code_hash`."""
 
     name: str
     kind: str
@@ -29,7 +29,7 @@ class VenueSettings(Section, frozen=True):
 
 
 class SwapLimits(Section, frozen=True):
-    """What no swap may exceed. An empty allowlist allows all."""
+    """Limits that apply to every swap. An empty allowlist allows everything."""
 
     slippage_percent_max: Percent = 3.0
     impact_percent_max: Percent = 10.0
@@ -50,7 +50,7 @@ class SafeSettings(Section, frozen=True):
 
 
 class WalletSettings(Section, frozen=True):
-    """The addresses that trade, and who signs for the main one."""
+    """Settings for the trading addresses, and for the signer of the main address."""
 
     addresses: Annotated[int, Meta(ge=1, le=ROTATING_ITEMS_MAX)] = 5
     rotation: Literal["trade", "day", "strategy"] = "trade"
@@ -59,7 +59,7 @@ class WalletSettings(Section, frozen=True):
 
 
 class RoutingSettings(Section, frozen=True):
-    """One chain, its venues, and your limits."""
+    """Settings for routing swaps on one chain, including its venues and your limits."""
 
     chain_id: int
     endpoints: tuple[str, ...]

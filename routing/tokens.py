@@ -29,22 +29,25 @@ UNITS_MAX = 2**255 - 1  # of an amount; pools take signed words
 
 
 class ChainToken(msgspec.Struct, frozen=True):
-    """An ERC-20 token, or at the address `COIN` the chain's coin."""
+    """An ERC-20 token, or the chain's native coin if its address is `COIN`."""
 
     symbol: str
     address: bytes
     decimals: int
 
     def units(self, amount: Amount) -> int:
-        """A positive amount of whole tokens in units. Errors: `AmountOffGrid`."""
+        """Convert a positive decimal amount to integer units.
+
+        Errors: `AmountOffGrid`.
+        """
         return amounts.units(amount, self, UNITS_MAX)
 
     def decimal(self, units: int) -> str:
-        """Units as an exact number of whole tokens."""
+        """Format an amount in units as an exact decimal string."""
         return format_units(units, self.decimals)
 
     def text(self, units: int) -> str:
-        """Units as in "1.5 ETH"."""
+        """Format an amount in units with the token's symbol, such as "1.5 ETH"."""
         return f"{self.decimal(units)} {self.symbol}"
 
 
@@ -53,9 +56,11 @@ class _ListFile(msgspec.Struct):
 
 
 class TokenList:
-    """The tokens of one chain. `wrapped` stands for the coin in pools; routes may pass `via`.
+    """The known tokens of one chain.
 
-    If an address has several symbols, all of them find it, and the first one is shown.
+    `wrapped` represents the native coin in pools, and `via` lists the intermediate tokens that
+    routes may use. A token with several symbols can be looked up by any of them, and is displayed
+    with the first.
     """
 
     def __init__(
@@ -93,7 +98,10 @@ class TokenList:
         return iter(self._tokens.values())
 
     def find(self, name: str) -> ChainToken:
-        """A token by its symbol or address. Errors: `TokenNotListed`, `InvalidKey`."""
+        """Look up a token by its symbol or address.
+
+        Errors: `TokenNotListed`, `InvalidKey`.
+        """
         name = harmless(str(name)).strip()
         if name.startswith("0x") and len(name) > ADDRESS_BYTES:
             return self.at(parse_address(name))
@@ -107,17 +115,23 @@ class TokenList:
         return found[0]
 
     def at(self, address: bytes) -> ChainToken:
-        """The token at an address. Errors: `TokenNotListed`."""
+        """Return the token at an address.
+
+        Errors: `TokenNotListed`.
+        """
         if address not in self._tokens:
             raise TokenNotListed(f"no token at {checksum_address(address)} is listed")
         return self._tokens[address]
 
     def pooled(self, token: ChainToken) -> bytes:
-        """The address under which pools hold a token."""
+        """Return the address under which pools hold a token."""
         return self.wrapped if token.address == COIN else token.address
 
     async def verify(self, chain: ChainReader, block: EvmBlock, *tokens: ChainToken) -> None:
-        """Compare decimals with those that the contracts state. Errors: `InvalidTokenList`."""
+        """Check the tokens' decimals against their contracts.
+
+        Errors: `InvalidTokenList`.
+        """
         new = [token for token in tokens if token.address not in self._verified]
         calls = {token: [view(token.address, "decimals()")] for token in new}
         for token, [words] in (await read_groups(chain, block, calls)).items():

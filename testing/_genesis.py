@@ -31,12 +31,15 @@ def local_node(
     realtime: bool = False,
     proven: bool = False,
 ) -> Iterator[LocalNode]:
-    """Run a new network with the tokens and rules of `outcry devnet up`, and constant prices.
+    """Run a new local network with constant prices, for the duration of a `with` block.
 
-    Its files are in the empty `folder`, or in a temporary one. `markets` are further spot markets,
-    as `--market` takes them, and `version` is that of the protocol. With a `vault`, the embedded
-    chain runs too. If `realtime`, the clock moves as the machine's does. `proven` implies both, and
-    adds a proven market.
+    The network has the same tokens and rules as `outcry devnet up`. Its files go in `folder`, which
+    must be empty and defaults to a temporary folder. `markets` lists additional spot markets in the
+    format of `--market`, and `version` selects the protocol version.
+
+    Set `vault` to also run the embedded EVM chain, and `realtime` to make the clock follow the
+    system clock. `proven` implies both, and adds a proven market.
+
     Errors: `LocalNodeMisused`, `MarketUnreadable`, `GenesisInvalid`.
     """
     if isinstance(markets, str):

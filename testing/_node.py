@@ -42,17 +42,18 @@ RECURSION_FRAMES_MAX = 10_240
 
 
 class LocalNodeMisused(DevnetFault, code="E940"):
-    """A test asks a node in its own process for what it cannot do."""
+    """A test asked the in-process node to do something that it does not support."""
 
     advice = "correct what the message names: see docs/programming/testing.md"
 
 
 class LocalNode:
-    """The only validator of a new network, from its configuration; it runs in a `with` block.
+    """A single-validator network that runs in this process, as a context manager.
 
-    Blocks come when there is something to order, and in `advance`. The clock begins at the time of
-    the genesis; if `realtime`, it also moves as the machine's does. Without `vault` no chain is
-    asked. `local_node` makes the files of such a network.
+    Blocks are produced when there are transactions to order, and when you call `advance`. The clock
+    starts at the genesis time, and also follows the system clock if `realtime` is true. No EVM
+    chain is contacted unless `vault` is true. Use `local_node` to create the configuration and
+    files for such a network.
     """
 
     def __init__(
@@ -101,7 +102,7 @@ class LocalNode:
 
     @property
     def url(self) -> str:
-        """The address of the API and of the trading page."""
+        """The URL of the API and the trading page."""
         return self._validator.url
 
     @property
@@ -115,7 +116,7 @@ class LocalNode:
         return self._validator.time_ms
 
     def wallet(self, **balances: Amount) -> Wallet:
-        """A new wallet whose account has these amounts, as in `wallet(USD=1_000, XOM="2.5")`.
+        """Create a wallet with a funded account, as in `wallet(USD=1_000, XOM="2.5")`.
 
         Errors: those of `deposit`.
         """
@@ -124,7 +125,7 @@ class LocalNode:
         return wallet
 
     def deposit(self, address: str | bytes, /, **amounts: Amount) -> None:
-        """Credit an account in the exchange with new tokens.
+        """Credit an exchange account with newly minted tokens.
 
         Errors: `UnknownSymbol`, `AmountOffGrid`, `InvalidKey`.
         """
@@ -139,7 +140,7 @@ class LocalNode:
         self.wait_for_vault()
 
     def mint(self, address: str | bytes, /, **amounts: Amount) -> None:
-        """Give an account gas and new tokens on the chain, which it can deposit itself.
+        """Give an address gas and newly minted tokens on the chain, so that it can deposit them.
 
         Errors: `LocalNodeMisused` without a vault, and those of `deposit`.
         """
@@ -150,12 +151,12 @@ class LocalNode:
                 deployer.mint(deployment_of(self.genesis), token, account, amount)
 
     def wait_for_vault(self) -> None:
-        """Wait until the exchange has all deposits and requests of the vault, if there is one."""
+        """Wait until the exchange has processed the vault's deposits and requests, if any."""
         if self.evm:
             self._call(self._validator.wait_for_vault)
 
     def advance(self, seconds: float, *, step: float = 1) -> None:
-        """Let time pass, with a block and fresh prices after each `step` of seconds.
+        """Advance the clock, producing a block and fresh prices every `step` seconds.
 
         Errors: `LocalNodeMisused`.
         """
@@ -175,7 +176,7 @@ class LocalNode:
         self._call(lambda: self._validator.advance(round(seconds * 1_000), round(step * 1_000)))
 
     def wait_for_proofs(self) -> None:
-        """Wait until all that the proven ledger has taken so far is final.
+        """Wait until everything that the proven ledger has accepted so far is final.
 
         Errors: `LocalNodeMisused` without a proven market, `NotReadyInTime`.
         """
@@ -192,7 +193,7 @@ class LocalNode:
         self.advance(0)
 
     def set_price(self, asset: str, price: Amount) -> None:
-        """Report this price of an asset in dollars from now on, and advance to the next update.
+        """Set an asset's oracle price in dollars, and advance the clock to the next price update.
 
         Errors: `SteeringRefused`.
         """

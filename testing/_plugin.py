@@ -24,7 +24,10 @@ def pytest_configure(config: pytest.Config) -> None:
 def outcry_node(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator["LocalNode"]:
-    """A new Outcry network of one validator in this process; `@pytest.mark.outcry` has options."""
+    """Provide a new single-validator network that runs in the test's process.
+
+    Configure it with `@pytest.mark.outcry`.
+    """
     options = {}
     for mark in reversed(list(request.node.iter_markers("outcry"))):
         if mark.args or mark.kwargs.keys() - set(OPTIONS):

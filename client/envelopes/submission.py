@@ -71,16 +71,20 @@ _BAD_SEAL = "E020"
 
 @dataclass(frozen=True, slots=True)
 class Submission:
-    """A submitted envelope. `receipt` is None when it was found at a node instead of answered.
+    """An envelope that has been submitted.
 
-    Its turn comes at height `last_valid` at the latest, or never; what went through the vault has 0
-    there, and always has its turn. Actions for a market that waits
-    for a committed order are carried out later. `actions` says how many there are, 0 if it was not
-    made here. `begun_ms` is None unless an earlier call for the same had begun it, through the
-    vault or in `withdrawing`: then this call has made no second one.
+    `receipt` is None if no response arrived, but the envelope was later found on a node.
 
-    If the call shares the envelope with others, `joined` has the actions of them all, and its own
-    `actions` begin at position `first`.
+    The envelope is executed by height `last_valid` or not at all. For requests sent through the
+    vault, which never expire, `last_valid` is 0. Actions for a market that is waiting for a
+    committed order are executed later.
+
+    `actions` is the number of actions, or 0 if the envelope was built elsewhere. `begun_ms` is set
+    only if this call resumed an earlier one, through the vault or in `withdrawing`, instead of
+    sending a duplicate.
+
+    If several calls share the envelope, `joined` holds all of their actions, and this call's
+    actions start at index `first`.
     """
 
     id: bytes

@@ -25,13 +25,19 @@ class LocalBook:
         self._asks: dict[int, int] = {}
 
     def begin(self, snapshot: BookData, height: int) -> BookView:
-        """Forget everything and take a snapshot. Errors: `BookDiverged`."""
+        """Reset the book to a snapshot.
+
+        Errors: `BookDiverged`.
+        """
         self._bids.clear()
         self._asks.clear()
         return self.change(snapshot, height)
 
     def change(self, change: BookData, height: int) -> BookView:
-        """The book after a change. Errors: `BookDiverged`; then begin again."""
+        """Apply an update and return the resulting book.
+
+        Errors: `BookDiverged`, after which you need a new snapshot.
+        """
         _put(self._bids, change.bids)
         _put(self._asks, change.asks)
         bids, asks = sorted(self._bids.items(), reverse=True), sorted(self._asks.items())

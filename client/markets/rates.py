@@ -8,8 +8,9 @@ from outcry.exchange.types.genesis import FeeTier, Market, rates
 
 
 class RateView(msgspec.Struct, frozen=True):
-    """The fees of a market from a volume of 30 days on. `rebate_ppm` is the part of a taker's fee
-    that the maker gets.
+    """A market's fee rates for accounts whose 30-day volume is at least `volume`.
+
+    `rebate_ppm` is the share of the taker's fee that goes to the maker.
     """
 
     volume: int
@@ -19,7 +20,7 @@ class RateView(msgspec.Struct, frozen=True):
 
 
 def market_rates(market: Market, tiers: Sequence[FeeTier]) -> list[RateView]:
-    """The rates of a market by tier, those of accounts in none first."""
+    """Return a market's base fee rates, followed by the rates of each tier."""
     makers = rates(market.maker_ppm, [tier.maker_discount_ppm for tier in tiers])
     takers = rates(market.taker_ppm, [tier.taker_discount_ppm for tier in tiers])
     steps = [(0, 0), *((tier.volume, tier.rebate_ppm) for tier in tiers)]

@@ -16,19 +16,19 @@ class PlacedOrder:
 
     @property
     def average_price(self) -> Fraction | None:
-        """The mean price of the fills in ticks; None if there are none."""
+        """The average fill price in ticks, or None if there are no fills."""
         lots = sum(fill.size for fill in self.fills)
         return Fraction(sum(fill.price * fill.size for fill in self.fills), lots) if lots else None
 
     @property
     def fee(self) -> int:
-        """The fees of the fills, in units of the token that `Grid.fee_text` names."""
+        """The total fee of the fills, in units. See `Grid.fee_text` for the token."""
         return sum(fill.fee for fill in self.fills)
 
 
 @dataclass(frozen=True)
 class OrderResult:
-    """The orders of one envelope, as they stand now.
+    """The current state of the orders that one envelope placed.
 
     placed      those that have reached the book, open or not, oldest first
     parents     those that the exchange still trades in parts

@@ -36,7 +36,10 @@ FILE_PART_BYTES = 65_536  # of a file are read at a time
 
 @dataclass(frozen=True, slots=True)
 class GroupView:
-    """A private room: `+friends`, or `@0x…` for a talk with one account. `members` ascend."""
+    """A private room: `+friends` for a group, or `@0x…` for direct messages.
+
+    `members` is sorted in ascending order.
+    """
 
     room: str
     owner: str
@@ -45,7 +48,7 @@ class GroupView:
 
 @dataclass(frozen=True, slots=True)
 class InvitationView:
-    """An invitation: `account` would like to talk in `room`."""
+    """An invitation from `account` to join `room`."""
 
     room: str
     account: str

@@ -45,36 +45,36 @@ class VenuePool(ABC):
 
     @abstractmethod
     def quote(self, side: int, amount: int) -> int:
-        """Exactly what the pool pays for `amount`; 0 unless it takes all of it."""
+        """Return the exact output for selling `amount`, or 0 if the pool cannot take all of it."""
 
     @abstractmethod
     def gas(self, side: int, amount: int) -> int:
-        """About how much gas that trade adds to a transaction; the least for an amount of 0."""
+        """Estimate the gas that a trade adds to a transaction. An amount of 0 gives the minimum."""
 
     @abstractmethod
     def ranges(self, side: int) -> Sequence[PriceRange]:
-        """An approximation of `quote` for the search, best prices first."""
+        """Return price ranges that approximate `quote` for the route search, best prices first."""
 
     def takes(self, _side: int, amount: int, /) -> int:
-        """How much of an amount it would trade: less than all if it trades whole lots."""
+        """Return how much of an amount the pool would trade, after any rounding to whole lots."""
         return amount
 
     def offers(self, side: int) -> Sequence[PriceRange]:
-        """Its `ranges` for a trader with unlimited funds, which give tokens their prices."""
+        """Return the `ranges` for a trader with unlimited funds. These are used to price tokens."""
         return self.ranges(side)
 
 
 class Venue(ABC):
-    """An exchange."""
+    """An exchange that swaps can be routed through."""
 
     name: str
 
     @abstractmethod
     async def pools(self, tokens: Sequence[bytes], block: EvmBlock) -> list[VenuePool]:
-        """Its pools among these tokens. The first is the sold one, the second the bought one."""
+        """Return the venue's pools among `tokens`, which start with the sold and bought tokens."""
 
     @abstractmethod
     async def volume(
         self, pools: Sequence[VenuePool], token: bytes, since_s: float, block: EvmBlock
     ) -> int:
-        """How much of a token these pools of it have traded after a time, in both directions."""
+        """Return a token's trading volume in these pools since `since_s`, in both directions."""

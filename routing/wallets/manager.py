@@ -68,15 +68,18 @@ class Wallets:
         )
 
     def signer(self, address: bytes) -> TransactionSigner:
-        """Who signs for an address. Errors: `ForeignAddress`."""
+        """Return the signer for an address.
+
+        Errors: `ForeignAddress`.
+        """
         return self.addresses.signer(address)
 
     async def balances(self, tokens: Iterable[ChainToken], block: EvmBlock) -> AddressBalances:
-        """What each address in use holds on the chain, the main one first."""
+        """Return the on-chain balances of every address in use, starting with the main address."""
         return await self.addresses.balances(self.addresses.known(), list(tokens), block)
 
     async def under_way(self, tokens: Iterable[ChainToken], block: EvmBlock) -> AddressBalances:
-        """What is between the shielded pool and each derived address, in either direction."""
+        """Return the amounts in transit between the shielded pool and each derived address."""
         if not self.has_pool:
             return {}
         owners = [owner for owner, kind in self.addresses.known().items() if kind != "main"]
@@ -93,21 +96,21 @@ class Wallets:
         await self.addresses.search({*tokens, self.coin}, block)
 
     async def funds(self, terms: SwapTerms, block: EvmBlock) -> int | None:
-        """What the part on the chain can sell. None if its addresses are funded later."""
+        """Return the amount available to sell on chain, or None if addresses are funded later."""
         if LEVELS[terms.protection].is_stealth:
             return None
         held = sorted((await self._spendable(terms, block)).values())
         return sum(held[-terms.slices :])
 
     async def holder(self, terms: SwapTerms, amount: int, block: EvmBlock) -> bytes | None:
-        """An address that could sell the whole amount now."""
+        """Return an address that could sell the whole amount now."""
         if LEVELS[terms.protection].is_stealth:
             return None
         spendable = await self._spendable(terms, block)
         return next((owner for owner, held in spendable.items() if held >= amount), None)
 
     async def check(self, terms: SwapTerms, amount: int, block: EvmBlock) -> None:
-        """Refuse a swap that its addresses cannot pay, or that would give them away.
+        """Reject a swap that its addresses cannot pay for, or that would link them to their owner.
 
         Errors: `BalanceTooLow`, `WouldLink`, `NoShieldedFunding`.
         """
@@ -129,7 +132,10 @@ class Wallets:
             )
 
     async def payer(self, context: PartContext, gas_wei: int) -> TransactionSigner:
-        """The address that trades a part, with its tokens and gas. It is safe to repeat."""
+        """Fund the address that trades one part of a swap, and return its signer.
+
+        The address gets both tokens and gas. This call is safe to retry.
+        """
         match LEVELS[context.swap.terms.protection].addresses:
             case "main":
                 return self.main

@@ -44,12 +44,12 @@ DAY_MS = 86_400_000
     [
         f"up to {ANSWER_BYTES_MAX >> 20} MiB",
         f"Sign up to {ACTIONS_ITEMS_MAX} actions",
-        f"place 2 to {ACTIONS_ITEMS_MAX} limit orders",
-        f"a slice every {SLICE_S_DEFAULT} seconds",
+        f"2 to {ACTIONS_ITEMS_MAX} limit orders",
+        f"a slice is traded every {SLICE_S_DEFAULT} seconds",
         f"from {SWITCH_MS_MIN // 1_000} seconds to a day",
-        f"by default {EXECUTED_DEADLINE_S:g}, or {HEARD_DEADLINE_S:g} `through_vault`",
+        f"to {EXECUTED_DEADLINE_S:g}, or to {HEARD_DEADLINE_S:g} for a trader from `through_vault`",
         f"at most {ACTIONS_BYTES_MAX:,} bytes",
-        f"above {LEASE_BYTES_MAX >> 30} GiB",
+        f"larger than {LEASE_BYTES_MAX >> 30} GiB",
     ],
 )
 def test_a_limit_in_the_reference_is_the_programs(said: str) -> None:
