@@ -33,7 +33,7 @@ from outcry.primitives.ipfs.cid import to_text
 
 
 class ChatFault(RemoteFault, code="E800"):
-    """A chat message or question was refused for a reason without its own code."""
+    """A chat message or request was refused for a reason that has no specific code."""
 
     advice = "correct what the message names, then send it again"
 
@@ -92,7 +92,7 @@ class UnknownRoom(ChatFault, code="E806"):
 class KeyNotAuthorized(ChatFault, code="E807"):
     """The key may not chat for this account, or the account has no deposit.
 
-    The owner has not given the key this scope, or its time is over.
+    The owner has not granted the key this scope, or its authorization has expired.
     """
 
     advice = "authorize the key with outcry wallet authorize, after a first deposit"
@@ -120,13 +120,13 @@ class ClockSkew(ChatFault, code="E809"):
 
 
 class UnknownCursor(ChatFault, code="E811"):
-    """The node lacks the message where the page should continue."""
+    """The node does not have the message that the pagination cursor refers to."""
 
     advice = "begin again with the newest page"
 
 
 class MalformedSync(ChatFault, code="E812"):
-    """A peer's data for comparing rooms is malformed, or of another network."""
+    """A peer's room synchronization data is malformed, or belongs to another network."""
 
     advice = "no action is needed"
 
@@ -139,13 +139,13 @@ class PageInvalid(ChatFault, code="E813"):
 
 
 class TooOld(ChatFault, code="E814"):
-    """The message is older than the room, or than all that it stores."""
+    """The message predates the room, or the oldest message that the room keeps."""
 
     advice = "write the message again"
 
 
 class MessageGone(ChatFault, code="E815"):
-    """The message was taken back by its author, or its time is over."""
+    """The message has expired, or was deleted by its author."""
 
     advice = "no action is needed"
 
@@ -167,13 +167,13 @@ class NotModerator(ChatFault, code="E816"):
 
 
 class BadStamp(ChatFault, code="E830"):
-    """A private message lacks its stamp, the work that each one costs."""
+    """A private message lacks the required proof-of-work stamp."""
 
     advice = "send the message again"
 
 
 class NotPermitted(ChatFault, code="E831"):
-    """Only the founder of a private group decides, and only members write."""
+    """Only a private group's founder can manage it, and only members can post."""
 
     advice = "ask the founder: outcry chat group list names the owner"
 
@@ -191,7 +191,7 @@ class UnknownGroup(ChatFault, code="E832"):
 class GroupFull(ChatFault, code="E833"):
     """A private group has at most 64 accounts at a time, and 96 in its life."""
 
-    advice = "remove an account, or found another group"
+    advice = "remove an account, or create another group"
 
 
 class Unreadable(ChatFault, code="E834"):
@@ -211,7 +211,7 @@ class HistoryDamaged(LocalFault, code="E820"):
 
 
 class DeviceDamaged(LocalFault, code="E840"):
-    """The keys of private rooms, or their backup, are damaged or another account's."""
+    """The keys for private rooms, or their backup, are damaged or belong to another account."""
 
     advice = (
         "if you restore a backup, give the right file. Otherwise move the .private file beside "

@@ -51,7 +51,7 @@ class KuboUnreachable(RemoteFault, code="E488"):
     def __init__(self, address: str) -> None:
         super().__init__(
             f"no Kubo answers at {address}; start it with ipfs daemon, or give --ipfs the address "
-            "of its RPC API, which is not that of its gateway"
+            "of its RPC API, not of its gateway"
         )
 
 
@@ -81,19 +81,19 @@ class NodeExists(LocalFault, code="E467"):
 
 
 class NotAValidator(LocalFault, code="E478"):
-    """The configuration is not that of a validator."""
+    """The configuration does not belong to a validator."""
 
     advice = "name a validator's configuration, or make one: outcry validator init"
 
 
 class NextKeysInUse(LocalFault, code="E479"):
-    """The file with the validator's next keys holds its present keys."""
+    """The file for the validator's next keys contains its current keys."""
 
     advice = "move that file away, then repeat the command"
 
 
 class NodeDown(LocalFault, code="E480"):
-    """The validator's own node does not run."""
+    """The validator's own node is not running."""
 
     def __init__(self, listen: str, config: object) -> None:
         super().__init__(
@@ -181,6 +181,6 @@ class CommandFailed(LocalFault, code="E761"):
 
 
 class SwapIncomplete(LocalFault, code="E953"):
-    """A swap has ended before all of its amount traded."""
+    """The swap ended before its full amount was filled."""
 
     advice = "read its reason in outcry swap status ID, then swap only what is left"

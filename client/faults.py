@@ -117,10 +117,9 @@ class Unanswered(ClientFault, code="E455"):
 
 
 class NodeMisbehaved(ClientFault, code="E443"):
-    """The answer of a node or EVM endpoint does not follow its API.
+    """A node or EVM endpoint sent a response that violates its API.
 
-    `envelope` is the id of an envelope that may be executed all the same, if it was the answer to
-    one.
+    If the request submitted an envelope, `envelope` is its id, and it may still be executed.
     """
 
     envelope = b""
@@ -133,7 +132,7 @@ class NodeMisbehaved(ClientFault, code="E443"):
 
 
 class NetworkMismatch(ClientFault, code="E444"):
-    """The node belongs to another network than the expected one."""
+    """The node belongs to a different network than expected."""
 
     def __init__(self, endpoint: str, found: bytes, expected: bytes) -> None:
         super().__init__(
@@ -170,7 +169,7 @@ class OutcomeUnknown(ClientFault, code="E446"):
 
 
 class NotSent(ClientFault, code="E866"):
-    """A call that waited to be joined with others was dropped before anything was signed."""
+    """A call that was waiting to be batched was dropped before anything was signed."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"this was not sent, because {reason}; repeat it if you still want it")
@@ -274,9 +273,9 @@ class ChainUnreachable(ClientFault, code="E450"):
 class ChainRefused(ClientFault, code="E451"):
     """The EVM endpoint refused a call or transaction.
 
-    The reason may be too little of the coin that pays for gas.
+    The wallet may have too little of the native coin to pay for gas.
 
-    `may_have_arrived` is that of `ChainUnreachable`.
+    `may_have_arrived` has the same meaning as in `ChainUnreachable`.
     """
 
     advice = "correct what its reason names, or use another endpoint"
@@ -300,7 +299,7 @@ class Unmined(ClientFault, code="E453"):
         """`is_noted` is false if the next program would not know of it."""
         super().__init__(
             f"transaction 0x{tx.hex()} is under way, and was not mined within {deadline_s:g} s; "
-            "repeat this without --another to go on waiting: nothing is sent twice"
+            "repeat this without --another to keep waiting: nothing is sent twice"
         )
         if not is_noted:
             advice = (
@@ -327,13 +326,13 @@ class PaidToNobody(ClientFault, code="E426"):
 
     def __init__(self, address: str, whose: str) -> None:
         super().__init__(
-            f"{address} is {whose}: money that is paid to it is lost for ever; name an address "
+            f"{address} is {whose}: money that is paid to it is lost forever; name an address "
             "whose key you or the receiver have"
         )
 
 
 class WrongChain(ClientFault, code="E454"):
-    """The EVM endpoint serves another chain than the network's."""
+    """The EVM endpoint serves a different chain than the network uses."""
 
     def __init__(self, found: int, expected: int) -> None:
         super().__init__(
@@ -362,8 +361,8 @@ class NoPrice(ClientFault, code="E469"):
 
     def __init__(self, market: str) -> None:
         super().__init__(
-            f"nobody offers in {market} now; wait for an offer, or name the first price with: "
-            "outcry order when --trail"
+            f"there are no offers in {market} now; wait for an offer, or name the first price "
+            "with: outcry order when --trail"
         )
 
 
@@ -408,7 +407,7 @@ class InvalidPhrase(ClientFault, code="E180"):
 
 
 class FileUnproven(ClientFault, code="E466"):
-    """A node sent another file, or one cut into blocks in an unknown way."""
+    """A node sent the wrong file, or a file with an unsupported block layout."""
 
     def __init__(self, endpoint: str, cid: str) -> None:
         super().__init__(
@@ -427,7 +426,7 @@ class NoChain(ClientFault, code="E464"):
 
 
 class WalletInvalid(LocalFault, code="E462"):
-    """The file holds no wallet."""
+    """The file does not contain a wallet."""
 
     advice = "name the wallet's file in --wallet or OUTCRY_WALLET, or make one: outcry wallet new"
 

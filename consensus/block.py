@@ -150,7 +150,7 @@ def decode_block(wire: bytes, network: bytes) -> Block:
     qc, tc, late, links, checkpoint, change, evidence, end = fields[8:16]
     handover, seed, signature = fields[16:]
     if domain != BLOCK_DOMAIN or found != network:
-        raise BadBlock("the block is of another kind or network")
+        raise BadBlock("the block has the wrong kind or network")
     if not all(_is_unsigned(value) for value in (epoch, round_, height, author, time_ms)):
         raise BadBlock("a number of the block is not an unsigned 63-bit integer")
     if (

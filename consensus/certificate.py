@@ -147,7 +147,7 @@ def check_quorum(
     _check_distinct([item.voter for item in certificate.signatures])
     power = sum(committee.power(item.voter) for item in certificate.signatures)
     if not committee.is_quorum(power):
-        raise BadCertificate(f"power {power} of {committee.total} is no quorum")
+        raise BadCertificate(f"power {power} of {committee.total} is not a quorum")
     body = _vote_body(certificate.epoch, certificate.round, certificate.block)
     for item in certificate.signatures:
         if not known(certificate.round, certificate.block, item.voter, item.signature):
@@ -167,7 +167,7 @@ def check_timeout_certificate(
     _check_distinct([item.voter for item in certificate.signatures])
     power = sum(committee.power(item.voter) for item in certificate.signatures)
     if not committee.is_quorum(power):
-        raise BadCertificate(f"power {power} of {committee.total} is no quorum")
+        raise BadCertificate(f"power {power} of {committee.total} is not a quorum")
     highest = max(item.qc_round for item in certificate.signatures)
     if certificate.high_qc.round != highest or highest >= certificate.round:
         raise BadCertificate(

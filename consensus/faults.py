@@ -92,13 +92,13 @@ class BadBlock(ConsensusFault, code="E307"):
 
 
 class BadReport(ConsensusFault, code="E308"):
-    """A validator's report does not follow its last one, or too many wait."""
+    """A validator's report does not follow its previous one, or too many reports are queued."""
 
     advice = "no action is needed"
 
 
 class Equivocation(ConsensusFault, code="E309"):
-    """A validator signed two statements where it may sign one."""
+    """A validator signed two conflicting statements (double-signing)."""
 
     advice = "no action is needed. If it is yours, stop the second process with its key"
 
@@ -139,7 +139,7 @@ class RestartLacksQuorum(ConsensusFault, code="E355"):
 
 
 class RootMismatch(LocalFault, code="E350"):
-    """Two thirds of the power computed another state than this validator."""
+    """Two thirds of the voting power computed a different state root than this validator."""
 
     advice = (
         "keep the data directory, and upgrade (docs/operations/upgrading.md). Without a newer "

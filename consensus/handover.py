@@ -54,7 +54,7 @@ def check_handover(handover: Handover, end: bytes, committee: Committee, known: 
     if block.qc.block != block.parent or block.round != block.qc.round + 1:
         raise BadHandover("the two rounds in the handover are not consecutive")
     if handover.qc.block != block.cid or handover.qc.round != block.round:
-        raise BadHandover("the certificate in the handover is not that of its block")
+        raise BadHandover("the certificate in the handover does not match its block")
     # Round 0 is an epoch's start and needs no signatures: an end block is never of round 0.
     check_quorum(block.qc, committee, b"", known)
     check_quorum(handover.qc, committee, b"", known)

@@ -52,13 +52,13 @@ from outcry.primitives.runtime.installing import install_advice
 
 
 class DevnetFault(RemoteFault, code="E900"):
-    """No node of the development network runs."""
+    """No node of the development network is running."""
 
     advice = "start the network: outcry devnet up --dir DIR"
 
 
 class NoCluster(DevnetFault, code="E901"):
-    """The directory holds no usable development network, or none that runs."""
+    """The directory does not contain a usable, running development network."""
 
     advice = "name a running network with --dir, or start one: outcry devnet up --dir DIR"
 
@@ -268,7 +268,7 @@ class MembershipFailed(DevnetFault, code="E930"):
 
 
 class NotRunning(DevnetFault, code="E931"):
-    """The node does not run."""
+    """The node is not running."""
 
     advice = "start it with: outcry devnet start NAME --dir DIR"
 
@@ -309,7 +309,7 @@ class NoPerpetuals(DevnetFault, code="E935"):
 
 
 class PricesNotSimulated(DevnetFault, code="E936"):
-    """No validator that runs takes its prices from simulated sources."""
+    """No running validator uses simulated price sources."""
 
     advice = (
         "see their sources with outcry oracle status, or start a new network: outcry devnet up "
@@ -337,19 +337,21 @@ class MoneyMissing(DevnetFault, code="E938"):
 
 
 class ProcessesInvalid(DevnetFault, code="E884"):
-    """`OUTCRY_DEVNET_PROCESSES` is no number of processes that a validator can have."""
+    """`OUTCRY_DEVNET_PROCESSES` is not a valid number of processes for a validator."""
 
     advice = "set it to 1 or 2, or remove it"
 
 
 class OutsidePoolsFailed(DevnetFault, code="E599"):
-    """The development chain has not taken the pools for swaps."""
+    """The pools for swaps could not be deployed on the development chain."""
 
     advice = "read evm/evm.log in the network's directory, then repeat outcry devnet up"
 
 
 class OtherChainsFailed(DevnetFault, code="E089"):
-    """The other chains of a development network cannot start, do not run, or give no money."""
+    """The development network's other chains cannot start, are not running, or cannot provide
+    funds.
+    """
 
     advice = "look at outcry devnet status, and if they have ended, run outcry devnet start chains"
 

@@ -111,7 +111,7 @@ async def ask_release(cluster: Cluster, name: str) -> None:
     """Ask for a jailed validator's release. Errors: `NotRunning` for one that could not vote."""
     if name in cluster.stopped():
         raise NotRunning(
-            f"{name} does not run, and would be jailed again; start it with: outcry devnet start "
+            f"{name} is not running, and would be jailed again; start it with: outcry devnet start "
             f"{name} --dir {quote(str(cluster.layout.root))}"
         )
     async with operator(cluster, name, _other_api(cluster, name)) as trader:

@@ -99,7 +99,7 @@ def set_fault(layout: Layout, node_name: str, fault: str) -> None:
         raise UnknownNode(f"there is no validator {node_name}; choose one of {', '.join(names)}")
     if fault not in FAULTS:
         known = ", ".join(filter(None, FAULTS))
-        raise SteeringRefused(f"{fault!r} is no fault of a source; choose one of {known}")
+        raise SteeringRefused(f"{fault!r} is not a known source fault; choose one of {known}")
     known_fault = cast(SourceFault, fault)
     _change(layout.steering, lambda found, now_ms: found.failed(node_name, known_fault, now_ms))
 
@@ -122,7 +122,9 @@ def _positive(written: str | Fraction, what: str) -> Fraction:
     except (ValueError, ZeroDivisionError):
         number = Fraction(0)
     if number <= 0:
-        raise SteeringRefused(f"{written} is no {what}; give a number above 0, such as 0.6")
+        raise SteeringRefused(
+            f"{written} is not a valid {what}; give a number above 0, such as 0.6"
+        )
     return number
 
 

@@ -109,7 +109,7 @@ def restored(
     except _DAMAGED as error:
         raise SnapshotUnreadable(f"its parts do not fit each other: {error!r}"[:300]) from None
     if not is_whole:
-        raise SnapshotUnreadable("the snapshot's accounts are not those of its state root")
+        raise SnapshotUnreadable("the snapshot's accounts do not match its state root")
     return exchange
 
 

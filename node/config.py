@@ -102,8 +102,8 @@ def parse_networks(setting: str, texts: list[str]) -> list[IpNetwork]:
             networks.append(ipaddress.ip_network(text, strict=False))
         except ValueError:
             raise ValueError(
-                f'{setting}: {text!r} is no address; write "127.0.0.1", or "10.0.0.0/8" for all '
-                "in a network"
+                f'{setting}: {text!r} is not an address; write "127.0.0.1", or "10.0.0.0/8" for '
+                "all in a network"
             ) from None
     return networks
 

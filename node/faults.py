@@ -132,7 +132,7 @@ class QuotaExceeded(RequestFault, code="E417"):
 
 
 class FileDiffers(RequestFault, code="E418"):
-    """The file's bytes are not those that were signed."""
+    """The file's contents do not match the signed request."""
 
     advice = "send the file again, and do not change it meanwhile"
 
@@ -156,7 +156,7 @@ class FilesFull(RequestFault, code="E419"):
 
 
 class TooManyRequests(RequestFault, code="E429"):
-    """This client or account sends more than the node takes."""
+    """This client or account has exceeded the node's rate limit."""
 
     advice = "wait a second, or as long as the message says, and send less often"
     status = 429
@@ -191,15 +191,16 @@ class ReceiptMissing(RequestFault, code="E496"):
 
     def __init__(self) -> None:
         super().__init__(
-            "this node's signer gave no receipt, and the envelope may be executed all the same; "
+            "this node's signer gave no receipt, and the envelope may still be executed; "
             "send the same envelope to another node, not a new one"
         )
 
 
 class NetworkBusy(RequestFault, code="E497"):
-    """Too many envelopes wait for the network to execute them, and the node did not take this one.
+    """Too many envelopes are queued for execution, so the node did not accept this one.
 
-    After 503 the first releases of the SDK would not know that; after 429 they try again.
+    The status is 429 because early SDK releases retry after it, whereas a 503 would leave them
+    unsure whether the envelope was accepted.
     """
 
     status = 429
@@ -213,15 +214,17 @@ class NetworkBusy(RequestFault, code="E497"):
 
 
 class ShareWaits(RequestFault, code="E498"):
-    """Most envelopes that wait are of this owner, and the rest of the room is for others."""
+    """This owner has most of the queued envelopes, and the remaining capacity is reserved for
+    others.
+    """
 
     status = 429
 
     def __init__(self, wait_ms: int, retry_after_s: int, mine: int) -> None:
         super().__init__(
-            f"{mine} envelopes of your accounts wait already, for about {wait_ms / 1_000:.1f} s; "
-            f"send the same signed envelope again in {retry_after_s} s, and put several actions "
-            "into one envelope"
+            f"{mine} envelopes of your accounts are already queued, for about "
+            f"{wait_ms / 1_000:.1f} s; send the same signed envelope again in {retry_after_s} s, "
+            "and put several actions into one envelope"
         )
         self.retry_after_s = retry_after_s
 
@@ -242,7 +245,7 @@ class VaultStopped(RequestFault, code="E420"):
 
 
 class SnapshotInvalid(RemoteFault, code="E437"):
-    """A snapshot is damaged, of another network, or from a newer release."""
+    """A snapshot is damaged, belongs to another network, or is from a newer release."""
 
     advice = "no action is needed"
 
@@ -254,7 +257,7 @@ class ConfigInvalid(LocalFault, code="E430"):
 
 
 class DirectoryInvalid(LocalFault, code="E439"):
-    """`directory.toml` cannot be read, or lists an address that is not for the public."""
+    """`directory.toml` cannot be read, or lists an address that is not public."""
 
     advice = "correct what the message names, or remove the file: see docs/operations/settings.md"
 
@@ -282,8 +285,8 @@ class GenesisInvalid(LocalFault, code="E431"):
 class KeysMismatch(LocalFault, code="E432"):
     """The keystore does not hold the keys that are needed.
 
-    It is not that of the validator named in the configuration, is no keystore of a node, or its
-    keys are on another machine.
+    It does not belong to the configured validator, is not a node's keystore, or its keys are on
+    another machine.
     """
 
     advice = (
@@ -310,7 +313,7 @@ class OtherHistory(LocalFault, code="E433"):
 class BlockFailed(LocalFault, code="E424"):
     """A block has failed to execute, and the state in memory cannot be used any more."""
 
-    advice = "no action is needed: the node goes on with a pause. Report this with its log"
+    advice = "no action is needed: the node continues with a pause. Report this with its log"
 
     def __init__(self, height: int, cause: Exception) -> None:
         super().__init__(f"block {height} has failed with {cause!r}")
@@ -318,7 +321,7 @@ class BlockFailed(LocalFault, code="E424"):
 
 
 class ClockStepped(LocalFault, code="E725"):
-    """The machine's clock was set, so the node opens again with the new time."""
+    """The system clock was changed, so the node restarts with the new time."""
 
     advice = "no action is needed. If it happens often, check that only one service sets the clock"
 
@@ -360,7 +363,7 @@ class VersionUnknown(LocalFault, code="E438"):
 
 
 class AgreementLost(LocalFault, code="E882"):
-    """The process that ran the validator's agreement has ended, so the node stops."""
+    """The validator's consensus process has exited, so the node stops."""
 
     advice = "start the node again. If its log names no cause, see whether memory ran out"
 

@@ -26,7 +26,7 @@ _READABLE_BY_ALL = 0o004
 
 
 class SecretUnreadable(LocalFault, code="E421"):
-    """The passphrase file cannot be read, is no text, or has more than 4,096 bytes."""
+    """The passphrase file cannot be read, is not text, or has more than 4,096 bytes."""
 
     def __init__(self, path: Path, why: str) -> None:
         super().__init__(
@@ -54,7 +54,7 @@ def given_passphrase(variable: str, warn: Callable[[str], None]) -> str | None:
     except OSError as error:
         raise SecretUnreadable(path, f"cannot be read ({error.strerror})") from None
     except TextUnreadable:
-        raise SecretUnreadable(path, "is no text") from None
+        raise SecretUnreadable(path, "is not text") from None
     if len(data) > PASSPHRASE_BYTES_MAX:
         raise SecretUnreadable(path, f"has more than {PASSPHRASE_BYTES_MAX} bytes")
     if mode & _READABLE_BY_ALL and os.name == "posix":  # on Windows the mode says nothing

@@ -438,7 +438,7 @@ async def _read_varint(reader: CreditReader, buffer: bytearray) -> int | None:
                 del buffer[: index + 1]
                 return value
         if len(buffer) >= _VARINT_BYTES_MAX:
-            raise faults.GossipMalformed("an RPC's length is no varint of 32 bits")
+            raise faults.GossipMalformed("an RPC's length is not a varint of 32 bits")
         data = await reader.receive_some()
         if not data:
             if buffer:

@@ -120,10 +120,10 @@ class StreamsExceeded(PeerFault, code="E505"):
 
 
 class FlowViolated(PeerFault, code="E506"):
-    """Too many bytes of a peer wait to be read.
+    """Too much unread data from a peer is buffered.
 
-    They are more than it was allowed to send, or the most when those of all peers but validators
-    exceed 32 MiB. The node closes the connection.
+    The peer sent more than it was allowed to, or had the largest backlog when the total for all
+    non-validators exceeded 32 MiB. The node closes the connection.
     """
 
     advice = "no action is needed. If it affects many peers, your machine is overloaded"
@@ -144,14 +144,14 @@ class PeerSilent(PeerFault, code="E507"):
 class StrangersExceeded(PeerFault, code="E508"):
     """More peers are connected than `strangers` under `[p2p]` allows.
 
-    These are peers that are no validators. The node disconnects one, of the address with most
-    connections. Raise `strangers` to serve more.
+    The limit applies to peers that are not validators. The node disconnects one peer from the
+    address with the most connections. Raise `strangers` to serve more.
     """
 
     advice = "no action is needed"
 
     def __init__(self, limit: int) -> None:
-        super().__init__(f"peers that are no validators have more than {limit} connections")
+        super().__init__(f"peers that are not validators have more than {limit} connections")
 
 
 class StreamBroken(PeerFault, code="E509"):
@@ -421,7 +421,7 @@ class HostFailed(LocalFault, code="E551"):
     def __init__(self, detail: str) -> None:
         super().__init__(
             f"the libp2p host stopped: {detail}; start the node again, and report this with its "
-            "log if it comes back"
+            "log if it happens again"
         )
 
 
@@ -450,7 +450,7 @@ class NameTaken(LocalFault, code="E554"):
 
     def __init__(self, kind: str, name: str) -> None:
         super().__init__(
-            f"{kind} {name!r} is registered already; register it once, or report this if the code "
+            f"{kind} {name!r} is already registered; register it once, or report this if the code "
             "is not yours"
         )
 

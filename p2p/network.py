@@ -269,7 +269,7 @@ class Network:
         """
         self._gossip.subscribe(topic, take, linked=linked)
         if self._nursery is None:
-            raise HostFailed("it does not run yet")
+            raise HostFailed("it is not running yet")
         self._nursery.start_soon(self._gossip.announce, topic)
 
     # Peers

@@ -21,5 +21,5 @@ def checked_validators(validators: Mapping[str, int]) -> dict[str, int]:
     for text, place in validators.items():
         parse_peer_id(text)
         if place < 0:
-            raise ValueError(f"{place} is no place of a validator; places begin at 0")
+            raise ValueError(f"{place} is not a valid place for a validator; places begin at 0")
     return dict(validators)

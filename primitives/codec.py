@@ -50,7 +50,7 @@ class Malformed(RemoteFault, code="E001"):
 
 
 class Oversized(RemoteFault, code="E002"):
-    """The data is longer than such a record may be."""
+    """The data exceeds the maximum size for this kind of record."""
 
     advice = "send less at once, or shorten the texts"
 

@@ -80,7 +80,7 @@ class ProvingKeys:
         try:
             file = codec.decode(_File, content, bytes_max=FILE_BYTES_MAX)
         except (codec.Malformed, codec.Oversized):
-            raise KeysUnusable("this is no file of proving keys, or only a part of one") from None
+            raise KeysUnusable("this is not a complete file of proving keys") from None
         keys = cls(file.ceremony, {each.name: getattr(file, each.name) for each in STATEMENTS})
         keys.verifying = keys._verifying(content)
         if expected is not None and keys.verifying != expected:

@@ -39,13 +39,13 @@ async def review(routing: Routing, proposal: SafeProposal) -> ReviewedProposal:
     swap = SwapCall.decode(last.data)
     exact = [ContractCall(swap.sell, calldata(APPROVE, aggregator, n)) for n in (0, swap.sold_max)]
     if last != swap.at(aggregator) or before not in ([], exact[1:], exact):
-        raise InvalidProposal("the proposal has other calls than one swap and its allowance")
+        raise InvalidProposal("the proposal has calls other than one swap and its allowance")
     contract, head = SafeContract(chain, from_hex(proposal.safe)), await chain.head()
     await contract.check_multi_send(head, proposal.multi_send)
     await routing.aggregator.verify(head)
     state = await contract.state(head)
     if (owner := routing.wallets.main.address) not in state.owners:
-        raise NotSafeOwner(f"{checksum_address(owner)} is no owner of {proposal.safe}")
+        raise NotSafeOwner(f"{checksum_address(owner)} is not an owner of {proposal.safe}")
     if state.nonce != proposal.nonce:
         raise InvalidProposal(f"the proposal has nonce {proposal.nonce}, the Safe {state.nonce}")
     if chain.now_s() > swap.expires_s:

@@ -25,7 +25,7 @@ class InvalidRoutingSettings(ClientFault, code="E561"):
 
 
 class NoLiquidity(ClientFault, code="E562"):
-    """The venues cannot take the whole amount."""
+    """The venues do not have enough liquidity for the whole amount."""
 
     advice = "swap less, or allow more venues"
 
@@ -55,7 +55,7 @@ class SwapsPaused(ClientFault, code="E566"):
 
 
 class SimulationFailed(ClientFault, code="E567"):
-    """A swap does not pay its quote in a simulation, so it was not signed."""
+    """The simulated swap did not deliver the quoted amount, so it was not signed."""
 
     advice = "choose other venues, or tokens that take no fee and do not rebase"
 
@@ -79,7 +79,7 @@ class BalanceTooLow(ClientFault, code="E572"):
 
 
 class SwapEnding(ClientFault, code="E573"):
-    """A swap signs nothing more, because it was stopped or its time is over."""
+    """The swap was stopped or has expired, so it will sign no more trades."""
 
     advice = "begin a new swap for the rest"
 

@@ -75,7 +75,7 @@ class PortfolioPlan(NamedTuple):
 def read_weights(text: str, tokens: TokenList) -> dict[ChainToken, Fraction]:
     """The shares in "ETH=60 USD=40". Errors: `InvalidWeights`, `TokenNotListed`."""
     if rest := _WEIGHT.sub("", text).strip():
-        raise InvalidWeights(f"{quoted(rest)} is no token with a weight")
+        raise InvalidWeights(f"{quoted(rest)} is not a token with a weight")
     found = [(tokens.find(name), ppm_or_zero(part, PPM)) for name, part in _WEIGHT.findall(text)]
     if len({tokens.pooled(token) for token, _ in found}) < max(2, len(found)):
         raise InvalidWeights("a portfolio needs two or more tokens, all different")

@@ -59,7 +59,7 @@ class InvalidProposal(ClientFault, code="E951"):
 
 
 class NotSafeOwner(ClientFault, code="E952"):
-    """This wallet is no owner of the Safe."""
+    """This wallet is not an owner of the Safe."""
 
     advice = "name an owner's wallet in --wallet"
 
@@ -87,7 +87,7 @@ class SafeProposal(msgspec.Struct, frozen=True):
         except OSError as error:
             raise InvalidProposal(f"{path}: {error.strerror}; name the proposal's file") from None
         except UNDECODABLE:
-            raise InvalidProposal(f"{path} is no proposal for a Safe") from None
+            raise InvalidProposal(f"{path} is not a proposal for a Safe") from None
 
     def write(self, path: Path) -> None:
         """Write the proposal's file atomically. Errors: OSError."""
@@ -105,7 +105,7 @@ class SafeProposal(msgspec.Struct, frozen=True):
             calls.append(ContractCall(rest[1:21], rest[85:end], int.from_bytes(rest[21:53])))
             rest = rest[end:]
         if not calls or not data.startswith(batched(calls)):
-            raise InvalidProposal("the proposal is no list of plain calls")
+            raise InvalidProposal("the proposal is not a list of plain calls")
         return calls
 
     def typed_data(self) -> dict[str, Any]:
@@ -178,7 +178,7 @@ class SafeContract:
         try:
             [owners] = await self.chain.read(block, self.address, "getOwners()", "address[]")
         except (NodeMisbehaved, Reverted):
-            raise SafeUnusable(f"{checksum_address(self.address)} is no Safe") from None
+            raise SafeUnusable(f"{checksum_address(self.address)} is not a Safe") from None
         [threshold] = await self.chain.read(block, self.address, "getThreshold()", "uint256")
         [nonce] = await self.chain.read(block, self.address, "nonce()", "uint256")
         return SafeState(list(map(from_hex, owners)), threshold, nonce)

@@ -30,7 +30,7 @@ _URL = re.compile(r"https?://[^\s/?#]\S*")
 
 
 def load_settings(path: Path | str) -> RoutingSettings:
-    """The settings in a file, whose paths count from its folder.
+    """Load routing settings from a file. Relative paths are resolved against its folder.
 
     Errors: `InvalidRoutingSettings`.
     """
@@ -46,7 +46,10 @@ def load_settings(path: Path | str) -> RoutingSettings:
 
 
 def settings_for(chain_id: int, endpoints: Sequence[str]) -> RoutingSettings:
-    """The defaults of a chain. Errors: `InvalidRoutingSettings`."""
+    """Return the default routing settings for a chain.
+
+    Errors: `InvalidRoutingSettings`.
+    """
     try:
         return _settings({"chain_id": chain_id, "endpoints": endpoints})
     except ValueError as error:
@@ -87,7 +90,7 @@ def _check_chain(settings: RoutingSettings) -> None:
             raise ValueError(f"{name} has {count} entries; give {least} to {most}")
     urls = settings.endpoints + settings.private_endpoints + settings.simulation_endpoints
     if not all(map(_URL.fullmatch, urls)):
-        raise ValueError("an endpoint is no URL; write it like https://rpc.example.org/KEY")
+        raise ValueError("an endpoint is not a URL; write it like https://rpc.example.org/KEY")
     if any("://" in one for one in settings.token_lists):
         raise ValueError("token_lists has a URL; download the list, and give its path")
 

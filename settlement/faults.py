@@ -82,12 +82,12 @@ class ChainContradiction(ChainFault, code="E703"):
 
 
 class ChainBehind(ChainFault, code="E704"):
-    """The vault's long history is not read to its end yet."""
+    """The vault's history has not been read completely yet."""
 
     def __init__(self, reached: int, wanted: int) -> None:
         super().__init__(
             f"the history of the vault is read up to block {reached} of {wanted}; ask again: each "
-            "call reads on"
+            "call reads further"
         )
 
 
@@ -146,7 +146,7 @@ class FactoryUnfit(ChainFault, code="E990"):
 
 
 class TokenUnsound(ChainFault, code="E734"):
-    """The token keeps a part of each transfer, or changes balances by itself."""
+    """The token charges a fee on transfers, or rebases its balances."""
 
     def __init__(self, symbol: str, why: str) -> None:
         self.why = why
@@ -170,8 +170,8 @@ class VaultTooLarge(ChainFault, code="E660"):
     """Deploying the vault takes more gas than the endpoint or a block allows."""
 
     advice = (
-        "use an endpoint that allows an estimate more gas (in geth: --rpc.gascap), or a chain with "
-        "larger blocks"
+        "use an endpoint that has a higher gas cap for estimates (in geth: --rpc.gascap), or a "
+        "chain with larger blocks"
     )
 
     def __init__(self, why: str) -> None:
@@ -248,7 +248,7 @@ class PublicationInvalid(RemoteFault, code="E750"):
 
 
 class RootDiffers(RemoteFault, code="E751"):
-    """A rollup block published other balances or withdrawals than validators signed.
+    """The balances or withdrawals that a rollup block published differ from what validators signed.
 
     If all endpoints agree, validators hide who owns what.
     """
@@ -261,7 +261,7 @@ class RootDiffers(RemoteFault, code="E751"):
 
 
 class PoolOutdated(RemoteFault, code="E735"):
-    """A saved log of the private pool is damaged, or is not that of the last rollup block."""
+    """A saved log of the private pool is damaged, or does not match the last rollup block."""
 
     advice = "repeat the command without --kit, or with a newer kit"
 
@@ -277,7 +277,7 @@ class PoolLogDiffers(RemoteFault, code="E736"):
 
 
 class PoolKeysMissing(RemoteFault, code="E737"):
-    """Private notes leave the vault only with the proving keys of their network."""
+    """Withdrawing private notes from the vault requires the network's proving keys."""
 
     advice = "get that file from a validator or any other user, and name it with --keys"
 
@@ -317,7 +317,7 @@ class PreparedUnusable(LocalFault, code="E733"):
     advice = "repeat it with its first chain and network file, or move its file away"
 
     def __init__(self, why: str) -> None:
-        super().__init__(f"the deployment that was started before cannot go on: {why}")
+        super().__init__(f"the deployment that was started before cannot continue: {why}")
 
 
 class WatchKeysUnusable(LocalFault, code="E738"):
@@ -327,7 +327,7 @@ class WatchKeysUnusable(LocalFault, code="E738"):
 
 
 class EvmStateUnusable(LocalFault, code="E740"):
-    """The embedded chain's directory is in use, damaged, or of another chain."""
+    """The embedded chain's directory is in use, is damaged, or belongs to another chain."""
 
     advice = "stop the process that uses it, or choose another directory"
 

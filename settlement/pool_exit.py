@@ -90,7 +90,7 @@ class PoolExit:
     def check_current(self) -> None:
         """Raise `PoolOutdated` unless the loaded log matches the vault's last rollup block."""
         if balance_root(self.last.accounts_root, self.last.annex) != self.exits.last_root():
-            raise PoolOutdated("this log of the pool is not that of the vault's last rollup block")
+            raise PoolOutdated("this log of the pool does not match the vault's last rollup block")
 
     def check_tree(self, root: int) -> None:
         """Raise `PoolLogDiffers` unless the root computed from the log is the signed one."""

@@ -336,7 +336,7 @@ def _check_target(to: Path, data: bytes) -> None:
             if to.stat().st_size != len(data) or to.read_bytes() != data:
                 raise faults.ExportExists(to)
         elif not os.access(to.parent, os.W_OK | os.X_OK):
-            raise faults.StorageUnusable(to, f"{to.parent} is no directory, or not writable")
+            raise faults.StorageUnusable(to, f"{to.parent} is not a directory, or not writable")
     except OSError as error:
         _refuse(to, error)
 

@@ -143,7 +143,7 @@ def check_readable(
     """
     found = version_of(connection, path, layout, damaged)
     if found is None:
-        raise damaged(path, "it is no file of this kind")
+        raise damaged(path, "it is not a file of this kind")
     if found < layout.readable:
         raise faults.SchemaOutdated(path)
 
@@ -162,7 +162,7 @@ def version_of(
         if not application and not tables:
             return None
         if application != layout.application:
-            raise damaged(path, "it is no file of this kind")
+            raise damaged(path, "it is not a file of this kind")
         if found > layout.version:
             named = "opened_by" in tables
             release = connection.execute("SELECT release FROM opened_by").get if named else None

@@ -164,7 +164,7 @@ class ArchiveReader(Closing):
             data = self._section(1, HEADER_BYTES_MAX)
             header = dagcbor.decode_foreign(data or b"", bytes_max=HEADER_BYTES_MAX)
         except (ArchiveInvalid, NotDagCbor, Oversized):
-            raise ArchiveInvalid(0, "this is no CAR file, or its header is damaged") from None
+            raise ArchiveInvalid(0, "this is not a CAR file, or its header is damaged") from None
         roots = header.get("roots") if isinstance(header, dict) else None
         if (
             not isinstance(roots, list)
@@ -174,7 +174,7 @@ class ArchiveReader(Closing):
             or type(header["version"]) is not int  # True equals 1, but is no version
             or header["version"] != 1
         ):
-            raise ArchiveInvalid(0, "the header is not that of a CARv1 file with one root")
+            raise ArchiveInvalid(0, "the header does not describe a CARv1 file with one root")
         return roots[0].cid
 
     def _section(self, size_min: int, size_max: int) -> bytes | None:

@@ -79,13 +79,14 @@ class SlotTaken(StorageFault, code="E612"):
         self.kind = kind
         self.key = key
         super().__init__(
-            f"{kind} {key.hex()} {what}, and nothing was written; stop for good the other process "
-            "that uses this validator's keys, then start this one. If there is none, report this"
+            f"{kind} {key.hex()} {what}, and nothing was written; permanently stop the other "
+            "process that uses this validator's keys, then start this one. If there is none, "
+            "report this"
         )
 
 
 class JournalInUse(StorageFault, code="E613"):
-    """Another process uses the validator's journal."""
+    """Another process is using the validator's journal."""
 
     def __init__(self, path: Path, holder: str) -> None:
         super().__init__(
@@ -272,7 +273,7 @@ class IndexContradiction(StorageFault, code="E624"):
 
 
 class IndexMismatch(StorageFault, code="E625"):
-    """The database `index.db` belongs to another network than the genesis."""
+    """The database `index.db` belongs to a different network than the genesis."""
 
     def __init__(self, path: Path, found: bytes) -> None:
         super().__init__(
@@ -282,7 +283,7 @@ class IndexMismatch(StorageFault, code="E625"):
 
 
 class IndexInUse(StorageFault, code="E626"):
-    """Another process uses the node's database `index.db`."""
+    """Another process is using the node's database `index.db`."""
 
     def __init__(self, path: Path, holder: str) -> None:
         super().__init__(f"{path} is used by process {holder}; stop that process first")
@@ -315,7 +316,7 @@ class ExportOversized(StorageFault, code="E628"):
 
 
 class BlockMismatch(RemoteFault, code="E640"):
-    """The bytes that came for a block do not match its CID."""
+    """The bytes received for a block do not match its CID."""
 
     def __init__(self, cid: bytes) -> None:
         super().__init__(f"these bytes are not {_name(cid)}; get the block from another node")

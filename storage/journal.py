@@ -166,7 +166,7 @@ class Journal:
         with self._counted(), self._writer.transaction() as connection:
             for kind, key in deletes:
                 if kind in self._once:
-                    raise faults.SlotTaken(kind, key, "is kept for ever and cannot be deleted")
+                    raise faults.SlotTaken(kind, key, "is kept forever and cannot be deleted")
                 connection.execute("DELETE FROM entries WHERE kind = ? AND key = ?", (kind, key))
             for kind, key, value in entries:
                 if kind in self._once and self._is_written(connection, kind, key, value):

@@ -110,7 +110,7 @@ class Succession:
         """
         to = retired_journal(self._path, owner)
         if to.exists():
-            raise StorageUnusable(to, "it is there already, and would be overwritten")
+            raise StorageUnusable(to, "it already exists, and would be overwritten")
         _rename(self._path, to)
 
     def install(self) -> None:

@@ -158,7 +158,7 @@ def _place(config_path: Path) -> Place:
 
     config = load_config(config_path)
     if config.node.role != "validator":
-        raise typer.BadParameter(f"{config_path} is that of a gateway, which has no journal")
+        raise typer.BadParameter(f"{config_path} belongs to a gateway, which has no journal")
     genesis = load_genesis(config.path(config.node.genesis))
     finish_rotation(rotation_files(config))
     keys = load_keys(config.path(config.node.keystore), passphrase())

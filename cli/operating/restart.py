@@ -195,7 +195,7 @@ def _opened(path: Path, *, signs: bool) -> Iterator[_Opened]:
             keys = load_keys(config.path(config.node.keystore), passphrase())
             key = signer_of(config, keys) or keys.signing()
         elif signs:
-            raise typer.BadParameter(f"{path} is that of a gateway, which follows by itself")
+            raise typer.BadParameter(f"{path} belongs to a gateway, which follows by itself")
         with progress("reading the vault and the node's blocks"):
             rollup = last_rollup(config, genesis)
             public = None if key is None else key.public

@@ -63,7 +63,7 @@ def hide(order: Place, account: bytes, network: bytes, market: Market) -> tuple[
     """
     salt = token_bytes(32)
     if not market.rules.reveal_ms:
-        raise NoCommitments(f"{market.symbol} takes no commitments; send the order sealed")
+        raise NoCommitments(f"{market.symbol} does not accept commitments; send the order sealed")
     name = commitment(network, account, order, salt)
     return Commit(order.market, name, least_bonds(order, market)), Reveal(order, salt)
 

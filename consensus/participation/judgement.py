@@ -85,7 +85,7 @@ def judge(
         raise ValueError(f"measured epoch {measured.epoch}, judged epoch {measured_set.epoch}")
     members = [member.operator for member in measured_set.members]
     if strangers := measured.duties.keys() - members:
-        raise ValueError(f"{len(strangers)} measured operators were no members")
+        raise ValueError(f"{len(strangers)} measured operators were not members")
     slots, offences = _convictions(measured)
     found = dict(standings)
     verdicts: dict[bytes, Verdict] = {}

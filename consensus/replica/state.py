@@ -325,7 +325,7 @@ class ReplicaState:
         path = list(self.tree.branch(node))
         if not path:
             raise JournalContradiction(
-                f"another block than the committed one is certified at height {node.height}, so "
+                f"a block other than the committed one is certified at height {node.height}, so "
                 "more than a third of the power contradicted itself; stop all validators and "
                 "compare their data"
             )

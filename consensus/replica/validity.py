@@ -58,7 +58,7 @@ class Validity:
             signers = self._epochs.committee(block.checkpoint.epoch)
             if self._epochs.of_height(block.checkpoint.height) != block.checkpoint.epoch:
                 raise WrongEpoch(
-                    f"the checkpoint of height {block.checkpoint.height} is of another epoch"
+                    f"the checkpoint of height {block.checkpoint.height} belongs to another epoch"
                 )
             check_checkpoint_certificate(block.checkpoint, signers)
         if block.change is not None:
@@ -107,7 +107,7 @@ class Validity:
         if block.height != parent.height + 1 or block.round <= parent.round:
             raise BadBlock("the height or round of the block does not follow its parent's")
         if block.qc.round != parent.round:
-            raise BadBlock("the certificate names another round than that of the parent")
+            raise BadBlock("the certificate names a round other than the parent's")
         if block.author != self._committee.leader(block.round, parent.settled):
             raise NotTheLeader(f"validator {block.author} does not lead round {block.round}")
         if parent.ended and not block.is_empty:

@@ -66,7 +66,7 @@ def _repeat(execution: Execution, file: Path, data: bytes) -> list[tuple[int, Bl
         result = execution.repeat(item, batch)
         if result.root != batch.root:
             raise CheckFailed(
-                f"height {item.height}: the execution gives another state root than the node's"
+                f"height {item.height}: the execution gives a different state root than the node's"
             )
         found.append((item.time_ms, result))
     return found

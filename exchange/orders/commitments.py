@@ -350,7 +350,9 @@ class Commitments(Feature):
         account, market = request.account, action.market
         symbol, auction = self.context.engine.book(market).symbol, self._next.get(market)
         if auction is None:
-            raise NoCommitments(f"{symbol} takes no commitments; place the order without --commit")
+            raise NoCommitments(
+                f"{symbol} does not accept commitments; place the order without --commit"
+            )
         least = self._markets[market].rules.bond_units
         if action.bonds[0] < least:
             raise BondTooSmall(
@@ -361,7 +363,7 @@ class Commitments(Feature):
             self.context.money.check_free(account, token, units, "the bond")
         if (account, action.hash) in auction.hidden:
             raise RepeatedCommitment(
-                f"this hash takes part in the auction already; {RepeatedCommitment.advice}"
+                f"this hash is already in the auction; {RepeatedCommitment.advice}"
             )
         auction.commit(_Hidden(account, action, request.source, request.position))
         for token, units in self._bonds(action):

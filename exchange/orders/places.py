@@ -59,7 +59,7 @@ def check_room(account: Account, book: Book, orders: int = 1) -> None:
     """
     if len(account.waiting) + orders > PLACES_PER_ACCOUNT_MAX:
         raise TooManyConditionals(
-            f"{len(account.waiting)} orders of the account wait already; cancel some first"
+            f"{len(account.waiting)} orders of the account are already waiting; cancel some first"
         )
     left = PLACES_PER_MARKET_MAX - book.watched
     if left < orders:

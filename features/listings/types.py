@@ -90,7 +90,7 @@ class MarketInUse(ActionFault, code="E288"):
     It can be closed after as many whole epochs without a trade as a stake takes to come free.
     """
 
-    advice = "close it after some epochs without a trade, unless it is of the genesis"
+    advice = "close it after several epochs without a trade, unless it is a genesis market"
 
 
 def is_possible(

@@ -58,7 +58,7 @@ class ModerationTrader(ModerationViewer, TraderNamespace):
         action = types.ReportListing(listing, reason, harmless(remark))
         self._check(
             action,
-            f"this is no report; give a listing's number, a remark of up to "
+            f"this is not a report; give a listing's number, a remark of up to "
             f"{types.REPORT_REMARK_CHARS_MAX} characters, and one of the reasons "
             f"{', '.join(get_args(ReportReason))}",
         )

@@ -88,7 +88,9 @@ class Names(Feature):
         """
         other = self._owners.get(name, owner)
         if other is not owner and (other.name == name or name in self.resting(other)):
-            raise NameTaken(f"{name} belongs to another owner, or did lately; choose another name")
+            raise NameTaken(
+                f"{name} belongs to another owner, or did recently; choose another name"
+            )
         resting = self.resting(owner)
         if len({name, owner.name, *resting} - {""}) > NAMES_PER_OWNER_ITEMS_MAX:
             raise NamesResting(

@@ -113,7 +113,7 @@ def open_room(
     async def work(trader: "Trader") -> "Submission":
         if await _find(trader, name) is not None:
             raise typer.BadParameter(
-                f"{_sign(name)} exists already; if it is yours, change it with: outcry room change"
+                f"{_sign(name)} already exists; if it is yours, change it with: outcry room change"
             )
         await _check_bond(trader)
         moderators = await _accounts(trader, moderator)

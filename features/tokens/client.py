@@ -87,7 +87,9 @@ class TokensTrader(TokensViewer, TraderNamespace):
             raise NotPerpetual("this network has no dollar token; open a spot market instead")
         dollar, lot = self._client.known_tokens[margin], amounts.number(size_step, "size step")
         if lot.normalize().as_tuple().digits != (1,) or abs(lot.adjusted()) > DECIMALS_MAX:
-            raise AmountOffGrid(f"{size_step} is no size step; take a power of ten, such as 0.01")
+            raise AmountOffGrid(
+                f"{size_step} is not a valid size step; take a power of ten, such as 0.01"
+            )
         tick = amounts.number(price_step, "price step") * lot
         try:
             tick_units = amounts.units(tick, dollar)

@@ -32,7 +32,7 @@ _READ_OUTCOME: Final = (
 
 
 class StandsStill(RequestFault, code="E411"):
-    """No block has come for longer than usual.
+    """No new block has arrived for an unusually long time.
 
     The network has stopped, or this node has lost its connection to it.
     """
@@ -41,7 +41,7 @@ class StandsStill(RequestFault, code="E411"):
 
     def __init__(self, seconds: int) -> None:
         super().__init__(
-            f"no block has come for {seconds} s; check this node's peers with outcry status. If "
+            f"no block has arrived for {seconds} s; check this node's peers with outcry status. If "
             "other nodes have no newer blocks, wait"
         )
 
@@ -152,12 +152,12 @@ class NotSubscribed(RequestFault, code="E482"):
 
 
 class TooSlow(RequestFault, code="E483"):
-    """You read the stream more slowly than updates come."""
+    """The client reads the stream more slowly than updates arrive."""
 
     def __init__(self) -> None:
         super().__init__(
-            "too many updates wait to be read; connect and subscribe again, to fewer channels if "
-            "this comes back"
+            "too many updates are waiting to be read; connect and subscribe again, to fewer "
+            "channels if this happens again"
         )
 
 

@@ -317,7 +317,7 @@ class _Stream:
         topic = self._topic(request)
         if topic in self._subscriptions:
             raise BadRequest(
-                "this stream has that subscription already; to get a new snapshot, unsubscribe "
+                "this stream already has that subscription; to get a new snapshot, unsubscribe "
                 "first"
             )
         if len(self._subscriptions) >= SUBSCRIPTIONS_MAX:

@@ -186,5 +186,7 @@ def _execute(execution: Execution, commit: Finalized, batch: Batch, network: byt
         raise CheckFailed(f"height {height}: a sealed envelope was not opened: {fault}") from None
     check_order(commit, batch, network)
     if result.root != batch.root:
-        raise CheckFailed(f"height {height}: the replay gives another state root than the batch")
+        raise CheckFailed(
+            f"height {height}: the replay gives a different state root than the batch"
+        )
     return result

@@ -195,7 +195,7 @@ class Execution:
             raise StorageMismatch(f"the stored {fault.sentence}") from fault
         if result.root != row.root:
             raise StorageMismatch(
-                f"the block of height {row.height} leads to another state than the stored one"
+                f"the block of height {row.height} leads to a different state than the stored one"
             )
         self._previous = row.batch
 

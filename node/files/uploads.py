@@ -143,7 +143,7 @@ class Files:
         request = await self.admit(RemoveFile, wire)
         if request.cid != cid:
             raise faults.BadRequest(
-                "the signed request names another file than the path; use the same CID in both"
+                "the signed request names a different file than the path; use the same CID in both"
             )
         await self._read(self._unpin, request)
         self._counts["removed"] += 1

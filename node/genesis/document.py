@@ -46,11 +46,11 @@ def check_genesis(genesis: NetworkGenesis) -> None:
             raise GenesisInvalid(f"two validators have the same {field}")
     for item in validators:
         if public_key_in(item.peer_id) is None:
-            raise GenesisInvalid(f"the peer id of {item.name} is not that of an Ed25519 key")
+            raise GenesisInvalid(f"the peer id of {item.name} is not derived from an Ed25519 key")
         if not bls.verify_possession(item.anchor, item.anchor_proof):
             raise GenesisInvalid(f"{item.name} does not prove that it holds its anchor key")
     if [item.power for item in validators] != genesis.exchange.powers:
-        raise GenesisInvalid("the powers under `exchange` are not those of the validators")
+        raise GenesisInvalid("the powers under `exchange` do not match those of the validators")
     staking = genesis.exchange.staking
     if staking is not None and len(staking.operators) != len(validators):
         raise GenesisInvalid("every validator needs exactly one operator with its stake")

@@ -152,9 +152,9 @@ class RemoteSigner(KeptElsewhere):
         """Whether it is the signer of this key. Errors: `SignerUnusable`."""
         if not isinstance(found, Standing) or found.public != self.public:
             raise SignerUnusable(
-                f"the signer at {self.address} has another consensus key than this node's keystore "
-                "names; correct address under [signer] in node.toml, or start the signer with the "
-                "keystore that outcry signer split wrote"
+                f"the signer at {self.address} has a different consensus key than this node's "
+                "keystore names; correct address under [signer] in node.toml, or start the signer "
+                "with the keystore that outcry signer split wrote"
             )
         if found.network != self._network:
             raise SignerUnusable(

@@ -38,7 +38,9 @@ class Group:
     def count(self, points: bytes) -> int:
         """How many points these are, by their length."""
         if len(points) % self.point_bytes:
-            raise ValueError(f"{len(points)} bytes are no points of {self.point_bytes} bytes each")
+            raise ValueError(
+                f"{len(points)} bytes do not divide into points of {self.point_bytes} bytes each"
+            )
         return len(points) // self.point_bytes
 
     def on_curve(self, points: bytes) -> bool:

@@ -35,6 +35,6 @@ def pack_scalars(scalars: Iterable[int]) -> bytes:
 def unpack_scalars(packed: bytes) -> list[int]:
     """What `pack_scalars` was given. Errors: ValueError."""
     if len(packed) % SCALAR_BYTES:
-        raise ValueError(f"{len(packed)} bytes are no array of scalars")
+        raise ValueError(f"{len(packed)} bytes do not form an array of scalars")
     starts = range(0, len(packed), SCALAR_BYTES)
     return [int.from_bytes(packed[start : start + SCALAR_BYTES], "little") for start in starts]

@@ -25,7 +25,7 @@ Argument = int | bytes | bytearray | mmap
 
 
 class KernelMissing(LocalFault, code="E030"):
-    """The code in C that private payments need is not compiled, and cannot be compiled here."""
+    """The C extension for private payments is not compiled, and cannot be compiled here."""
 
     advice = (
         "install a C compiler (apt install gcc libc6-dev), then install Outcry again, "

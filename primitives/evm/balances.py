@@ -181,7 +181,7 @@ class Balances:
                 units, at = _decode_later(changes, at, units, tokens)
             now = leaves[index] = owner, leaf_units(units, tokens)
             if not mask or mask != _changed(before, now, tokens) or len(owner) != OWNER_BYTES:
-                raise ValueError(f"the entry of account {index} is not that of a change")
+                raise ValueError(f"the entry of account {index} does not describe a change")
             count = max(count, index + 1)
         return leaves, None
 
@@ -206,7 +206,7 @@ def _decode_later(data: bytes, start: int, before: list[int], tokens: int) -> tu
         units += [0] * (token + 1 - len(units))
         units[token], at = varint.decode(data, at)
     if data[start:at] != _encode_later(before, units, tokens):
-        raise ValueError("the later tokens of an entry are not those of a change")
+        raise ValueError("the later tokens of an entry do not describe a change")
     return units, at
 
 

@@ -136,7 +136,7 @@ def decode_pool_update(data: bytes) -> PoolUpdate:
     except codec.Malformed as fault:
         raise ValueError(f"the pool commitment is malformed: {fault.sentence}") from None
     if data[:head] != MARK + found.annex.leaf():
-        raise ValueError("the pool commitment is not that of its leaf")
+        raise ValueError("the pool commitment does not match its leaf")
     return found
 
 

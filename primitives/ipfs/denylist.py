@@ -120,7 +120,7 @@ def word_rule(phrase: str) -> str:
     """The rule that denies a word, or several in a row. Errors: ValueError."""
     rule = "/outcry/word/" + quote(" ".join(_words(phrase)))
     if rule.endswith("/") or len(rule) > RULE_CHARS_MAX:
-        raise ValueError("this is no word; give a few words of letters or digits")
+        raise ValueError("this is not a word; give a few words of letters or digits")
     return rule
 
 
@@ -150,7 +150,7 @@ def _multihash(text: str) -> bytes:
     try:
         cid = read_cid(_multibase(text))
     except (ValueError, OverflowError):
-        raise ValueError("this is no CID; give one that begins with baf or Qm") from None
+        raise ValueError("this is not a CID; give one that begins with baf or Qm") from None
     return cid[varint.decode(cid, 1)[1] :]
 
 

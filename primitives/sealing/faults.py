@@ -27,7 +27,7 @@ class BadSeal(SealFault, code="E020"):
 class BadBox(SealFault, code="E021"):
     """A validator's part of the sealed envelope lacks its key shares."""
 
-    advice = "seal it again. If this comes back, correct the program that seals"
+    advice = "seal it again. If this happens again, correct the program that seals"
 
     def __init__(self, place: int) -> None:
         super().__init__(f"the box of the validator at place {place} does not hold its shares")

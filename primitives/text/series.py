@@ -145,7 +145,7 @@ class _Clock:
         if written < 0 <= self._written:
             raise ValueError(f"{cell!r} is not a number like those above")
         if written != self._written:
-            raise ValueError(f"{cell} has another unit than those above: use one unit for all")
+            raise ValueError(f"{cell} has a different unit than those above: use one unit for all")
         if _SLASHED.match(cell):
             raise ValueError(f"{cell} could begin with the day or the month: write 2026-01-05")
         if written:

@@ -65,7 +65,7 @@ def decoded(data: bytes, fallback: str = "") -> str:
     wrong letter does harm, as in a path or a passphrase.
     """
     if data.startswith(_WORKBOOKS):
-        raise TextUnreadable("it is no text but a workbook or an archive; save it as CSV or text")
+        raise TextUnreadable("it is not text but a workbook or an archive; save it as CSV or text")
     mark = next((mark for mark in _MARKS if data.startswith(mark)), b"")
     encoding = _MARKS.get(mark) or _unmarked(data)
     try:
@@ -129,7 +129,7 @@ def parse_json_as(shape: type[T], text: str) -> T:
         raise TextUnreadable(mismatch(error, shape).sentence) from None
     except (msgspec.DecodeError, RecursionError):
         parse_json(text)  # names the line
-        raise TextUnreadable("it is no JSON; is it the right file?") from None
+        raise TextUnreadable("it is not JSON; is it the right file?") from None
 
 
 def _unmarked(data: bytes) -> str:

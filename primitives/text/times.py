@@ -50,7 +50,7 @@ def _read_number(text: str, digits: int) -> int:
     if not value:
         return 0
     if digits not in MS_OF_DIGITS or text.startswith("0"):
-        raise ValueError(f"{text[:_SHOWN_CHARS]} is no time since 2001 in any unit; {FORMS}")
+        raise ValueError(f"{text[:_SHOWN_CHARS]} is not a time since 2001 in any unit; {FORMS}")
     return int(value * MS_OF_DIGITS[digits])
 
 
@@ -58,7 +58,7 @@ def _read_iso(text: str) -> int:
     try:
         found = datetime.fromisoformat(text.upper().removesuffix(" UTC"))
     except ValueError:
-        raise ValueError(f"{text[:_SHOWN_CHARS]!r} is no time; {FORMS}") from None
+        raise ValueError(f"{text[:_SHOWN_CHARS]!r} is not a valid time; {FORMS}") from None
     return _since_1970(found if found.tzinfo else found.replace(tzinfo=UTC))
 
 

@@ -118,7 +118,7 @@ class Ceremony(Record):
     def check(self, circuits: Circuits, meter: Meter = unmetered) -> Standing:
         """Check everything. Errors: `OtherStatements`, `ContributionWrong`, `PointsWrong`."""
         if list(self.plan.statements.items()) != list(_hashes(circuits).items()):
-            raise OtherStatements("the ceremony is for other statements than this release has")
+            raise OtherStatements("the ceremony is for different circuits than this release uses")
         standing = self.standing()
         with _blaming("the first round's powers"):
             self.powers.check(_size(circuits), standing.first.marks, meter)
@@ -131,7 +131,7 @@ class Ceremony(Record):
         chain = self.standing().present
         if key.address in chain.receipts:
             raise OutOfTurn(
-                f"{checksum_address(key.address)} has contributed to this round already; pass the "
+                f"{checksum_address(key.address)} has already contributed to this round; pass the "
                 "file on"
             )
         if len(chain.receipts) >= CONTRIBUTORS_MAX:

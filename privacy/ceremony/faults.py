@@ -29,10 +29,10 @@ class CeremonyUnusable(LocalFault, code="E145"):
 
 
 class CeremonyExists(LocalFault, code="E146"):
-    """A ceremony would write over a file that is there."""
+    """The ceremony would overwrite an existing file."""
 
     def __init__(self, path: Path) -> None:
-        super().__init__(f"{path} exists already; choose another name")
+        super().__init__(f"{path} already exists; choose another name")
 
 
 class CeremonyInUse(LocalFault, code="E147"):
@@ -43,7 +43,7 @@ class CeremonyInUse(LocalFault, code="E147"):
 
 
 class OtherStatements(LocalFault, code="E148"):
-    """The ceremony is for other statements than this release has."""
+    """The ceremony is for different circuits than this release uses."""
 
     advice = "install the release of Outcry with which the ceremony was begun"
 
@@ -55,7 +55,7 @@ class ContributionWrong(RemoteFault, code="E149"):
 
 
 class PointsWrong(RemoteFault, code="E150"):
-    """The points of a ceremony are not those that its contributions give."""
+    """The ceremony's curve points do not match its contributions."""
 
     advice = _GO_BACK
 
@@ -83,10 +83,10 @@ class NotItsKeys(RemoteFault, code="E153"):
 class ReceiptMissing(RemoteFault, code="E821"):
     """The ceremony lacks the contribution with this receipt."""
 
-    advice = "do not use this file, and go on from a copy that has the contribution"
+    advice = "do not use this file, and continue from a copy that has the contribution"
 
 
 class NotItsVerifier(RemoteFault, code="E822"):
-    """The contracts of proven states have other keys than the result of this ceremony."""
+    """The keys in the proven-state contracts do not match the result of this ceremony."""
 
     advice = "deposit nothing there until you have verified the ceremony that made their keys"

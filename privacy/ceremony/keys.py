@@ -104,7 +104,7 @@ def check(
         raise ValueError("its verifying key does not fit the first round, or the claim")
     multiplier.check_g2(delta + key.b)
     if not is_same_secret(mark, delta):
-        raise ValueError("it has another delta than the contributions")
+        raise ValueError("its delta does not match the contributions")
     _check_wires(key, circuit, powers, multiplier)
     _check_quotient(key, Domain.covering(circuit.rows), powers, multiplier)
 

@@ -79,7 +79,7 @@ class Powers(Record):
             and self.tau_in_g2.startswith(G2.generator)
             and is_same_secret(beta, self.beta_in_g2)
         ):
-            raise ValueError("they have other secrets than the contributions")
+            raise ValueError("their secrets do not match the contributions")
         lower, higher = _neighbours(G2, self.tau_in_g2, multiplier)
         if not product_is_one([(G1.negate(tau), lower), (G1.generator, higher)]):
             raise ValueError("those in G2 are not powers of tau")

@@ -76,7 +76,7 @@ class Compiled(Record):
         if factors[:2] != [1, ORDER - 1] or max(factors) >= ORDER:
             raise ValueError("the coefficients are not scalars that begin with 1 and -1")
         if max([self.inputs, *self.secrets.values()]) >= self.wires:
-            raise ValueError("an input is no wire")
+            raise ValueError("an input is not a wire")
         for matrix in (self.a, self.b, self.c):
             self._check_matrix(matrix, len(factors))
         self._check_steps()
@@ -109,7 +109,7 @@ class Compiled(Record):
         try:
             return codec.decode(cls, stored, bytes_max=bytes_max)
         except (codec.Malformed, codec.Oversized) as fault:
-            raise ValueError(f"these are no compiled rows: {fault.sentence}") from None
+            raise ValueError(f"these are not compiled rows: {fault.sentence}") from None
 
     def _check_matrix(self, matrix: Matrix, factors: int) -> None:
         starts, wires = unpack_indices(matrix.starts), _indices(matrix.wires)
@@ -117,7 +117,7 @@ class Compiled(Record):
         if len(starts) != self.rows + 1 or starts != sorted(starts):
             raise ValueError("a matrix has not one start for each row, in order")
         if starts[0] != 0 or not starts[-1] == len(wires) == len(places):
-            raise ValueError("a matrix has other entries than its rows say")
+            raise ValueError("a matrix has entries that do not match its rows")
         if wires and (max(wires) >= self.wires or max(places) >= factors):
             raise ValueError("an entry names a wire or a coefficient that is not there")
 
@@ -147,5 +147,5 @@ def unpack_indices(packed: bytes) -> list[int]:
 def _indices(packed: bytes) -> memoryview:
     """The numbers without a copy. Like the kernel, this needs a little-endian processor."""
     if len(packed) % _INDEX_BYTES:
-        raise ValueError(f"{len(packed)} bytes are no array of indices")
+        raise ValueError(f"{len(packed)} bytes do not form an array of indices")
     return memoryview(packed).cast("I")

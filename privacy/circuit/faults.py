@@ -10,7 +10,7 @@ from outcry.primitives.faults import Fault
 
 
 class Untrue(Fault, code="E155"):
-    """The secrets do not make the claim true, so there is no proof of it."""
+    """The private inputs do not satisfy the circuit, so no proof can be generated."""
 
     advice = "nothing was sent: let the wallet read the pool's log again, then repeat"
 

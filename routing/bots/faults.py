@@ -10,7 +10,7 @@ class InvalidBotFile(ClientFault, code="E960"):
 
 
 class LossLimitReached(ClientFault, code="E961"):
-    """A bot's own trades have lost as much as its file allows, so it has stopped."""
+    """The bot has stopped because its trades reached the configured loss limit."""
 
     advice = "raise loss_max, or count from zero with --reset"
 
@@ -22,7 +22,7 @@ class InvalidWeights(ClientFault, code="E962"):
 
 
 class HedgeFailed(ClientFault, code="E963"):
-    """An arbitrage bot has stopped, because its swap has failed for a reason that does not pass."""
+    """The arbitrage bot has stopped because its swap failed with a permanent error."""
 
     advice = "remove the cause that outcry swap status shows, and start the bot again"
 

@@ -38,7 +38,7 @@ class SharedContract:
         if not code and self.address == self._usual:
             raise ContractMissing(f"chain {self._chain.chain_id} has no contract {self.name} yet")
         if code != self._code.runtime:
-            raise ContractDiffers(f"{checksum_address(self.address)} is no contract {self.name}")
+            raise ContractDiffers(f"{checksum_address(self.address)} is not a contract {self.name}")
         self._is_verified = True
 
     def deployment(self) -> ContractCall:

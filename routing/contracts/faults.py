@@ -4,7 +4,7 @@ from outcry.client.faults import ClientFault
 
 
 class ContractMissing(ClientFault, code="E590"):
-    """Nobody has put a contract that swaps need on this chain yet."""
+    """A contract that swaps need has not been deployed on this chain yet."""
 
     advice = "run outcry swap deploy, once for all users of the chain"
 

@@ -65,7 +65,9 @@ class SignedOrder(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         try:
             return msgspec.json.decode(text, type=cls)
         except UNDECODABLE:
-            raise InvalidLimitOrder("this is no signed order; ask its maker for it again") from None
+            raise InvalidLimitOrder(
+                "this is not a signed order; ask its maker for it again"
+            ) from None
 
     def to_json(self) -> str:
         """The order as a taker needs it."""

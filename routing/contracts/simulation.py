@@ -25,5 +25,5 @@ async def balance_changes(
     answer = await chain.call(block, run, codes={sender: bytecode("Simulation").runtime})
     before, after = decoded("uint256[],uint256[]", answer)
     if not len(before) == len(after) == len(watched):
-        raise NodeMisbehaved("the EVM endpoint", "other balances than were asked for")
+        raise NodeMisbehaved("the EVM endpoint", "with balances that were not requested")
     return [new - old for old, new in zip(before, after, strict=True)]

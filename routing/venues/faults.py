@@ -16,7 +16,7 @@ class InvalidTokenList(ClientFault, code="E581"):
 
 
 class UnexpectedFactory(ClientFault, code="E582"):
-    """A venue's factory has other code than the settings say, so the venue is not used."""
+    """A venue's factory code does not match the settings, so the venue is not used."""
 
     advice = "check the venue's factory and code_hash in routing.toml"
 

@@ -74,7 +74,7 @@ class OwnAddresses:
         for _, signer in self._possible():
             if signer.address == address:
                 return signer
-        raise ForeignAddress(f"{checksum_address(address)} is no known address of this wallet")
+        raise ForeignAddress(f"{checksum_address(address)} is not a known address of this wallet")
 
     async def balances(
         self, owners: Iterable[bytes], tokens: Collection[ChainToken], block: EvmBlock

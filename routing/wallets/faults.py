@@ -12,7 +12,7 @@ class NotSignedOutside(ClientFault, code="E780"):
 class SignedOtherwise(ClientFault, code="E781"):
     """The outside signer has signed something else, or with another key, so nothing was sent."""
 
-    advice = "check wallets.signer_address, and change nothing of a request in the signer"
+    advice = "check wallets.signer_address, and do not edit requests in the signer"
 
 
 class ForeignAddress(ClientFault, code="E782"):
@@ -22,7 +22,7 @@ class ForeignAddress(ClientFault, code="E782"):
 
 
 class WouldLink(ClientFault, code="E783"):
-    """A payment would show everybody whose a stealth address is."""
+    """The payment would publicly link a stealth address to its owner."""
 
     advice = "pay a new address, or go through the shielded pool: outcry wallet shield"
 
@@ -40,6 +40,6 @@ class TransferOpen(ClientFault, code="E785"):
 
 
 class InvalidTransfer(ClientFault, code="E786"):
-    """A transfer names a sender or a receiver with which it makes no sense."""
+    """The sender or receiver is not valid for this transfer."""
 
     advice = "name another address"

@@ -92,7 +92,7 @@ class OutsideSigner:
         if len(signature) == SIGNATURE_BYTES and signature[-1] < _V_BASE:  # as Ledger writes it
             signature = signature[:-1] + bytes([signature[-1] + _V_BASE])
         if recover(typed_digest(typed), signature) != self.address:
-            raise SignedOtherwise("the signer's answer is no signature of the requested message")
+            raise SignedOtherwise("the signer's answer is not a signature of the requested message")
         return signature
 
     async def _ask(self, usual: tuple[Any, ...], of_clef: tuple[Any, ...]) -> bytes:

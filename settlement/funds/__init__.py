@@ -34,4 +34,4 @@ async def check_factory(chain: Chain, factory: bytes) -> None:
         return bool(expected) and read_code(web3, factory) == expected
 
     if not await chain.inspect(is_genuine):
-        raise FactoryUnfit(f"{checksum_address(factory)} is no fund factory for this vault")
+        raise FactoryUnfit(f"{checksum_address(factory)} is not a fund factory for this vault")

@@ -152,7 +152,7 @@ def _read_part(cid: bytes, data: bytes) -> _Part:
         raise FileInvalid(cid, str(error)) from None
     values = dict(fields)
     if values.get(unixfs.TYPE) not in (_RAW_TYPE, unixfs.FILE_TYPE):
-        raise FileInvalid(cid, "it is a directory, or something else that is no file")
+        raise FileInvalid(cid, "it is a directory, or something else that is not a file")
     sizes = [size for field, size in fields if field == unixfs.PART_SIZE and isinstance(size, int)]
     content = values.get(unixfs.DATA, b"")
     if not isinstance(content, bytes) or len(sizes) != len(node.links) or 0 in sizes:

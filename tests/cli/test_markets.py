@@ -140,7 +140,7 @@ def test_candles_are_shown_from_any_time_that_somebody_may_write(node: str, outc
         assert json.loads(outcry(*words, "--from", form).out)["candles"] == [candle]
         assert json.loads(outcry(*words, "--to", form).out)["candles"] == []
     refused = outcry(*words, "--from", "05/01/2026")
-    assert (refused.code, "is no time" in refused.err) == (2, True)
+    assert (refused.code, "is not a valid time" in refused.err) == (2, True)
 
 
 @pytest.mark.long

@@ -86,7 +86,7 @@ def test_a_community_has_a_room(
 
     assert lounge()["moderators"] == [{"account": dave_address, "name": "dave"}]
     assert (lounge()["slow_s"], lounge()["bond"]) == (5, "0.1 BTC")
-    assert "exists already" in trade("room", "open", "lounge", *dave, code=2).err
+    assert "already exists" in trade("room", "open", "lounge", *dave, code=2).err
     assert "E285" in trade("room", "change", "lounge", "--about", "mine", *dave, code=1).err
     assert "E474" in trade("room", "change", "lounge", "--add", "nobody", *carol, code=1).err
     trade("room", "change", "#lounge", "--remove", "dave", "--about", "Quiet", *carol)

@@ -84,7 +84,7 @@ def test_money_that_the_state_root_does_not_bind_is_refused():
     world = World()
     world.run(world.alice.envelope(sell(5, 5)))
     world.exchange.accounts.known(world.bob.address).wallets[0].free += 1
-    with pytest.raises(SnapshotUnreadable, match="not those of its state root"):
+    with pytest.raises(SnapshotUnreadable, match="do not match its state root"):
         restored(world.exchange)
 
 

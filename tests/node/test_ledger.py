@@ -266,7 +266,7 @@ async def test_storage_that_gives_another_root_stops_the_node(house):
     await house.run(house.commits(2, []))
     other = msgspec.structs.replace(house.genesis.exchange, fee_account=b"\x0e" * 20)
     again = house.make_ledger(other)
-    with pytest.raises(StorageMismatch, match="another state than the stored one"):
+    with pytest.raises(StorageMismatch, match="different state than the stored one"):
         again.replay()
 
 
@@ -282,7 +282,7 @@ async def test_a_stored_batch_that_is_another_stops_the_node(house):
     with house.index._writer.transaction() as connection:
         change = "UPDATE heights SET batch = ? WHERE height = ?"
         connection.execute(change, (cid_of(empty), row.height))
-    with pytest.raises(StorageMismatch, match="another state than the stored one"):
+    with pytest.raises(StorageMismatch, match="different state than the stored one"):
         house.make_ledger().replay()
 
 

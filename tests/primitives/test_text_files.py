@@ -36,7 +36,7 @@ def test_an_old_code_page_is_refused_with_its_line():
 
 @pytest.mark.parametrize("data", [b"a\0b", b"\xff\xfe\x00", b"PK\x03\x04\x00\x00"])
 def test_what_is_no_text_is_refused(data):
-    with pytest.raises(TextUnreadable, match="no text"):
+    with pytest.raises(TextUnreadable, match="not text"):
         to_text(data)
 
 

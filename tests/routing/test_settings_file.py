@@ -68,7 +68,7 @@ WRONG = {
     "retry_s": HEAD + "retry_s = nan",
     "confirmations": HEAD + "confirmation = 2",
     "names no chain": HEAD.replace("= 1", "= 0"),
-    "no URL": HEAD.replace("http", "wss"),
+    "not a URL": HEAD.replace("http", "wss"),
     "0 entries": "chain_id = 1\nendpoints = []",
     "longer than": "#" * (SETTINGS_BYTES_MAX + 1),
     "download the list": HEAD + f'token_lists = ["{URL}"]',

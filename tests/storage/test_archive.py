@@ -100,7 +100,7 @@ def test_anything_else_is_refused(data):
 
 @pytest.mark.parametrize("data", [b"# Notes\n\nNothing of a CAR here.\n" * 9, b"\x89PNG\r\n\x1a\n"])
 def test_a_file_of_another_kind_is_called_that(data):
-    with pytest.raises(ArchiveInvalid, match="no CAR file"):
+    with pytest.raises(ArchiveInvalid, match="not a CAR file"):
         read(data)
 
 

@@ -105,7 +105,7 @@ def test_an_attempt_that_was_left_behind_is_replaced(path: Path) -> None:
 
 def test_a_retired_journal_is_never_overwritten(path: Path) -> None:
     retired_journal(path, OWNER).write_bytes(b"something")
-    with pytest.raises(faults.StorageUnusable, match="there already"):
+    with pytest.raises(faults.StorageUnusable, match="already exists"):
         succeed(path)
     assert votes(path, OWNER) == [slot(n) for n in range(3, 6)]
 

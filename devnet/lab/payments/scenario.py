@@ -130,10 +130,10 @@ def _cheater(cluster: Cluster, name: str) -> NodeState:
     running = [node for node in validators if node.name not in stopped]
     node = cluster.node(name) if name else (running or validators)[-1]
     if node not in validators:
-        raise UnknownNode(f"{name} is no validator; choose one such as {validators[-1].name}")
+        raise UnknownNode(f"{name} is not a validator; choose one such as {validators[-1].name}")
     if node not in running:
         raise NotRunning(
-            f"{node.name} does not run; start it with: outcry devnet start {node.name}"
+            f"{node.name} is not running; start it with: outcry devnet start {node.name}"
         )
     return node
 

@@ -104,7 +104,7 @@ class AgreementNode:
         for wire, batch in zip(disk.blocks, disk.batches, strict=True):
             commit = replica.replay(wire)
             if commit.batch != batch:
-                raise JournalContradiction("a stored block gives another batch than recorded")
+                raise JournalContradiction("a stored block gives a different batch than recorded")
             self._executed.update(batch)
             self._compute(commit.block, now_ms)
         self.replica = replica

@@ -38,4 +38,4 @@ def fleet_for(scenario: Scenario) -> Fleet:
             epoch_ms=scenario.epoch_ms,
             staking=scenario.stakes,
         )
-    raise ValueError(f"{scenario.nodes!r} is no kind of node; choose one of {', '.join(KINDS)}")
+    raise ValueError(f"{scenario.nodes!r} is not a kind of node; choose one of {', '.join(KINDS)}")

@@ -12,9 +12,9 @@ from outcry.exchange.types.faults.orders import ActionFault
 
 
 class NoCommitments(ActionFault, code="E233"):
-    """The market takes no commitments to hidden orders."""
+    """The market does not accept commitments to hidden orders."""
 
-    advice = "omit --commit: the order is sealed all the same"
+    advice = "omit --commit: the order is still sealed"
 
 
 class BondTooSmall(ActionFault, code="E234"):
@@ -27,7 +27,7 @@ class BondTooSmall(ActionFault, code="E234"):
 
 
 class UnknownCommitment(ActionFault, code="E235"):
-    """No auction waits for this order to be revealed.
+    """No auction is waiting for this order to be revealed.
 
     The order was not committed to, was revealed before, or is revealed too early or too late.
     """

@@ -93,7 +93,7 @@ class OversizedEnvelope(EnvelopeFault, code="E106"):
 
 
 class BadSignature(EnvelopeFault, code="E107"):
-    """The signature is not that of the named key or owner."""
+    """The signature does not match the specified key or owner."""
 
     advice = "sign exactly the bytes that docs/programming/signing.md describes, with that key"
 
@@ -143,13 +143,13 @@ class CounterTooHigh(EnvelopeFault, code="E113"):
 
 
 class WithdrawalRepeated(EnvelopeFault, code="E114"):
-    """A withdrawal with this nonce was executed before, or many with higher nonces."""
+    """A withdrawal with this nonce, or many with higher nonces, has already been executed."""
 
     advice = "check outcry wallet balance and outcry wallet withdrawals before you withdraw again"
 
 
 class WithdrawalExpired(EnvelopeFault, code="E115"):
-    """The time until which the withdrawal was signed has passed."""
+    """The signed withdrawal has expired."""
 
     advice = "check your clock, and repeat the withdrawal"
 

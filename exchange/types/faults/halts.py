@@ -15,6 +15,6 @@ class MarketHalted(ActionFault, code="E280"):
 
 
 class BeyondBand(ActionFault, code="E281"):
-    """The market order could match only too far from the last trades."""
+    """The market order could only match at a price too far from recent trades."""
 
     advice = "place an order with a price, or wait"

@@ -14,7 +14,7 @@ from outcry.primitives.faults import LocalFault
 class EpochInvalid(LocalFault, code="E239"):
     """The start of an epoch contradicts itself or the epoch before it."""
 
-    advice = "start the node again, and report this with its log if it comes back"
+    advice = "start the node again, and report this with its log if it happens again"
 
 
 class StateCorrupt(LocalFault, code="E290"):

@@ -18,6 +18,6 @@ class UnknownOffer(ActionFault, code="E275"):
 
 
 class OfferTooSmall(ActionFault, code="E276"):
-    """Less of the offer is left than you want to take."""
+    """The offer's remaining size is smaller than the requested size."""
 
     advice = "take no more than outcry offer list shows"

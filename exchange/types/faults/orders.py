@@ -95,9 +95,9 @@ class AuctionMarket(ActionFault, code="E211"):
 
 
 class TimeOver(ActionFault, code="E240"):
-    """The order's end had passed before its turn came."""
+    """The order expired before it could be executed."""
 
-    advice = "place it again with a later end: it never traded"
+    advice = "place it again with a later expiry: it never traded"
 
 
 class SwitchTooShort(ActionFault, code="E241"):

@@ -22,9 +22,9 @@ class Overdrawn(EnvelopeFault, code="E117"):
 
 
 class EnvelopesWait(EnvelopeFault, code="E118"):
-    """Earlier envelopes wait to be executed, and may use up the owner's allowance of work."""
+    """Earlier envelopes are still queued, and may use up the owner's work allowance."""
 
     advice = "send this again in a second"
 
     def __init__(self, count: int) -> None:
-        super().__init__(f"earlier envelopes wait to be executed, {count} of them yours")
+        super().__init__(f"earlier envelopes are waiting to be executed, {count} of them yours")

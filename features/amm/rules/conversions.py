@@ -139,7 +139,7 @@ class Conversions(Feature):
         for market in action.markets:
             book = self.context.engine.open_for(market)
             if book.auction_ms or book.order_entry is not None:
-                raise InvalidRoute(f"{book.symbol} is no continuous spot market")
+                raise InvalidRoute(f"{book.symbol} is not a continuous spot market")
             if token not in (book.base, book.quote) or action.markets.count(market) > 1:
                 raise InvalidRoute(f"{book.symbol} does not continue the route, or is in it twice")
             hop = _Hop(account, book, token, _ppm_max(action))

@@ -40,7 +40,7 @@ class UnknownPosition(ActionFault, code="E676"):
 
 
 class PositionTooYoung(ActionFault, code="E677"):
-    """A liquidity position can collect its earnings once it is a minute old."""
+    """A liquidity position must be a minute old before its earnings can be collected."""
 
     advice = "repeat this in a minute"
 
@@ -52,18 +52,18 @@ class CoverRefused(ActionFault, code="E678"):
 
 
 class InvalidRoute(ActionFault, code="E679"):
-    """The markets of a conversion do not lead from one token to the next, or one comes twice."""
+    """The conversion's markets do not form a connected route, or a market appears twice."""
 
     advice = "let outcry convert choose the route"
 
 
 class SlippageExceeded(ActionFault, code="E680"):
-    """A conversion would cost more, or bring less, than its bound."""
+    """The conversion would exceed its slippage limit."""
 
     advice = "get a new quote, or allow more slippage"
 
 
 class FlashLoanRefused(ActionFault, code="E681"):
-    """A flash loan is outside a group, or larger than the exchange can count."""
+    """A flash loan is outside an atomic group, or exceeds the maximum amount."""
 
     advice = "send it in an envelope with Together, or borrow less"

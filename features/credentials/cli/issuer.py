@@ -88,7 +88,9 @@ def issue(
     try:
         birth = date.fromisoformat(born)
     except ValueError:
-        raise typer.BadParameter("the date of birth is no date; write it as 1990-01-02") from None
+        raise typer.BadParameter(
+            "the date of birth is not a valid date; write it as 1990-01-02"
+        ) from None
     check_new(out)
     asked, until = CredentialRequest.load(request), datetime.now(UTC).date() + timedelta(days)
     issuer = IssuerKeys.load(keys, passphrase(of="the issuer's keys"))

@@ -47,6 +47,6 @@ def check_new(*paths: Path) -> None:
     for path in paths:
         check_target(path)
         if path.exists():
-            raise typer.BadParameter(f"{path} exists already; move it, or choose another file")
+            raise typer.BadParameter(f"{path} already exists; move it, or choose another file")
     if len({path.resolve() for path in paths}) < len(paths):
         raise typer.BadParameter("two files have the same name; choose another for --out")

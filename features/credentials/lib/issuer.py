@@ -56,7 +56,9 @@ class IssuerKeys(SecretFile, frozen=True, tag="outcry/issuer-keys/1"):
             served = " or ".join(issuer.jurisdictions)
             raise CredentialUnusable(f"{issuer.name} does not serve this country; give {served}")
         if not (name.isprintable() and 0 < len(name) <= PERSON_CHARS_MAX):
-            raise CredentialUnusable(f"this is no name; give 1 to {PERSON_CHARS_MAX} characters")
+            raise CredentialUnusable(
+                f"this is not a valid name; give 1 to {PERSON_CHARS_MAX} characters"
+            )
         if born >= valid_until:
             raise CredentialUnusable("the credential would end before the birth; check both dates")
         values = {

@@ -61,7 +61,7 @@ class Restrictions(StakedFeature):
         for issuer in action.requirement.issuers:
             self._credentials.check_issuer(issuer)
         if isinstance(action, OpenRestrictedRoom) and self._open_rooms.get(action.opening.name):
-            raise RoomExists(f"#{action.opening.name} is open already; {RoomExists.advice}")
+            raise RoomExists(f"#{action.opening.name} is already open; {RoomExists.advice}")
         self.context.act(replace(request, action=action.opening))
         if isinstance(action, OpenRestrictedRoom):
             self._restrict_rooms(self.rooms() | {action.opening.name: action.requirement})

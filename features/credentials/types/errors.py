@@ -18,15 +18,17 @@ class UnknownIssuer(ActionFault, code="E324"):
 
 
 class ShowingRefused(ActionFault, code="E325"):
-    """The showing is of another day or jurisdiction, or validators have not accepted its proof."""
+    """The showing is for a different day or jurisdiction, or validators have not accepted its
+    proof.
+    """
 
     advice = "see outcry credential claims, and show the credential again"
 
 
 class ShowingsFull(ActionFault, code="E326"):
-    """Too many showings wait for validators."""
+    """Too many credential showings are waiting to be verified."""
 
-    advice = "repeat this in some minutes"
+    advice = "try again in a few minutes"
 
 
 class RoomExists(ActionFault, code="E328"):

@@ -141,7 +141,7 @@ async def _record(trader: "Trader") -> "SolverView":
     own = await trader.crosschain.solvers(trader.address)
     if not own.solvers:
         least = trader.stake_text(trader.staking.stake_min).split()[0]
-        raise SolverBondShort(f"this account is no solver; run outcry solver bond {least}")
+        raise SolverBondShort(f"this account is not a solver; run outcry solver bond {least}")
     return own.solvers[0]
 
 

@@ -94,7 +94,7 @@ async def _whole_id(swaps: "CrosschainTrader", typed: str) -> bytes:
 
     digits = typed.strip().lower().removeprefix("0x")
     if not re.fullmatch("[0-9a-f]{8,64}", digits):
-        raise typer.BadParameter("this is no swap's id; copy one from: outcry crosschain list")
+        raise typer.BadParameter("this is not a swap id; copy one from: outcry crosschain list")
     found = [swap.id for swap in await swaps.pending() if swap.id.hex().startswith(digits)]
     if len(found) != 1:
         raise NoPendingSwap(

@@ -45,9 +45,9 @@ class SwapNotOpened(ClientFault, code="E067"):
 
 
 class SwapUndone(ClientFault, code="E068"):
-    """The swap has ended without bringing what you asked for.
+    """The swap ended without delivering the requested asset.
 
-    `swap` has its state, and what has come back.
+    `swap` contains its state and any refund.
     """
 
     advice = "look at outcry crosschain list before you repeat this"
@@ -71,7 +71,7 @@ class NoPendingSwap(ClientFault, code="E070"):
 
 
 class PaymentNotSwept(ClientFault, code="E071"):
-    """A payment is yours, but still lies at the swap's joint address."""
+    """A payment belongs to you, but is still held at the swap's joint address."""
 
     advice = "check the chain's endpoints, and that your wallet has gas there"
 

@@ -15,7 +15,7 @@ from outcry.exchange.types.faults import ActionFault
 
 
 class UnknownLock(ActionFault, code="E031"):
-    """The exchange has no such lock, or has forgotten it."""
+    """The lock does not exist, or has been pruned."""
 
     advice = "look at outcry crosschain list"
 
@@ -51,7 +51,7 @@ class LockStepRefused(ActionFault, code="E036"):
 
 
 class SolverBondShort(ActionFault, code="E037"):
-    """The account is no solver, or its bond does not cover its locks."""
+    """The account is not a solver, or its bond does not cover its locks."""
 
     advice = "set a larger bond with outcry solver bond"
 

@@ -76,7 +76,9 @@ class Shareholder(Spender):
         await scorer.trail.owners.update(self._viewer.funds._query)
         await self._pool.read(lambda: scorer.catch_up(self._pool.entries, own))
         if fund and scorer.trail.pairs.get(fund.fund) != tokens_of(fund):
-            raise NodeMisbehaved(self._nodes.endpoints[0], "a fund with other tokens than the log")
+            raise NodeMisbehaved(
+                self._nodes.endpoints[0], "a fund whose tokens do not match the log"
+            )
         return scorer
 
     def _as_sent(self, score: PrivacyScore) -> PrivacyScore:

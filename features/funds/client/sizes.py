@@ -17,5 +17,7 @@ def read_standard(amount: Amount) -> int:
     shares = read_shares(amount)
     if shares != (below := largest_standard(shares, 1)):
         above = largest_standard(3 * below, 1)
-        raise SharesNotStandard(f"{shares} shares are no standard size; choose {below} or {above}")
+        raise SharesNotStandard(
+            f"{shares} shares is not a standard size; choose {below} or {above}"
+        )
     return shares

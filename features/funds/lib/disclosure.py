@@ -28,7 +28,7 @@ class TradeDisclosure(Record):
     def of(cls, viewing: ViewingKey, index: int, entry: Shielding | Spending) -> Self:
         """Disclose entry `index` of the log. Errors: `NothingToShow`."""
         if (blank := boxes.open_blank(viewing, entry)) is None:
-            raise NothingToShow(f"entry {index} of the pool's log is no trade of this wallet")
+            raise NothingToShow(f"entry {index} of the pool's log is not a trade of this wallet")
         origin, randomness = blank
         return cls(index, viewing.address, origin, to_word(randomness))
 

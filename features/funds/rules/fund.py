@@ -92,7 +92,7 @@ class Fund:
             raise FundUnavailable(f"the pool of {pool.book.symbol} is empty, so it has no price")
         cost = assets.cost(shares)
         if max(self.shares + shares * buyers, *cost) > AMOUNT_MAX:
-            raise FundUnavailable(f"fund {self.id} cannot have so many shares; buy fewer")
+            raise FundUnavailable(f"fund {self.id} cannot have that many shares; buy fewer")
         check_size(context, *zip(self.tokens, cost, strict=True))
         check_addition(pool, *self._range, assets.bought(shares * buyers).liquidity)
         return cost

@@ -65,7 +65,7 @@ class FundMotions(FundFeature):
     def _check_treasury(self, motion: AppointTreasury) -> None:
         account = self.context.accounts.get(motion.account)
         if account is None or account.owner is not account:
-            raise NotTreasury(f"0x{motion.account.hex()} is no main account")
+            raise NotTreasury(f"0x{motion.account.hex()} is not a main account")
 
     def _appoint(self, source: bytes, motion: AppointTreasury) -> None:
         context = self.context

@@ -125,7 +125,7 @@ class FundQueues(FundFeature):
         if other := self.tickets.by_owner.get(ticket.owner, {}).get(ticket.queue):
             raise TicketRefused(f"the owner has ticket {other.number} in this queue")
         if (ticket.account, ticket.terms.address) in self._filled:
-            raise TicketRefused("this ticket has bought already; look at outcry fund holdings")
+            raise TicketRefused("this ticket has already been filled; look at outcry fund holdings")
 
     def _make_room(self, ticket: QueueTicket) -> None:
         """Check that a ticket has room; without `FirmTickets`, the smallest of too many ends.

@@ -59,7 +59,7 @@ class FundTradeMalformed(ActionFault, code="E971"):
 
 
 class TicketRefused(ActionFault, code="E972"):
-    """The ticket repeats one of its owner, is the treasury's, or finds no room in its queue."""
+    """The ticket is a duplicate, belongs to the treasury, or its queue is full."""
 
     advice = "choose another size, or buy from notes"
 

@@ -118,7 +118,8 @@ class Sale:
         account, terms, slot = request.account, self._terms, self._terms.slot_of(bid.token)
         if slot is None:
             raise BidRefused(
-                f"token {bid.token} is no collateral; bid for one that outcry lend status lists"
+                f"token {bid.token} is not accepted as collateral; bid for one that outcry lend "
+                "status lists"
             )
         if 0 < bid.units < (least := BID_DOLLARS_MIN * terms.dollar):
             raise BidRefused(

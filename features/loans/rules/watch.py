@@ -167,7 +167,7 @@ class Watch:
         if isinstance(action, HandKey) and key is not None and action.public == key.public:
             self._pass_on(sender, key, action, members)
         elif sender not in members:
-            raise NoWatcher(f"0x{sender.hex()} is no validator's account; {NoWatcher.advice}")
+            raise NoWatcher(f"0x{sender.hex()} is not a validator's account; {NoWatcher.advice}")
         elif isinstance(action, Enlist):
             self.mailboxes.setdefault(sender, action.mailbox)
         elif isinstance(action, HandKey):

@@ -74,7 +74,7 @@ def keeper_from(path: Path, keys: NodeKeys) -> Keeper:
     kept = _load(path)
     keeper = Keeper(kept.account, mailbox_of(kept.network, keys))
     if not keeper.opens(kept.key, kept.former):
-        raise WatchKeysUnusable(f"{path} is sealed to another node than that of the keystore")
+        raise WatchKeysUnusable(f"{path} is sealed to a different node than the keystore's")
     return keeper
 
 

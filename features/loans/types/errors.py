@@ -25,48 +25,50 @@ class NoLoans(ActionFault, code="E133"):
 
 
 class DeedMalformed(ActionFault, code="E134"):
-    """The token or the amounts do not fit what a proof does with a position or with lenders."""
+    """The token or amounts do not match the loan operation in the proof."""
 
     advice = "make it with outcry loan or outcry lend, or see docs/internals/formats.md"
 
 
 class PricesMoved(ActionFault, code="E135"):
-    """The proof was made for prices or an interest index that do not hold any more."""
+    """The proof uses outdated prices or an outdated interest index."""
 
     advice = "repeat it, which makes a new proof"
 
 
 class LendersShort(ActionFault, code="E136"):
-    """The lenders do not have so much money that is not lent out."""
+    """The lending pool does not have enough available liquidity."""
 
     advice = "ask for less, or wait until loans are repaid: outcry lend status"
 
 
 class LendersWait(ActionFault, code="E137"):
-    """Nobody lends or redeems during or just after a sale, a pause, or a missing price."""
+    """Lending and redeeming are suspended during and just after a collateral sale, pause or
+    price outage.
+    """
 
     advice = "repeat it once outcry lend status no longer says that lenders wait"
 
 
 class NotWatched(ActionFault, code="E138"):
-    """Validators have no watch key at present, or another one than the new position names."""
+    """Validators currently have no watch key, or the new position uses a different one."""
 
     advice = "wait until outcry lend status shows a watch key, and repeat it"
 
 
 class NoWatcher(ActionFault, code="E139"):
-    """Only the nodes of validators hand the watch key on, vouch, and expose positions."""
+    """Only validator nodes can hand over the watch key, vouch for positions, or expose them."""
 
     advice = "leave that to a validator's node, which does it by itself"
 
 
 class RoundMalformed(ActionFault, code="E143"):
-    """The sums of a liquidation round are not those of its proofs, or cannot be true."""
+    """The totals of a liquidation round are impossible, or do not match its proofs."""
 
     advice = "make it with outcry loan liquidate, or see docs/internals/formats.md"
 
 
 class BidRefused(ActionFault, code="E144"):
-    """A bid is below ten dollars, is for no collateral token, or finds its class full."""
+    """The bid is below ten dollars, is not for a collateral token, or its class is full."""
 
     advice = "bid more or at another discount, for a token that outcry lend status lists"

@@ -48,7 +48,7 @@ def search(
 ) -> None:
     """Search the titles, descriptions and tags of listings."""
     if ships_to and not re.fullmatch("(?!UK|EU)[A-Z]{2}", ships_to.upper()):
-        raise typer.BadParameter("--ships-to is no country's code; write it like DE or GB")
+        raise typer.BadParameter("--ships-to is not a country code; write it like DE or GB")
 
     async def work(viewer: "Viewer") -> None:
         page = await viewer.marketplace.search(

@@ -98,7 +98,7 @@ async def _check_unbought(trader: "Trader", number: int) -> None:
     page = await trader.marketplace.purchases_of(trader.address, role="buyer", only="open")
     for one in page.purchases:
         if one.listing == number:
-            raise PurchaseRepeated(f"you have bought this already, as purchase {one.number}")
+            raise PurchaseRepeated(f"you have already bought this, as purchase {one.number}")
 
 
 async def _quote(trader: "Trader", number: int, options: BuyOptions) -> "PurchaseQuote":

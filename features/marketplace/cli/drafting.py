@@ -97,7 +97,9 @@ def _variant(text: str, draft: "ListingDraft") -> "DraftVariant":
     try:
         return DraftVariant(name, price, int(stock or kept))
     except ValueError:
-        raise typer.BadParameter(f"{quoted(stock)} is no stock; give a whole number") from None
+        raise typer.BadParameter(
+            f"{quoted(stock)} is not a valid stock quantity; give a whole number"
+        ) from None
 
 
 def _shipping(text: str) -> "DraftShipping":

@@ -106,7 +106,7 @@ async def _check_unlisted(trader: "Trader", plan: "ListingPlan") -> None:
     for card in (await trader.marketplace.search(seller=trader.address, order="newest")).listings:
         if card.bundle == to_text(plan.action.terms.bundle.cid):
             raise ListingRefused(
-                f"you sell this already, as listing {card.number}; change it with outcry shop "
+                f"you already sell this, as listing {card.number}; change it with outcry shop "
                 f"edit {card.number}, or add --another"
             )
 

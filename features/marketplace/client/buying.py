@@ -166,7 +166,7 @@ class BuyingMethods(ShopSender):
             (notes.end if paid or height > last_valid else notes.release)(left)
             earlier = paid or earlier
         if earlier:
-            raise PurchaseRepeated(f"you have bought this already, as purchase {earlier[0].number}")
+            raise PurchaseRepeated(f"you have already bought this, as purchase {earlier[0].number}")
         if notes.has(wanted) or any(note.wanted == wanted for note in notes.held):
             raise PurchaseRepeated("an earlier payment for this listing may still be executed")
 

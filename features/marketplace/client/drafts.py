@@ -177,7 +177,7 @@ class _Packer:
             raise DraftInvalid(f"the listing has {len(draft.pictures)} pictures; choose {most}")
         for option in draft.shipping:
             if not all(re.fullmatch("(?!UK|EU)[A-Z]{2}", code) for code in option.countries):
-                raise DraftInvalid("a destination is no country's code; write it like DE or GB")
+                raise DraftInvalid("a destination is not a country code; write it like DE or GB")
         pictures = [self._picture(place, one) for place, one in enumerate(draft.pictures, 1)]
         document = ListingDocument(
             **{name: getattr(draft, name) for name in _TEXTS},
@@ -221,5 +221,5 @@ class _Packer:
 
     def _content(self, file: BundledFile) -> bytes:
         if file not in self._contents:
-            raise DraftInvalid(f"{file.name!r} is no file of the edited listing; give its path")
+            raise DraftInvalid(f"{file.name!r} is not a file in the edited listing; give its path")
         return self._contents[file]

@@ -114,7 +114,7 @@ class MarketplaceTrader(SheetMethods, BuyingMethods, StepMethods, FeaturingMetho
         `bond` is your total bond, denominated in the stake token.
         """
         if not all(re.fullmatch("[a-z]{2,3}", language) for language in languages):
-            raise DraftInvalid("a language is no code of ISO 639; write it like en")
+            raise DraftInvalid("a language is not an ISO 639 code; write it like en")
         units = amounts.units(bond, self._client.stake_token)
         fee_ppm = amounts.ppm_or_zero(fee_percent, terms.ARBITER_FEE_PPM_MAX)
         return await self._send(actions.SetArbiter(units, fee_ppm, list(languages)))

@@ -92,7 +92,9 @@ class MarketplaceViewer(Namespace):
             )
         line = view.text.removesuffix("\n").encode() + b"\n"
         if view.number != number or to_text(bundles.document_cid(line)) != view.document:
-            raise NodeMisbehaved(self._client.endpoints[0], "another text than the listing's")
+            raise NodeMisbehaved(
+                self._client.endpoints[0], "with text that does not match the listing"
+            )
         document = bundles.read_document(line, ListingDocument)
         parts = view, document, await self._token(view.token)
         return ListingDetails(

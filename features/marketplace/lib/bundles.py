@@ -69,7 +69,9 @@ def document_line(document: ShopDocument, earlier: bytes = b"") -> bytes:
     try:
         line = json.encode(_edited(document, earlier) if earlier else document) + b"\n"
     except UnicodeError:
-        raise DraftInvalid("a text has bytes that are no characters; write it in UTF-8") from None
+        raise DraftInvalid(
+            "a text has bytes that are not valid characters; write it in UTF-8"
+        ) from None
     if len(line) > DOCUMENT_BYTES_MAX:
         raise DraftInvalid(f"the texts have {len(line)} bytes; cut them to {DOCUMENT_BYTES_MAX}")
     return line

@@ -10,12 +10,12 @@ class BundleUnreadable(RemoteFault, code="E373"):
 
 
 class DraftInvalid(RemoteFault, code="E374"):
-    """A text, number or list of yours is beyond what the marketplace takes."""
+    """A text, number or list exceeds the marketplace's limits."""
 
     advice = "change what the message names"
 
 
 class PictureInvalid(RemoteFault, code="E375"):
-    """A picture is damaged, too large, or in a format that the marketplace does not take."""
+    """A picture is damaged, too large, or in an unsupported format."""
 
     advice = "save it as a smaller JPEG or PNG file"

@@ -69,7 +69,9 @@ class Arbiters:
     def find(self, address: bytes) -> Arbiter:
         """An active arbiter. Errors: `ArbiterRefused`."""
         if address not in self.active:
-            raise ArbiterRefused(f"0x{address.hex()} is no active arbiter; {ArbiterRefused.advice}")
+            raise ArbiterRefused(
+                f"0x{address.hex()} is not an active arbiter; {ArbiterRefused.advice}"
+            )
         return self.active[address]
 
     def register(self, account: Account, action: SetArbiter, source: bytes) -> None:

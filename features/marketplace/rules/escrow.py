@@ -90,8 +90,8 @@ class Escrows:
                     )
                 if isinstance(step, actions.RefundPurchase) and step.refund <= purchase.refunded:
                     raise StepRefused(
-                        f"{purchase.refunded} units of token {token} are refunded already; give "
-                        "the sum of all refunds"
+                        f"{purchase.refunded} units of token {token} have already been refunded; "
+                        "give the sum of all refunds"
                     )
             case actions.AppealRuling():
                 deposit = purchase.appeal_deposit

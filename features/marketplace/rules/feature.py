@@ -197,7 +197,7 @@ class Marketplace(StakedFeature, Custodian):
             if not wallet.free >= owed[token] == -counted.get(token, 0):
                 raise StateCorrupt(f"the escrow account does not cover its debts in token {token}")
         if files != self.custody.leases.holds():
-            raise StateCorrupt("the marketplace holds other files than it needs")
+            raise StateCorrupt("the marketplace does not hold exactly the files that it needs")
 
     def record(self) -> MarketplaceRecord:
         return MarketplaceRecord(

@@ -77,7 +77,9 @@ async def read_bundled_file(call: Call[BundledFileQuery, Nothing]) -> Response:
         await content.open(uses[0].file.cid, start)
         media = picture_type(content.piece)
         if media is None and index < pictures_end:  # an <img> would decode it, whatever its type
-            raise NotFound("this is no picture that a node shows; ask its author for a smaller one")
+            raise NotFound(
+                "this is not a picture that a node shows; ask its author for a smaller one"
+            )
         name = harmless_name(file.name)
         answer = LongAnswer(content.pieces(), file.size, held.pop_all(), media or BYTES_MEDIA, name)
     answer.headers.update(_HEADERS | ({"content-disposition": "inline"} if media else {}))

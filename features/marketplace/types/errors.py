@@ -22,7 +22,7 @@ class ListingChanged(ActionFault, code="E363"):
 
 
 class OutOfStock(ActionFault, code="E364"):
-    """Fewer pieces are left than you want to buy."""
+    """The requested quantity exceeds the remaining stock."""
 
     advice = "buy fewer, or another variant"
 
@@ -52,12 +52,12 @@ class ReviewRefused(ActionFault, code="E368"):
 
 
 class ArbiterRefused(ActionFault, code="E369"):
-    """The account is no active arbiter, or its bond is too small."""
+    """The account is not an active arbiter, or its bond is too small."""
 
     advice = "see the arbiters and their bonds with outcry shop arbiters"
 
 
 class MarketplaceFull(ActionFault, code="E370"):
-    """An owner or the network has as many listings or purchases as it can have."""
+    """The owner or the network has reached its limit of listings or purchases."""
 
     advice = "repeat this when one of them has ended"

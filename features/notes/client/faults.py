@@ -34,9 +34,9 @@ class NoPool(ClientFault, code="E181"):
 
 
 class LogUnproven(ClientFault, code="E182"):
-    """A node shows a log of the pool that the validators have not signed.
+    """A node returned a shielded pool log that the validators have not signed.
 
-    Nothing of it was believed.
+    The client discarded all of it.
     """
 
     def __init__(self, endpoint: str, reason: str) -> None:
@@ -49,20 +49,20 @@ class LogUnproven(ClientFault, code="E182"):
 class CacheDamaged(ClientFault, code="E885"):
     """A cached page of the pool's log is missing or damaged."""
 
-    advice = "try again, which fetches the page anew"
+    advice = "try again, which fetches the page again"
 
 
 class OnlyViewing(ClientFault, code="E183"):
-    """A viewing key reads, and cannot spend."""
+    """A viewing key is read-only, and cannot spend."""
 
     advice = "use the wallet itself"
 
     def __init__(self) -> None:
-        super().__init__("a viewing key reads, and cannot spend")
+        super().__init__("a viewing key is read-only, and cannot spend")
 
 
 class NoCarrier(ClientFault, code="E184"):
-    """None of the nodes that you named carries proofs at present."""
+    """None of the specified nodes is currently relaying proofs."""
 
     advice = "name more nodes in --node, or add --through-account, which shows who pays"
 
@@ -84,11 +84,11 @@ class CarrierTooDear(ClientFault, code="E185"):
 class Unsettled(ClientFault, code="E186"):
     """A private payment or withdrawal was sent, and may still be executed."""
 
-    advice = "repeat exactly the same: it is paid once"
+    advice = "retry with the same arguments: it is paid only once"
 
 
 class NoProvingKeys(ClientFault, code="E187"):
-    """No node that you named serves the keys with which this network's proofs are made."""
+    """None of the specified nodes serves this network's proving keys."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(
@@ -114,7 +114,9 @@ class NoSuchEntry(ClientFault, code="E188"):
 
 
 class ShieldedForOther(ClientFault, code="E189"):
-    """Only the owner of an account shields from it, because the note is the signing wallet's."""
+    """Only an account's owner can shield from it, because the note belongs to the signing
+    wallet.
+    """
 
     advice = "use the owner's wallet"
 
@@ -135,7 +137,7 @@ class NoSuchPosition(ClientFault, code="E191"):
 
 
 class NotCovered(ClientFault, code="E192"):
-    """Afterwards the collateral of the position would not cover its debt."""
+    """The change would leave the position undercollateralized."""
 
     advice = "choose another amount: outcry loan list shows what is possible"
 
@@ -147,7 +149,7 @@ class NotOpened(ClientFault, code="E193"):
 
 
 class AmountUnfit(ClientFault, code="E194"):
-    """A position or a lender does not have so much, or the amount is too small."""
+    """The amount is too small, or exceeds what the position or lender holds."""
 
     advice = "choose an amount that the message allows"
 
@@ -158,4 +160,6 @@ class Overtaken(ClientFault, code="E169"):
     advice = "see what was done, and what is left: outcry private history"
 
     def __init__(self) -> None:
-        super().__init__("a liquidation or another program came in between, so this has stopped")
+        super().__init__(
+            "a liquidation or another program changed it in the meantime, so this has stopped"
+        )

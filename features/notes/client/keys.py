@@ -113,7 +113,7 @@ class Prover:
                     break
                 self._progress(FETCHING_KEYS, len(content), int(length) if length.isdigit() else 0)
         if sha256(content).digest() != self._pool.keys.proving:
-            raise NodeMisbehaved(endpoint, "other keys than the validators signed")
+            raise NodeMisbehaved(endpoint, "keys that the validators did not sign")
         return bytes(content)
 
 

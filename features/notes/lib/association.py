@@ -112,7 +112,7 @@ class Association(Record):
         if self.root != to_word(accounts.root):
             raise FalseDisclosure("this proof is for another list of accounts; ask for that list")
         if not _shows_origin(entry):
-            raise FalseDisclosure(f"entry {self.entry} of the pool's log is no withdrawal")
+            raise FalseDisclosure(f"entry {self.entry} of the pool's log is not a withdrawal")
         claim = AssociationClaim(accounts.root, boxes.blank_in(entry), _context(network, entry))
         if not groth16.verify(keys.association, self.proof, claim):
             raise FalseDisclosure(f"this proof does not hold for entry {self.entry}")
@@ -123,7 +123,7 @@ def draft_association(
 ) -> tuple[AssociationClaim, AssociationSecrets]:
     """What the proof for one of a wallet's withdrawals is made from. Errors: `NotAssociated`."""
     if not _shows_origin(entry) or (blank := boxes.open_blank(viewing, entry)) is None:
-        raise NotAssociated("this is no withdrawal of this wallet; take one from its history")
+        raise NotAssociated("this is not a withdrawal of this wallet; take one from its history")
     origin, randomness = blank
     if origin == GIVEN_UP:
         raise NotAssociated(

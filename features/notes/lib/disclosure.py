@@ -80,7 +80,9 @@ def disclose(viewing: ViewingKey, index: int, entry: PoolEntry) -> Disclosure:
     """
     found = _as_party(viewing, index, entry) if isinstance(entry, Spending) else None
     if found is None or found._letter(entry) is None:
-        raise NothingToShow(f"entry {index} of the pool's log is no payment from or to this wallet")
+        raise NothingToShow(
+            f"entry {index} of the pool's log is not a payment from or to this wallet"
+        )
     return found
 
 

@@ -45,31 +45,31 @@ class NotEnough(WalletFault, code="E172"):
 
 
 class NoteGone(WalletFault, code="E173"):
-    """A note that was to be spent is spent already, or is not this wallet's."""
+    """A note has already been spent, or does not belong to this wallet."""
 
     advice = "look at the wallet's history before you pay again"
 
 
 class NothingToShow(WalletFault, code="E174"):
-    """This entry of the pool's log is no private payment from or to this wallet."""
+    """This entry of the pool's log is not a private payment from or to this wallet."""
 
     advice = "take the number of a payment from the wallet's history"
 
 
 class FalseDisclosure(WalletFault, code="E175"):
-    """The pool's log does not bear out the payment or the origin that was shown."""
+    """The disclosed payment or origin does not match the pool's log."""
 
-    advice = "check that it is meant for this network, and do not believe it otherwise"
+    advice = "check that it is meant for this network, and if it is, do not trust it"
 
 
 class NotAssociated(WalletFault, code="E176"):
-    """This entry is no withdrawal of this wallet whose origin is on the list."""
+    """This entry is not a withdrawal by this wallet with an origin on the list."""
 
     advice = "use a list with the account that shielded the money"
 
 
 class ListUnusable(WalletFault, code="E177"):
-    """The list of accounts is empty, too long, or has a line that is no address."""
+    """The list of accounts is empty, is too long, or contains an invalid address."""
 
     advice = "write one address on each line"
 
@@ -81,6 +81,6 @@ class WalletUnreadable(WalletFault, code="E178"):
 
 
 class NoTransfer(WalletFault, code="E179"):
-    """A private transfer needs an amount above zero, and somebody who gets it."""
+    """A private transfer needs a positive amount and a recipient."""
 
     advice = "name an amount and a recipient"

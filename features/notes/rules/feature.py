@@ -312,7 +312,7 @@ class Notes(PoolMotions):
         """Raise `NoteSpent` for a used or repeated nullifier, `RootUnknown` for a wrong root."""
         used = self.log.nullifiers
         if len(set(nullifiers)) < len(nullifiers) or any(item in used for item in nullifiers):
-            raise NoteSpent(f"a note or a position is used already; {NoteSpent.advice}")
+            raise NoteSpent(f"a note or a position has already been used; {NoteSpent.advice}")
         if root not in self._roots:
             raise RootUnknown(f"the proof is for an unknown tree; {RootUnknown.advice}")
 

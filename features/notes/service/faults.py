@@ -13,7 +13,7 @@ from outcry.node.faults import RequestFault
 
 
 class NotCarrying(RequestFault, code="E160"):
-    """This node carries no private payments at present."""
+    """This node is not currently relaying private payments."""
 
     status = 503
 
@@ -34,7 +34,7 @@ class CarrierBusy(RequestFault, code="E161"):
 
 
 class CarrierFeeTooLow(RequestFault, code="E162"):
-    """The spend offers a lower fee than this node asks for carrying it."""
+    """The spend offers less than this node's relay fee."""
 
     status = 409
 
@@ -70,7 +70,7 @@ class SpendUnderWay(RequestFault, code="E164"):
 
 
 class ProofRefused(RequestFault, code="E165"):
-    """The proof of a spend does not hold for this node as its relayer."""
+    """The spend's proof is not valid with this node as its relayer."""
 
     def __init__(self, relayer: bytes) -> None:
         super().__init__(

@@ -32,7 +32,7 @@ class NotAScalar(ActionFault, code="E121"):
 
 
 class SpendExpired(ActionFault, code="E122"):
-    """The last height at which the proof holds has passed."""
+    """The proof's last valid block height has passed."""
 
     advice = "repeat the payment, which makes a new proof"
 
@@ -44,7 +44,7 @@ class PoolFeeWrong(ActionFault, code="E123"):
 
 
 class NoteSpent(ActionFault, code="E124"):
-    """A note in the payment was spent before, or is in it twice."""
+    """A note in the payment has already been spent, or appears twice."""
 
     advice = "look at outcry private history before you pay again"
 
@@ -56,7 +56,7 @@ class RootUnknown(ActionFault, code="E125"):
 
 
 class DayLimitReached(ActionFault, code="E126"):
-    """More would leave the pool today than its limit allows."""
+    """The withdrawal would exceed the shielded pool's daily limit."""
 
     advice = "withdraw less now, and the rest after midnight UTC"
 
@@ -74,7 +74,7 @@ class TreeFull(ActionFault, code="E128"):
 
 
 class CarrierBondMissing(ActionFault, code="E129"):
-    """The account that brings a proof could not pay the bond for a wrong one."""
+    """The account that submits a proof cannot cover the bond for an invalid proof."""
 
     advice = "choose another relayer, or deposit the void bond of a token"
 
@@ -87,7 +87,7 @@ class PoolBusy(ActionFault, code="E130"):
 
 
 class ProofWrong(ActionFault, code="E131"):
-    """The proof does not show what the payment says, and its relayer has lost a bond."""
+    """The payment's proof is invalid, and its relayer has forfeited a bond."""
 
     advice = "prove with this network's keys, and check each proof before you carry it"
 

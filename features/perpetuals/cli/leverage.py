@@ -24,7 +24,9 @@ def read_leverage(text: str) -> int:
     """The leverage in "20" or "20x", also with the page's sign. Errors: BadParameter."""
     found = re.fullmatch(r"\+?0*([1-9]\d{0,8})(?:\.0+)?\s*[xX\u00d7]?", text.strip())
     if found is None:
-        raise typer.BadParameter(f"{text[:40]!r} is no leverage; give a whole number, such as 20x")
+        raise typer.BadParameter(
+            f"{text[:40]!r} is not a valid leverage; give a whole number, such as 20x"
+        )
     return int(found[1])
 
 

@@ -172,7 +172,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         Errors: `LeverageTooHigh`.
         """
         if (market := market_of(order)) is None:
-            raise InvalidOrder("this action is no order; make one with order, bracket or when")
+            raise InvalidOrder("this action is not an order; make one with order, bracket or when")
         grid = self._client.grid(self._client._known[market].symbol)
         units = 0 if margin is None else amounts.units(margin, grid.quote)
         action = Leveraged(order, units, _allowed(self.terms(grid.symbol), leverage))
@@ -384,7 +384,9 @@ def _allowed(terms: Terms, leverage: int) -> int:
     Errors: `AmountOffGrid`, `LeverageTooHigh`.
     """
     if type(leverage) is not int or leverage < 1:
-        raise AmountOffGrid(f"the leverage cannot be {leverage!r}; give a whole number from 1 on")
+        raise AmountOffGrid(
+            f"the leverage cannot be {leverage!r}; give a whole number of at least 1"
+        )
     if leverage > terms.leverage_max:
         raise LeverageTooHigh(
             f"{terms.market.symbol} does not allow a leverage of {leverage}; choose "

@@ -265,7 +265,9 @@ class Clearinghouse:
                 item.size * (contract.funding - item.paid) - item.overpaid for item in held.values()
             )
             if contract.pot * SCALE + owed != contract.dust:
-                raise StateCorrupt(f"{contract.book.symbol} pays other funding than it takes in")
+                raise StateCorrupt(
+                    f"{contract.book.symbol} pays and collects different amounts of funding"
+                )
 
 
 def _paid_in(margin: Margin) -> int:

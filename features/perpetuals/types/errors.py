@@ -24,9 +24,9 @@ class MarginShort(ActionFault, code="E213"):
 
 
 class MarginBound(ActionFault, code="E214"):
-    """Positions and orders need the margin that was to leave.
+    """The margin cannot be removed, because open positions and orders need it.
 
-    Open profits cannot leave, and a tenth of the value of all positions has to stay.
+    Unrealized profit cannot be removed, and a tenth of the value of all positions must remain.
     """
 
     advice = "take out no more than outcry margin status shows, or close positions first"
@@ -39,22 +39,22 @@ class PriceUncertain(ActionFault, code="E215"):
 
 
 class NoPosition(ActionFault, code="E216"):
-    """A reduce-only order finds no position that it would make smaller."""
+    """The reduce-only order has no position to reduce."""
 
     advice = "see what you hold with outcry position list"
 
 
 class CollateralRefused(ActionFault, code="E217"):
-    """The token cannot be margin, or not so much of it.
+    """The token is not accepted as collateral, or not in this amount.
 
-    Collateral comes in whole lots, and all of it together is worth no more than the insurance has.
+    Collateral is added in whole lots, and its total value cannot exceed the insurance fund.
     """
 
     advice = "add dollars instead, or a token that docs/trading/perpetuals.md lists"
 
 
 class LeverageTooHigh(ActionFault, code="E218"):
-    """The market does not allow so much leverage."""
+    """The leverage exceeds the market's maximum."""
 
     advice = "choose no more than outcry market perpetuals shows"
 
@@ -66,7 +66,8 @@ class NotPerpetual(ActionFault, code="E219"):
 
 
 class IsolationRefused(ActionFault, code="E247"):
-    """No subaccount is free for an isolated position, or an isolated one is asked for more.
+    """No subaccount is available for an isolated position, or an isolated subaccount cannot do
+    this.
 
     Only a main account opens isolated positions, and each has one market.
     """
@@ -81,12 +82,12 @@ class PositionTooLarge(ActionFault, code="E248"):
 
 
 class BeingLiquidated(ActionFault, code="E249"):
-    """The order is that of a liquidation, and its account can neither change nor cancel it."""
+    """The order belongs to a liquidation, so the account cannot change or cancel it."""
 
     advice = "add margin with outcry margin add, which ends the liquidation"
 
 
 class FarFromMark(ActionFault, code="E253"):
-    """The order would rest, or the offer would trade, at a price too much worse than the mark."""
+    """The resting order or offer is priced too unfavourably compared with the mark price."""
 
     advice = "choose a price nearer to the mark, which outcry market perpetuals shows"

@@ -19,7 +19,7 @@ class NoPaidServices(ActionFault, code="E341"):
 
 
 class ServiceRefused(ActionFault, code="E342"):
-    """A service is not sold here, or not for this long."""
+    """The service is not sold here, or not for this duration."""
 
     advice = "see what you have with outcry fees subscriptions, and buy less"
 

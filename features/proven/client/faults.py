@@ -12,13 +12,13 @@ class ProvenStateDoubtful(ClientFault, code="E941"):
 class ProvenStepLate(ClientFault, code="E942"):
     """An order, deposit or move has not reached the awaited state in time, but still can."""
 
-    advice = "look at outcry proven status, and repeat this: it goes on where it has stopped"
+    advice = "look at outcry proven status, and repeat this: it resumes where it stopped"
 
 
 class ProvenOrderEnded(ClientFault, code="E943"):
-    """The order cannot reach the awaited state: it has no fill, or a revert has made one void."""
+    """The order cannot reach the requested state, because it has no fill or a fill was reverted."""
 
-    advice = "see what stands with outcry proven history, then place a new order"
+    advice = "check your fills with outcry proven history, then place a new order"
 
 
 class ProvenPaymentLapsed(ClientFault, code="E944"):

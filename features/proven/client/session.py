@@ -192,7 +192,7 @@ class ProvenSession:
         checked = self.store.get("checked.json", CheckedState)
         if checked and checked.location != _location(state):
             path = self.store.path("checked.json")
-            raise ProvenStateDoubtful(f"the node names another proven state than {path}")
+            raise ProvenStateDoubtful(f"the node names a proven state other than {path}")
         return checked
 
     async def _accounts(self) -> list[ProvenAccountView]:

@@ -27,7 +27,7 @@ def check_terms(context: ExchangeContext, terms: ProvenTerms) -> None:
 def check_succession(old: ProvenTerms, new: ProvenTerms) -> None:
     """Check that balances and past trades keep their meaning. Errors: `MotionRefused`."""
     if new.location != old.location:
-        raise MotionRefused("the validators' state has accounts already; name the same state")
+        raise MotionRefused("the validators' state already has accounts; name the same state")
     if [one.token for one in new.tokens[: len(old.tokens)]] != [one.token for one in old.tokens]:
         raise MotionRefused("tokens keep their numbers; add new ones at the end")
     if {one.identity for one in old.markets} - {one.identity for one in new.markets}:

@@ -11,13 +11,13 @@ from outcry.exchange.types.faults import ActionFault
 
 
 class NoProvenState(ActionFault, code="E787"):
-    """The validators of this network operate no proven state."""
+    """This network's validators do not operate a proven state."""
 
     advice = "trade in the other markets: outcry market list"
 
 
 class ProvenMarketsWait(ActionFault, code="E788"):
-    """Proven markets take no orders or payments at present, only cancellations."""
+    """Proven markets are currently accepting only cancellations, not orders or payments."""
 
     advice = "look at outcry proven status"
 

@@ -158,7 +158,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         operator, keys, stake = account.address, action.keys, action.stake
         if self._registry.get(operator) is not None:
             raise AlreadyRegistered(
-                f"account 0x{operator.hex()} has a validator already; {AlreadyRegistered.advice}"
+                f"account 0x{operator.hex()} already has a validator; {AlreadyRegistered.advice}"
             )
         if stake < self.stake_min:
             raise StakeTooSmall(
@@ -217,7 +217,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         if not registrant.jailed:
             raise NotJailed("the validator is not in jail; do nothing")
         if registrant.unjail:
-            raise NotJailed(f"the validator has asked for its release already; {NotJailed.advice}")
+            raise NotJailed(f"the validator has already asked for its release; {NotJailed.advice}")
         registrant.unjail = True
         self._emit(Unjailed(source, registrant.operator))
 

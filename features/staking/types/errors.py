@@ -16,7 +16,7 @@ from outcry.exchange.types.faults.orders import ActionFault
 
 
 class AlreadyRegistered(ActionFault, code="E222"):
-    """The account has a validator already."""
+    """The account already has a validator."""
 
     advice = (
         "add stake with outcry validator top-up, or replace keys with outcry validator rotate-keys"

@@ -173,7 +173,7 @@ def verify(
     elif keys and contracts is None:
         facts |= _of_keys(keys, files.compare_keys(keys, ceremony, _circuits(), counted))
     else:
-        raise typer.BadParameter(f"--contract: {file} is no ceremony for proven states")
+        raise typer.BadParameter(f"--contract: {file} is not a ceremony for proven states")
     _report(file, ceremony, facts, as_json=as_json)
 
 

@@ -104,7 +104,7 @@ def key(
     if new + none + bool(broker) > 1:
         raise typer.BadParameter("give only one of --new, --broker and --none")
     if broker and not point:
-        raise typer.BadParameter("that is no key; ask the broker to run outcry state key")
+        raise typer.BadParameter("that is not a valid key; ask the broker to run outcry state key")
     with options.holder(options.account) as holder:
         if not (new or none or point):
             options.show({"key_as_broker": "0x{:064x}{:064x}".format(*holder.broker_key.public)})

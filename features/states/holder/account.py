@@ -207,7 +207,9 @@ class StateOwner:
     def appoint(self, broker: Point) -> int:
         """Replace the key by a broker's, which only trades. Errors: `StateRequestInvalid`."""
         if not is_key(broker):
-            raise StateRequestInvalid("that is no key; ask the broker to run outcry state key")
+            raise StateRequestInvalid(
+                "that is not a valid key; ask the broker to run outcry state key"
+            )
         return self._rekey(account_key(broker, may_move=False))
 
     def remove_key(self) -> int:

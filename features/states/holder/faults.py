@@ -4,13 +4,13 @@ from outcry.primitives.faults import LocalFault, RemoteFault
 
 
 class OperatorUnavailable(RemoteFault, code="E867"):
-    """No operator is given, or it gives no usable answer for this proven state."""
+    """No operator was specified, or it sent no usable response for this proven state."""
 
     advice = "check --operator and repeat this, or leave with outcry state exit"
 
 
 class ExitKeyMissing(LocalFault, code="E868"):
-    """The wallet deposits nothing until it has the proving key for an exit."""
+    """The wallet needs the proving key for an exit before it can deposit."""
 
     advice = "give the ceremony's file with --exit-key, or an operator that has it with --operator"
 
@@ -37,7 +37,7 @@ class OperatorFeeHigh(RemoteFault, code="E871"):
 
 
 class StatePaymentRepeated(LocalFault, code="E872"):
-    """The wallet has signed such a payment before, which is made or can still be made."""
+    """The wallet has already signed an identical payment, which was executed or still can be."""
 
     advice = "if you want to pay a second time, add a new --label"
 
@@ -49,6 +49,6 @@ class StateRequestInvalid(LocalFault, code="E873"):
 
 
 class StateFolderUnusable(LocalFault, code="E874"):
-    """A wallet's files for a proven state are damaged, busy, or of another deployment."""
+    """The wallet's files for a proven state are damaged, in use, or from another deployment."""
 
     advice = "repeat this. If it fails again, check your payments, then move the file away"

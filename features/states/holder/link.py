@@ -65,7 +65,7 @@ class OperatorLink:
         try:
             return msgspec.json.decode(answer, type=shape)
         except UNDECODABLE:
-            raise OperatorUnavailable(f"{shown(self.url)} is no operator of a state") from None
+            raise OperatorUnavailable(f"{shown(self.url)} is not an operator of a state") from None
 
     async def _fetch(self, path: str, body: object, seconds: int) -> bytes:
         if not self.url:

@@ -4,7 +4,7 @@ from outcry.primitives.faults import LocalFault, RemoteFault
 
 
 class OperatorPaused(RemoteFault, code="E857"):
-    """The operator takes no orders at present."""
+    """The operator is not currently accepting orders."""
 
     advice = "send it again later, or ask the contract for a forced withdrawal"
 
@@ -22,6 +22,8 @@ class OperatorTermsInvalid(LocalFault, code="E859"):
 
 
 class OperatorDataUnusable(LocalFault, code="E860"):
-    """An operator's database is in use, damaged, or of another state, wallet or release."""
+    """The operator's database is in use, is damaged, or belongs to another state, wallet or
+    release.
+    """
 
     advice = "give the folder of this operator with --dir, or a new one"

@@ -75,7 +75,7 @@ class OperatorStore:
         self._write(_TABLES)
         if self.note("identity") not in (None, _FORMAT + identity):
             self.close()
-            raise OperatorDataUnusable(f"{path} is of another state, wallet or release")
+            raise OperatorDataUnusable(f"{path} belongs to another state, wallet or release")
         self.set_note("identity", _FORMAT + identity)
 
     def close(self) -> None:

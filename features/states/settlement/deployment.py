@@ -146,7 +146,7 @@ def verify_states(chain: EvmConnection, address: bytes) -> StatesDeployment:
     registry = view_if_there(web3, shown, "REGISTRY()(address)", "")
     maker = registry and view_if_there(web3, registry, "FACTORY()(address)", "")
     if not maker:
-        raise StatesNotGenuine(f"{shown} is no contract of proven states on chain {chain.chain_id}")
+        raise StatesNotGenuine(f"{shown} is not a proven-state contract on chain {chain.chain_id}")
     factory = BoundContract(web3, FACTORY, bytes.fromhex(maker[2:]))
     made = checksum_address(factory.address), factory.read("CREATED"), creation_code(FACTORY)
     block = creation_block(web3, *made)

@@ -5,7 +5,7 @@ from outcry.settlement.faults import ChainFault, TransactionReverted
 
 
 class StatesNotGenuine(ChainFault, code="E762"):
-    """The address does not have this release's contracts of proven states."""
+    """The address does not hold this release's proven-state contracts."""
 
     advice = "check the address, the chain and your release of Outcry, and deposit nothing there"
 
@@ -29,7 +29,7 @@ class StateNotFound(ChainFault, code="E765"):
 
 
 class StateRecordUnusable(LocalFault, code="E766"):
-    """The record of a transaction cannot be read or written, or is that of another one."""
+    """A transaction's record cannot be read or written, or belongs to a different transaction."""
 
     advice = "repeat the interrupted command, or look at the chain and then move the file away"
 
@@ -41,7 +41,7 @@ class StateCallForbidden(TransactionReverted, code="E767"):
 
 
 class StateCommitForbidden(TransactionReverted, code="E768"):
-    """The sender has no bond, is no operator of the state, or must wait for its turn."""
+    """The sender has no bond, is not an operator of the state, or must wait its turn."""
 
     advice = "see what is missing with outcry state operators"
 

@@ -10,15 +10,15 @@ class StateOrderUnsigned(ActionFault, code="E850"):
 
 
 class StateOrderInvalid(ActionFault, code="E851"):
-    """The operator offers nothing for the order's tokens, target, payee or author."""
+    """The operator does not support the order's tokens, target, payee or author."""
 
     advice = "compare the order with the state's markets and accounts"
 
 
 class StateOrderUntimely(ActionFault, code="E852"):
-    """The order has expired, or has not begun at the time of the present block."""
+    """The order has expired, or is not yet valid at the current block time."""
 
-    advice = "check your clock, and sign an order that holds now"
+    advice = "check your clock, and sign an order that is valid now"
 
 
 class StateNumberUsed(ActionFault, code="E853"):
@@ -40,6 +40,6 @@ class StateBalanceShort(ActionFault, code="E855"):
 
 
 class StateOrderTooWide(ActionFault, code="E856"):
-    """The order would meet more orders than the operator settles at once."""
+    """The order would match more orders than the operator can settle at once."""
 
     advice = "split it into smaller orders"

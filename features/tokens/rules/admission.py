@@ -153,11 +153,13 @@ class Tokens(StakedFeature):
         """
         context = self.context
         if context.genesis.vault_version == 1:
-            raise TokenRefused("this network's vault takes no new tokens; move to a new one first")
+            raise TokenRefused(
+                "this network's vault does not accept new tokens; move to a new one first"
+            )
         if self._next_id >= FIRST_FUND_ID:
             raise TokenRefused("all ids for tokens are used; trade the tokens that there are")
         if not any(terms.contract) or terms.contract == context.vault:
-            raise TokenRefused("this address is no token; give that of an ERC-20 contract")
+            raise TokenRefused("this address is not a token; give that of an ERC-20 contract")
         context.engine.meter.add(comparison_work(terms.symbol, len(context.tokens)))
         for other in context.later_tokens.values():
             if other.contract == terms.contract:

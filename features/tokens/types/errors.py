@@ -6,9 +6,11 @@ from outcry.exchange.types.faults.orders import ActionFault
 
 
 class TokenRefused(ActionFault, code="E690"):
-    """The network cannot take this token: it has the contract already, no room, or an old vault."""
+    """The token's contract is already listed, the token limit is reached, or the vault is too
+    old.
+    """
 
-    advice = "see what there is with outcry token list and outcry token proposals"
+    advice = "check the existing tokens with outcry token list and outcry token proposals"
 
 
 class SymbolTaken(ActionFault, code="E691"):

@@ -328,7 +328,7 @@ def test_repay_takes_only_a_number_or_all(outcry, word):
 def test_watch_keys_that_are_foreign_damaged_or_gone_are_refused(node, outcry):
     command = "exit-settle", "--rpc", "http://127.0.0.1:9", "--vault", ELSEWHERE, *node
     save_keys(Path("keys.json"), create_keys(), "secret", scrypt_n=1 << 10)
-    assert "another node" in outcry(*command).err
+    assert "a different node" in outcry(*command).err
     Path("data/watch.keys").write_bytes(b"damaged")
     assert "is damaged" in outcry(*command).err
     Path("data/watch.keys").unlink()

@@ -397,7 +397,7 @@ def test_doctor_notices_that_a_release_is_too_old(outcry: Outcry, node: Path) ->
     [
         ("", "ok", "prices from "),
         ('source = "kraken:http://127.0.0.1:1"', "warn", "needs 3 exchanges"),
-        ('source = "nasdaq"', "fail", "'nasdaq', which is no source"),
+        ('source = "nasdaq"', "fail", "'nasdaq', which is not a source"),
     ],
 )
 def test_doctor_looks_at_the_sources_of_prices(

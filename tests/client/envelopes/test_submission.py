@@ -71,7 +71,7 @@ async def test_money_is_never_sent_where_nobody_can_use_it(
                 partial(trader.sign, [Withdraw(0, 5, address)]),
                 partial(trader.pay, "USD", "5", address),
             ):
-                with pytest.raises(PaidToNobody, match="lost for ever"):
+                with pytest.raises(PaidToNobody, match="lost forever"):
                     await send()
         await trader.withdraw("USD", "5", bytes(19) + b"\x77")
     assert len(node.taken) == 1

@@ -447,7 +447,7 @@ async def test_a_carriers_word_is_not_believed(viewer, payee, saved, monkeypatch
 
     monkeypatch.setattr(NodeRelayer, "carry", pretend)
     monkeypatch.setattr(spending, "SHOWN_DEADLINE_S", 0.01)
-    with pytest.raises(faults.Unsettled, match="repeat exactly the same"):
+    with pytest.raises(faults.Unsettled, match="retry with the same arguments"):
         await viewer.purse(saved()).pay("USD", "1", payee.address, memo="a secret memo")
     [note] = (tmp_path / "wallet.json.under-way").iterdir()
     assert "secret" not in note.read_text()

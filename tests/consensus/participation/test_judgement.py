@@ -215,7 +215,7 @@ def test_a_measurement_of_another_epoch_is_an_error():
 
 
 def test_a_measurement_of_strangers_is_an_error():
-    with pytest.raises(ValueError, match="no members"):
+    with pytest.raises(ValueError, match="not members"):
         judge(RULES, measured(5, count=6), founded(5, 5), {})
 
 

@@ -92,7 +92,7 @@ def test_a_credential_opens_a_market_and_a_room_and_leaves_no_personal_data(
     for name, wallet in wallets.items():
         wallet.save(name, "secret", light=True)
     assert run("issuer new Notary DE AT --json")["fingerprint"] == ISSUER.fingerprint
-    assert "exists already" in run("issuer new Notary DE", code=2)
+    assert "already exists" in run("issuer new Notary DE", code=2)
     run("credential request issuer.json")
     run("issuer issue request.json --json", NAME, str(BORN), "de")
     run("credential accept issued.json")

@@ -112,7 +112,7 @@ def test_an_answer_fits_only_its_request():
     ("change", "why"),
     [
         ({"country": "FR"}, "does not serve"),
-        ({"name": "\0"}, "no name"),
+        ({"name": "\0"}, "not a valid name"),
         ({"born": date.max}, "before the birth"),
         ({}, "not for these keys"),
     ],

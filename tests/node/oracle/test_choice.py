@@ -35,7 +35,7 @@ def test_a_list_is_all_that_is_asked(tmp_path):
 
 @pytest.mark.parametrize("source", ["walk:7", "replay:prices.csv"])
 def test_a_real_chain_takes_no_simulated_source(tmp_path, source):
-    with pytest.raises(ConfigInvalid, match="chain 1 is no development chain; name exchanges"):
+    with pytest.raises(ConfigInvalid, match="chain 1 is not a development chain; name exchanges"):
         chosen(tmp_path, f'source = "{source}"', chain_id=REAL)
 
 
@@ -44,7 +44,7 @@ def test_a_real_chain_takes_no_simulated_source(tmp_path, source):
     [
         ('source = ["kraken", "kraken:http://127.0.0.1:1/KEY"]', "names kraken twice"),
         ('source = "kraken, gemini"', "each in quotes of its own"),
-        ('source = "https://127.0.0.1/KEY"', "'https', which is no source"),
+        ('source = "https://127.0.0.1/KEY"', "'https', which is not a source"),
         ('source = "kraken:127.0.0.1/KEY"', "no URL behind kraken"),
         ('source = "replay"', "without a file"),
         ('source = "replay:gone.csv"', "cannot read the prices in"),

@@ -119,11 +119,11 @@ def test_a_file_of_prices_reads_as_people_write_it(tmp_path, text):
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        (PRICES + "3000,DOGE,1,0\n", "line 5: 'DOGE' is no market; write one of BTC-PERP"),
+        (PRICES + "3000,DOGE,1,0\n", "line 5: 'DOGE' is not a market; write one of BTC-PERP"),
         (PRICES + "1000,BTC,1,0\n", "line 5: its time is earlier than that of the line above"),
         (PRICES + "3000,BTC,-1,0\n", "line 5: ticks is '-1'; write a number"),
         (PRICES + "3000,BTC,1.5,0\n", "line 5: ticks is 1.5; write a whole number"),
-        (PRICES + "3000,BTC,0,0\n", "line 5: 0 is no price"),
+        (PRICES + "3000,BTC,0,0\n", "line 5: 0 is not a price"),
         (PRICES + "3000,BTC,,0\n", "line 5: write either ticks or a price"),
         (PRICES + "3000,BTC,61", "line 5: 3 cells under a head of 4"),
         ("0,BTC,1,0\n1700000000000,BTC,1,0\n", "line 2: 1700000000000 is too late; count"),

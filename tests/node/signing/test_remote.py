@@ -110,7 +110,7 @@ def test_what_others_heard_reaches_the_signer_before_it_signs(vault):
 
 @pytest.mark.parametrize(
     ("changed", "told"),
-    [({"public": b"p" * 32}, "another consensus key"), ({"network": b"o" * 32}, "for network")],
+    [({"public": b"p" * 32}, "different consensus key"), ({"network": b"o" * 32}, "for network")],
 )
 def test_a_signer_of_another_key_or_network_is_no_signer(vault, changed, told):
     with vault.service() as running:

@@ -165,7 +165,7 @@ def test_every_step_checks_what_it_is_given():
         lambda: replace(first_round(), powers=chosen).advanced(CIRCUITS),
         lambda: replace(second_round(), powers=chosen).result(CIRCUITS),
     ):
-        with pytest.raises(PointsWrong, match="other secrets than the contributions"):
+        with pytest.raises(PointsWrong, match="secrets do not match the contributions"):
             step()
 
 
@@ -182,7 +182,7 @@ def test_every_step_checks_what_it_has_made(monkeypatch):
 @pytest.mark.parametrize("secrets", [(2, 1, 1), (1, 2, 1), (1, 1, 2)])
 def test_powers_with_a_factor_that_nobody_has_signed_are_refused(secrets):
     powers = first_round().powers.times(secrets, unmetered)
-    with pytest.raises(PointsWrong, match="other secrets"):
+    with pytest.raises(PointsWrong, match="secrets do not match"):
         replace(first_round(), powers=powers).check(CIRCUITS)
 
 
@@ -254,7 +254,7 @@ def test_keys_of_another_delta_or_other_rows_are_refused():
     ceremony = second_round()
     chosen = second.times(advanced().keys, [2, 3, 5, 7], unmetered)
     for changed, why in (
-        (replace(ceremony, keys=chosen), "another delta"),
+        (replace(ceremony, keys=chosen), "delta does not match"),
         (replace(ceremony, keys=ceremony.keys[:-1]), "has 3 keys"),
         (replace(ceremony, keys=()), "has 0 keys"),
         (with_key(rows=CIRCUITS["opening"].encode()), "other rows"),

@@ -60,7 +60,7 @@ DAMAGE = {
 @pytest.mark.parametrize("damage", DAMAGE)
 def test_damaged_rows_are_refused(damage):
     fields = {name: getattr(SMALL, name) for name in SMALL.__struct_fields__} | DAMAGE[damage]
-    with pytest.raises(ValueError, match="no compiled rows"):
+    with pytest.raises(ValueError, match="not compiled rows"):
         Compiled.decode(codec.encode([*fields.values()]))
 
 

@@ -45,9 +45,9 @@ def test_what_cannot_be_shown_says_why(log, ann, bob):
     ann.shield(100)
     paid, anns, bobs = ann.pay(bob, 9), ann.withdraw(5), bob.withdraw(5)
     for one, entry, why in [
-        (ann, 0, "no withdrawal"),
-        (ann, paid, "no withdrawal"),
-        (bob, anns, "no withdrawal"),
+        (ann, 0, "not a withdrawal"),
+        (ann, paid, "not a withdrawal"),
+        (bob, anns, "not a withdrawal"),
         (ann, anns, "not on the list"),
         (bob, bobs, "has no origin"),
     ]:

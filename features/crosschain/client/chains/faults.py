@@ -40,7 +40,7 @@ class ChainFundsShort(ClientFault, code="E045"):
 
 
 class SweepPending(ClientFault, code="E046"):
-    """A transaction that a sweep needs is in no block yet."""
+    """A transaction that the sweep depends on is not in a block yet."""
 
     advice = "continue later with outcry crosschain resume"
 

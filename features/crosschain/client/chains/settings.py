@@ -126,7 +126,9 @@ def open_chain(settings: ChainSettings, wallet: Wallet) -> OtherChain:
 def _chain(name: str, table: Any) -> ChainSettings:
     """A table over the preset with its id, or if it has no id, with its name."""
     if not _NAME.fullmatch(name) or not isinstance(table, dict):
-        raise ValueError("this is no chain; begin each chain with one word in brackets, as [base]")
+        raise ValueError(
+            "this is not a valid chain; begin each chain with one word in brackets, as [base]"
+        )
     given = _converted(table, _ChainTable)
     if given.id is None and name not in PRESETS:
         near = suggestion(name, PRESETS)
@@ -160,7 +162,7 @@ def _assets(kind: str, given: _ChainTable, preset: dict[str, Any]) -> tuple[Chai
         try:
             one = _converted(table, _AssetTable)
             if not _NAME.fullmatch(symbol):
-                raise ValueError("this is no symbol; use up to 32 letters and digits")
+                raise ValueError("this is not a valid symbol; use up to 32 letters and digits")
             if symbol == coin and (one.address or one.decimals != _COINS[kind].decimals):
                 raise ValueError("this is the chain's coin; remove its address and decimals")
             address = "" if symbol == coin else _token_address(kind, one.address)
@@ -194,7 +196,9 @@ def _check_endpoints(endpoints: Sequence[str]) -> None:
         except (httpx.InvalidURL, ValueError):
             url = httpx.URL()
         if url.scheme not in ("http", "https") or not url.host or (url.port or 0) >> 16:
-            raise ValueError(f"endpoint {number} is no URL; write it like https://example.org/KEY")
+            raise ValueError(
+                f"endpoint {number} is not a URL; write it like https://example.org/KEY"
+            )
         host = url.host.rstrip(".")
         provider = (url.port, url.path.rstrip("/")) if host in _LOOPBACK else host
         if provider in providers:

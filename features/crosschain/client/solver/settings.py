@@ -60,6 +60,6 @@ def load_solver(path: Path) -> SolverSettings:
         raise InvalidSolverFile(f"{path}: {wrong.at(text)}{wrong.sentence}") from None
     for name in settings.prices:
         if name in SolverSettings.__struct_fields__:
-            raise InvalidSolverFile(f"{path}: {name} is no price; move it above [prices]")
+            raise InvalidSolverFile(f"{path}: {name} is not a price; move it above [prices]")
     prices = {symbol.upper(): price for symbol, price in settings.prices.items()}
     return msgspec.structs.replace(settings, prices=prices)

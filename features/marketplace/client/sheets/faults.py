@@ -9,7 +9,7 @@ NOTES_ITEMS_MAX = 100  # further problems are only in `problems`
 
 
 class SheetUnreadable(ClientFault, code="E385"):
-    """The file is no table with the columns title and price."""
+    """The file is not a table with title and price columns."""
 
     advice = "save it as CSV, with the columns of docs/trading/shop-files.md"
 

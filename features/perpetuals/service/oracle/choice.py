@@ -97,7 +97,7 @@ def _source(
         return _simulated(name, rest, config, genesis)
     if name not in EXCHANGES:
         raise ConfigInvalid(
-            f"{_WHERE} has {name[:40]!r}, which is no source; write {', '.join(EXCHANGES)} or "
+            f"{_WHERE} has {name[:40]!r}, which is not a source; write {', '.join(EXCHANGES)} or "
             f"{OWN_BOOK}, each in quotes of its own, or {WALK}:SEED or {REPLAY}:FILE"
         )
     if rest and not _URL.fullmatch(rest):
@@ -116,7 +116,7 @@ def _simulated(kind: str, rest: str, config: Config, genesis: NetworkGenesis) ->
     if not is_development(genesis):
         raise ConfigInvalid(
             f"{_WHERE} has {kind}, which makes prices up, and chain {genesis.exchange.chain_id} is "
-            "no development chain; name exchanges there, or leave it out to ask all"
+            "not a development chain; name exchanges there, or leave it out to ask all"
         )
     series: Series
     if kind == WALK:

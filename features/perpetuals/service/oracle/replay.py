@@ -85,7 +85,7 @@ def _lines(text: str, name: str, markets: Sequence[Terms]) -> dict[str, list[tup
     for line, time_ms, cells in rows:
         terms = named.get(only or "".join(_WORD.findall(cells["market"].upper())))
         if terms is None:
-            raise LineRefused(line, f"{cells['market']!r} is no market; write one of {known}")
+            raise LineRefused(line, f"{cells['market']!r} is not a market; write one of {known}")
         if not genesis_ms and time_ms > TIME_MS_MAX:
             raise LineRefused(line, f"{time_ms} is too late; count milliseconds from the genesis")
         found.setdefault(terms.asset, []).append((line, time_ms, _point(line, cells, terms.tick)))
@@ -129,7 +129,7 @@ def _point(line: int, cells: Mapping[str, str], tick: Fraction) -> Point:
         raise LineRefused(line, "write either ticks or a price in dollars")
     price = _whole(line, cells, "ticks") * tick if cells["ticks"] else _number(line, cells, "price")
     if not price:
-        raise LineRefused(line, '0 is no price; to report it, set fault = "zero" under [oracle]')
+        raise LineRefused(line, '0 is not a price; to report it, set fault = "zero" under [oracle]')
     return Point(price, _whole(line, cells, "spread") if cells["spread"] else 0)
 
 

@@ -18,7 +18,7 @@ class ExitKeyNotServed(RequestFault, code="E887"):
 
 
 class GasReserved(RemoteFault, code="E888"):
-    """The validator commits and pays out nothing, to keep its gas for proofs and rollup blocks."""
+    """The validator has suspended commits and payouts to save gas for proofs and rollup blocks."""
 
     advice = "send coins of the chain to the validator's EVM account"
 

@@ -36,7 +36,7 @@ def test_no_preview_names_other_tokens_than_the_log(alice, monkeypatch):
     monkeypatch.setattr(
         views, "fund_view", lambda *given: replace(true(*given), base_token=1, quote_token=0)
     )
-    with pytest.raises(NodeMisbehaved, match="other tokens"):
+    with pytest.raises(NodeMisbehaved, match="tokens do not match"):
         alice.funds.join(FUND, SIZE // 10, 10, approve=lambda one: pytest.fail(str(one.fund)))
 
 

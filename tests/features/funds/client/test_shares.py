@@ -132,7 +132,7 @@ def test_a_purchase_takes_larger_notes_only_once_its_first_attempt_is_void(alice
         alice.confirm(alice.notes.shield(token, 101))
     withheld = interrupt(lambda: notes.buy_shares(FUND, SIZE), after=False)
     notes.buy_shares(FUND, SIZE, slippage_percent=20)
-    with pytest.raises(RefusedByNode, match="used already"):
+    with pytest.raises(RefusedByNode, match="already been used"):
         alice.confirm(alice.batch([withheld]))
     assert shares_of(notes) == SIZE
 
