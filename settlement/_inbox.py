@@ -338,7 +338,7 @@ class InboxLedger:
 
 
 def check_follows(entry: ChainEntry, index: int, accumulator: bytes) -> None:
-    """Errors: `ChainContradiction` unless this is entry `index` after that running hash."""
+    """Raise `ChainContradiction` unless the entry has this index and extends `accumulator`."""
     if entry.index != index:
         raise ChainContradiction(f"entry {entry.index} where {index} was expected")
     expected = entry_accumulator(

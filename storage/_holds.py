@@ -87,7 +87,7 @@ def charge(connection: apsw.Connection, pin: int, blocks: int, size: int) -> Non
 
 
 def check_room(connection: apsw.Connection, bytes_max: int) -> None:
-    """Errors: `PinsFull` when all pins together hold more than `bytes_max`."""
+    """Raise `PinsFull` if the total size of all pins exceeds `bytes_max`."""
     if connection.execute("SELECT sum(bytes) FROM pin_totals").get > bytes_max:
         raise PinsFull(bytes_max)
 

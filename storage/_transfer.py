@@ -222,7 +222,10 @@ def _owned(path: Path, owner: bytes, network: bytes, bytes_max: int) -> Iterator
 
 
 def _check_owned(writer: Writer, owner: bytes, network: bytes) -> None:
-    """Errors: `JournalMissing`, `JournalMismatch`, `JournalDamaged`."""
+    """Check that the journal is intact and belongs to this key and network.
+
+    Errors: `JournalMissing`, `JournalMismatch`, `JournalDamaged`.
+    """
     if not owner_rows(writer):
         raise faults.JournalMissing(writer.path)
     writer.check()

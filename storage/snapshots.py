@@ -59,7 +59,10 @@ def chunk_bytes(size: int) -> int:
 
 
 def decode_manifest(data: bytes) -> Manifest:
-    """Errors: `SnapshotMalformed`."""
+    """Decode a snapshot's manifest.
+
+    Errors: `SnapshotMalformed`.
+    """
     try:
         value = dagcbor.decode(data, bytes_max=BLOCK_BYTES_MAX)
     except (NotDagCbor, Oversized) as fault:

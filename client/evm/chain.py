@@ -70,12 +70,12 @@ _WITHDRAWN_TOPIC = (
 
 @dataclass(frozen=True, slots=True)
 class Mined:
-    """A transaction that succeeded: its hash, the block that holds it, and the gas it used.
+    """A successful transaction, with its hash, block number and gas used.
 
-    `entry` is the number, from 0, of what it put into the vault's inbox: a deposit or a request.
-    `envelope` is the id by which the exchange names a request, and empty for all else.
-    `begun_ms`, since 1970, is None unless an earlier call for the same had sent it and not heard of
-    it: nothing was sent by this one.
+    `entry` is the zero-based index of the deposit or request that it added to the vault's inbox.
+    `envelope` is the exchange's id for a request, and is empty otherwise. `begun_ms` is a Unix time
+    in milliseconds, set only if an earlier call sent the transaction without learning its outcome,
+    so that this call sent nothing.
     """
 
     tx: bytes
@@ -88,7 +88,7 @@ class Mined:
 
 @dataclass(frozen=True, slots=True)
 class ChainStatistics:
-    """Calls to the chain since it was connected."""
+    """Counts of RPC calls and transactions since the chain was connected."""
 
     calls: int
     failed: int
@@ -96,11 +96,11 @@ class ChainStatistics:
 
 
 class Chain:
-    """A wallet on the EVM chain that holds a network's money.
+    """A wallet's connection to the EVM chain that holds the network's vault.
 
-    Each call raises `ChainUnreachable` if no endpoint answers, and `ChainRefused` if they refuse.
-    A `token` is its id, not its symbol. `units` are those of the exchange,
-    unless a method says otherwise.
+    Every method raises `ChainUnreachable` if no endpoint responds, and `ChainRefused` if the
+    endpoints reject the request. Tokens are identified by id, not by symbol. Amounts are in the
+    exchange's units, unless a method says otherwise.
     """
 
     def __init__(self, rpc: Rpc, wallet: Wallet, genesis: NetworkGenesis) -> None:
@@ -128,30 +128,26 @@ class Chain:
                 await rpc.aclose()
 
     def statistics(self) -> ChainStatistics:
-        """Calls, failed calls and transactions so far."""
+        """Return the number of RPC calls, failed calls and sent transactions so far."""
         return ChainStatistics(self._rpc.calls, self._rpc.failed, self._sending.sent)
 
     async def block_number(self) -> int:
-        """The number of the newest block."""
+        """Return the number of the latest block."""
         return await self._quantity("eth_blockNumber")
 
     async def balance(self) -> int:
-        """The wallet's balance on the chain, in wei or in the smallest unit of the token's
-        contract.
-        """
+        """Return the wallet's balance of the chain's native coin, in wei."""
         return await self._quantity("eth_getBalance", self._wallet.address, "latest")
 
     async def token_balance(self, token: int) -> int:
-        """The wallet's balance on the chain, in wei or in the smallest unit of the token's
-        contract.
-        """
+        """Return the wallet's on-chain balance of a token, in the token's smallest unit."""
         contract = self._contracts[token].address
         if contract == COIN:
             return await self.balance()
         return await self._view(contract, BALANCE_OF, self._wallet.address)
 
     async def approve(self, token: int, units: int) -> Mined:
-        """Allow the vault to take `units` of a token. `deposit` does this itself if needed."""
+        """Approve the vault to spend `units` of a token. `deposit` does this for you if needed."""
         contract = self._contracts[token]
         vault = checksum_address(self._genesis.vault)
         data = calldata(APPROVE, vault, units * contract.scale)
@@ -192,8 +188,9 @@ class Chain:
         return self._mined(done)
 
     async def entry_now(self, mined: Mined) -> int | None:
-        """The present number of a deposit or request in the vault's inbox; None if the chain has
-        reverted its block.
+        """Return the current index of a deposit or request in the vault's inbox.
+
+        Returns None if a chain reorganization has removed its block.
         """
         receipts = await self._rpc.call_each("eth_getTransactionReceipt", "0x" + mined.tx.hex())
         if not receipts:
@@ -202,7 +199,7 @@ class Chain:
         return self._entry_in(found[0]) if found else None
 
     def has_begun(self, token: int, units: int, account: bytes) -> bool:
-        """Whether an earlier call sent the same deposit and did not learn its outcome."""
+        """Return whether an earlier call sent the same deposit without learning its outcome."""
         given = token, units, checksum_address(account)
         return self._wallet.notes.has(self._wanted("deposit", *given))
 
@@ -269,8 +266,9 @@ class Chain:
         return mined
 
     async def accumulator(self, entry: int) -> bytes:
-        """The vault's running hash after an entry of its inbox, by which the exchange names a
-        request.
+        """Return the running hash of the vault's inbox after the given entry.
+
+        The exchange uses this hash as the id of a request.
         """
         found = await self._view(self._genesis.vault, ACCUMULATOR_AT, entry + 1)
         return found.to_bytes(32, "big")
@@ -293,20 +291,24 @@ class Chain:
         fee: int,
         proof: Sequence[bytes],
     ) -> Mined:
-        """Have the vault pay a withdrawal, by its rollup block and its `index` there. Anyone can
-        send this, and gets the `fee`. `proof` has the siblings of its leaf, lowest first.
+        """Claim the withdrawal at `index` in rollup block `number` from the vault.
+
+        Anyone can send the claim, and the sender earns `fee`. `proof` is the Merkle proof: the
+        sibling hashes from the leaf upwards.
         """
         paid = checksum_address(account), token, units, fee
         data = calldata(CLAIM, number, index, *paid, list(proof))
         return await self.send(self._genesis.vault, data, "claim")
 
     async def is_claimed(self, number: int, index: int) -> bool:
-        """Whether a withdrawal has been paid."""
+        """Return whether the vault has paid a withdrawal."""
         return await self._view(self._genesis.vault, IS_CLAIMED, number, index) == 1
 
     async def payment(self, number: int, index: int) -> Mined | None:
-        """The transaction that paid a withdrawal, or None. Errors: `ChainRefused` if the endpoints
-        keep no logs, or if it is not found within a minute.
+        """Return the transaction that paid a withdrawal, or None if there is none.
+
+        Errors: `ChainRefused` if the endpoints do not keep logs, or if the search takes more than a
+        minute.
         """
         topics = [_WITHDRAWN_TOPIC, f"0x{number:064x}", f"0x{index:064x}"]
         where = {"address": checksum_address(self._genesis.vault), "topics": topics}
@@ -317,8 +319,9 @@ class Chain:
         return await self.wait_mined(bytes.fromhex(found["transactionHash"][2:]))
 
     async def send(self, to: bytes, data: bytes, what: str, wei: int = 0) -> Mined:
-        """Send a transaction that pays `wei`, and wait until it is mined. It is safe to repeat.
-        `what` names it in errors.
+        """Send a transaction with a value of `wei`, and wait until it is mined.
+
+        This call is safe to retry. `what` describes the transaction in error messages.
         """
         done = await self._sent_once(to, data, what, wei)
         self._sending.end(done)
@@ -333,8 +336,10 @@ class Chain:
     async def wait_mined(
         self, tx: bytes, what: str = "transaction", call: dict[str, Any] | None = None
     ) -> Mined:
-        """Wait for a transaction's receipt. With `call`, as `eth_call` takes it, an error says why
-        it reverted.
+        """Wait for a transaction's receipt.
+
+        If you pass `call`, in the format of `eth_call`, the error for a reverted transaction
+        includes the revert reason.
         """
 
         async def ask() -> Mined | None:

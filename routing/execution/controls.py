@@ -25,11 +25,11 @@ class Controls:
 
     @property
     def paused(self) -> str | None:
-        """Why swaps are paused, if they are."""
+        """The reason why swaps are paused, or None if they are not."""
         return self._records.get("pause", str)
 
     def pause(self, reason: str = "you have paused them") -> None:
-        """Let no swap sign anything. What is signed already may still trade."""
+        """Stop all swaps from signing. Trades that are already signed may still execute."""
         self._records.put("pause", reason)
 
     def unpause(self) -> None:
@@ -38,19 +38,19 @@ class Controls:
         self._records.remove("pause")
 
     def stop(self, swap: Swap) -> None:
-        """Let one swap sign nothing more."""
+        """Stop one swap from signing any further trades."""
         self._records.put(f"stops/{swap.id}", True)
 
     def is_stopped(self, swap: Swap) -> bool:
-        """Whether `stop` was called for it."""
+        """Return whether `stop` has been called for a swap."""
         return bool(self._records.get(f"stops/{swap.id}", bool))
 
     def count_success(self) -> None:
-        """Tell the circuit breaker of a trade."""
+        """Record a successful trade, resetting the circuit breaker's failure count."""
         self._records.remove("failures")
 
     def count_failure(self) -> None:
-        """Tell the circuit breaker of something that was sent, and has not traded."""
+        """Record a failed trade, and trip the circuit breaker if there have been too many."""
         failures = (self._records.get("failures", int) or 0) + 1
         self._records.put("failures", failures)
         if failures >= self._limits.failures_max:

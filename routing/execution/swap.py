@@ -20,7 +20,7 @@ class SwapPart(msgspec.Struct, frozen=True):
 
 
 class SwapFill(msgspec.Struct, frozen=True):
-    """How a trade changed balances. `reference` is a transaction's hash or an envelope's id."""
+    """The balance changes of one trade. `reference` is its transaction hash or envelope id."""
 
     place: Place
     account: bytes
@@ -31,7 +31,7 @@ class SwapFill(msgspec.Struct, frozen=True):
 
 
 class Swap(msgspec.Struct, kw_only=True):
-    """A swap and what it has traded. `reason` says why it waits or has ended, with a `code`."""
+    """A swap and its fills so far. `reason` and `code` say why it is waiting or has ended."""
 
     id: str
     terms: SwapTerms
@@ -53,26 +53,26 @@ class Swap(msgspec.Struct, kw_only=True):
 
     @property
     def deadline_s(self) -> int:
-        """The time after which nothing trades."""
+        """The time at which the swap expires, in seconds."""
         return self.begun_s + self.terms.within_s
 
     @property
     def sold(self) -> int:
-        """The input so far."""
+        """The amount sold so far."""
         return sum(fill.sold for fill in self.fills)
 
     @property
     def bought(self) -> int:
-        """The output so far."""
+        """The amount bought so far."""
         return sum(fill.bought for fill in self.fills)
 
     @property
     def left(self) -> int:
-        """What has not traded of the exact amount."""
+        """The part of the swap's exact input or output that is still unfilled."""
         return max(0, self.order.amount - self.terms.sides(self.sold, self.bought)[0])
 
     @property
     def shortfall_ppm(self) -> int:
-        """How much worse than the first quote the price was, before gas; below 0 if better."""
+        """The slippage from the first quote, excluding gas. Negative if the price improved."""
         expected = self.sold * self.quoted_bought
         return round(PPM * (1 - self.bought * self.quoted_sold / expected)) if expected else 0

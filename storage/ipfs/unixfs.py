@@ -137,7 +137,10 @@ class _Part:
 
 
 def _read_part(cid: bytes, data: bytes) -> _Part:
-    """Errors: `FileInvalid`."""
+    """Decode one block of a UnixFS file.
+
+    Errors: `FileInvalid`.
+    """
     if codec_of(cid) == RAW:
         if len(data) > LEAF_BYTES_MAX:
             raise FileInvalid(cid, f"a part of more than {LEAF_BYTES_MAX} bytes")

@@ -241,10 +241,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         self._emit(KeysRotated(source, account.address, keys.consensus, node))
 
     def _staying(self, account: Account) -> Registrant:
-        """Return the account's validator registration, provided that it is not leaving.
-
-        Errors: `NotRegistered`, `RegistrationLeaving`.
-        """
+        """Return the account's registration, or raise `NotRegistered` or `RegistrationLeaving`."""
         registrant = self._registry.known(account.address)
         if registrant.leaving:
             raise RegistrationLeaving(f"the validator is leaving; {RegistrationLeaving.advice}")
