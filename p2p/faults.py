@@ -123,7 +123,7 @@ class FlowViolated(PeerFault, code="E506"):
     """Too much unread data from a peer is buffered.
 
     The peer sent more than it was allowed to, or had the largest backlog when the total for all
-    non-validators exceeded 32 MiB. The node closes the connection.
+    non-validators came to exceed 32 MiB. The node closes the connection.
     """
 
     advice = "no action is needed. If it affects many peers, your machine is overloaded"

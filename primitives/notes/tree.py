@@ -182,7 +182,7 @@ class NoteTree(_GrowingTree):
         depth, size = from_word(head[:1]), from_word(head[1:])
         counts = _finished(size, depth)
         if len(stored) != 1 + _SIZE_BYTES + sum(counts) * SCALAR_BYTES:
-            raise ValueError(f"{len(stored)} bytes do not form a tree of {size} leaves")
+            raise ValueError(f"{len(stored)} bytes match no tree of {size} leaves")
         tree = cls(depth)
         tree._size, tree._levels = size, _cut(nodes, counts)
         return tree

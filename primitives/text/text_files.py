@@ -28,7 +28,7 @@ _MARKS: Final = {  # of the encodings, the longer ones first
     b"\xfe\xff": "utf-16-be",
 }
 _WORKBOOKS: Final = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # how .xlsx and .ods begin, and .xls
-_NO_TEXT: Final = "it is no text; save it as plain text in UTF-8"
+_NO_TEXT: Final = "it is not text; save it as plain text in UTF-8"
 _TOML_PLACE = re.compile(r" \(at (?:line (\d+), column (\d+)|end of document)\)$")
 _JSON_PLACE = re.compile(r" \(byte (\d+)\)$")
 _DECIMAL_COMMA = re.compile(r"=\s*[+-]?\d+,\d+\s*(#.*)?$")

@@ -45,7 +45,7 @@ def test_milliseconds_may_count_from_anywhere(times):
         (["0", "1.5"], "1.5 is not a whole number of milliseconds"),
         (["1767607200", "1767607260000"], "has a different unit than those above"),
         (["0", "2026-01-05"], "'2026-01-05' is not a number like those above"),
-        (["2026-01-05", "5"], "5 has another unit"),
+        (["2026-01-05", "5"], "5 has a different unit"),
         (["0", "1.7676E+12"], "was shortened by a spreadsheet"),
         (["05/01/2026", "06/01/2026"], "05/01/2026 could begin with the day or the month"),
     ],

@@ -106,5 +106,5 @@ def test_bytes_that_are_no_tree_are_refused():
     stored = grown([1, 2, 3, 4, 5]).to_bytes()
     too_shallow, too_deep = b"\x01" + stored[1:], b"\x10" + stored[1:]
     for wrong in (b"", stored[:1], stored[:-1], stored + bytes(32), too_shallow, too_deep):
-        with pytest.raises(ValueError, match="do not form a tree"):
+        with pytest.raises(ValueError, match="no tree"):
             NoteTree.from_bytes(wrong)
