@@ -254,8 +254,9 @@ class Trader(TraderAliases, Operator, Offers, Money, Owner, Outcomes):
         If nodes fail, this call keeps retrying for as long as the commitment can be executed, and
         then until the auction. It gives up after an hour without a new block.
 
-        Errors: `NoCommitments`; those of an order that cannot enter the book; `NotExecuted` if the
-        commitment can have no effect any more, or if the auction was missed; those of `confirm`.
+        Errors: `NoCommitments`; the usual order errors if the order cannot enter the book;
+        `NotExecuted` if the commitment can no longer take effect, or if the auction was missed; any
+        error from `confirm`.
         """
         market = self._known[order.market]
         if self._is_insisting:

@@ -251,7 +251,7 @@ class Viewer(Listener, ViewerFeatures):
     async def trades(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[TradeView]:
-        """Return amarket's trades, newest first."""
+        """Return a market's trades, newest first."""
         path = f"{self._market(market)}/trades"
         return (await self._nodes.get(path, Trades, limit=limit, before=before)).trades
 

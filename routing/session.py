@@ -208,7 +208,7 @@ class Routing:
 
         If a swap with this `swap_id` already exists, that swap is resumed instead.
 
-        Errors: `LimitExceeded`, `BalanceTooLow`, and those of `resume`.
+        Errors: `LimitExceeded`, `BalanceTooLow`, and any error from `resume`.
         """
         swap_id = swap_id or secrets.token_hex(6)
         if not _SWAP_ID.fullmatch(swap_id):

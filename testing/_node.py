@@ -118,7 +118,7 @@ class LocalNode:
     def wallet(self, **balances: Amount) -> Wallet:
         """Create a wallet with a funded account, as in `wallet(USD=1_000, XOM="2.5")`.
 
-        Errors: those of `deposit`.
+        Errors: any error from `deposit`.
         """
         wallet = Wallet.create()
         self.deposit(wallet.address, **balances)
@@ -142,7 +142,7 @@ class LocalNode:
     def mint(self, address: str | bytes, /, **amounts: Amount) -> None:
         """Give an address gas and newly minted tokens on the chain, so that it can deposit them.
 
-        Errors: `LocalNodeMisused` without a vault, and those of `deposit`.
+        Errors: `LocalNodeMisused` without a vault, and any error from `deposit`.
         """
         account, wanted = _account(address), self._units(amounts)
         with self._deployer() as deployer:

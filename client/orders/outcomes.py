@@ -62,7 +62,7 @@ class Outcomes(Renewing):
     ) -> EnvelopeView:
         """Wait until an envelope has been executed, and check that every action succeeded.
 
-        Errors: `OrderRejected` with the code of the first rejected action; those of
+        Errors: `OrderRejected` with the code of the first rejected action; any error from
         `wait_executed`.
         """
         given = sent if is_joined(sent) else _id_of(sent)
@@ -193,7 +193,7 @@ class Outcomes(Renewing):
         This method searches this account's history for the envelope. For an isolated order, call it
         on the trader returned by `perpetuals.holder_of_order`.
 
-        Errors: those of `wait_executed`.
+        Errors: any error from `wait_executed`.
         """
         done = await self._executed(sent, deadline_s)
         envelope, height = done.id, done.height or 0

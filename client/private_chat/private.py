@@ -119,7 +119,7 @@ class Private:
     async def invite(self, room: str, who: str) -> None:
         """Invite an account to a group that you own, or invite your other devices to any room.
 
-        Errors: `NotPermitted`, `GroupFull`; those of `direct`.
+        Errors: `NotPermitted`, `GroupFull`; any error from `direct`.
         """
         group, account = self._group(await self.called(room)), await self._account(who)
         if not group.name and account not in group.members:

@@ -117,7 +117,7 @@ class AmmTrader(AmmViewer, TraderNamespace):
 
         A range order remains a range order, and its tokens are not swapped.
 
-        Errors: `UnknownPosition`, and those of `plan`.
+        Errors: `UnknownPosition`, and any error from `plan`.
         """
         held = await self.account(self._client.address)
         old = next((one for one in held.positions if one.position == position), None)

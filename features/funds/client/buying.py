@@ -72,7 +72,7 @@ class ShareBuyer(Shareholder):
         `score` and `warnings`, and can raise an exception to abort. Like `pay`, this call is safe
         to retry.
 
-        Errors: those of `pay`; `UnknownFund`, `SharesNotStandard`, `FundUnavailable`,
+        Errors: any error from `pay`; `UnknownFund`, `SharesNotStandard`, `FundUnavailable`,
         `DepositTooSmall`, `PurchaseThroughVault`; E969 if the slippage limit is exceeded.
         """
         request = PurchaseRequest.read(self._viewer, fund, amount, token, slippage_percent)

@@ -62,7 +62,7 @@ class ShareRedeemer(Shareholder):
         fee, with a random pause of up to `pause_s` seconds between parts. `fee_max` and `approve`
         work as in `buy_shares`. This call is safe to retry.
 
-        Errors: those of `pay`; `UnknownFund`, `SharesUnfit`, `Overtaken`.
+        Errors: any error from `pay`; `UnknownFund`, `SharesUnfit`, `Overtaken`.
         """
         wanted = None if str(shares).strip().lower() == "all" else read_shares(shares)
         pause_ms = amounts.milliseconds(pause_s)

@@ -38,7 +38,7 @@ class FundsTrader(FundsViewer, TraderNamespace):
         call is interrupted, repeating it finds the existing ticket or its shares.
 
         Errors: `UnknownFund`, `SharesNotStandard`, `FundUnavailable`, `DepositTooSmall`,
-        `TicketRefused`, `ShieldedForOther`; those of `notes.keep_keys` and `confirm`.
+        `TicketRefused`, `ShieldedForOther`; any error from `notes.keep_keys` or `confirm`.
         """
         from outcry.features.funds.client.joining import QueueJoiner
         from outcry.features.funds.client.previews import PurchaseRequest
@@ -68,7 +68,7 @@ class FundsTrader(FundsViewer, TraderNamespace):
 
         `stake` pays the fees of the queue's tickets, and `dollars` pays interest on their wait.
 
-        Errors: those of `allocation`; on execution E974.
+        Errors: any error from `allocation`; on execution E974.
         """
         action = await self.allocation(fund, shares, stake=stake, dollars=dollars)
         return await self._client.batch([action])

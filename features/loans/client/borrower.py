@@ -80,7 +80,7 @@ class Borrower(GoalRunner):
         Validators can read the position, but cannot identify its owner. The fee is paid from notes
         of `fee_token`, which defaults to a collateral token or the lent token.
 
-        Errors: those of `pay`; `NoLoans`, `NotOpened`.
+        Errors: any error from `pay`; `NoLoans`, `NotOpened`.
         """
         self._owner()
         token = await self._fee_token(fee_token)

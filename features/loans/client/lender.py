@@ -42,7 +42,7 @@ class Lender(GoalRunner):
         The amount is public, but the lender is not. The fee is charged in addition to the amount.
         Like `pay`, this call is safe to retry.
 
-        Errors: those of `pay`; `NoLoans`, `LendersWait`, `AmountUnfit`.
+        Errors: any error from `pay`; `NoLoans`, `LendersWait`, `AmountUnfit`.
         """
         terms = terms_or_refusal(self._viewer.genesis)
         token, operation = terms.token, Conversion(terms.shares)
@@ -70,7 +70,7 @@ class Lender(GoalRunner):
         The fee is deducted from the proceeds, so shares worth no more than the fee are not
         redeemed. This call is safe to retry.
 
-        Errors: those of `lend`; `LendersShort` if too much is lent out; `Overtaken`.
+        Errors: any error from `lend`; `LendersShort` if too much is lent out; `Overtaken`.
         """
         terms = terms_or_refusal(self._viewer.genesis)
         token, units = terms.token, self._units(terms.token, amount)

@@ -111,7 +111,7 @@ class BuyingMethods(ShopSender):
         Only the seller can read `address` and `message`.
 
         Errors: `PurchaseRepeated` if you have an open or interrupted purchase from this listing,
-        unless you ask for `another`; E363 if the listing has changed; those of `confirm`.
+        unless you ask for `another`; E363 if the listing has changed; any error from `confirm`.
         """
         view = quote.listing.view
         if view.kind == "goods" and view.shipping and not address.strip():

@@ -84,7 +84,8 @@ class ListingMethods(ShopSender):
     async def publish(self, draft: ListingDraft | ListingPlan) -> int:
         """Publish or revise a listing, wait for execution, and return the listing's number.
 
-        Errors: those of `plan` and `confirm`; E363 if an item has been sold since `draft` was read.
+        Errors: any error from `plan` or `confirm`; E363 if an item has been sold since `draft` was
+        read.
         """
         earlier = await self._newest()
         action = await self.upload(

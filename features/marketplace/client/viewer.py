@@ -130,7 +130,7 @@ class MarketplaceViewer(Namespace):
         return (await self._query(queries.ARBITERS)).arbiters
 
     async def purchase(self, number: int) -> responses.PurchaseView:
-        """Return apurchase, with the steps that each party can take."""
+        """Return a purchase, with the steps that each party can take."""
         found = await self._query(queries.PURCHASE, number=number)
         await self._token(found.token)  # it may be newer than this connection
         return found

@@ -151,7 +151,7 @@ class ShieldedWallet(Lender, Borrower, ShareBuyer, ShareRedeemer):
         amount in units and its privacy `Assessment`, and can raise an exception to abort. Like
         `pay`, this call is safe to retry.
 
-        Errors: those of `pay`; `InvalidKey`; `PaidToNobody`; `DayLimitReached`.
+        Errors: any error from `pay`; `InvalidKey`; `PaidToNobody`; `DayLimitReached`.
         """
         number, _ = find_token(self._viewer.genesis, token)
         _check_account(to)

@@ -79,7 +79,7 @@ class NotesViewer(Namespace):
 
         The proof shows that the money came from one of `accounts`.
 
-        Errors: those of `check_payment`.
+        Errors: any error from `check_payment`.
         """
         from outcry.features.notes.client.checks import check_origin
 

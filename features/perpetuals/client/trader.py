@@ -124,7 +124,7 @@ class PerpetualsTrader(PerpetualsViewer, TraderNamespace):
         return (await self._held(market))[0]
 
     async def isolated(self, market: str) -> Trader | None:
-        """Return atrader for the account's isolated subaccount in a market, if there is one."""
+        """Return a trader for the account's isolated subaccount in a market, if there is one."""
         symbol = self._symbol(market)
         margins = await self._client.account_margins(self._client.address)
         return next((self._of(margin) for margin in margins if margin.isolated == symbol), None)

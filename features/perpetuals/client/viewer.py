@@ -64,7 +64,7 @@ class PerpetualsViewer(Namespace):
     async def liquidations(
         self, market: str, *, limit: int = ROWS_DEFAULT, before: int | None = None
     ) -> list[responses.LiquidationView]:
-        """Return amarket's liquidations, newest first."""
+        """Return a market's liquidations, newest first."""
         return (
             await self._query(
                 queries.LIQUIDATIONS, symbol=self._symbol(market), limit=limit, before=before

@@ -93,7 +93,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
         After an error or a crash, repeating the call resumes the same move, unless you pass
         `another=True`.
 
-        Errors: `ProvenStepLate` if a step takes more than `deadline_s`; those of `withdraw`.
+        Errors: `ProvenStepLate` if a step takes more than `deadline_s`; any error from `withdraw`.
         """
         if to not in ("proven", "signed"):
             raise AmountOffGrid("there is no such ledger; move to proven or to signed")

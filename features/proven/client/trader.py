@@ -163,7 +163,7 @@ class ProvenTrader(ProvenMoney):
         An order is "open" while any part of it is in the book. Waiting for "open" returns as soon
         as the order has been executed, whatever its state.
 
-        Errors: `ProvenOrderEnded`, `ProvenStepLate`, and those of `confirm`.
+        Errors: `ProvenOrderEnded`, `ProvenStepLate`, and any error from `confirm`.
         """
         if state not in STATES:
             raise AmountOffGrid(f"an order has no such state; give one of {', '.join(STATES)}")

@@ -76,7 +76,7 @@ class ProvenViewer(Namespace):
     async def trades(
         self, market: str, *, limit: int = queries.ROWS, before: int | None = None
     ) -> list[ProvenTradeView]:
-        """Return amarket's trades with their `state`, newest first."""
+        """Return a market's trades with their `state`, newest first."""
         symbol = market_symbol(market)
         return (await self._query(queries.TRADES, symbol=symbol, limit=limit, before=before)).trades
 

@@ -83,7 +83,7 @@ class SheetMethods(ListingMethods):
 
         To resume an interrupted import, plan and import the same file again.
 
-        Errors: those of `publish`.
+        Errors: any error from `publish`.
         """
         due = [item for item in plan.items if item.step in _PUBLISHING]
         listed = _by_handle(await self._own_cards())
