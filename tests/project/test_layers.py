@@ -137,7 +137,8 @@ def test_the_list_of_features_has_every_folder() -> None:
 
 
 @pytest.mark.parametrize("name", features.NAMES)
-def test_a_features_package_has_only_a_docstring(name: str) -> None:
+def test_a_features_package_has_only_a_docstring_and_its_requirements(name: str) -> None:
     """Every layer loads it."""
-    [only] = ast.parse((ROOT / "features" / name / "__init__.py").read_text()).body
-    assert isinstance(only.value, ast.Constant)
+    docstring, *rest = ast.parse((ROOT / "features" / name / "__init__.py").read_text()).body
+    assert isinstance(docstring.value, ast.Constant)
+    assert re.fullmatch(r"(REQUIRES = \([\w', ]+\))?", "".join(map(ast.unparse, rest)))
