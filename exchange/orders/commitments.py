@@ -172,10 +172,7 @@ class _Auction:
             )
 
     def commit(self, hidden: _Hidden) -> None:
-        """Add a commitment to the auction.
-
-        Errors: `TooManyWaiting`.
-        """
+        """Add a commitment to the auction, or raise `TooManyWaiting` at a limit."""
         self.check_room(hidden.account)
         if len(self.hidden) >= WAITING_ITEMS_MAX:
             raise TooManyWaiting(
@@ -190,10 +187,7 @@ class _Auction:
         self.hidden[hidden.account, hidden.action.hash] = hidden
 
     def wait(self, request: ActionContext) -> None:
-        """Queue an action for the auction.
-
-        Errors: `TooManyWaiting`.
-        """
+        """Queue an action for the auction, or raise `TooManyWaiting` at a limit."""
         self.check_room(request.account)
         if len(self.waiting) >= WAITING_ITEMS_MAX and not isinstance(request.action, _CANCELLING):
             raise TooManyWaiting(
