@@ -19,16 +19,16 @@ _PASSING = Place(0, Side.BUY, 1, 1, Lifetime.IOC, SelfTrade.CANCEL_RESTING, "")
 _TOO_LARGE = Place(0, Side.SELL, _PRICE // 2, 10**6, Lifetime.FOK, SelfTrade.CANCEL_RESTING, "")
 
 ORDERS: list[Action] = [_PASSING] * ACTIONS_ITEMS_MAX
-"""Each of these is written to the index twice."""
+"""Orders that end at once, so that the index records both their start and their end."""
 
 CANCELLATIONS: list[Action] = [Cancel(0, 2**40)] * ACTIONS_ITEMS_MAX
-"""These are refused, but count as exits, which an overdrawn owner may still send."""
+"""Cancellations that are refused, but count as exits, which an overdrawn owner may still send."""
 
 HIDDEN: list[Action] = [_PASSING] * 27
-"""So many fit into the shortest seal, which nodes cannot tell from that of one order."""
+"""The most orders that fit into the shortest seal, which looks like the seal of one order."""
 
 UNFILLABLE: list[Action] = [_TOO_LARGE] * ACTIONS_ITEMS_MAX
-"""Each is planned against book and pool, and then refused."""
+"""Fill-or-kill orders that are planned against book and pool, and then refused."""
 
 POSITION = AddLiquidity(0, _TICK - 6_000, _TICK + 60, 10**8, 5 * 10**7, _PRICE - 1, _PRICE + 1)
-"""Gives the market a pool before the flood begins."""
+"""The liquidity that gives the market a pool before the flood begins."""
