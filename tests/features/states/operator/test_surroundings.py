@@ -6,6 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from outcry.evm.faults import EndpointUnfit
 from outcry.exchange.types.actions import Side
 from outcry.features.states.operator import faults, operator
 from outcry.features.states.operator.store import OperatorStore
@@ -13,6 +14,7 @@ from outcry.features.states.operator.terms import read_terms
 from outcry.features.states.settlement import upkeep
 from outcry.features.states.types.errors import StateOrderInvalid
 from outcry.features.states.types.slots import Target
+from outcry.settlement.embedded.rpc import Rpc
 from outcry.settlement.faults import TransactionRefused
 from tests.features.states.operator.rig import STEPS
 from tests.features.states.world import HOUR, USD, XOM
@@ -119,3 +121,12 @@ def test_a_second_operator_of_a_folder_is_told_of_the_first(tmp_path):
         pytest.raises(faults.OperatorDataUnusable, match="stop"),
     ):
         OperatorStore(path, b"")
+
+
+def test_an_operator_does_not_start_with_an_endpoint_that_gives_no_logs(rig, monkeypatch):
+    def answer(rpc, body, answer=Rpc.answer):
+        return answer(rpc, body.replace(b"eth_getLogs", b"eth_disabled"))
+
+    monkeypatch.setattr(Rpc, "answer", answer)
+    with pytest.raises(EndpointUnfit, match=r"127\.0\.0\.1:\d+ cannot read logs"):
+        rig.restart()
