@@ -77,6 +77,11 @@ class Endpoints(JSONBaseProvider):
         self.calls = 0
         self.unanswered_sends = 0  # transactions that an endpoint may have taken before it failed
 
+    @property
+    def current(self) -> str:
+        """The address that is asked first, without its secrets."""
+        return self.failover.current
+
     def close(self) -> None:
         """Close the connections."""
         logging.getLogger("httpx").removeFilter(self._discreet)

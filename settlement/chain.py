@@ -479,7 +479,7 @@ class Chain:
         """Counters since start."""
         endpoints, ledger, sender = self._endpoints, self._ledger, self._sender
         return ChainStatistics(
-            endpoint=endpoints.failover.current,
+            endpoint=endpoints.current,
             calls=endpoints.calls,
             failures=endpoints.failover.failures,
             failovers=endpoints.failover.failovers,
