@@ -13,6 +13,13 @@ GENERATED_PART = re.compile(r"<!-- (\w+): made by .*?<!-- /\1 -->", re.S)
 PAGES = {str(path): (ROOT / path).read_text() for path in FILES if path.suffix == ".md"}
 
 
+def paragraphs(page: str) -> list[str]:
+    """Return each paragraph, list item and table as one line, without code and generated text."""
+    written = COMMENT.sub("", GENERATED_PART.sub("", BLOCK.sub("", page)))
+    parts = re.split(r"\n\s*\n|\n(?=- |\d+\. )", written)
+    return [" ".join(part.split()) for part in parts if part.strip()]
+
+
 def prose(page: str) -> str:
-    """What people wrote, without blocks of code and what a script makes; one space a gap."""
-    return " ".join(COMMENT.sub("", GENERATED_PART.sub("", BLOCK.sub("", page))).split())
+    """Return all paragraphs of a page as one line."""
+    return " ".join(paragraphs(page))

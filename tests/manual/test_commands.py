@@ -7,7 +7,9 @@ import pytest
 from typer.main import get_command
 
 import outcry
+from outcry.cli.chat.terminal.commands import COMMANDS as CHAT_COMMANDS
 from outcry.cli.main import app
+from outcry.routing.protection import LEVELS
 from tests.test_tidy import FILES, ROOT
 
 PAGES = {str(path): (ROOT / path).read_text() for path in FILES if path.suffix == ".md"}
@@ -56,6 +58,16 @@ def test_every_name_of_the_sdk_is_there(page):
     python = re.sub(r"^```js$.*?^```$", "", PAGES[page], flags=re.M | re.S)
     used = re.findall(r"\b(trader|viewer)\.(\w+)", python)
     assert [name for who, name in used if not has(NAMES[who], name)] == []
+
+
+def test_every_command_of_the_chat_is_on_its_page():
+    assert [name for name in CHAT_COMMANDS if f"`{name}" not in PAGES["docs/trading/chat.md"]] == []
+
+
+def test_the_levels_of_protection_promise_what_the_command_prints():
+    page = PAGES["docs/internals/routing/protection.md"]
+    for level in LEVELS.values():
+        assert f"{level.hides} | {level.from_whom} | {level.shows} | {level.cost}" in page
 
 
 def has(kind: type, name: str) -> bool:

@@ -1,26 +1,19 @@
 """Limits and defaults on the pages of the manual are those of the program.
 
-Each page with limits has a file in `figures/`. Its `FIGURES` are parts of sentences, made from the
-program's own constants; `EXPLAINED` has those that no constant holds, each with the reason.
+Each page with limits has a file in `figures/`. Its `FIGURES` are facts, made from the program's own
+constants; `EXPLAINED` has those that no constant holds, each with the reason. Only their figures
+have to be on the page, so you can reword a sentence without editing them: see `comparison.py`.
 """
 
-import importlib.util
-import re
+import runpy
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 
-from tests.manual.pages import GENERATED, PAGES, prose
+from tests.manual.comparison import Comparison, figures
+from tests.manual.pages import GENERATED, PAGES
 
 FOLDER = Path(__file__).parent / "figures"
-# Where a sentence says how much there may be, or what holds if you say nothing.
-CLAIM = re.compile(
-    r"(?:\b(?:at most|at least|up to|no more than|no fewer than|fewer than|by default|default:?"
-    r"|maximum(?: of)?|minimum(?: of)?|limit(?: of)?)\b|≤|≥)"
-    r"[ `]{1,2}(?:(?:the|a|an|is|are) )?\d[\d.,]*",
-    re.IGNORECASE,
-)
 MEASURED = {"docs/benchmarks.md"}  # its figures come from the commands beside them
 
 
@@ -28,44 +21,68 @@ def file_of(page: str) -> Path:
     return (FOLDER / page.removeprefix("docs/").lower().replace("-", "_")).with_suffix(".py")
 
 
-def figures_of(page: str) -> SimpleNamespace:
-    """What `figures/` has for a page, in folders like those of `docs/`."""
-    path = file_of(page)
-    if not path.exists():
-        return SimpleNamespace(FIGURES=[], EXPLAINED={})
-    spec = importlib.util.spec_from_file_location(f"_figures_{path.stem}", path)
-    module = importlib.util.module_from_spec(spec)
-    spec.loader.exec_module(module)
-    return SimpleNamespace(FIGURES=module.FIGURES, EXPLAINED=getattr(module, "EXPLAINED", {}))
-
-
-def unproved(text: str, parts: list[str]) -> list[str]:
-    """The claims in a text that no part of it covers."""
-    covered = [match.span() for part in parts for match in re.finditer(re.escape(part), text)]
-    return [
-        text[max(0, claim.start() - 40) : claim.end() + 30]
-        for claim in CLAIM.finditer(text)
-        if not any(start <= claim.start() and claim.end() <= end for start, end in covered)
-    ]
-
-
-@pytest.mark.parametrize("page", PAGES)
-def test_the_page_says_what_the_program_does(page):
-    text, known = prose(PAGES[page]), figures_of(page)
-    assert [part for part in [*known.FIGURES, *known.EXPLAINED] if part not in text] == []
+def facts_of(page: str) -> list[str]:
+    """Load the facts of a page from `figures/`, which has the same folders as `docs/`."""
+    if not file_of(page).exists():
+        return []
+    names = runpy.run_path(str(file_of(page)))
+    return [*names["FIGURES"], *names.get("EXPLAINED", ())]
 
 
 @pytest.mark.parametrize("page", sorted(set(PAGES) - GENERATED - MEASURED))
-def test_every_limit_on_the_page_is_the_programs(page):
-    known = figures_of(page)
-    assert unproved(prose(PAGES[page]), [*known.FIGURES, *known.EXPLAINED]) == []
+def test_the_figures_of_a_page_are_the_programs(page):
+    facts = facts_of(page)
+    assert [fact for fact in facts if not any(figures(fact))] == [], "a fact needs a figure"
+    comparison = Comparison(PAGES[page], facts)
+    assert comparison.missing == [], f"correct these figures in {page}"
+    assert comparison.unchecked_limits() == [], f"add these limits to {file_of(page)}"
 
 
 def test_every_file_of_figures_belongs_to_a_page():
-    assert set(FOLDER.rglob("*.py")) <= set(map(file_of, PAGES))
+    assert set(FOLDER.rglob("*.py")) <= set(map(file_of, set(PAGES) - GENERATED - MEASURED))
 
 
-def test_a_limit_that_nothing_computes_is_found():
-    text = "An account has at most 32 keys, and up to 16 subaccounts."
-    assert len(unproved(text, ["at most 32 keys"])) == 1
-    assert unproved(text, ["at most 32 keys", "up to 16 subaccounts"]) == []
+FACTS = ["has at most 32 keys", "expires after 10 minutes or 1,000 blocks"]
+
+
+@pytest.mark.parametrize(
+    "page",
+    [
+        "An account has at most 32 keys. An order expires after 10 minutes or 1,000 blocks.",
+        "You can authorize up to 32 of them.\n\nAfter 1000 blocks or ten\nminutes, it is void.",
+        "| keys | 32 |\n| lifetime | 10 min; 1,000 blocks |",
+    ],
+)
+def test_any_wording_of_the_right_figures_passes(page):
+    comparison = Comparison(page, FACTS)
+    assert comparison.missing == comparison.unchecked_limits() == []
+
+
+@pytest.mark.parametrize(
+    ("fact", "page"),
+    [
+        ("has at most 32 keys", "It has at most 33 keys."),
+        ("has at most 32 keys", "You can authorize 33 of them."),
+        ("has at most 32 keys", "It has at most 33 keys. A name has 32 letters."),
+        ("32 keys", "It has 132 keys."),
+        ("a limit of 32", "It has a limit of 32,000."),
+        ("waits for 10 minutes", "The wait is 10 seconds."),
+        ("waits for a day", "The wait is a week."),
+        ("two thirds of the power", "It takes a third of all votes."),
+        ("makers pay 1% and takers 2%", "Here makers pay 2% and takers 1%."),
+        ("by default `info`", "It begins as `debug`."),
+    ],
+)
+def test_a_wrong_figure_fails_in_any_wording(fact, page):
+    assert Comparison(page, [fact]).missing == [fact]
+
+
+def test_a_figure_of_one_fact_does_not_count_for_another():
+    page = "An account has 32 keys. Its subaccounts number 16."
+    assert Comparison(page, ["32 keys", "32 subaccounts"]).missing == ["32 subaccounts"]
+
+
+def test_a_limit_without_a_fact_is_found():
+    page = "An account has at most 32 keys, and up to 16 subaccounts."
+    assert len(Comparison(page, ["32 keys"]).unchecked_limits()) == 1
+    assert Comparison(page, ["32 keys", "16 subaccounts"]).unchecked_limits() == []

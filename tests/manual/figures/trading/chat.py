@@ -6,7 +6,6 @@ from outcry.chat import CLOCK_SKEW_MS_MAX, bodies
 from outcry.chat._rates import POSTS_BURST_MAX
 from outcry.chat._retention import DECISIONS, MESSAGE_BOUNDS
 from outcry.chat.discussions import DISCUSSION_BOUNDS
-from outcry.cli.chat.terminal.commands import COMMANDS
 from outcry.cli.chat.terminal.pictures import FORMATS, PICTURE_BYTES_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX, REST_MS
 from outcry.features.names.types import PersonName
@@ -34,7 +33,6 @@ def _row(body: type) -> str:
 FIGURES = [
     f"keep {DISCUSSION_BOUNDS.in_room:,} messages, and at most "
     f"{DISCUSSION_BOUNDS.per_author} of one account",
-    *(f"`{name}" for name in COMMANDS),
     *(_row(body) for body in bodies.Body.__args__),
     f"a text of up to {bodies.TEXT_BYTES_MAX:,} bytes",
     f"a reaction of up to {bodies.SIGN_BYTES_MAX} bytes",
