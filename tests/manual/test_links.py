@@ -39,6 +39,13 @@ def test_every_link_leads_somewhere(path):
     assert broken(ROOT / path, (ROOT / path).read_text()) == []
 
 
+def test_the_contents_list_every_page():
+    docs = ROOT / "docs"
+    listed = {docs / file for _, file, _ in LINK.findall((docs / "README.md").read_text())}
+    pages = {ROOT / path for path in PAGES if path.parts[0] == "docs"}
+    assert pages - listed == {docs / "README.md", docs / "errors.md"}  # programs print the latter
+
+
 @pytest.mark.parametrize(
     "link",
     [

@@ -1,4 +1,4 @@
-"""The five examples of docs/trading/perpetuals.md: each row of its tables is what the exchange
+"""The examples of docs/internals/perpetuals.md: each row of its tables is what the exchange
 computes."""
 
 import re
@@ -24,7 +24,7 @@ from tests.exchange.perpetual_world import (
 from tests.exchange.perpetuals.history import BookedWorld
 from tests.exchange.world import buy, sell
 
-PAGE = Path(__file__).parents[3] / "docs" / "trading" / "perpetuals.md"
+PAGE = Path(__file__).parents[3] / "docs" / "internals" / "perpetuals.md"
 
 
 def table(heading):

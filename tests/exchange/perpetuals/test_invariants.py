@@ -1,4 +1,4 @@
-"""The invariants of docs/trading/perpetuals.md. `books` holds each event of a history against
+"""The invariants of docs/internals/perpetuals.md. `books` holds each event of a history against
 them."""
 
 from collections import Counter

@@ -57,6 +57,5 @@ FIGURES = [
     f"Amounts of {spare.CLASS_DOLLARS[-1]:,} dollars or more",
     "below {0}, from {0}, from {1} and from {2} dollars".format(*spare.CLASS_DOLLARS),
     f"room for {spare.CLASS_ITEMS_MAX:,} each",
-    f"share {spare.SPARE_LEAVES:,} leaves",
     f"holds {(100 + PENALTY_PERCENT) / 2}% of its debt",
 ]
