@@ -1,0 +1,10 @@
+// Ranks the results of a search: a word in a heading counts more than one in the text, and guides
+// come before the internals, the references and the pages about the project.
+var Scorer = {
+  title: 15,
+  partialTitle: 7,
+  term: 5,
+  partialTerm: 2,
+  score: ([page, , , , score]) =>
+    score + (/^docs\/(trading|operations|programming|troubleshooting|fairness)/.test(page) ? 2 : 0),
+};
