@@ -4,6 +4,9 @@ A *figure* is a number with its unit, in digits or in words, or a name such as `
 *fact* is a short text with figures from the program, such as "at most 32 keys". A page states a
 fact if one paragraph, list item or table has all of its figures. The fact's other words need not
 be on the page: they only help to tell equal numbers apart.
+
+One mistake can pass: a figure that is wrong in a reworded sentence, while the right value stands
+elsewhere on the page without a fact of its own. After "at most" and the like, that fails too.
 """
 
 import re
@@ -44,7 +47,6 @@ LIMIT = re.compile(
     re.IGNORECASE,
 )
 CONTEXT_CHARACTERS = 60
-DISTINCTIVE_WORDS_MIN = 2  # a fact with fewer words would resemble unrelated sentences
 
 
 class Figure(NamedTuple):
@@ -127,13 +129,16 @@ class Comparison:
     def _contradicts(self, fact: str) -> bool:
         """Whether the page has the fact's own words with other figures, or with swapped ones."""
         expected = list(figures(fact))
-        if len(_words(fact)) + len(expected) - 1 < DISTINCTIVE_WORDS_MIN:
-            return False
+        if not _words(fact) and len(expected) == 1:
+            return False  # a bare figure would resemble every other one
         present = list(figures(self._text))
         masked = FIGURE.sub("\0", self._text)
         for match in re.finditer(re.escape(FIGURE.sub("\0", fact)), masked):
             first = masked.count("\0", 0, match.start())
-            for one, found in zip(expected, present[first:], strict=False):
+            pairs = list(zip(expected, present[first:], strict=False))
+            if any(fact[one.start] == "`" and not _agree(one, found) for one, found in pairs):
+                continue  # about another option or setting
+            for one, found in pairs:
                 is_swapped = any(_agree(other, found) for other in expected)
                 if not _agree(one, found) and (is_swapped or found.start not in self._checked):
                     return True

@@ -64,6 +64,7 @@ def test_any_wording_of_the_right_figures_passes(page):
         ("has at most 32 keys", "It has at most 33 keys."),
         ("has at most 32 keys", "You can authorize 33 of them."),
         ("has at most 32 keys", "It has at most 33 keys. A name has 32 letters."),
+        ("`--days` | 30 |", "| `--days` | 31 |\n| `--size` | 30 |"),
         ("32 keys", "It has 132 keys."),
         ("a limit of 32", "It has a limit of 32,000."),
         ("waits for 10 minutes", "The wait is 10 seconds."),

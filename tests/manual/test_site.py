@@ -32,7 +32,7 @@ SEARCHES = {
     "governance": ["operations/upgrading"],
     "auto-deleveraging": ["trading/perpetuals"],
     "AMM": ["trading/liquidity"],
-    "slashing": ["operations/validating"],
+    "slashing": ["internals/participation"],
     "trailing stop": ["trading/orders"],
     "E021": ["reference/errors"],
 }
