@@ -74,7 +74,7 @@ def test_advice_and_manual_have_the_requirements_of_all_extras_for_users() -> No
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
     extras = project["optional-dependencies"]
     page = (ROOT / "docs" / "programming" / "sdk.md").read_text()
-    assert set(EXTRAS) == set(extras) - {"test", "lint", "bench"}
+    assert set(EXTRAS) == set(extras) - {"test", "lint", "bench", "docs"}
     for extra, requirement in EXTRAS.items():
         assert extras[extra] == [requirement]
         assert f'pip install "{requirement}"' in page
