@@ -3,5 +3,5 @@
     python -m benchmarks.orders mirror-1000 --seconds 5
     python -m benchmarks.orders --against f3b2682
 
-`scenarios` lists the loads, `run` measures one, and docs/benchmarks.md explains the method.
+`scenarios` lists the loads, `run` measures one, and docs/internals/benchmarking.md explains how.
 """

@@ -4,7 +4,7 @@
 
 The envelopes come from random histories (`survey`) and from states that were built to make one
 loop long (`large_states`), into which `every_kind` is sent as well.
-docs/benchmarks.md describes the method.
+docs/internals/benchmarking.md describes the method.
 """
 
 import sys

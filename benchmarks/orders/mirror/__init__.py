@@ -6,7 +6,7 @@
 
 The peers speak the wire protocol over real connections, and keep its block interval. They say
 what the real validator says when it does, and take as long as it last took for steps that only one
-validator makes at a time. docs/benchmarks.md lists what this leaves out.
+validator makes at a time. docs/internals/benchmarking.md lists what this leaves out.
 """
 
 from benchmarks.orders.mirror._peers import Mirror as Mirror
