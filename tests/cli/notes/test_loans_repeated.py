@@ -19,6 +19,7 @@ from tests.cli.notes.test_loans import after_its_first_proof, interrupt, one_val
 from tests.client.notes.pool_network import Forger
 from tests.devnet.scenarios import ETH, move, until
 from tests.devnet.test_joining import quiet
+from tests.wallet_records import damaged, full_disk
 
 pytestmark = pytest.mark.process
 
@@ -204,3 +205,23 @@ def test_shares_that_are_worth_no_more_than_the_fee_are_left(run):
 @pytest.mark.usefixtures("_borrower")
 def test_an_opening_says_that_its_fee_is_lacking(run):
     refused(run, "loan open --fee-token BTC", NotesTooSmall, "the fee is", "private shield BTC")
+
+
+@pytest.mark.full
+def test_an_unusable_record_stops_each_private_command(mine, run, wallets, monkeypatch):
+    folder = f"{wallets[0]}.under-way"
+    for words in (
+        f"loan add ETH 0.1 {mine}",
+        f"loan borrow 100 {mine}",
+        f"loan repay 100 {mine}",
+        f"loan take-out ETH 0.1 {mine}",
+        "lend 100",
+        "lend redeem 10",
+        "private withdraw USD 10 me --yes",
+    ):
+        with full_disk(folder):
+            assert "E571" in run(words, code=1).err
+        stop_after_a_proof(run, monkeypatch, words)
+        with damaged(folder):
+            assert "E571" in run(words, code=1).err
+        assert run(f"{words} --json")["begun_ms"], words

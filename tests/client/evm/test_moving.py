@@ -8,10 +8,11 @@ from outcry.answers.markets import LaterTokenView
 from outcry.answers.settlement import ClaimView
 from outcry.client import Trader, moving
 from outcry.client.evm.chain import COIN
-from outcry.client.faults import Reverted
+from outcry.client.faults import RecordUnusable, Reverted
 from outcry.client.markets.known_tokens import KnownTokens
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import TokenContract
+from tests.wallet_records import damaged, full_disk
 
 NETWORK, VAULT = b"n" * 32, b"v" * 20
 USD, ETH, LINK = 0, 1, 3
@@ -114,3 +115,27 @@ async def test_a_broken_later_token_keeps_no_other_from_moving(tmp_path, shows_b
     await moving.move(both, both, tmp_path / "move", steps.append)
     assert both.deposits == [("USD", "5")]
     assert "outcry wallet claim" in str(steps)
+
+
+async def test_an_unusable_record_stops_a_move(tmp_path):
+    async def die(_sent):
+        raise InterruptedError
+
+    both = Both(tells=[(USD, 5)], gains={USD: 5})
+    both.wait_credited = die
+    with full_disk(tmp_path), pytest.raises(RecordUnusable):
+        await moving.move(both, both, tmp_path / "move")
+    assert not both.is_closed
+    with pytest.raises(InterruptedError):
+        await moving.move(both, both, tmp_path / "move")
+    with damaged(tmp_path, "move"), pytest.raises(moving.MoveUnreadable):
+        await moving.move(both, both, tmp_path / "move")
+    await moving.move(both, both, tmp_path / "move")
+    assert both.deposits == [("USD", "5")]
+
+
+async def test_an_unusable_record_can_be_overridden(tmp_path):
+    both = Both(tells=[(USD, 5)], gains={USD: 5})
+    with full_disk(tmp_path):
+        await moving.move(both, both, tmp_path / "move", allow_unrecorded=True)
+    assert both.deposits == [("USD", "5")]

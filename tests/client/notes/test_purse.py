@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from outcry import client
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
+from outcry.client.faults import RecordUnusable
 from outcry.client.transport.http import Nodes
 from outcry.features.notes.client import faults, keys, log, relayers, spending
 from outcry.features.notes.client.progress import MERGING
@@ -24,6 +25,7 @@ from tests.client.nobody import NOBODY
 from tests.client.notes.pool_network import DAY_UNITS, FEE, NETWORK_FEE, USD
 from tests.client.notes.shared import _net, _payee, _shared_pool, _viewer, held  # noqa: F401
 from tests.still_node import still_node
+from tests.wallet_records import damaged, full_disk
 
 
 @pytest.fixture
@@ -492,4 +494,16 @@ async def test_a_damaged_cache_makes_nobody_pay_twice(viewer, payee, saved, monk
             with pytest.raises(faults.CacheDamaged):
                 await viewer.purse(saved()).pay("USD", "1", payee.address)
     await viewer.purse(saved()).pay("USD", "1", payee.address)
+    assert await held(payee) == USD
+
+
+@pytest.mark.long
+async def test_an_unusable_record_stops_a_payment(viewer, payee, saved, monkeypatch, tmp_path):
+    payment, folder = ("USD", "1", payee.address), tmp_path / "wallet.json.under-way"
+    with full_disk(folder), pytest.raises(RecordUnusable):
+        await viewer.purse(saved()).pay(*payment)
+    await killed_after_sending(viewer.purse(saved()), monkeypatch, *payment)
+    with damaged(folder), pytest.raises(RecordUnusable):
+        await viewer.purse(saved()).pay(*payment)
+    await viewer.purse(saved()).pay(*payment)
     assert await held(payee) == USD

@@ -7,6 +7,7 @@ from itertools import count
 import pytest
 
 from outcry.client.evm import rpc
+from outcry.client.faults import RecordUnusable
 from outcry.client.store import RecordStore
 from outcry.routing import faults
 from outcry.routing.chain import to_hex
@@ -17,6 +18,7 @@ from tests.providers import SEND, Manners, Silence, Told
 from tests.routing.endpoints import Scripted
 from tests.routing.execution.scene import fields, intent
 from tests.sizes import sized
+from tests.wallet_records import damaged, full_disk
 
 pytestmark = pytest.mark.extras("anvil")
 PRIVATE = intent(protection="enhanced")
@@ -237,3 +239,25 @@ async def test_public_endpoints_learn_nothing_if_the_builder_hangs(world, scene,
     amount = f"{swap.order.amount:064x}"
     assert amount in json.dumps(builder.calls)
     assert amount not in json.dumps(public.calls)
+
+
+@pytest.mark.parametrize("group", ["swaps", "transactions"])
+async def test_an_unusable_record_stops_a_swap_until_it_is_repaired(scene, monkeypatch, group):
+    def dying_put(records, key, record, put=RecordStore.put):
+        if scene.trades():
+            raise Killed
+        put(records, key, record)
+
+    scene.approve()
+    async with scene.routing() as routing:
+        with full_disk(folder := routing.records.path(group)), pytest.raises(RecordUnusable):
+            await scene.swap(routing)
+        assert not scene.trades()
+        with monkeypatch.context() as patch:
+            patch.setattr(RecordStore, "put", dying_put)
+            with pytest.raises(Killed):
+                await scene.swap(routing)
+    async with scene.routing() as routing:
+        with damaged(folder), pytest.raises(RecordUnusable):
+            await scene.swap(routing)
+        scene.assert_traded(await scene.swap(routing))

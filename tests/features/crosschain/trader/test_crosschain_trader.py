@@ -1,15 +1,18 @@
 """`trader.crosschain` against scripted solvers."""
 
+from functools import partial
+
 import pytest
 import trio
 
 from outcry.client import Trader, Wallet, moving, synchronous
-from outcry.client.faults import AmountOffGrid, OrderRejected
+from outcry.client.faults import AmountOffGrid, OrderRejected, RecordUnusable
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
 from outcry.features.crosschain.types.actions import SetSolverBond
 from tests.features.crosschain.trader.scene import ONE, moves
+from tests.wallet_records import damaged, full_disk
 
 long = pytest.mark.long
 
@@ -163,3 +166,26 @@ async def test_wrong_calls_begin_nothing(user, maker):
 async def test_a_bond_beyond_the_balance_names_what_to_deposit(maker):
     with pytest.raises(OrderRejected, match="wallet deposit XOM"):
         await maker.send(SetSolverBond(10**15))
+
+
+@long
+@pytest.mark.parametrize(
+    ("method", "token", "money"),
+    [("deposit", "USDC", (1_099, 900)), ("withdraw", "USD", (900, 1_099))],
+)
+async def test_an_unusable_record_stops_a_swap(user, maker, tmp_path, method, token, money):
+    def interrupt(swap):
+        if swap.state == "confirmed":
+            raise InterruptedError
+
+    user.client.wallet.save(tmp_path / "wallet", "secret", light=True)
+    swap, folder = partial(getattr(user.swaps, method), token, 100, "solana"), user.journal.folder
+    async with maker.answering() as asked:
+        with full_disk(folder), pytest.raises(faults.SwapJournalUnwritable):
+            await swap()
+        with pytest.raises(InterruptedError):
+            await swap(on_progress=interrupt)
+        with damaged(folder), pytest.raises(RecordUnusable, match="crosschain resume"):
+            await swap()
+        await swap()
+    assert (len(asked), await user.money()) == (1, money)

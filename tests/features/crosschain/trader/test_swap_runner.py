@@ -31,7 +31,9 @@ DOWN = NodeUnreachable("the test's endpoint", "down")
 
 
 def full_disk():
-    return patch("outcry.client.store.replace_file", Mock(side_effect=OSError("no space")))
+    return patch(
+        "outcry.primitives.runtime.durable.replacing", Mock(side_effect=OSError("no space"))
+    )
 
 
 async def confirmed_deposit(user, maker):

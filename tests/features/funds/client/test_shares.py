@@ -1,11 +1,13 @@
 """Providers buy and redeem shares with the SDK and with commands."""
 
+from functools import partial
 from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
 
-from outcry.client import RefusedByNode, Trader
+from outcry.client import RefusedByNode, Trader, Wallet
+from outcry.client.faults import RecordUnusable
 from outcry.client.synchronous import Trader as BlockingTrader
 from outcry.features.funds.client.faults import PurchaseThroughVault, SharesUnfit
 from outcry.features.funds.lib.disclosure import TradeDisclosure
@@ -21,6 +23,7 @@ from outcry.features.notes.lib.records import GIVEN_UP
 from outcry.features.notes.lib.texts import FUND_TRADE
 from outcry.features.notes.service.faults import ProofRefused
 from tests.features.funds.local_fund import FUND, resolve
+from tests.wallet_records import damaged, full_disk
 
 SIZE = 10**9  # 100 of each token
 STRANGER = b"s" * 20
@@ -197,3 +200,24 @@ def test_a_ticket_is_taken_once_filled_proved_and_exported(node, run, alice):
 def test_less_than_the_least_purchase_is_refused_before_its_preview(run):
     for words in ("500", "0.01 USD --level 10"):
         assert "E674" in run(f"fund buy {FUND} {words} --dry-run", code=1)
+
+
+@pytest.mark.long
+def test_an_unusable_record_stops_a_trade_or_ticket(node, alice, notes, skip_minute, tmp_path):
+    def restarted(trade):
+        with BlockingTrader.connect(node.url, Wallet.load(tmp_path / "key", "secret")) as trader:
+            return trade(trader, trader.notes.wallet(trader.wallet, progress=skip_minute))
+
+    alice.wallet.save(tmp_path / "key", "secret", light=True)
+    for trade, sender in (
+        (lambda _, own: own.buy_shares(FUND, SIZE), ()),
+        (lambda _, own: own.redeem_shares(FUND, SIZE // 10, pause_s=0), ()),
+        (lambda trader, _: trader.funds.join(FUND, SIZE, 100), (Trader, "batch")),
+    ):
+        with full_disk(tmp_path / "key.under-way"), pytest.raises(RecordUnusable):
+            restarted(trade)
+        interrupt(partial(restarted, trade), *sender, after=True)
+        with damaged(tmp_path / "key.under-way"), pytest.raises(RecordUnusable):
+            restarted(trade)
+        assert restarted(trade).begun_ms
+    assert (shares_of(notes), len(alice.funds.tickets())) == (SIZE * 9 // 10, 1)

@@ -9,7 +9,7 @@ from msgspec import structs
 
 from outcry.client import RefusedByNode, Wallet
 from outcry.client.envelopes.submission import Submitter
-from outcry.client.faults import NodeMisbehaved, OutcomeUnknown
+from outcry.client.faults import NodeMisbehaved, OutcomeUnknown, RecordUnusable
 from outcry.client.synchronous import Trader
 from outcry.features.marketplace.client import (
     DraftVariant,
@@ -27,6 +27,7 @@ from outcry.features.marketplace.types.errors import OutOfStock, PurchaseRefused
 from tests.features.amm.traders import USD, convert, free, provide
 from tests.features.marketplace.shoppers import ADDRESS, DAY_S, LAMP, buy, photo, sell, take
 from tests.waiting import wait_until
+from tests.wallet_records import damaged, full_disk
 
 
 def test_files_are_sold_delivered_and_reviewed(seller, buyer, tmp_path, outcry_node):
@@ -259,3 +260,18 @@ def test_a_file_that_changes_while_it_is_read_is_not_delivered(
     monkeypatch.setattr(steps, "file_parts", lambda _: [next(readings)])
     with pytest.raises(DraftInvalid, match="changed"):
         seller.marketplace.ship(buy(buyer, sell(seller)), files=[film])
+
+
+@pytest.mark.long
+def test_an_unusable_record_stops_a_purchase(seller, buyer, interrupt, tmp_path):
+    buyer.wallet.save(tmp_path / "wallet", "secret", light=True)
+    listing, folder = sell(seller), tmp_path / "wallet.under-way"
+    with full_disk(folder), pytest.raises(RecordUnusable):
+        buy(buyer, listing)
+    wire = interrupt(buyer, listing)
+    with damaged(folder), pytest.raises(RecordUnusable):
+        buy(buyer, listing)
+    with pytest.raises(PurchaseRepeated):
+        buy(buyer, listing)
+    buyer.confirm(*buyer.send_many([wire]))
+    assert free(buyer)["USD"] == 75 * USD

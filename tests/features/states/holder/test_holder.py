@@ -16,10 +16,15 @@ from outcry.features.states.holder.link import OperatorLink
 from outcry.features.states.holder.tokens import StateTokens
 from outcry.features.states.lib import keys
 from outcry.features.states.lib.faults import StateKeyUnusable
-from outcry.features.states.settlement.faults import StateCallUnfunded, StateLogsIncomplete
+from outcry.features.states.settlement.faults import (
+    StateCallUnfunded,
+    StateLogsIncomplete,
+    StateRecordUnusable,
+)
 from outcry.features.states.types.slots import Target
 from tests.features.states.operator.rig import MARKET, STEPS, TERMS, Rig
 from tests.features.states.world import DAY, ETH, FUNDS, HOUR, USD, XOM
+from tests.wallet_records import damaged, full_disk
 
 pytestmark = pytest.mark.long
 BUY = "XOM-USD", "buy", "1", "2"
@@ -283,4 +288,33 @@ def test_false_logs_of_an_earlier_endpoint_redirect_no_transfer(world, alice, li
     for fault in StateLogsIncomplete, faults.StateAccountMissing:
         with pytest.raises(fault):
             holder_of(world.alice, alice.folder.path, liar).transfer("0x" + bob, "USD", "10")
+    assert not liar.signed
+
+
+@pytest.mark.long
+def test_an_unusable_record_stops_a_deposit(world, liar, tmp_path, monkeypatch):
+    def send_and_stop(call, once=None):
+        world.bob.send(call, once)
+        if call.takes:
+            raise KeyboardInterrupt
+
+    bob = holder_of(world.bob, tmp_path / "bob", liar)
+    for record in "open-0.json", "deposit.json":
+        with full_disk(bob.folder.path / record), pytest.raises(StateRecordUnusable):
+            bob.deposit("XOM", "1")
+        with monkeypatch.context() as patch:
+            patch.setattr(world.bob.chain, "send", send_and_stop)
+            with pytest.raises(KeyboardInterrupt):
+                bob.deposit("XOM", "1")
+        with damaged(bob.folder.path, record), pytest.raises(StateRecordUnusable):
+            bob.deposit("XOM", "1")
+        bob.deposit("XOM", "1")
+    assert world.units(world.bob.address, XOM) == FUNDS - 2_000_000
+
+
+@pytest.mark.long
+def test_an_unusable_record_stops_a_signed_payment(alice, liar):
+    alice.folder.journal.mkdir(parents=True)
+    with pytest.raises(faults.StateFolderUnusable):
+        alice.transfer("0", "USD", "10")
     assert not liar.signed
