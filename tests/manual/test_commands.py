@@ -32,6 +32,8 @@ def commands(page: str) -> Iterator[list[str]]:
 def missing(words: list[str]) -> str:
     """The first word that is no command where it stands, or no option of its command."""
     command, rest = CLI, list(words)
+    if rest[0] == "--allow-unrecorded":  # a flag of `outcry` itself
+        del rest[0]
     if rest[0] == "--through-vault":  # an option of `outcry` itself, with its value
         del rest[:2]
     while hasattr(command, "get_command") and rest and rest[0] not in ("…", "--help"):

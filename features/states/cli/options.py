@@ -6,7 +6,7 @@ with options.open_state(options.secret()) as state:
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from hashlib import sha256
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -93,8 +93,9 @@ class ChainOptions:
 
         store = RecordStore.of_files(self.records(chain), StateRecordUnusable)
         key = f"{sha256((call.to or b'') + call.data).hexdigest()}.json"
-        record = None if allows_unrecorded() else store.path(key)
-        if record and store.has(key):
+        is_begun = replace(store, allow_unrecorded=allows_unrecorded()).get(key, dict) is not None
+        record = store.path(key) if is_begun or not allows_unrecorded() else None
+        if is_begun:
             say("continuing with the transaction of an interrupted command")
         with progress("waiting for the chain"), waiting_may_end("the same command"):
             receipt = chain.send(call, record)

@@ -2,15 +2,18 @@
 
 import json
 from functools import cache
+from unittest.mock import patch
 
 import pytest
 
 from outcry.cli.devnet.cluster import UP_DIRECTORY
+from outcry.client.store import RecordStore
 from outcry.devnet.layout import ClusterState, Layout
 from outcry.features.states.settlement.deployment import verify_states
 from outcry.primitives.secp256k1 import checksum_address
 from tests.cli.conftest import outcry as outcry
 from tests.features.states.world import DAY, USD, XOM
+from tests.wallet_records import damaged, full_disk
 
 pytestmark = pytest.mark.long
 
@@ -43,7 +46,15 @@ def test_a_devnet_needs_no_options(world, outcry, monkeypatch):
     assert state("bond --withdraw")["bond"] == "0"
     assert state("fee 0.00005 --collect")["fee"] == "0.00005"
     assert "E765" in state("share 2")
-    assert state("register --operators stake --yes")["state"] == 2
+    register, records = "register --operators stake --yes", "?" * 64 + ".json"
+    with full_disk(UP_DIRECTORY):
+        assert "E766" in state(register)
+        assert outcry("--allow-unrecorded", "state", "fee", "0.00005").code == 0
+    with patch.object(RecordStore, "remove", side_effect=KeyboardInterrupt):
+        state(register)
+    with damaged(UP_DIRECTORY, records):
+        assert "E766" in state(register)
+    assert state(register)["state"] == 2
     assert state("share 2") == {"consents": True, "other_consents": False}
     assert state("stake 2 --state 2")["seats"] == 2
     assert "--yes" in state("token add coin")
