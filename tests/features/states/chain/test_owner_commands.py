@@ -34,8 +34,9 @@ def test_a_devnet_needs_no_options(world, outcry, monkeypatch):
     tokens = {"XOM": xom, "USD": usd}
     Layout(UP_DIRECTORY).save(ClusterState(chain_id=31_337, tokens=tokens, evm=world.url, **unused))
     assert "outcry state deploy" in state("check")
-    for wrong in ("-1", "nan", "1e999999999", "1e-19", "x"):
+    for wrong in ("-1", "nan", "1e-19", "x"):
         assert "not an amount" in state(f"deploy --bond={wrong}")
+    assert "too large" in state("deploy --bond=1e999999999")
 
     deployed = state("deploy")
     assert (deployed["state"], deployed["development_keys"]) == (1, True)
