@@ -24,12 +24,12 @@ from outcry.answers.accounts import BalanceView
 from outcry.answers.files import FileView
 from outcry.client import files
 from outcry.client._owner import Owner
-from outcry.client._renewal import Renewal
 from outcry.client.aliases import TraderAliases
 from outcry.client.amounts import milliseconds
 from outcry.client.background import beside, shielded_beside
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
+from outcry.client.envelopes.renewal import Renewal
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain

@@ -12,7 +12,6 @@ from functools import partial
 import trio
 
 from outcry.client import faults
-from outcry.client._renewal import Renewing
 from outcry.client.envelopes.ids import envelope_id
 from outcry.client.envelopes.meanings import reason
 from outcry.client.envelopes.refusals import (
@@ -28,6 +27,7 @@ from outcry.client.envelopes.refusals import (
     order_of,
     subaccount_option,
 )
+from outcry.client.envelopes.renewal import Renewing
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.namespace import Namespace
 from outcry.client.orders.joined import is_joined, own_orders, own_status
