@@ -7,7 +7,7 @@ A call goes to the endpoint that answered last. If that one fails, refuses, is b
 the next one is asked. An endpoint proves that it serves the right chain before its first call, and
 again after each failure. Every write is a signed transaction, so repeating it is harmless.
 
-The effects are performed by a transport: `settlement._endpoints` for web3, and `client.evm.rpc`
+The effects are performed by a transport: `settlement.endpoints` for web3, and `client.evm.rpc`
 for trio.
 """
 

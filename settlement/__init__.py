@@ -17,12 +17,6 @@ from typing import TYPE_CHECKING
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
-    from outcry.settlement._endpoints import Endpoints as Endpoints
-    from outcry.settlement._inbox import ChainEntry as ChainEntry
-    from outcry.settlement._inbox import ChainView as ChainView
-    from outcry.settlement._reading import BlockId as BlockId
-    from outcry.settlement._sender import Call as Call
-    from outcry.settlement._sender import Receipt as Receipt
     from outcry.settlement.chain import Chain as Chain
     from outcry.settlement.chain import ChainStatistics as ChainStatistics
     from outcry.settlement.chain import Payouts as Payouts
@@ -37,6 +31,7 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement.deployment import TokenDeployment as TokenDeployment
     from outcry.settlement.deployment import TokenPlan as TokenPlan
     from outcry.settlement.dev_accounts import dev_key as dev_key
+    from outcry.settlement.endpoints import Endpoints as Endpoints
     from outcry.settlement.evm_process import EvmKind as EvmKind
     from outcry.settlement.evm_process import evm_command as evm_command
     from outcry.settlement.evm_process import wait_ready as wait_ready
@@ -46,10 +41,15 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement.exits import read_payment as read_payment
     from outcry.settlement.faults import ChainFault as ChainFault
     from outcry.settlement.faults import TransactionReverted as TransactionReverted
+    from outcry.settlement.inbox import ChainEntry as ChainEntry
+    from outcry.settlement.inbox import ChainView as ChainView
     from outcry.settlement.publication import PublishedWithdrawal as PublishedWithdrawal
+    from outcry.settlement.reading import BlockId as BlockId
     from outcry.settlement.rollups import RollupStatement as RollupStatement
     from outcry.settlement.rollups import Signer as Signer
     from outcry.settlement.rollups import VaultRollup as VaultRollup
+    from outcry.settlement.sender import Call as Call
+    from outcry.settlement.sender import Receipt as Receipt
     from outcry.settlement.web3signer import Web3Signer as Web3Signer
 else:
     __getattr__, __dir__ = lazy_exports.as_imported(__name__)

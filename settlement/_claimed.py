@@ -7,7 +7,7 @@ from web3 import Web3
 from outcry.primitives.evm.anchors import WORD_BYTES
 from outcry.primitives.evm.calldata import calldata
 from outcry.settlement import artifacts
-from outcry.settlement._reading import RpcRefused, ask, decoded, view
+from outcry.settlement.reading import RpcRefused, ask, decoded, view
 
 NUMBERS_PER_CALL_MAX = 256  # NUMBERS_MAX of contracts/Claimed.vy
 CLAIMED_THREADS_MAX = 2  # anybody can ask through the API: the inbox must not wait behind that

@@ -17,10 +17,10 @@ from outcry.primitives.evm.anchors import withdrawal_leaf
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX, state_factor
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._reading import decoded, is_delegation, read_code
-from outcry.settlement._sender import Call, Sender
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.publication import PublishedWithdrawal
+from outcry.settlement.reading import decoded, is_delegation, read_code
+from outcry.settlement.sender import Call, Sender
 
 PAYOUTS_PER_TRANSACTION_MAX = 64  # with less gas than a transaction may have anywhere
 PAYMENT_GAS_MAX = 100_000  # of contracts/withdrawals.vy; what is not used is not paid for

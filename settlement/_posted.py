@@ -3,7 +3,7 @@
 import msgspec
 
 from outcry.primitives.evm.anchors import data_hash, rollup_content
-from outcry.settlement._reading import Event, Log
+from outcry.settlement.reading import Event, Log
 
 COMMITTED = Event(
     "RollupCommitted(uint256 indexed,uint256,bytes32,bytes32,bytes32,uint256,bytes32,bytes32,"

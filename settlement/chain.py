@@ -29,14 +29,10 @@ from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
 from outcry.settlement._claimed import CLAIMED, CLAIMED_THREADS_MAX, read_claimed
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._inbox import VAULT_HEAD, ChainView, Confirmations, InboxLedger
 from outcry.settlement._payouts import Batch, PayoutPlanner, places_in
 from outcry.settlement._posted import COMMITTED, read_posted
-from outcry.settlement._reading import BlockId, LogReader, read_block, view
-from outcry.settlement._sender import Call, Receipt, Sender, reason_of
-from outcry.settlement._signing import TransactionKey
 from outcry.settlement.deployment import Deployment
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import (
     BadRollupSignature,
     ChainContradiction,
@@ -45,8 +41,12 @@ from outcry.settlement.faults import (
     TransactionRefused,
     TransactionReverted,
 )
+from outcry.settlement.inbox import VAULT_HEAD, ChainView, Confirmations, InboxLedger
 from outcry.settlement.publication import PublishedWithdrawal
+from outcry.settlement.reading import BlockId, LogReader, read_block, view
 from outcry.settlement.rollups import LAST_ROLLUP, RollupStatement, Signer, VaultRollup
+from outcry.settlement.sender import Call, Receipt, Sender, reason_of
+from outcry.settlement.signing import TransactionKey
 
 log = structlog.get_logger(__name__)
 

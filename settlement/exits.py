@@ -21,14 +21,14 @@ from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
-from outcry.settlement._calls import arguments
 from outcry.settlement._claimed import read_claimed
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import read_balance, read_block, view
+from outcry.settlement.calls import arguments
 from outcry.settlement.deploying.discovery import discover, later_token
 from outcry.settlement.deployment import TokenDeployment
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import PaymentUnknown
 from outcry.settlement.pool import OPEN, TAKE, Pool, pool_address
+from outcry.settlement.reading import read_balance, read_block, view
 from outcry.settlement.rebuild import Rebuild
 from outcry.settlement.rollups import LAST_ROLLUP
 

@@ -17,7 +17,7 @@ from outcry.primitives.evm.pool_commitment import Loans
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.claims import OpeningClaim
 from outcry.primitives.notes.keys import VerifyingKeys
-from outcry.settlement._calls import arguments
+from outcry.settlement.calls import arguments
 from outcry.settlement.exits import Payment
 from outcry.settlement.faults import PaymentUnknown
 from outcry.settlement.pool import COLLECT, UNLOCK, collect_call, settle_call, unlock_call

@@ -26,8 +26,8 @@ from outcry.primitives.notes.keys import VerifyingKeys
 from outcry.primitives.notes.nullifiers import Gap
 from outcry.primitives.notes.operations import NO_COLLATERAL
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._calls import address_created
-from outcry.settlement._reading import stored, view
+from outcry.settlement.calls import address_created
+from outcry.settlement.reading import stored, view
 
 SETTLING_CONTEXT = 0  # of an opening that is not the owner's: it pays nobody
 GRACE_S = 180 * 86_400  # from the opening of the pool on; then debts can be settled

@@ -21,11 +21,11 @@ from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, data_hash, withdrawal_leaf
 from outcry.primitives.evm.balances import Balances
 from outcry.settlement import publication
-from outcry.settlement._inbox import ENTRY, VAULT_HEAD, ChainEntry, check_follows, read_entry
 from outcry.settlement._posted import COMMITTED, PostedRollup, read_posted
-from outcry.settlement._reading import Event, Log, LogReader, read_block, view
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.faults import ChainContradiction, ChainUnreachable, RootDiffers
+from outcry.settlement.inbox import ENTRY, VAULT_HEAD, ChainEntry, check_follows, read_entry
+from outcry.settlement.reading import Event, Log, LogReader, read_block, view
 from outcry.settlement.rollups import LAST_ROLLUP
 
 _PUBLISHED = Event("Published(bytes32 indexed,bytes32,bytes)")

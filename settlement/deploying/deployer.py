@@ -16,15 +16,15 @@ from msgspec import structs
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import is_delegation, read_code
-from outcry.settlement._sender import Call, Receipt, Sender, Sent
 from outcry.settlement.deploying import preparation
 from outcry.settlement.deploying.discovery import has_bls, token_at
 from outcry.settlement.deploying.trial import try_token
 from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import PreparedUnusable, TransactionUnmined
+from outcry.settlement.reading import is_delegation, read_code
 from outcry.settlement.rollups import Signer
+from outcry.settlement.sender import Call, Receipt, Sender, Sent
 
 RECEIPT_POLL_S = 0.1
 RECEIPT_DEADLINE_S = 180.0  # blocks of busy chains may be full; then `TransactionUnmined`

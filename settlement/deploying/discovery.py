@@ -11,9 +11,9 @@ from web3 import Web3
 from outcry.primitives.amounts import COIN_DECIMALS
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view, view_if_there
 from outcry.settlement.deployment import Deployment, TokenDeployment
 from outcry.settlement.faults import ChainContradiction, TokenUnfit
+from outcry.settlement.reading import RpcRefused, ask, decoded, integer, view, view_if_there
 
 THE_COIN = "0x" + 40 * "0"  # the chain's own, where a token's contract would be
 _SYMBOL_CHARS_MAX = 16

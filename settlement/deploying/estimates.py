@@ -3,8 +3,8 @@
 from collections.abc import Sequence
 
 from outcry.primitives.evm.gas import gas_limit, probe
-from outcry.settlement._sender import Call, Sender
 from outcry.settlement.faults import TransactionRefused, TransactionReverted, VaultTooLarge
+from outcry.settlement.sender import Call, Sender
 
 _MINT_SLOTS = 2  # of contracts/TestToken.vy: the supply and a balance
 

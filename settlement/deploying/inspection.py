@@ -19,14 +19,14 @@ from web3 import Web3
 
 from outcry.primitives.evm.anchors import signers_hash
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._calls import address_created
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import RpcRefused, ask, decoded, integer, view, view_if_there
+from outcry.settlement.calls import address_created
 from outcry.settlement.deploying.discovery import discover, is_registered, own_block
 from outcry.settlement.deploying.preparation import VAULT_VERSION, vault_creation
 from outcry.settlement.deploying.trial import unsound_tokens
 from outcry.settlement.deployment import Deployment
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import ChainContradiction
+from outcry.settlement.reading import RpcRefused, ask, decoded, integer, view, view_if_there
 from outcry.settlement.rollups import LAST_ROLLUP, Signer
 
 

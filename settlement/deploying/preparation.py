@@ -20,12 +20,12 @@ from outcry.primitives.evm.anchors import keccak, signers_hash
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._calls import address_created
-from outcry.settlement._sender import Call, Sender, Sent
+from outcry.settlement.calls import address_created
 from outcry.settlement.deploying import estimates
 from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan
 from outcry.settlement.faults import ChainUnfit, GasMoneyMissing
 from outcry.settlement.rollups import Signer
+from outcry.settlement.sender import Call, Sender, Sent
 
 PREPARED_FORMAT = "outcry/prepared-deployment/1"
 SIGNERS_MAX = 32

@@ -14,7 +14,10 @@ from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._reading import (
+from outcry.settlement.deploying.discovery import token_at
+from outcry.settlement.deployment import Deployment, TokenDeployment
+from outcry.settlement.faults import ChainContradiction, TokenUnsound
+from outcry.settlement.reading import (
     Event,
     LogReader,
     RpcRefused,
@@ -24,9 +27,6 @@ from outcry.settlement._reading import (
     view,
     view_if_there,
 )
-from outcry.settlement.deploying.discovery import token_at
-from outcry.settlement.deployment import Deployment, TokenDeployment
-from outcry.settlement.faults import ChainContradiction, TokenUnsound
 
 AMOUNT = 1_000_000  # smallest units that are moved: a fee of a millionth shows
 AMOUNT_LEAST = 1_000  # who has fewer is no help

@@ -16,7 +16,7 @@ from eth_account import Account
 
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._calls import address_created
+from outcry.settlement.calls import address_created
 from outcry.settlement.dev_accounts import ACCOUNTS_FUNDED, dev_key
 from outcry.settlement.embedded.chain import TIP_WEI, CallRequest, EmbeddedChain, Reverted
 

@@ -11,9 +11,9 @@ from web3 import Web3
 from outcry.primitives.evm.anchors import word
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._reading import read_code
 from outcry.settlement.chain import Chain
 from outcry.settlement.faults import FactoryUnfit
+from outcry.settlement.reading import read_code
 
 
 def factory_creation(vault: bytes) -> bytes:

@@ -12,11 +12,11 @@ from typing import Any, Self
 
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._reading import read_code, view
 from outcry.settlement.deploying.discovery import is_registered
 from outcry.settlement.exits import EXIT, Payment
 from outcry.settlement.pool import COLLECT, register_call
 from outcry.settlement.pool_exit import FundLeaf, LastPoolWithFunds, PoolExit
+from outcry.settlement.reading import read_code, view
 
 
 class FundExit:

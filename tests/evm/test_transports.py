@@ -19,8 +19,8 @@ from outcry.evm.heads import COMPARISON_INTERVAL_S, HEAD_KEPT_S
 from outcry.evm.logs import LogScan
 from outcry.evm.responses import LOGS, SEND
 from outcry.settlement import faults as node_faults
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import LogReader, RpcRefused, ask
+from outcry.settlement.endpoints import Endpoints
+from outcry.settlement.reading import LogReader, RpcRefused, ask
 
 HEAD, BLOCK = "eth_blockNumber", "eth_getBlockByNumber"
 KEY = "s3cretKeyOfMine"

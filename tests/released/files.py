@@ -14,8 +14,8 @@ import msgspec
 from outcry.client.private_chat._keeper import Notes
 from outcry.client.private_chat._keys import Known
 from outcry.settlement import Gift, Order, Prepared, TokenPlan
-from outcry.settlement._sender import Sent
 from outcry.settlement.deployment import Deployment
+from outcry.settlement.sender import Sent
 from outcry.storage import Journal, export_journal
 from tests.chat.private.world import World
 from tests.cli.operating.test_evidence import TEXT as EVIDENCE

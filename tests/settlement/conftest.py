@@ -26,12 +26,12 @@ from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, Deployment, RollupStatement, TokenPlan, artifacts, dev_key
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._sender import Receipt, Sender, Sent, reason_of
 from outcry.settlement.artifacts import Artifact
 from outcry.settlement.compile import compile_contract
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.evm import local_chain
 from outcry.settlement.faults import TransactionReverted
+from outcry.settlement.sender import Receipt, Sender, Sent, reason_of
 from tests.providers import Manners, provider
 from tests.settlement.forks.ethereumjs import ethereumjs
 
@@ -356,7 +356,7 @@ def shared(make_bench: Callable[..., Bench]) -> Bench:
 def bench(make_bench: Callable[..., Bench], monkeypatch: pytest.MonkeyPatch) -> Bench:
     """A fresh vault of four equal signers, whose sender has tokens."""
     # The largest transactions take this process a second, and much longer beside clusters.
-    monkeypatch.setattr("outcry.settlement._endpoints.ANSWER_TIMEOUT_S", REQUEST_DEADLINE_S)
+    monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", REQUEST_DEADLINE_S)
     made = make_bench()
     made.fund()
     return made

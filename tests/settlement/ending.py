@@ -19,7 +19,6 @@ from outcry.primitives.notes.claims import (
 from outcry.primitives.notes.nullifiers import Nullifiers
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import TokenDeployment, artifacts
-from outcry.settlement._sender import reason_of
 from outcry.settlement.pool import (
     SETTLING_CONTEXT,
     Pool,
@@ -28,6 +27,7 @@ from outcry.settlement.pool import (
     settle_call,
     unlock_call,
 )
+from outcry.settlement.sender import reason_of
 from tests.exchange.pool_world import KEYS, forge
 from tests.settlement.conftest import BTC, CHAIN_ID, USD
 

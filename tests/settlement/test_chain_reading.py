@@ -116,7 +116,7 @@ async def test_before_the_vault_is_deep_enough_there_are_no_entries(evm, make_be
 @pytest.mark.long
 async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch):
     monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 2)
-    monkeypatch.setattr(settlement._inbox, "SPANS_PER_CALL_MAX", 2)
+    monkeypatch.setattr(settlement.inbox, "SPANS_PER_CALL_MAX", 2)
     chain._ledger._logs._spans = log_spans.LogSpans(2)
     for _ in range(9):
         bench.send("deposit", 0, 5, OWNER)
@@ -130,9 +130,9 @@ async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch
 
 @pytest.mark.long
 async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(settlement._inbox, "ENTRIES_CACHED_MAX", 2)
-    monkeypatch.setattr(settlement._inbox, "ENTRIES_VIEW_MAX", 3)
-    monkeypatch.setattr(settlement._inbox, "MARK_EVERY_ENTRIES", 2)
+    monkeypatch.setattr(settlement.inbox, "ENTRIES_CACHED_MAX", 2)
+    monkeypatch.setattr(settlement.inbox, "ENTRIES_VIEW_MAX", 3)
+    monkeypatch.setattr(settlement.inbox, "MARK_EVERY_ENTRIES", 2)
     for i in range(12):
         bench.send("deposit", 0, 5 + i, OWNER)
     everything = []
@@ -146,10 +146,10 @@ async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypat
 
 @pytest.mark.long
 async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(settlement._inbox, "ENTRIES_CACHED_MAX", 1)
-    monkeypatch.setattr(settlement._inbox, "ENTRIES_VIEW_MAX", 1)
+    monkeypatch.setattr(settlement.inbox, "ENTRIES_CACHED_MAX", 1)
+    monkeypatch.setattr(settlement.inbox, "ENTRIES_VIEW_MAX", 1)
     bench.send("deposit", 0, 5, OWNER)
-    mine(bench, settlement._inbox.SPANS_PER_CALL_MAX)
+    mine(bench, settlement.inbox.SPANS_PER_CALL_MAX)
     for _ in range(4):
         bench.send("deposit", 0, 6, OWNER)
     await chain.entries_view(0, 0)
@@ -235,17 +235,17 @@ def test_an_entry_that_no_vault_can_have_is_a_contradiction(made_up):
     """Whoever reported it would fail, or be refused."""
     data = b"".join(map(anchors.word, (*made_up, bytes(32)))).hex()
     topics = [
-        settlement._inbox.ENTRY.topic,
+        settlement.inbox.ENTRY.topic,
         *("0x" + anchors.word(one).hex() for one in (0, ACCOUNT)),
     ]
     with pytest.raises(ChainContradiction):
-        settlement._inbox.read_entry(settlement._reading.Log("0x1", topics, "0x" + data))
+        settlement.inbox.read_entry(settlement.reading.Log("0x1", topics, "0x" + data))
 
 
 @pytest.mark.parametrize("number", ["-0x1", "0x8000000000000000", "one"])
 def test_a_number_that_no_chain_has_is_a_contradiction(number):
     with pytest.raises(ChainContradiction):
-        settlement._reading.integer(number)
+        settlement.reading.integer(number)
 
 
 @pytest.mark.long
@@ -377,7 +377,7 @@ async def test_a_result_of_the_wrong_shape_is_a_contradiction(
 
 
 async def test_an_endpoint_that_hangs_is_left_behind(shared, make_relay, open_chain, monkeypatch):
-    monkeypatch.setattr(settlement._endpoints, "ANSWER_TIMEOUT_S", 0.3)
+    monkeypatch.setattr(settlement.endpoints, "ANSWER_TIMEOUT_S", 0.3)
     slow, quick = make_relay(), make_relay()
     released = threading.Event()
     slow.twist = lambda call, forward: released.wait(20) and None  # noqa: ARG005

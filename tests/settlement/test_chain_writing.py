@@ -12,7 +12,7 @@ from outcry.primitives import bls
 from outcry.primitives.evm import anchors, keccak_tree
 from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
-from outcry.settlement import Chain, Deployer, Deployment, _sender, dev_key
+from outcry.settlement import Chain, Deployer, Deployment, dev_key
 from outcry.settlement.deployment import TokenPlan
 from outcry.settlement.faults import (
     BadRollupSignature,
@@ -116,7 +116,7 @@ async def test_a_transaction_whose_answer_was_lost_is_not_sent_twice(make_relay,
 async def test_a_transaction_that_got_lost_is_sent_again_with_a_higher_fee(
     make_relay, open_chain, monkeypatch
 ):
-    monkeypatch.setattr(_sender, "REPLACE_AFTER_S", 0.2)
+    monkeypatch.setattr("outcry.settlement.sender.REPLACE_AFTER_S", 0.2)
     relay = make_relay()
     kept = keep_raw(relay, swallow=1)
     chain = open_chain(relay.url)

@@ -14,8 +14,8 @@ from outcry.settlement import (
     dev_key,
     inspect,
 )
-from outcry.settlement._sender import Sender
 from outcry.settlement.faults import ChainUnfit, GasMoneyMissing, PreparedUnusable, TokenUnfit
+from outcry.settlement.sender import Sender
 from tests.settlement.conftest import BTC, USD
 
 SOMEBODY = b"\x11" * 20

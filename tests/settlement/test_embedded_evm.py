@@ -17,11 +17,11 @@ from web3.exceptions import Web3RPCError
 from outcry.evm.json_nesting import is_shallow
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import dev_key
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._sender import Sender
 from outcry.settlement.dev_accounts import ACCOUNTS_FUNDED
 from outcry.settlement.embedded.store import EvmStore
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import EvmStateUnusable
+from outcry.settlement.sender import Sender
 from tests.settlement.conftest import Evm
 
 pytestmark = pytest.mark.process
@@ -301,8 +301,8 @@ def test_kill_minus_nine_loses_nothing_that_was_answered(own_evm):
 def test_kill_minus_nine_in_the_middle_of_sending_leaves_whole_blocks(own_evm):
     client = f"""
 from outcry.settlement import dev_key
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._sender import Sender
+from outcry.settlement.endpoints import Endpoints
+from outcry.settlement.sender import Sender
 sender = Sender(Endpoints([{own_evm.url!r}]), dev_key(1), {CHAIN_ID})
 while True:
     print(sender.submit(bytes([51]) * 20, b"", 1).hashes[0].hex(), flush=True)

@@ -15,9 +15,9 @@ from web3.exceptions import ContractLogicError
 from outcry.evm import sending
 from outcry.primitives.evm import anchors
 from outcry.primitives.evm.calldata import calldata
-from outcry.settlement import Chain, Deployer, Deployment, Exits, _sender, dev_key, faults, inspect
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._sender import Sender
+from outcry.settlement import Chain, Deployer, Deployment, Exits, dev_key, faults, inspect
+from outcry.settlement.endpoints import Endpoints
+from outcry.settlement.sender import Sender
 from tests.providers import Busy, FewLogs, Loses, Manners, Silence, Stands, TakesAndDenies, Told
 from tests.settlement.books import Books
 from tests.settlement.manners import (
@@ -174,7 +174,7 @@ def test_a_transaction_that_was_given_up_and_mined_is_not_outbid(shared):
 async def test_another_transaction_with_the_same_nonce_ends_the_waiting(
     evm, served, open_chain, monkeypatch
 ):
-    monkeypatch.setattr(_sender, "REPLACE_AFTER_S", 0.5)
+    monkeypatch.setattr("outcry.settlement.sender.REPLACE_AFTER_S", 0.5)
     losing = open_chain(served(manners := Loses(ALWAYS)))
 
     async def lose():
@@ -193,7 +193,7 @@ async def test_another_transaction_with_the_same_nonce_ends_the_waiting(
 async def test_an_endpoint_that_tells_nothing_of_transactions_does_not_end_the_waiting(
     served, open_chain, monkeypatch
 ):
-    monkeypatch.setattr(_sender, "REPLACE_AFTER_S", 0.3)
+    monkeypatch.setattr("outcry.settlement.sender.REPLACE_AFTER_S", 0.3)
     monkeypatch.setattr(sending, "RECEIPT_DEADLINE_S", 2.0)
     chain, target = open_chain(served(Indexing())), anchors.keccak(b"indexing")[:20]
     with pytest.raises(faults.TransactionUnmined):

@@ -6,7 +6,7 @@ import pytest
 
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits
-from outcry.settlement._endpoints import ANSWER_BYTES_MAX
+from outcry.settlement.endpoints import ANSWER_BYTES_MAX
 from outcry.settlement.faults import ChainContradiction, PublicationInvalid, RootDiffers
 from tests.settlement.books import Books
 

@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Chain, Web3Signer, dev_key
 from outcry.settlement import web3signer as module
-from outcry.settlement._signing import LocalKey, signed
 from outcry.settlement.faults import TransactionRefused
+from outcry.settlement.signing import LocalKey, signed
 from tests.settlement.house_signer import House, serving
 
 SECRET = dev_key(5)

@@ -8,12 +8,12 @@ import msgspec
 from outcry.features.states.settlement.connection import BoundContract, EvmConnection, StateCall
 from outcry.features.states.settlement.deployment import StatesDeployment, verify_states
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._reading import Event, Log, RpcRefused, ask
-from outcry.settlement._sender import Receipt
-from outcry.settlement._signing import TransactionKey
 from outcry.settlement.deploying.discovery import described_token
 from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.faults import ChainContradiction
+from outcry.settlement.reading import Event, Log, RpcRefused, ask
+from outcry.settlement.sender import Receipt
+from outcry.settlement.signing import TransactionKey
 
 OPENED = Event("AccountOpened(uint256 indexed,address indexed,uint256)")
 

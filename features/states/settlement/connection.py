@@ -18,19 +18,8 @@ from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.runtime.records import RecordFolder
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Call, artifacts
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import (
-    BlockId,
-    RpcRefused,
-    ask,
-    decoded,
-    integer,
-    read_balance,
-    read_block,
-)
-from outcry.settlement._sender import Receipt, Sender, Sent
-from outcry.settlement._signing import TransactionKey
 from outcry.settlement.deploying.discovery import token_metadata
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import (
     ChainContradiction,
     ChainUnreachable,
@@ -39,6 +28,17 @@ from outcry.settlement.faults import (
     TransactionReplaced,
     TransactionReverted,
 )
+from outcry.settlement.reading import (
+    BlockId,
+    RpcRefused,
+    ask,
+    decoded,
+    integer,
+    read_balance,
+    read_block,
+)
+from outcry.settlement.sender import Receipt, Sender, Sent
+from outcry.settlement.signing import TransactionKey
 
 COIN = bytes(20)  # in place of a token's contract
 

@@ -22,10 +22,10 @@ from outcry.primitives.evm.anchors import WORD_BYTES, keccak
 from outcry.primitives.notes.keys import NO_CEREMONY
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
-from outcry.settlement._calls import address_created
-from outcry.settlement._reading import view_if_there
+from outcry.settlement.calls import address_created
 from outcry.settlement.deploying.inspection import creation_block
 from outcry.settlement.faults import ChainContradiction, PreparedUnusable
+from outcry.settlement.reading import view_if_there
 
 FACTORY, *CREATED = artifacts.STATE_CONTRACTS
 _KEY_WORDS = 22

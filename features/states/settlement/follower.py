@@ -20,9 +20,9 @@ from outcry.features.states.settlement.state import StateContract
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._inbox import Confirmations
-from outcry.settlement._reading import BlockId, Log, LogReader, read_block
 from outcry.settlement.faults import ChainContradiction
+from outcry.settlement.inbox import Confirmations
+from outcry.settlement.reading import BlockId, Log, LogReader, read_block
 
 ATTEMPTS_MAX = 4  # of one sync, while the chain moves under it; then E703
 RECENT_BLOCKS = 64  # after reading more, the head is read again: endpoints forget older states

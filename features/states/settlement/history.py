@@ -10,7 +10,7 @@ from outcry.features.states.settlement.faults import StateLogsIncomplete
 from outcry.features.states.types.blocks import AuthorizedSlot, StateBlock
 from outcry.features.states.types.ledger import StateLedger
 from outcry.features.states.types.slots import Slot, Source, StateOrder, Target
-from outcry.settlement._reading import BlockId, Event, Log, decoded
+from outcry.settlement.reading import BlockId, Event, Log, decoded
 
 _BLOCK = "uint256", "uint256", "uint256", "uint256[]", "uint256[]", "uint256[2][]"
 

@@ -23,11 +23,11 @@ from outcry.features.states.types.commits import CommitStatement
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import signers_table, word
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._reading import BlockId, view_if_there
 from outcry.settlement.artifacts import QUORUM
 from outcry.settlement.deploying.discovery import later_token
 from outcry.settlement.deploying.inspection import creation_block
 from outcry.settlement.faults import ChainContradiction
+from outcry.settlement.reading import BlockId, view_if_there
 from outcry.settlement.rollups import Signer, VaultRollup
 
 INBOX_FEE_WEI_MAX = 2 * 10**16  # as in `States.vy`; more: refused with E792

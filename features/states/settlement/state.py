@@ -14,8 +14,8 @@ from outcry.features.states.settlement.faults import StateNotFound
 from outcry.features.states.types.blocks import StateBlock, state_domain
 from outcry.features.states.types.slots import HEAD, StateOrder, unpack
 from outcry.primitives import groth16
-from outcry.settlement._reading import BlockId
 from outcry.settlement.deployment import TokenDeployment
+from outcry.settlement.reading import BlockId
 
 _STORED = {"time_s": 32, "deadline_s": 32, "consumed": 32, "operator": 160}
 

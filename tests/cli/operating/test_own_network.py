@@ -22,8 +22,8 @@ from outcry.exchange.protocol import NEWEST
 from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.genesis.network_file import load_network_file
 from outcry.settlement import Deployer, dev_key
-from outcry.settlement._sender import Sender
 from outcry.settlement.evm import local_chain
+from outcry.settlement.sender import Sender
 from tests.node.signing.house import held_port
 from tests.test_tidy import ROOT
 

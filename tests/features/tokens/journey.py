@@ -9,9 +9,9 @@ from outcry.node.keys import load_keys
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, artifacts, dev_key
-from outcry.settlement._sender import Call
 from outcry.settlement.compile import compile_contract
 from outcry.settlement.deploying.discovery import later_token
+from outcry.settlement.sender import Call
 from tests.waiting import wait_until
 
 CONTRACTS = Path(__file__).parents[2] / "settlement" / "contracts"

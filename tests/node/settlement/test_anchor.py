@@ -150,7 +150,7 @@ def long_inbox(evm, monkeypatch):
     def make(chain):
         with settlement.Deployer(evm, settlement.dev_key(0)) as deployer:
             deployer.fund(chain.deployment, 0, [(bytes([i]) * 20, 5) for i in range(1, 4)])
-        monkeypatch.setattr(settlement._inbox, "SPANS_PER_CALL_MAX", 1)
+        monkeypatch.setattr(settlement.inbox, "SPANS_PER_CALL_MAX", 1)
         chain._ledger._logs._spans = LogSpans(1)
         return chain
 

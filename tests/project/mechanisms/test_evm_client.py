@@ -11,7 +11,7 @@ pytestmark = pytest.mark.lint
 ROOT = Path(__file__).resolve().parents[3]
 EXIT_KIT = "cli/exits/exit_chain.py"  # must run with nothing but Python
 SERVER = "settlement/embedded/"
-TRANSPORTS = "settlement/_endpoints.py", "client/evm/rpc.py"
+TRANSPORTS = "settlement/endpoints.py", "client/evm/rpc.py"
 # These talk to one address without failover: a signer, a local chain, or the one under diagnosis.
 SINGLE_REQUESTS = (
     "routing/wallets/signers.py",

@@ -27,7 +27,7 @@ def test_only_the_broadcast_steps_of_the_sequence_send_transactions():
         "devnet/outside/chain.py",  # sets up a development chain
         "features/crosschain/client/chains/evm_endpoints.py",
         "routing/execution/outbox.py",
-        "settlement/_sender.py",
+        "settlement/sender.py",
     ], "send with evm.sending.Transaction"
 
 

@@ -47,7 +47,7 @@ def ethereumjs(rules, block_gas=BLOCK_GAS, call_gas=CALL_GAS):
         subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process,
         pytest.MonkeyPatch.context() as patch,
     ):
-        patch.setattr("outcry.settlement._endpoints.ANSWER_TIMEOUT_S", ANSWER_TIMEOUT_S)
+        patch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", ANSWER_TIMEOUT_S)
         yield f"http://127.0.0.1:{int(process.stdout.readline())}"
 
 

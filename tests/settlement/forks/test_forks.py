@@ -15,10 +15,10 @@ from outcry.primitives.evm.gas import EXECUTION_GAS_MAX, gas_limit
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Chain, Deployer, Gift, Order, Payouts, dev_key, inspect
 from outcry.settlement._payouts import PAYOUTS_PER_TRANSACTION_MAX
-from outcry.settlement._sender import Call
 from outcry.settlement.faults import GasMoneyMissing, VaultTooLarge
 from outcry.settlement.pool import GRACE_S, collect_call, present_call
 from outcry.settlement.publication import PublishedWithdrawal
+from outcry.settlement.sender import Call
 from tests.providers import SEND, Manners, Told
 from tests.settlement.books import Books
 from tests.settlement.conftest import USD, Bench, evm_here

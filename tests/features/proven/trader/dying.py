@@ -8,7 +8,7 @@ from pathlib import Path
 from outcry.cli.main import main
 from outcry.features.proven.client.steps import Steps
 from outcry.features.states.settlement.connection import EvmConnection
-from outcry.settlement._sender import Sender
+from outcry.settlement.sender import Sender
 
 PASSED = Path("passed-points")
 _record = ContextVar("record", default=None)

@@ -14,8 +14,8 @@ from outcry.features.states.settlement.state import AuthoredRun
 from outcry.features.states.types.blocks import AuthorizedSlot
 from outcry.features.states.types.ledger import StateLedger
 from outcry.features.states.types.slots import Source, Target
-from outcry.settlement._sender import Sender
 from outcry.settlement.faults import PreparedUnusable
+from outcry.settlement.sender import Sender
 from tests.features.states.world import DAY, ETH, FUNDS, USD
 
 pytestmark = pytest.mark.long

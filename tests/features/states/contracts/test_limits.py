@@ -80,7 +80,7 @@ def dearest_block(rig, puppet, state, pieces, first_author):
 @pytest.mark.parametrize("rules", forks())
 def test_deployment_and_the_dearest_block_claim_and_share_fit_a_transaction(rules, monkeypatch):
     """Under Amsterdam the gas beyond 2^24 pays only for new state."""
-    monkeypatch.setattr("outcry.settlement._endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
+    monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
     gas_max = EXECUTION_GAS_MAX - SPARE_GAS if rules == "osaka" else CALL_GAS
     with ethereumjs(rules) as url, RemoteEvm(url, gas_max) as evm:
         rig = Rig(evm, full_sized_keys())

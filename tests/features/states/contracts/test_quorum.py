@@ -194,7 +194,7 @@ def test_a_quorum_adds_the_gas_that_sizing_expects(rig, validators):
 @pytest.mark.full
 @pytest.mark.parametrize("rules", forks())
 def test_the_calls_of_the_largest_set_fit_a_transaction(rules, monkeypatch):
-    monkeypatch.setattr("outcry.settlement._endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
+    monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
     gas_max = EXECUTION_GAS_MAX if rules == "osaka" else CALL_GAS
     with ethereumjs(rules) as url, RemoteEvm(url, gas_max) as evm:
         print(rules, gas_of(Rig(evm, full_sized_keys()), VALIDATORS_ITEMS_MAX))

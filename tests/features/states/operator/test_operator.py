@@ -63,7 +63,7 @@ def test_a_commit_that_was_signed_before_a_kill_is_not_signed_again(world, rig, 
         raise Killed
 
     with monkeypatch.context() as patch:
-        patch.setattr("outcry.settlement._sender.Sender._broadcast", kill)
+        patch.setattr("outcry.settlement.sender.Sender._broadcast", kill)
         with pytest.raises(Killed):
             rig.take("build", "commit")
     rig.restart()

@@ -23,8 +23,8 @@ from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, EMPTY_ACCUMULATOR, entry_accumulator
 from outcry.settlement._pace import Pace
 from outcry.settlement._posted import COMMITTED, read_posted
-from outcry.settlement._reading import BlockId, Event, Log, LogReader, read_block, view
 from outcry.settlement.faults import ChainBehind, ChainContradiction
+from outcry.settlement.reading import BlockId, Event, Log, LogReader, read_block, view
 from outcry.settlement.rollups import LAST_ROLLUP
 
 log = structlog.get_logger(__name__)

@@ -23,9 +23,7 @@ from outcry.evm.refusals import is_nonce_taken
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.gas import PROBE_GAS_PRAGUE, gas_limit, probe
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._endpoints import Endpoints
-from outcry.settlement._reading import RpcRefused, ask, integer
-from outcry.settlement._signing import LocalKey, TransactionKey, signed
+from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import (
     ChainFault,
     ChainUnreachable,
@@ -34,6 +32,8 @@ from outcry.settlement.faults import (
     TransactionReverted,
     TransactionUnmined,
 )
+from outcry.settlement.reading import RpcRefused, ask, integer
+from outcry.settlement.signing import LocalKey, TransactionKey, signed
 
 log = structlog.get_logger(__name__)
 
