@@ -157,8 +157,9 @@ class Sending(SendingAccount):
                 "another program sends transactions with the same key; stop it, then repeat this"
             ) from None
         except BaseException:
-            with self._found_later(transaction.recorded):
-                raise
+            if transaction.recorded is not None:
+                self._notes.release(transaction.recorded)  # the next call continues it
+            raise
 
     def _transaction(
         self, wanted: str, note: PendingTransaction | None = None
