@@ -6,7 +6,7 @@ mixes from two forks are noticed, whatever it does. What was verified stays: onl
 reorganisation takes it back.
 
 When nothing happened, a refresh is one `eth_getBlockByNumber`; when there is a new block without
-entries, one `eth_call` more. A ledger that is `thrifty` asks less often: see `_pace`.
+entries, one `eth_call` more. A ledger that is `thrifty` asks less often: see `evm.polling`.
 """
 
 import threading
@@ -19,9 +19,9 @@ import msgspec
 import structlog
 from web3 import Web3
 
+from outcry.evm.polling import Pace
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, EMPTY_ACCUMULATOR, entry_accumulator
-from outcry.settlement._pace import Pace
 from outcry.settlement._posted import COMMITTED, read_posted
 from outcry.settlement.faults import ChainBehind, ChainContradiction
 from outcry.settlement.reading import BlockId, Event, Log, LogReader, read_block, view

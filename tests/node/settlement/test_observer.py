@@ -13,12 +13,12 @@ from trio.testing import MockClock
 
 from outcry.consensus.replica.reporter import Reporter
 from outcry.consensus.report import OBSERVATION_BYTES_MAX, decode_link
+from outcry.evm.polling import POLL_S
 from outcry.exchange import BlockInput, EntryKind, Observation
 from outcry.node.settlement.observer import Observer
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
-from outcry.settlement._pace import POLL_S
 from outcry.settlement.compile import ROOM
 from tests.exchange.world import World
 

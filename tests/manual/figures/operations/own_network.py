@@ -3,11 +3,11 @@ runs its steps."""
 
 from outcry.cli.doctor.fee_checks import DECIMALS_MAX
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
+from outcry.evm.polling import POLL_S
 from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.config import OWN_CHAIN_POLL_MS
 from outcry.node.genesis.pool import FEES_PER_DAY, FEES_PER_TOKEN
-from outcry.settlement._pace import POLL_S
 from tests.node.test_thrift import REQUESTS_PER_DAY_MAX
 from tests.test_tidy import ROOT
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from outcry.settlement._pace import POLL_S, Pace
+from outcry.evm.polling import POLL_S, Pace
 
 DAY_S = 86_400
 
