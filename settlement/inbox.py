@@ -19,7 +19,7 @@ import msgspec
 import structlog
 from web3 import Web3
 
-from outcry.evm.polling import Pace
+from outcry.evm.polling import ConfirmationSchedule
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, EMPTY_ACCUMULATOR, entry_accumulator
 from outcry.settlement._posted import COMMITTED, read_posted
@@ -92,7 +92,7 @@ class InboxLedger:
         self._confirmations = confirmations
         self._lock = threading.Lock()
         self._logs = LogReader(web3, vault)
-        self._pace = Pace() if is_thrifty else None
+        self._pace = ConfirmationSchedule() if is_thrifty else None
         self._newest: tuple[int, bytes, int] | None = None
         self._has_past = True  # the endpoint knows the state of blocks that are deep enough
         self._head: BlockId | None

@@ -8,7 +8,6 @@ The sender of a rollup block has the vault pay its withdrawals, too, and gets th
 A node that is no validator only watches what the vault has.
 """
 
-import math
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
@@ -17,6 +16,7 @@ import structlog
 import trio
 
 from outcry import settlement
+from outcry.evm.polling import IDLE_READ_S, IdleBackoff
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.members import Members
@@ -32,7 +32,6 @@ from outcry.storage import QUERY_ROWS_MAX, Index
 log = structlog.get_logger(__name__)
 
 POLL_MS = 1_000  # how often to look whether there is something to do
-LOOK_S_MAX = 120.0  # the vault is polled this often where nothing tells of news and calls count
 PAYOUTS_LATE_MAX = 64  # older withdrawals are not looked for after an absence
 
 
@@ -75,7 +74,7 @@ class Anchor:
         self._turn_ms = turn_ms
         self._may_send = may_send
         self._turns_from_s = 0.0
-        self._looked_s = -math.inf
+        self._backoff = IdleBackoff(IDLE_READ_S)
         self._seen: tuple[int, int] | None = None
         self._sent = self._failures = 0
         self.committed_height = 0
@@ -135,11 +134,12 @@ class Anchor:
         item, seen, now = self._rollups.next_one(), self._chain.rollups_seen, trio.current_time()
         if (
             seen == self._seen
-            and now < self._looked_s + LOOK_S_MAX
+            and not self._backoff.is_due(now)
             and (item is None or not self._is_my_turn(item))
         ):
             return False
-        self._seen, self._looked_s = seen, now
+        self._seen = seen
+        self._backoff.note_poll(now)
         return True
 
     async def step(self) -> None:

@@ -1,5 +1,6 @@
 """An operator's reads and transactions. They block, and each can be repeated after a crash."""
 
+from functools import cached_property
 from pathlib import Path
 from typing import Final
 
@@ -39,10 +40,15 @@ class OperatorCalls(StateUpkeep):
         """Whether another holder of seats may soon lead."""
         state, by_stake = self._state, self._chain.by_stake
         return (
-            height % TURN_BLOCKS >= TURN_BLOCKS - HANDOVER_BLOCKS
-            and state.standing().terms.operators == by_stake.address
+            _is_handover(height)
+            and self._has_turns
             and by_stake.read("total", state.number) > state.seats(self._wallet.address)
         )
+
+    def has_turn_changed(self, before: int, height: int) -> bool:
+        """Whether a turn, or the handover at its end, has begun between two heights."""
+        phases = {(one // TURN_BLOCKS, _is_handover(one)) for one in (before, height)}
+        return len(phases) > 1 and self._has_turns
 
     def commit(self, block: StateBlock) -> None:
         """Commit a block, by the same transaction however often this is called."""
@@ -51,6 +57,10 @@ class OperatorCalls(StateUpkeep):
         for earlier in set(self._folder.glob("commit-*.json")) - {record}:
             earlier.unlink()
         self._chain.send(call, record)
+
+    @cached_property
+    def _has_turns(self) -> bool:
+        return self._state.standing().terms.operators == self._chain.by_stake.address
 
     def _has_bond(self) -> bool:
         return self._state.bond(self._wallet.address) >= self._state.standing().terms.bond
@@ -63,3 +73,7 @@ class OperatorCalls(StateUpkeep):
             signature = self._wallet.sign(run_digest(self._state, author, block.words, nonce))
             runs.append(AuthoredRun(author, 0, len(block.words), nonce, signature))
         return runs
+
+
+def _is_handover(height: int) -> bool:
+    return height % TURN_BLOCKS >= TURN_BLOCKS - HANDOVER_BLOCKS

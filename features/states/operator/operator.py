@@ -19,6 +19,7 @@ from typing import Final, NamedTuple
 import trio
 
 from outcry.evm import needs
+from outcry.evm.polling import IDLE_POLL_S, IDLE_READ_S, IdleBackoff
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.features.states.api import OperatorStatus
 from outcry.features.states.lib.faults import BlockUnprovable, ProversStalled
@@ -94,6 +95,8 @@ class StateOperator(Closing):
         self._obstacle, self._is_turn_ending, self._breaks = "", False, (0, False)
         self._counts, self._entered, self._registered = deque[_Counts](), 0, 0
         self._author, self._workers, self._proofs = 0, 0, dict[int, list[bytes]]()
+        self._reads = IdleBackoff(0 if state.chain.chain_id in DEVELOPMENT_CHAINS else IDLE_READ_S)
+        self._checks = IdleBackoff(IDLE_POLL_S)
 
     def close(self) -> None:
         """Close the store."""
@@ -167,7 +170,9 @@ class StateOperator(Closing):
                     nursery.start_soon(prove, block, proving.setdefault(block, trio.CancelScope()))
 
         async def produce() -> None:
-            await self.follow()
+            if await self._is_read_due():
+                await self.follow()
+                self._reads.note_poll(trio.current_time())
             await self.revert()
             await self.build()
             self._workers = provers.statistics().workers
@@ -257,6 +262,30 @@ class StateOperator(Closing):
                     self._say(f"{fault.code}, trying again: {fault.sentence}")
                 said = fault.code
             await trio.sleep(POLL_S)
+
+    async def _is_read_due(self) -> bool:
+        """Whether to follow the chain now. An idle operator first checks cheaply for news."""
+        now_s = trio.current_time()
+        if self._has_work():
+            self._reads.note_activity(now_s)
+        if self._reads.is_due(now_s):
+            self._checks.note_poll(now_s)
+            return True
+        if not self._checks.is_due(now_s):
+            return False
+        self._checks.note_poll(now_s)
+        return await in_thread(self._has_news)
+
+    def _has_work(self) -> bool:
+        history = self.history
+        is_read = self.desk.is_open and history.head == self._head  # not after a failed read
+        has_intake = self._entered < len(history.inbox) or self._registered < len(history.orders)
+        has_blocks = bool(history.pending or self._backlog())
+        return not is_read or has_blocks or (has_intake and not self._obstacle)
+
+    def _has_news(self) -> bool:
+        before, height = self._head.number, self._state.chain.head().number
+        return self._calls.has_turn_changed(before, height) or self._follower.has_new_logs(height)
 
     async def _note_head(self) -> None:
         """Note what a new head means for the own blocks, and whether more can be committed."""

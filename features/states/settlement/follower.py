@@ -57,6 +57,8 @@ class StateFollower:
         self._spans: list[_Span] = []
         self._tip: _Span | None = None  # the last that was read, even if it is not worth saving
         self._trusted = self._applied = self._checked = 0  # spans, spans, final blocks
+        self._topics: list[str | list[str]] = [[*EVENTS], f"0x{state.number:064x}"]
+        self._peeked = 0  # the last block in which `has_new_logs` has found nothing
         self.history = StateHistory(state.domain)
         self._load()
 
@@ -77,6 +79,17 @@ class StateFollower:
                 self._accept(head)
                 return self.history
         raise ChainContradiction("its newest blocks keep changing")
+
+    def has_new_logs(self, height: int) -> bool:
+        """Whether there are logs up to this height that `sync` has not read. Errors: `ChainFault`.
+
+        This usually takes one request. Only `sync` notices omitted logs and reorganisations.
+        """
+        first = max(self._peeked, self.history.head.number) + 1
+        if any(logs for _, logs in self._reader.spans(self._topics, first, height)):
+            return True
+        self._peeked = height
+        return False
 
     def check_owner(self, account: int) -> None:
         """Compare an account's owner with the contract's: `sync` only counts them.
@@ -109,8 +122,7 @@ class StateFollower:
     def _read(self, head: BlockId, on_progress: Progress | None) -> int:
         """Fetch the logs up to the head, and return of how many blocks."""
         first = self._tip.last + 1 if self._tip else self._first
-        topics = [[*EVENTS], f"0x{self._state.number:064x}"]
-        for last, logs in self._reader.spans(topics, first, head.number):
+        for last, logs in self._reader.spans(self._topics, first, head.number):
             self._tip = self._span(last, head, logs)
             if logs or last - self._tip.first >= QUIET_BLOCKS_MAX:
                 self._save(self._tip)

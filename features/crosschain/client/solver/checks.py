@@ -11,6 +11,7 @@ from outcry.exchange.types.service_prices import DOLLAR
 from outcry.features.crosschain.client.solver.ledger import AcceptedSwap, SolverLedger
 from outcry.features.crosschain.client.solver.quoting import PairState, QuotedPair, Quoter
 from outcry.features.crosschain.client.solver.settings import SolverSettings
+from outcry.features.crosschain.client.solver.stock import StockCache
 from outcry.features.crosschain.client.watch import check_clock
 from outcry.features.crosschain.types.locks import LOCKS_PER_BOND, PENALTY_PARTS
 from outcry.features.crosschain.types.messages import RefusalReason
@@ -43,10 +44,10 @@ class RequestChecks:
         self.sheets: list[QuoteSheet] = []
         self.opened: set[LockTerms] = set()
 
-    async def available(self, pair: QuotedPair) -> PairState:
+    async def available(self, pair: QuotedPair, cache: StockCache | None = None) -> PairState:
         """A pair's state, less what the swaps need that were open before or after reading it."""
         opened, before = set(self.opened), self._ledger.open_swaps()
-        state = await Quoter(self._trader, self._settings).read(pair)
+        state = await Quoter(self._trader, self._settings).read(pair, cache)
         swaps = before | self._ledger.open_swaps()
         return state.less(opened | {swap.terms for swap in swaps.values()}, opened)
 

@@ -21,6 +21,7 @@ from outcry.features.crosschain.client.chains.base import ChainAsset, OtherChain
 from outcry.features.crosschain.client.chains.settings import find_chain
 from outcry.features.crosschain.client.solver.faults import PairUnpriced
 from outcry.features.crosschain.client.solver.settings import SolverSettings
+from outcry.features.crosschain.client.solver.stock import StockCache, read_stock
 from outcry.features.crosschain.types.quotes import SolverQuote
 from outcry.features.crosschain.types.terms import ACCOUNT_FEE, LOCK_FEE, LockTerms, SwapDirection
 
@@ -191,12 +192,11 @@ class Quoter:
     def __init__(self, trader: Trader, settings: SolverSettings) -> None:
         self._trader, self._settings = trader, settings
 
-    async def read(self, pair: QuotedPair) -> PairState:
+    async def read(self, pair: QuotedPair, cache: StockCache | None = None) -> PairState:
         """A pair's state now. Errors: `PairUnpriced`; those of the node and the chain."""
         trader, chain, asset = self._trader, pair.chain, pair.asset
-        coin = await chain.balance(chain.address, "")
-        there = await chain.balance(chain.address, asset.address) if asset.address else coin
-        gas, gas_asset = await chain.transfer_cost(asset.address), chain.settings.assets[0]
+        there, coin, gas = await (cache.read() if cache else read_stock(chain, asset))
+        gas_asset = chain.settings.assets[0]
         gas_usd = gas * await self._value(gas_asset.token) / 10**gas_asset.decimals
         unit_usd = await self._value(pair.token.symbol) / 10**pair.token.decimals
         account, hedge_stock = await trader.account(trader.address), 0

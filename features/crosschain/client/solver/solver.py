@@ -28,6 +28,7 @@ from outcry.features.crosschain.client.solver.hedging import Hedge
 from outcry.features.crosschain.client.solver.ledger import AcceptedSwap, SolverLedger, SwapEnd
 from outcry.features.crosschain.client.solver.quoting import PairState, QuotedPair, find_pairs
 from outcry.features.crosschain.client.solver.settings import SolverSettings
+from outcry.features.crosschain.client.solver.stock import StockCache
 from outcry.features.crosschain.client.swaps import CrosschainSwap
 from outcry.features.crosschain.client.watch import LockWatch
 from outcry.features.crosschain.lib.shares import KeyShare
@@ -102,10 +103,14 @@ class Solver:
         self._carried: set[LockTerms] = set()
         self._published: QuoteSheet | None = None
         self._cursor = 0
+        self._stocks: dict[QuotedPair, StockCache] = {}  # only while it runs
 
     async def run(self) -> None:
         """Work until cancelled, and then withdraw the quotes. Errors: `SolverRunning`."""
         with self._store.locked(self._ledger_name):
+            for pair in self.pairs:
+                count = sum(other.chain is pair.chain for other in self.pairs)
+                self._stocks[pair] = StockCache(pair.chain, pair.asset, count)
             try:
                 async with trio.open_nursery() as nursery:
                     repeat = partial(nursery.start_soon, self._repeat)
@@ -115,6 +120,7 @@ class Solver:
                     repeat("sweeps", self.check_sweeps, QUOTE_INTERVAL_S)
                     repeat("reminders", self.remind, QUOTE_INTERVAL_S)
             finally:
+                self._stocks.clear()
                 await self._stop()
 
     # ---- quotes -------------------------------------------------------------------------------
@@ -125,12 +131,14 @@ class Solver:
             advice = f"deposit some {self._trader.stake_token.symbol} beyond the bond"
             self._say_rarely("error", f"no quotes: each lock costs a fee; {advice}", code=None)
             return []
+        for terms in self._carried | self._checks.opened:
+            self._note_activity(terms)
         states = {}
 
         async def read(pair: QuotedPair) -> None:
             with self._guard(str(pair)), trio.fail_after(READ_TIMEOUT_S):
                 await pair.chain.check_endpoints()
-                states[pair] = await self._checks.available(pair)
+                states[pair] = await self._checks.available(pair, self._stocks.get(pair))
 
         async with trio.open_nursery() as nursery:
             for pair in self.pairs:
@@ -161,6 +169,12 @@ class Solver:
             self._say("quotes", f"{len(quotes)} published", count=len(quotes))
         return sheet
 
+    def _note_activity(self, terms: LockTerms) -> None:
+        """Read the stock on a swap's chain at the full rate."""
+        for pair, stock in self._stocks.items():
+            if pair.chain.settings.id == terms.chain:
+                stock.backoff.note_activity(trio.current_time())
+
     # ---- requests -----------------------------------------------------------------------------
 
     async def answer(self, relayed: RelayedRequest) -> SwapRunner | RefusalReason | None:
@@ -190,6 +204,7 @@ class Solver:
         # A lock that the ledger lacks is from another machine, which may have paid.
         if await trader.crosschain.lock(lock_id) or not self.ledger.claim(lock_id, terms):
             return None
+        self._note_activity(terms)
         if declined := await self._check(terms, own):
             reason = declined.reason
             self._say("refused", str(declined), lock=_hex(lock_id), reason=reason)

@@ -7,6 +7,7 @@ from typing import Final
 
 import trio
 
+from outcry.evm.polling import POLL_S, IdleBackoff
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.service.duties import jobs
@@ -32,8 +33,8 @@ from outcry.primitives.runtime.threads import in_thread
 from outcry.primitives.runtime.ticks import next_tick
 from outcry.settlement.faults import ChainFault
 
-POLL_MS: Final = 4_000  # between two steps, unless `[evm]` has a fixed `poll_ms`
-IDLE_POLLS: Final = 8  # while nothing is under way, one of so many steps reads the chain
+IDLE_S: Final = 60  # between two reads of the chain while nothing is under way
+IDLE_POLLS: Final = 8  # the same as a multiple of `poll_ms`, if `[evm]` has a fixed one
 LOGS_S_MAX: Final = 600  # the logs are read this often even without news
 MISSING_S_MAX: Final = 60  # for which the confirmed chain may lack a final block; then E892
 RECORDED_POLL_S: Final = 0.02
@@ -53,10 +54,13 @@ class StateOperation:
     ) -> None:
         self._node, self._ledger, self._quorum = node, ledger, quorum
         self._signatures, self._health = signatures, health
-        self._poll_s = (node.config.evm.fixed_poll_ms or POLL_MS) / 1_000
+        self._poll_s, self._backoff = POLL_S, IdleBackoff(IDLE_S)
+        if fixed_ms := node.config.evm.fixed_poll_ms:
+            self._poll_s = fixed_ms / 1_000
+            self._backoff = IdleBackoff(IDLE_POLLS * self._poll_s, active_s=0)
         self.confirmed: ConfirmedView | None = None
         self._handed: tuple[int, ...] = ()  # the serials whose drafts the worker has
-        self._head_s = self._logs_s = -math.inf
+        self._logs_s = -math.inf
         self._missing_s = math.inf  # since when the chain lacks a final block
         self.provers = ValidatorProvers(node.config, quorum.chain.plan.keys, health)
         self.head: HeadView | None = None
@@ -84,7 +88,7 @@ class StateOperation:
             runner = JobRunner(node, *parts, nursery)
             while True:
                 try:
-                    if not (node.is_behind or self._may_skip()):
+                    if not node.is_behind and self._is_step_due():
                         await self._step(calls, worker, runner)
                         await self.check_terms()
                         self._health.clear(self)
@@ -93,7 +97,8 @@ class StateOperation:
                 await next_tick(self._poll_s)
 
     async def _step(self, calls: ValidatorCalls, worker: MirrorWorker, runner: JobRunner) -> None:
-        node, self._head_s = self._node, trio.current_time()
+        node = self._node
+        self._backoff.note_poll(trio.current_time())
         head = self.head = await in_thread(calls.head)
         if head.has_bond and not self._quorum.chain.plan.has_development_keys:
             self.provers.wanted.set()  # large keys take longer to load than a turn lasts
@@ -134,12 +139,12 @@ class StateOperation:
                 f"the chain has not confirmed block {self._ledger.backlog.final}"
             )
 
-    def _may_skip(self) -> bool:
-        """Whether nothing is under way, and the chain was read lately."""
-        head, ledger = self.head, self._ledger
-        if head is None or ledger.backlog.cut or self._has_news(head):
-            return False
-        return trio.current_time() < self._head_s + IDLE_POLLS * self._poll_s
+    def _is_step_due(self) -> bool:
+        """Whether something is under way, or the chain has not been read for a while."""
+        now_s = trio.current_time()
+        if self._ledger.backlog.cut:
+            self._backoff.note_activity(now_s)
+        return self._backoff.is_due(now_s) or self.head is None or self._has_news(self.head)
 
     def _has_news(self, head: HeadView) -> bool:
         """Whether the worker may find anything else than the last time."""
