@@ -39,6 +39,7 @@ from tests.sizes import sized
 
 pytest_plugins = [
     "outcry.testing",
+    "tests.endpoint_limits",
     "tests.forking.plugin",
     "tests.node_logs",
     "tests.sampling.plugin",

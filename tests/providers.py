@@ -197,6 +197,7 @@ def provider(chain: str, manners: Manners) -> Iterator[str]:
                 pass
 
         server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        server.socket.listen(128)  # nginx opens a connection for each request
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.05})
         thread.start()
         try:

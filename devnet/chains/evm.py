@@ -23,7 +23,7 @@ USDC = ChainAsset("USDC", "0x5FbDB2315678afecb367f032d93F642f64180aa3", 6, "USD"
 @contextmanager
 def local_base(chain: EmbeddedChain, ports: Sequence[int] = (0, 0)) -> Iterator[ChainSettings]:
     """Serve a chain in threads of this process, with an endpoint on each port, and deploy USDC."""
-    rpc, faucet = Rpc(chain), Faucet(chain)
+    rpc, faucet = Rpc(chain, has_own_finality=True), Faucet(chain)
     with ExitStack() as stack:
         urls = tuple(stack.enter_context(serving(EvmServer(rpc, port, faucet))) for port in ports)
         if not chain.head_number:

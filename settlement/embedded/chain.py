@@ -144,6 +144,7 @@ class EmbeddedChain:
         genesis = backend.chain.get_canonical_block_by_number(0)
         self._lock = threading.Lock()
         self._ahead_s = 0
+        self._idle_since_s = time.monotonic()
         self.finality_s, self.tip_wei = 0.0, TIP_WEI
         self._mined_s: deque[float] = deque(maxlen=UNFINALIZED_BLOCKS_MAX)
         self._calls: OrderedDict[Any, bytes | Reverted] = OrderedDict()
@@ -245,6 +246,11 @@ class EmbeddedChain:
             self._seal(None)
             return self.head_number
 
+    def mine_if_idle(self, seconds: float) -> None:
+        """Mine an empty block if no block was begun for this long."""
+        if time.monotonic() >= self._idle_since_s + seconds:
+            self.mine()
+
     def advance(self, seconds: int) -> int:
         """Let the next block be later than the head by at least `seconds`.
 
@@ -305,6 +311,7 @@ class EmbeddedChain:
     # inside the lock
 
     def _begin(self) -> None:
+        self._idle_since_s = time.monotonic()
         self._chain.header = self._chain.create_header_from_parent(
             self._head, timestamp=self._next_time()
         )

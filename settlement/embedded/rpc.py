@@ -21,6 +21,7 @@ from outcry.settlement.embedded.chain import (
     Refused,
     Reverted,
 )
+from outcry.settlement.embedded.limits import current_limits
 from outcry.settlement.embedded.rendering import data, quantity
 from outcry.settlement.embedded.store import LOGS_ANSWERED_MAX, LogQuery, TooManyLogs
 
@@ -106,10 +107,13 @@ class JsonRpc:
 
 
 class Rpc(JsonRpc):
-    """The JSON-RPC methods of one embedded chain, and counters of what was asked."""
+    """The JSON-RPC methods of one embedded chain, within the `current_limits`.
 
-    def __init__(self, chain: EmbeddedChain) -> None:
-        self._chain = chain
+    If it `has_own_finality`, only the chain's `finality_s` says which blocks are finalized.
+    """
+
+    def __init__(self, chain: EmbeddedChain, *, has_own_finality: bool = False) -> None:
+        self._chain, self._has_own_finality = chain, has_own_finality
         self._methods = {
             "web3_clientVersion": self._client_version,
             "net_version": lambda _: str(chain.chain_id),
@@ -117,7 +121,7 @@ class Rpc(JsonRpc):
             "eth_chainId": lambda _: quantity(chain.chain_id),
             "eth_syncing": lambda _: False,
             "eth_accounts": lambda _: [data(a) for a in chain.accounts],
-            "eth_blockNumber": lambda _: quantity(chain.head_number),
+            "eth_blockNumber": lambda _: quantity(self._polled_head()),
             "eth_gasPrice": lambda _: quantity(chain.next_base_fee + chain.tip_wei),
             "eth_maxPriorityFeePerGas": lambda _: quantity(chain.tip_wei),
             "eth_feeHistory": self._fee_history,
@@ -144,7 +148,7 @@ class Rpc(JsonRpc):
 
     def _block_by_number(self, params: list[Any]) -> Any:
         _count(params, 1, 2)
-        number = self._number(params[0])
+        number = self._polled_head() if params[0] == "latest" else self._number(params[0])
         return self._block(number, params)
 
     def _block_by_hash(self, params: list[Any]) -> Any:
@@ -215,12 +219,12 @@ class Rpc(JsonRpc):
 
     def _storage(self, params: list[Any]) -> str:
         _count(params, 2, 3)
-        number = self._known(params[2] if len(params) > 2 else "latest")
+        number = self._with_state(params[2] if len(params) > 2 else "latest")
         return data(self._chain.storage(_bytes(params[0], 20), _word(params[1]), number))
 
     def _account_at(self, params: list[Any]) -> tuple[bytes, int]:
         _count(params, 1, 2)
-        return _bytes(params[0], 20), self._known(params[1] if len(params) > 1 else "latest")
+        return _bytes(params[0], 20), self._with_state(params[1] if len(params) > 1 else "latest")
 
     # transactions
 
@@ -243,7 +247,7 @@ class Rpc(JsonRpc):
 
     def _call(self, params: list[Any]) -> str:
         _count(params, 1, 3)
-        number = self._known(params[1] if len(params) > 1 else "latest")
+        number = self._with_state(params[1] if len(params) > 1 else "latest")
         request = _call_request(params[0])
         if len(params) > 2:
             request = msgspec.structs.replace(request, codes=_codes(params[2]))
@@ -251,7 +255,7 @@ class Rpc(JsonRpc):
 
     def _estimate(self, params: list[Any]) -> str:
         _count(params, 1, 2)
-        number = self._known(params[1] if len(params) > 1 else "latest")
+        number = self._with_state(params[1] if len(params) > 1 else "latest")
         return quantity(self._chain.estimate(_call_request(params[0]), number))
 
     def _logs(self, params: list[Any]) -> Any:
@@ -262,6 +266,8 @@ class Rpc(JsonRpc):
         else:
             first = self._number(wanted.get("fromBlock") or "latest")
             last = self._number(wanted.get("toBlock") or "latest")
+        if (blocks := current_limits().log_blocks) and last - first >= blocks:
+            raise RpcError(INVALID_REQUEST, f"eth_getLogs is limited to a range of {blocks} blocks")
         topics = wanted.get("topics") or []
         if not isinstance(topics, list) or len(topics) > TOPICS_MAX:
             _bad(f"topics are a list of at most {TOPICS_MAX}")
@@ -292,8 +298,22 @@ class Rpc(JsonRpc):
         if name in ("latest", "pending"):
             return self._chain.head_number
         if name in ("safe", "finalized"):
+            if (blocks := current_limits().finality_blocks) and not self._has_own_finality:
+                return max(0, self._chain.head_number - blocks)
             return self._chain.finalized_number
         return 0 if name == "earliest" else _quantity(name)
+
+    def _polled_head(self) -> int:
+        """The number of the newest block. An empty block that is due is mined first."""
+        if seconds := current_limits().empty_block_s:
+            self._chain.mine_if_idle(seconds)
+        return self._chain.head_number
+
+    def _with_state(self, name: Any) -> int:
+        number, states = self._known(name), current_limits().states
+        if states and number <= self._chain.head_number - states:
+            raise RpcError(SERVER_ERROR, "missing trie node: this state is not available")
+        return number
 
     def _known(self, name: Any) -> int:
         number = self._number(name)

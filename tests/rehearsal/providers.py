@@ -10,9 +10,11 @@ import httpx
 from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
 from outcry.settlement.anvil import BLOCK_GAS_LIMIT, find_anvil
 from tests.node.oracle.ticker_server import TickerServer
+from tests.providers import provider
 from tests.rehearsal.checks import WAIT_S_MAX, require, wait_for
 from tests.rehearsal.excerpts import ROOT
 from tests.rehearsal.internet import Internet, start_nginx
+from tests.settlement.manners import Ordinary
 
 CHAIN_ID = 1  # Ethereum's, so that nothing treats it as a development chain
 SLOTS_PER_EPOCH = 32  # a block is final after two epochs, as on Ethereum
@@ -23,7 +25,7 @@ _MINT, _MINTER, _BALANCE_OF, _DECIMALS = "0x40c10f19", "0x07546172", "0x70a08231
 
 
 class Chain:
-    """anvil with timed blocks and late finality, behind TLS like a provider's endpoint."""
+    """anvil with timed blocks and late finality, behind TLS and a provider's limits."""
 
     def __init__(self, internet: Internet, block_s: float) -> None:
         self._host = host = internet.public_host("chain")
@@ -35,7 +37,10 @@ class Chain:
             f"--slots-in-an-epoch={SLOTS_PER_EPOCH}",
         )
         internet.register(host, CHAIN_DOMAIN)
-        start_nginx(host, _site(CHAIN_DOMAIN, _ANVIL_URL))
+        self._provider = provider(_ANVIL_URL, Ordinary())
+        with host.network():  # its threads inherit the namespace, and serve until this process ends
+            limited_url = self._provider.__enter__()
+        start_nginx(host, _site(CHAIN_DOMAIN, limited_url))
         wait_for("anvil to answer", self._answers)
 
     def give_coins(self, owner: str, coins: int) -> None:

@@ -6,7 +6,17 @@ from typing import Any
 from eth_account.typed_transactions import TypedTransaction
 from hexbytes import HexBytes
 
-from tests.providers import SEND, Chain, Manners, Silence, Told
+from tests.endpoint_limits import ORDINARY
+from tests.providers import SEND, Chain, FewLogs, Manners, Silence, Told
+
+# The methods that read state, and which of their parameters names the block.
+BLOCK_PLACES = {
+    "eth_call": 1,
+    "eth_getBalance": 1,
+    "eth_getCode": 1,
+    "eth_getTransactionCount": 1,
+    "eth_getStorageAt": 2,
+}
 
 
 class Forgetful(Manners):
@@ -17,13 +27,28 @@ class Forgetful(Manners):
         self._blocks = blocks
 
     def answer(self, chain: Chain, method: str, params: list[Any]) -> Any:
-        if method == "eth_call" and len(params) > 1 and params[1] != "latest":
-            at = params[1]
+        place = BLOCK_PLACES.get(method, len(params))
+        if place < len(params) and (at := params[place]) not in ("latest", "pending"):
             if isinstance(at, dict):
                 at = chain("eth_getBlockByHash", at["blockHash"], False)["number"]
+            elif not at.startswith("0x"):
+                at = chain("eth_getBlockByNumber", at, False)["number"]
             if int(chain("eth_blockNumber"), 16) - int(at, 16) > self._blocks:
                 raise Told(-32000, "missing trie node 5c1e (path ) state 0x5c1e is not available")
         return chain(method, *params)
+
+
+class Ordinary(Manners):
+    """Limits the states and logs of any chain as the embedded chain does in tests."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._states = Forgetful(ORDINARY.states)
+        self._logs = FewLogs(blocks=ORDINARY.log_blocks, status=400, code=-32600)
+
+    def answer(self, chain: Chain, method: str, params: list[Any]) -> Any:
+        limit = self._logs if method == "eth_getLogs" else self._states
+        return limit.answer(chain, method, params)
 
 
 class HidesLogs(Manners):

@@ -21,6 +21,8 @@ from outcry.settlement.faults import (
 )
 from tests.settlement.books import Books
 
+pytestmark = pytest.mark.endpoint(empty_block_s=None)  # these tests count blocks
+
 ACCOUNT = b"\x11" * 20
 OWNER = checksum_address(ACCOUNT)
 

@@ -24,7 +24,8 @@ from outcry.settlement.faults import EvmStateUnusable
 from outcry.settlement.sender import Sender
 from tests.settlement.conftest import Evm
 
-pytestmark = pytest.mark.process
+# These tests count blocks.
+pytestmark = [pytest.mark.process, pytest.mark.endpoint(empty_block_s=None)]
 
 CHAIN_ID = 31_337
 BATCH_CALLS_MAX = 100

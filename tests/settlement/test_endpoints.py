@@ -33,6 +33,8 @@ from tests.settlement.manners import (
     Swallows,
 )
 
+pytestmark = pytest.mark.endpoint(empty_block_s=None)  # these tests count blocks
+
 RECEIPT = "eth_getTransactionReceipt"
 ALWAYS = 1 << 60
 TRANSFER_GAS = 21_000

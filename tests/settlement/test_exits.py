@@ -215,6 +215,7 @@ def shown(told):
     ],
 )
 @pytest.mark.process
+@pytest.mark.endpoint(states=None, log_blocks=None)
 def test_the_way_out_is_found_through_the_worst_endpoint(
     long_ago, alone, served, manners, questions
 ):

@@ -9,7 +9,8 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain
 from tests.settlement.conftest import Bench
 
-pytestmark = pytest.mark.process
+# These tests count blocks.
+pytestmark = [pytest.mark.process, pytest.mark.endpoint(empty_block_s=None)]
 
 OWNER = checksum_address(b"\x11" * 20)
 

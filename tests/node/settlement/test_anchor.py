@@ -126,6 +126,7 @@ async def test_when_one_does_not_send_the_next_takes_over(validators):
 
 
 @pytest.mark.long
+@pytest.mark.endpoint(empty_block_s=None)
 async def test_a_rollup_is_final_when_it_is_deep_enough(validators, evm):
     houses, (anchor, *_) = validators(confirmations=2)
     for house in houses:

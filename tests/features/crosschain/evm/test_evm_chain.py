@@ -14,6 +14,8 @@ from outcry.routing.chain import ContractCall
 from tests.features.crosschain.evm.scene import COIN, STIPEND
 from tests.providers import Told
 
+pytestmark = pytest.mark.endpoint(finality_blocks=None, empty_block_s=None)  # tests steer both
+
 long, full = pytest.mark.long, pytest.mark.full
 HUGE = hex(10**30)
 

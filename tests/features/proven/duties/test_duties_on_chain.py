@@ -190,6 +190,7 @@ def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_voi
 
 
 @pytest.mark.full
+@pytest.mark.endpoint(empty_block_s=None)
 def test_a_block_is_proved_at_once_and_final_only_after_its_confirmations(operate, monkeypatch):
     def patient(path):
         config = load_config(path)

@@ -7,7 +7,8 @@ from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.types.slots import Target
 from tests.features.states.world import HOUR, USD
 
-pytestmark = pytest.mark.long
+# These tests count blocks.
+pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
 
 
 def change_logs(monkeypatch, world, change):
@@ -39,6 +40,7 @@ def test_a_false_block_is_followed_until_its_revert(world):
     assert (history.reverts, history.final, history.ledger.root) == (1, 2, block.root)
 
 
+@pytest.mark.endpoint(log_blocks=None)
 def test_each_omitted_log_is_noticed_and_read_again(world, monkeypatch):
     world.open(world.alice, USD, 70)
     order = world.order(world.alice, USD, USD, 9, 9, target=Target.WALLET)

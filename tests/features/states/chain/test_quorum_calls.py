@@ -50,6 +50,7 @@ def test_a_repeated_deployment_adds_only_what_is_missing(quorum):
     assert [token.scale for token in quorum.state.tokens()] == [COIN_SCALE, 1]
 
 
+@pytest.mark.endpoint(empty_block_s=None)
 def test_an_impossible_plan_sends_nothing(world, plan, tmp_path):
     before = world.chain.head()
     for unfit in (plan, [2]), (plan._replace(inbox_fee=10**17), [0]):

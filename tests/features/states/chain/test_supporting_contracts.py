@@ -101,6 +101,7 @@ def test_an_auction_without_a_buyer_begins_again_and_stake_needs_none(world):
     assert burnt(world) == before + 10**12
 
 
+@pytest.mark.endpoint(empty_block_s=None)
 def test_the_owner_keeps_the_list(world):
     removal = world.state.set_operator(world.operator.address, is_listed=False)
     refuses(world.alice, removal, "not the list's owner")

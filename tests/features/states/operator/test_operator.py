@@ -133,6 +133,7 @@ def test_a_block_that_waits_pauses_orders_and_is_void_after_an_hour(world, rig):
 
 
 @pytest.mark.parametrize("limit", ["BACKLOG_SLOTS_MAX", "PROVER_SLOTS_MAX"])
+@pytest.mark.endpoint(empty_block_s=None)
 def test_the_inbox_waits_for_confirmations_and_for_the_backlog(world, rig, monkeypatch, limit):
     world.deposit(world.alice, USD, 1)
     rig.restart(confirmations=1)

@@ -47,6 +47,7 @@ def test_no_order_is_filled_before_it_begins_after_the_clock_is_set_back(world, 
     assert rig.view(taker).state == "matched"
 
 
+@pytest.mark.endpoint(empty_block_s=None)
 def test_a_payee_is_paid_only_once_its_account_is_confirmed(world, rig):
     rig.restart(confirmations=1)
     payee = world.open(world.carol)
