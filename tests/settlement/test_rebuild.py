@@ -10,6 +10,8 @@ from outcry.settlement.endpoints import ANSWER_BYTES_MAX
 from outcry.settlement.faults import ChainContradiction, PublicationInvalid, RootDiffers
 from tests.settlement.books import Books
 
+pytestmark = pytest.mark.endpoint(empty_block_s=None)  # these tests alter single answers
+
 ALICE, BOB, CAROL = (bytes([number]) * 20 for number in (1, 2, 3))
 
 

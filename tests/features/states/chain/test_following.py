@@ -60,6 +60,7 @@ def test_each_omitted_log_is_noticed_and_read_again(world, monkeypatch):
     assert follower.sync().ledger.account(1).balances[USD] == 61
 
 
+@pytest.mark.endpoint(log_blocks=None)  # it sets a limit of its own
 def test_a_new_follower_goes_on_from_a_torn_cache(world, tmp_path, monkeypatch):
     cache, asked, steps = tmp_path / "logs", [], []
     head = StateFollower(world.state, cache).sync().head
