@@ -8,7 +8,7 @@ from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.config import OWN_CHAIN_POLL_MS
 from outcry.node.genesis.pool import FEES_PER_DAY, FEES_PER_TOKEN
-from tests.node.test_thrift import REQUESTS_PER_DAY_MAX
+from tests.evm.idling import REQUESTS_PER_DAY_MAX
 from tests.test_tidy import ROOT
 
 _NUMBERS = {4: "four"}
