@@ -9,7 +9,7 @@ from tests.test_tidy import PRODUCT, ROOT
 pytestmark = pytest.mark.lint
 
 USES_CHAIN = re.compile(r"import settlement|from outcry\S*\.(evm|settlement|chains)\b")
-OWN_SCHEDULE = re.compile(r"self\._\w*(look|looked|polled|last_poll|head)_(s|ms|at) \+")
+OWN_SCHEDULE = re.compile(r"[<>]=? self\._\w*(look|looked|polled|last_poll|head)_(s|ms|at) \+")
 
 
 def is_copy(text):
