@@ -54,7 +54,7 @@ async def test_an_idle_validator_sends_few_requests(stopped, is_proven, clock, m
     config = load_config(layout.node("v0") / "config.toml")
     keys = load_keys(config.path(config.node.keystore), layout.passphrase.read_text())
     simulated_time = SimpleNamespace(monotonic=clock.current_time)
-    monkeypatch.setattr("outcry.settlement._inbox.time", simulated_time)
+    monkeypatch.setattr("outcry.settlement.inbox.time", simulated_time)
     simulation = Simulation(clock, monkeypatch)
     simulation.wait_for(Chain, "_run")
     simulation.wait_for(StateOperation, "_step")
