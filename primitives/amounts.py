@@ -48,7 +48,8 @@ def parse_units(amount: str | int | Decimal, decimals: int, units_max: int = AMO
             raise Malformed(f"the amount {quoted(str(amount))} is too large; give at most {most}")
         if 0 <= units <= units_max and units == units.to_integral_value():
             return int(units)
-    advice = "write a point, and no comma" if "," in str(amount) else "write one such as 12.5"
+    example = "12.5" if decimals else "12"
+    advice = "write a point, and no comma" if "," in str(amount) else f"write one such as {example}"
     raise Malformed(
         f"{quoted(str(amount))} is not an amount with at most {decimals} decimals; {advice}"
     )

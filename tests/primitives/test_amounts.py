@@ -36,3 +36,8 @@ def test_an_amount_that_is_not_a_whole_number_of_units_is_refused(text):
 def test_an_amount_that_is_too_large_is_refused_with_the_limit(text):
     with pytest.raises(Malformed, match=r"give at most 10$"):
         parse_units(text, 2, units_max=1_000)
+
+
+def test_the_advice_for_a_token_without_decimals_is_a_whole_number():
+    with pytest.raises(Malformed, match=r"such as 12$"):
+        parse_units("12.5", 0)
