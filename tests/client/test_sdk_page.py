@@ -15,6 +15,7 @@ from outcry.features.leases.types import LEASE_BYTES_MAX
 from outcry.features.notes.client.shielded_wallet import ShieldedWallet
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from tests.client.single_node import ROOT
+from tests.manual.comparison import Comparison
 
 PAGE = (ROOT / "docs" / "reference" / "sdk.md").read_text()
 
@@ -30,6 +31,7 @@ def test_the_reference_has_every_public_method(real: type) -> None:
     if real is Trader:
         namespaces = {"notes", "listings", "liquidity", "funds", "tokens", "routing", "crosschain"}
         namespaces |= {"marketplace", "credentials", "moderation", "pricing", "calls", "proven"}
+        namespaces |= {"states"}
         public = {released.get(name, name) for name in public - namespaces}
     entries = " ".join(line for line in PAGE.splitlines() if line.startswith("- `"))
     calls = re.findall(r"`(?:await |async with |with )?([\w.]+)[( `]", entries)
@@ -40,20 +42,22 @@ DAY_MS = 86_400_000
 
 
 @pytest.mark.parametrize(
-    "said",
+    ("method", "fact"),
     [
-        f"up to {ANSWER_BYTES_MAX >> 20} MiB",
-        f"Sign up to {ACTIONS_ITEMS_MAX} actions",
-        f"2 to {ACTIONS_ITEMS_MAX} limit orders",
-        f"a slice is traded every {SLICE_S_DEFAULT} seconds",
-        f"from {SWITCH_MS_MIN // 1_000} seconds to a day",
-        f"to {EXECUTED_DEADLINE_S:g}, or to {HEARD_DEADLINE_S:g} for a trader from `through_vault`",
-        f"at most {ACTIONS_BYTES_MAX:,} bytes",
-        f"larger than {LEASE_BYTES_MAX >> 30} GiB",
+        ("export", f"{ANSWER_BYTES_MAX >> 20} MiB"),
+        ("batch", f"{ACTIONS_ITEMS_MAX} actions"),
+        ("scale", f"2 to {ACTIONS_ITEMS_MAX} orders"),
+        ("twap", f"every {SLICE_S_DEFAULT} seconds, for a day"),
+        ("cancel_after", f"{SWITCH_MS_MIN // 1_000} seconds to a day"),
+        ("wait_executed", f"{EXECUTED_DEADLINE_S:g}, or to {HEARD_DEADLINE_S:g}"),
+        ("insist", f"{ACTIONS_BYTES_MAX} bytes"),
+        ("leases.lease_file", f"{LEASE_BYTES_MAX >> 30} GiB"),
     ],
 )
-def test_a_limit_in_the_reference_is_the_programs(said: str) -> None:
-    assert said in " ".join(PAGE.split())
+def test_a_limit_in_the_reference_is_the_programs(method: str, fact: str) -> None:
+    entries = re.split(r"\n(?=- `|#)", PAGE)
+    [entry] = [one for one in entries if re.match(rf"- `(await )?{method}\(", one)]
+    assert Comparison(" ".join(entry.split()), [fact]).missing == []
 
 
 def test_limits_in_words_are_the_programs() -> None:

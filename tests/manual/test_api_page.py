@@ -14,7 +14,7 @@ from outcry.node.api import topics
 from outcry.node.api.application import ROUTES
 from outcry.node.api.stream import CLOSE_CODES
 from outcry.node.config import ApiSection
-from tests.manual.pages import PAGES
+from tests.manual.pages import PAGES, paragraphs
 from tests.test_tidy import ROOT
 
 PAGE = PAGES["docs/programming/api.md"]
@@ -32,6 +32,12 @@ def rows(heading: str) -> dict[str, list[str]]:
 def named(cell: str) -> list[str]:
     """What a cell has in code marks."""
     return re.findall(r"`([^`]+)`", cell)
+
+
+def named_with(subject: str) -> list[list[str]]:
+    """Return the other names in code marks of each sentence that names `subject`."""
+    sentences = (named(one) for text in paragraphs(PAGE) for one in text.split(". "))
+    return [sorted({*names} - {subject}) for names in sentences if subject in names]
 
 
 def test_every_route_is_on_the_page() -> None:
@@ -55,14 +61,12 @@ def test_every_operation_has_a_row_with_its_answer() -> None:
 
 
 def test_the_fields_of_open_orders_are_those_of_the_channel() -> None:
-    [told] = re.findall(r"Open orders of an `account` have only ([^.]+)\.", PAGE)
-    assert named(told) == [*OpenOrderView.__struct_fields__]
+    assert sorted(OpenOrderView.__struct_fields__) in named_with("account")
 
 
 def test_a_book_of_the_stream_lacks_the_fields_that_the_page_names() -> None:
-    [told] = re.findall(r"A `book` has no ([^.]+)\.", PAGE)
     lacks = {*BookView.__struct_fields__} - {*BookData.__struct_fields__} - {"market", "height"}
-    assert {*named(told)} == lacks
+    assert sorted(lacks) in named_with("book")
 
 
 def test_every_way_to_close_a_stream_has_a_row() -> None:
