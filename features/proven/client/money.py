@@ -171,8 +171,8 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
     async def force_withdrawal(self, token: str) -> int:
         """Request a forced withdrawal of a token's entire balance through the contract.
 
-        Returns the deadline in seconds. If the withdrawal is not final by then, anyone can close
-        the state.
+        Returns the deadline as a Unix timestamp in seconds. If the withdrawal is not final by then,
+        anyone can close the state.
         """
         async with self._session.chain() as (owner, checked):
             return await in_thread(owner.force_withdrawal, str(checked.find(token)[0]))
