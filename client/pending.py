@@ -13,6 +13,7 @@ from contextlib import ExitStack, suppress
 
 import msgspec
 
+from outcry.aliases import keep_released_names
 from outcry.client.faults import RecordUnusable
 from outcry.client.store import RecordStore, wallet_store
 from outcry.primitives.evm.anchors import keccak
@@ -250,3 +251,6 @@ def _unusable(sentence: str) -> RecordUnusable:
 
 def _now_ms() -> int:
     return time.time_ns() // 1_000_000
+
+
+keep_released_names(__name__)

@@ -17,7 +17,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, ClassVar
 
-from outcry.aliases import RENAMED_HOOKS
+from outcry.aliases import keep_released_hooks
 from outcry.exchange.due import NEVER
 
 if TYPE_CHECKING:
@@ -72,9 +72,7 @@ class Feature:
 
     def __init_subclass__(cls) -> None:
         super().__init_subclass__()
-        for released, present in RENAMED_HOOKS.items():
-            if released in vars(cls):
-                setattr(cls, present, vars(cls)[released])
+        keep_released_hooks(cls)
 
     @classmethod
     def is_in(cls, _genesis: ExchangeGenesis) -> bool:
@@ -236,3 +234,6 @@ class Feature:
         Accounts, order books and all earlier features have been restored already.
         """
         raise AssertionError(f"{type(self).__name__} remembers nothing of {record}")
+
+
+keep_released_hooks(Feature)

@@ -30,3 +30,5 @@ if TYPE_CHECKING:  # a node, or `outcry --help`, does without the traders' part
     from outcry.client import *  # noqa: F403
 else:
     __getattr__, __dir__ = lazy_exports.same_as("outcry.client", __name__)
+
+aliases.keep_released_names(__name__)

@@ -4,7 +4,7 @@ import sys
 from collections.abc import Sequence
 from importlib import import_module
 from importlib.machinery import ModuleSpec
-from types import ModuleType
+from types import CodeType, ModuleType
 from typing import Final
 
 MOVED: Final = {
@@ -16,6 +16,15 @@ MOVED: Final = {
     "answers.resolutions": "features.staking.types.resolution_responses",
     "answers.stake_events": "features.staking.types.event_views",
     "answers.validators": "features.staking.types.responses",
+    "cli._all": "cli.whole_balance",
+    "cli._connect": "cli.connect",
+    "cli._elsewhere": "cli.other_balances",
+    "cli._option_groups": "cli.option_groups",
+    "cli._options": "cli.options",
+    "cli._output": "cli.output",
+    "cli._run": "cli.running",
+    "cli._shares": "cli.scores",
+    "cli._who": "cli.account_names",
     "cli.operating.ceremony": "features.states.cli.ceremony",
     "cli.state": "features.states.cli",
     "client.book": "client.markets.book",
@@ -106,6 +115,7 @@ MOVED: Final = {
     "privacy.loans": "features.loans.lib",
     "privacy.states": "features.states.lib",
     "privacy.wallet": "features.notes.lib",
+    "routing.records": "client.store",
     "settlement.states": "features.states.settlement",
     "states": "features.states",
     # For `from outcry.client.notes import purse`, which asks that package by its present name:
@@ -166,6 +176,14 @@ MOVED_NAMES: Final = {
 }
 """The names that have left a released module, by the module that has them now."""
 
+RENAMED: Final = {
+    "client.pending.LockedNotes": "LockedTransactions",
+    "client.pending.Note": "PendingTransaction",
+    "client.pending.Notes": "PendingTransactions",
+    "client.store.Records": "RecordStore",
+}
+"""The released names of classes, each with its present name in the same module."""
+
 RENAMED_HOOKS: Final = {
     "hear_beacon": "on_beacon",
     "hear_prices": "on_prices",
@@ -174,7 +192,7 @@ RENAMED_HOOKS: Final = {
     "in_care": "custodied_units",
     "look_back": "after_block",
 }
-"""The released names of `Feature` hooks, which a subclass can still override."""
+"""The released names of `Feature` hooks, which a subclass can still override and call."""
 
 _PREFIX: Final = "outcry."
 
@@ -195,7 +213,8 @@ class MovedModules:
     ) -> ModuleSpec | None:
         """None for all other modules."""
         if name.startswith(_PREFIX) and _present_name(name):
-            return ModuleSpec(name, self)  # type: ignore[arg-type]  # importlib.abc loads slowly
+            # Not a subclass of `Loader`, because importlib.abc loads slowly.
+            return ModuleSpec(name, self, origin=__file__)  # type: ignore[arg-type]
         return None
 
     def create_module(self, _spec: ModuleSpec) -> None:
@@ -205,6 +224,19 @@ class MovedModules:
         """Replace the placeholder by the module itself, so that its classes exist only once."""
         name = placeholder.__name__
         sys.modules[name] = import_module(_present_name(name))
+
+    def get_code(self, name: str) -> CodeType:
+        """Return the code that `python -m` runs for a moved module."""
+        call = f"run_module({_present_name(name)!r}, run_name='__main__', alter_sys=True)"
+        return compile(f"from runpy import run_module; {call}", name, "exec")
+
+
+def keep_released_hooks(feature: type) -> None:
+    """Give each hook that a class defines both its released and its present name."""
+    for released, present in RENAMED_HOOKS.items():
+        if hook := vars(feature).get(released) or vars(feature).get(present):
+            setattr(feature, released, hook)
+            setattr(feature, present, hook)
 
 
 def keep_released_names(module: str) -> None:
@@ -220,7 +252,10 @@ def keep_released_names(module: str) -> None:
     def find(name: str) -> object:
         if name in origins:
             return getattr(import_module(_PREFIX + origins[name]), name)
-        if f"{path}.{name}" in MOVED:
+        member = f"{module}.{name}".removeprefix(_PREFIX)
+        if member in RENAMED:
+            return members[RENAMED[member]]
+        if member in MOVED:
             return import_module(f"{module}.{name}")
         if own_getattr is not None:
             return own_getattr(name)
