@@ -14,10 +14,10 @@ from secrets import randbelow
 
 from outcry.client import amounts
 from outcry.client._owner import Owner
-from outcry.client.envelopes.renewal import Renewing
 from outcry.client.envelopes.sent import Sent
 from outcry.client.envelopes.submission import EXECUTED, LIFETIME_BLOCKS, Submission
 from outcry.client.faults import OrderRejected, RefusedByNode
+from outcry.client.orders.renewal import Renewing
 from outcry.client.pending import PendingTransaction
 from outcry.client.views import EnvelopeView, Status
 from outcry.exchange.envelope import (

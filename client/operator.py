@@ -2,7 +2,7 @@
 
 from outcry.client._features import TraderFeatures
 from outcry.client._owner import Owner
-from outcry.client.envelopes.renewal import Renewing
+from outcry.client.orders.renewal import Renewing
 from outcry.client.wallet import AUTHORIZED_S as AUTHORIZED_S
 from outcry.client.wallet import SCOPE_DEFAULT as SCOPE_DEFAULT
 

@@ -29,7 +29,6 @@ from outcry.client.amounts import milliseconds
 from outcry.client.background import beside, shielded_beside
 from outcry.client.envelopes.joiner import Joiner
 from outcry.client.envelopes.joining import JOIN_S, JOIN_S_MAX
-from outcry.client.envelopes.renewal import Renewal
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS, Submission, Submitter
 from outcry.client.envelopes.versions import VersionWatch
 from outcry.client.evm.chain import Chain
@@ -41,6 +40,7 @@ from outcry.client.operator import Operator
 from outcry.client.orders.hiding import check_order, commit_to, hide, send_reveal, wait_closed
 from outcry.client.orders.offers import Offers
 from outcry.client.orders.outcomes import Outcomes
+from outcry.client.orders.renewal import Renewal
 from outcry.client.orders.switch import keep_alive
 from outcry.client.talk import AllSaid, room_name, sign_talk
 from outcry.client.transport.http import BUSY_S, HttpStatistics, Nodes

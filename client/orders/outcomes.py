@@ -27,10 +27,10 @@ from outcry.client.envelopes.refusals import (
     order_of,
     subaccount_option,
 )
-from outcry.client.envelopes.renewal import Renewing
 from outcry.client.envelopes.submission import EXECUTED, NONCE_USED, Submission
 from outcry.client.namespace import Namespace
 from outcry.client.orders.joined import is_joined, own_orders, own_status
+from outcry.client.orders.renewal import Renewing
 from outcry.client.orders.results import OrderResult, PlacedOrder
 from outcry.client.transport.pages import back_to
 from outcry.client.transport.polling import poll
