@@ -90,6 +90,8 @@ class Outcome:
 class _Endpoint:
     url: str
     is_verified: bool = False
+    is_unfit: bool = False  # the last check found that it lacks a capability
+    outages: int = 0  # failures since its last answer, except for rate limits and queries for logs
     opens_at: float = -math.inf  # it is busy, and is not asked before this time
     rests_until: float = -math.inf  # it has failed, and is asked last until this time
     busy_pause_s: float = 0.0  # the last pause of its back-off
@@ -105,6 +107,7 @@ class _Call(Outcome):
     mismatch: Fault | None = None
     may_be_too_large: bool = False
     finished: set[_Endpoint] = field(default_factory=set)
+    behind: set[_Endpoint] = field(default_factory=set)
 
 
 class Failover:
@@ -159,10 +162,15 @@ class Failover:
                 if endpoint in call.finished or self._clock() >= deadline:
                     continue
                 if (yield from self._attempt(call, endpoint, method, params)):
-                    self._prefer(endpoint)
+                    if not (endpoint.is_unfit and self._is_preferred_sound()):
+                        self._prefer(endpoint)
                     return call
             if call.answer is not None:
                 waits_until = min(waits_until, self._clock() + REFUSED_WAIT_S_MAX)
+            elif cleared := {one for one in call.behind if not self._known_lag(one)}:
+                call.behind -= cleared
+                call.finished -= cleared
+                continue
             pause_s = self._pause_s(call, rounds, round_at, waits_until)
             if pause_s is None:
                 return self._give_up(call, method)
@@ -183,7 +191,9 @@ class Failover:
         """Test each endpoint for the `needs`, and leave the current one if it lacks any."""
         ready = self._ready()
         faults = yield Gather([self._unmet_need(one, needs) for one in ready])
-        usable = [one for one, fault in zip(ready, faults, strict=True) if fault is None]
+        for endpoint, fault in zip(ready, faults, strict=True):
+            endpoint.is_unfit = fault is not None
+        usable = [one for one in ready if not one.is_unfit]
         if usable and faults[0] is not None:
             self._prefer(usable[0])
         return EndpointCheck([*filter(None, faults)], len(self._endpoints))
@@ -203,6 +213,7 @@ class Failover:
             if blocks := (yield from self._blocks_behind(endpoint)):
                 self._on_event("endpoint_behind", endpoint=shown(endpoint.url), blocks=blocks)
                 call.reason = f"{shown(endpoint.url)} is {blocks} blocks behind"
+                call.behind.add(endpoint)
                 call.finished.add(endpoint)
                 return False
             is_asked = True
@@ -245,6 +256,9 @@ class Failover:
             call.reason += f"; to be asked again in {pause_s:.0f} s"
         return call
 
+    def _is_preferred_sound(self) -> bool:
+        return self._preferred.is_verified and not self._preferred.is_unfit
+
     def _prefer(self, endpoint: _Endpoint) -> None:
         with self._lock:
             if endpoint is not self._preferred:
@@ -273,9 +287,12 @@ class Failover:
         return endpoint.head is None or endpoint.head.age_at(self._clock()) >= HEAD_AGE_S_MAX
 
     def _known_lag(self, endpoint: _Endpoint) -> int:
+        """Return how far an endpoint is behind those that could take its place."""
         if (own := endpoint.head) is None:
             return 0
-        heads, now = [one.head for one in self._endpoints if one.head], self._clock()
+        fit = [one for one in self._endpoints if endpoint.is_unfit or not one.is_unfit]
+        heads = [one.head for one in fit if one.head and one.outages < ROUNDS_MAX]
+        now = self._clock()
         return max((one.number - own.number for one in heads if own.is_behind(one, now)), default=0)
 
     # Requests to one endpoint
@@ -316,7 +333,7 @@ class Failover:
         except (NoAnswer, Fault) as failure:
             self._note_failure(endpoint, method, failure)
             raise
-        endpoint.rests_until, endpoint.busy_pause_s = -math.inf, 0.0
+        endpoint.rests_until, endpoint.busy_pause_s, endpoint.outages = -math.inf, 0.0, 0
         if method == _BLOCK and "latest" in params:
             head = read_head(answer.get("result"), endpoint.head, self._clock(), time.time())
             endpoint.head = head or endpoint.head
@@ -347,6 +364,7 @@ class Failover:
                 endpoint.rests_until = self._clock() + self._rest_s
             if not isinstance(failure, NoAnswer) or failure.may_have_restarted:
                 endpoint.is_verified, endpoint.reached = False, 0
+                endpoint.outages += method != LOGS
         address = shown(endpoint.url)
         self._on_event("endpoint_failed", endpoint=address, method=method, fault=str(failure))
 

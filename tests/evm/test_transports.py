@@ -10,6 +10,7 @@ from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+import trio
 
 from outcry.client import faults as sdk_faults
 from outcry.client.evm.rpc import Rpc
@@ -303,3 +304,33 @@ async def test_a_check_leaves_an_unfit_endpoint_and_does_not_blame_a_busy_one(co
     client = connect(unfit, sound := Endpoint(), busy)
     [fault] = (await client.check([needs.STATE_OVERRIDES])).require_one()
     assert (fault.code, client.failover.current) == ("E697", sound.url)
+
+
+@pytest.mark.parametrize("failure", [http(403), http(502), error("no upstream", 500)])
+async def test_a_spare_that_only_claims_later_blocks_does_not_stop_a_quiet_chain(connect, failure):
+    client = connect(Endpoint(age_s=90), spare := Endpoint({HEAD: 99 * [failure]}, number=10**9))
+    assert [await client.call(HEAD), await client.call(HEAD)] == ["0x7", "0x7"]
+    assert spare.asked[HEAD] == 2
+
+
+async def test_one_failure_or_slow_logs_do_not_lead_back_to_a_frozen_endpoint(connect):
+    sound = Endpoint({HEAD: [http(403)]}, number=9, too_wide=http(504))
+    client = connect(frozen := Endpoint(age_s=900), sound)
+    assert await client.call(HEAD) == "0x9"
+    await client.blocks_with_logs(2, 9)
+    assert frozen.asked[LOGS] == 0
+
+
+async def test_an_unfit_spare_with_later_blocks_does_not_displace_the_only_fit_one(connect):
+    unfit = Endpoint({LOGS: 99 * [error("the method does not exist")]}, number=9)
+    client = connect(Endpoint(age_s=90), unfit)
+    await client.check([needs.logs_of(CONTRACT)])
+    assert await client.blocks_with_logs(6, 7) == [6, 7]
+
+
+async def test_an_unfit_spare_stands_in_for_a_busy_endpoint_only_during_its_pause(connect):
+    client = connect(Endpoint({HEAD: [http(429)]}), Endpoint({"eth_call": 9 * [result("0x")]}))
+    await client.check([needs.STATE_OVERRIDES])
+    await client.call(HEAD)
+    await trio.sleep(2 * failover.BUSY_PAUSE_S_MIN)
+    assert await client.call("eth_call") == "0x00"
