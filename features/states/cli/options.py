@@ -90,17 +90,16 @@ class ChainOptions:
         """Send a call. If that is interrupted, a repetition waits for the same transaction."""
         from outcry.client.store import RecordStore
         from outcry.features.states.settlement.faults import StateRecordUnusable
+        from outcry.settlement.sender import Sent
 
         store = RecordStore.of_files(self.records(chain), StateRecordUnusable)
+        store = replace(store, allow_unrecorded=allows_unrecorded())
         key = f"{sha256((call.to or b'') + call.data).hexdigest()}.json"
-        is_begun = replace(store, allow_unrecorded=allows_unrecorded()).get(key, dict) is not None
-        record = store.path(key) if is_begun or not allows_unrecorded() else None
-        if is_begun:
+        if store.get(key, Sent):
             say("continuing with the transaction of an interrupted command")
         with progress("waiting for the chain"), waiting_may_end("the same command"):
-            receipt = chain.send(call, record)
-        if record:
-            store.remove(key)
+            receipt = chain.send_recorded(call, store, key)
+        store.remove(key)
         return receipt
 
     def show(self, facts: Mapping[str, Any]) -> None:

@@ -154,6 +154,10 @@ class EvmConnection(Closing):
         """
         folder, key = (once.parent, once.name) if once else (None, "")
         records = RecordFolder(folder, has_header=False, suffix="", unusable=StateRecordUnusable)
+        return self.send_recorded(call, records, key)
+
+    def send_recorded(self, call: StateCall, records: RecordFolder, key: str) -> Receipt:
+        """Send a call as `send` does, but keep its record under a key of the given store."""
         sent, keep = _recorded(records, key, call), partial(records.put, key)
         if sent is None and call.to and call.takes:
             self.allow(call.to, *call.takes)
@@ -216,7 +220,9 @@ def _recorded(records: RecordFolder, key: str, call: StateCall) -> Sent | None:
         return None
     if sent.hashes[-1:] != [keccak(sent.raw)]:
         records.reject(key, "is damaged: the transaction does not match its hash")
+        return None
     wanted = call.to and checksum_address(call.to), "0x" + call.data.hex()
     if (sent.fields.get("to"), sent.fields.get("data")) != wanted:
         records.reject(key, "has another transaction, which may still be mined")
+        return None
     return sent

@@ -56,6 +56,7 @@ def test_a_devnet_needs_no_options(world, outcry, monkeypatch):
     with damaged(UP_DIRECTORY, records):
         assert "E766" in state(register)
     assert state(register)["state"] == 2
+    check_unrecorded_transactions(outcry, records)
     assert state("share 2") == {"consents": True, "other_consents": False}
     assert state("stake 2 --state 2")["seats"] == 2
     assert "--yes" in state("token add coin")
@@ -67,3 +68,18 @@ def test_a_devnet_needs_no_options(world, outcry, monkeypatch):
     world.advance(DAY)
     assert state(f"burner {usd} --buy 1 --yes")["held"] == "0"
     assert "closed: yes" in outcry("state", "close", "--yes").out
+
+
+def check_unrecorded_transactions(outcry, pattern):
+    """`--allow-unrecorded` still records what it can, and passes over any damaged record."""
+    words = "--allow-unrecorded", "state", "fee", "0.00005"
+    with patch.object(RecordStore, "remove", side_effect=KeyboardInterrupt):
+        outcry(*words[1:])
+    (file,) = UP_DIRECTORY.rglob(pattern)
+    for damage in json.dumps(json.loads(file.read_text()) | {"hashes": []}), "{}", "{":
+        file.write_text(damage)
+        assert "E766" in outcry(*words[1:]).err
+        assert outcry(*words).code == 0
+    with patch.object(RecordStore, "remove", side_effect=KeyboardInterrupt):
+        outcry(*words)
+    assert "continuing" in outcry(*words).err
