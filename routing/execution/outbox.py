@@ -140,17 +140,24 @@ class Outbox:
         of `prepare`, nothing was ever sent.
         """
         async with self._records.lock(f"senders/{signer.address.hex()}", PATIENCE_S):
-            return await _OutboxEntry(self, key, signer, prepare, delivery).outcome()
+            entry = _OutboxEntry(self, key, signer, prepare, delivery)
+            return await entry.outcome(self._settings.retry_s)
 
-    async def _offer(self, signed: SignedTransaction) -> str:
-        """Send the newest version; the refusal, if there is one."""
+    # The steps of `send`, which need its lock
+
+    def store(self, key: str, signed: SignedTransaction) -> None:
+        """Record durably what was signed under a key."""
+        self._records.put(f"transactions/{key}", signed)
+
+    async def offer(self, signed: SignedTransaction) -> str:
+        """Send the newest version, and return the refusal if there is one."""
         try:
             await self.endpoints(signed.is_private).rpc.call(SEND, to_hex(signed.raw))
         except ClientFault as fault:
             return fault.told()[0]
         return ""
 
-    async def _draft(
+    async def draft(
         self,
         key: str,
         sender: bytes,
@@ -248,10 +255,11 @@ class _OutboxEntry:
         self._transaction: Transaction[SignedTransaction] = Transaction(
             signer.sign_transaction, self._record, self._broadcast, outbox.find(key)
         )
+        self._drafted: SignedTransaction | None = None  # the newest draft, without any version
         self._reason, self._may_outbid = _UNMINED, False
         self._patience, self._deepest = trio.CancelScope(), 0
 
-    async def outcome(self) -> TransactionOutcome:
+    async def outcome(self, retry_s: float) -> TransactionOutcome:
         """Sign the transaction unless it is recorded, and follow it. See `Outbox.send`."""
         transaction = self._transaction
         signed = transaction.recorded or await transaction.add_version(await self._draft())
@@ -263,7 +271,7 @@ class _OutboxEntry:
                 self._confirmed,
                 self._resend,
                 first_s=0,
-                resend_s=self._outbox._settings.retry_s,
+                resend_s=retry_s,
                 on_wait=lambda: self._delivery.notify(f"{self._name()}: {self._reason}"),
             ):
                 self._store(msgspec.structs.replace(transaction.versions, outcome=outcome))
@@ -271,7 +279,7 @@ class _OutboxEntry:
         raise TradePending(f"{self._name()} is still open: {self._reason}")
 
     async def _confirmed(self, _is_resend_due: bool) -> TransactionOutcome | Pending:
-        signed, chain = self._transaction.versions, self._outbox._chain
+        signed, chain = self._transaction.versions, self._outbox.endpoints(is_private=False)
         try:
             head = await chain.head()
             if outcome := await self._outbox.finality.outcome(signed, head):
@@ -299,22 +307,23 @@ class _OutboxEntry:
 
     async def _draft(self) -> Fields:
         draft, earlier = await self._prepare(), self._transaction.recorded
-        fields, self._drafted = await self._outbox._draft(
+        fields, self._drafted = await self._outbox.draft(
             self._key, self._sender, draft, self._delivery, earlier
         )
         return fields
 
     def _record(self, earlier: SignedTransaction | None, raw: bytes) -> SignedTransaction:
+        assert self._drafted is not None, "each version is drafted before it is signed"
         self._store(signed := (earlier or self._drafted).with_version(raw, self._drafted.expires_s))
         return signed
 
     async def _broadcast(self, signed: SignedTransaction) -> bool:
-        refusal = await self._outbox._offer(signed)
+        refusal = await self._outbox.offer(signed)
         self._reason = refusal or _UNMINED
         return not is_nonce_taken(refusal)
 
     def _store(self, signed: SignedTransaction) -> None:
-        self._outbox._records.put(f"transactions/{self._key}", signed)
+        self._outbox.store(self._key, signed)
 
     def _name(self) -> str:
         return f"transaction {to_hex(self._transaction.versions.hashes[-1])}"

@@ -35,7 +35,7 @@ def run(commands_in, world):
 @pytest.fixture
 def interrupted(run, world, monkeypatch):
     """Press Ctrl-C just after a swap of USD was sent; what the command has printed."""
-    offer = Outbox._offer
+    offer = Outbox.offer
 
     async def offer_and_interrupt(*given):
         await offer(*given)
@@ -45,7 +45,7 @@ def interrupted(run, world, monkeypatch):
     def interrupt(typed):
         world.approve(world.alice, "USD", 10**30)
         with monkeypatch.context() as patch:
-            patch.setattr(Outbox, "_offer", offer_and_interrupt)
+            patch.setattr(Outbox, "offer", offer_and_interrupt)
             return run(typed, 130)
 
     return interrupt
