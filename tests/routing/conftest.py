@@ -18,7 +18,9 @@ from outcry.devnet.processes import reserve_port
 from outcry.node.genesis.document import deployment_of
 from outcry.settlement import wait_ready
 from outcry.settlement.anvil import anvil_command
+from tests.providers import provider
 from tests.routing.world import SwapWorld, build
+from tests.settlement.manners import Ordinary
 
 
 @pytest.fixture(scope="session")
@@ -29,7 +31,8 @@ def built_anvil(anvil_binary, tmp_path_factory):
         try:
             trio.run(wait_ready, url := f"http://127.0.0.1:{port}", 60)
             build(url, folder)
-            yield url, folder
+            with provider(url, Ordinary()) as limited:
+                yield limited, folder
         finally:
             process.kill()
 

@@ -30,10 +30,13 @@ class Forgetful(Manners):
         place = BLOCK_PLACES.get(method, len(params))
         if place < len(params) and (at := params[place]) not in ("latest", "pending"):
             if isinstance(at, dict):
-                at = chain("eth_getBlockByHash", at["blockHash"], False)["number"]
-            elif not at.startswith("0x"):
-                at = chain("eth_getBlockByNumber", at, False)["number"]
-            if int(chain("eth_blockNumber"), 16) - int(at, 16) > self._blocks:
+                block = chain("eth_getBlockByHash", at["blockHash"], False)
+            elif at.startswith("0x"):
+                block = {"number": at}
+            else:
+                block = chain("eth_getBlockByNumber", at, False)
+            head = int(chain("eth_blockNumber"), 16)
+            if block and head - int(block["number"], 16) > self._blocks:
                 raise Told(-32000, "missing trie node 5c1e (path ) state 0x5c1e is not available")
         return chain(method, *params)
 
