@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from outcry.settlement import artifacts
-from outcry.settlement.compile import COMPILER_VERSION, ROOM, compile_contract, source_of
+from outcry.settlement.compile import COMPILER_VERSION, ROOM, STATES, compile_contract, source_of
 from outcry.settlement.deploying.preparation import vault_creation
 from outcry.settlement.faults import ArtifactUnreadable, CompilerMissing
 
@@ -23,7 +23,8 @@ def test_an_artifact_is_its_source_compiled_byte_for_byte(name):
 
 
 def test_every_contract_of_the_room_has_an_artifact():
-    sources = {path.stem for path in ROOM.rglob("[A-Z]*.vy")}  # others are modules
+    # Files with names in lower case are modules.
+    sources = {path.stem for folder in (ROOM, STATES) for path in folder.rglob("[A-Z]*.vy")}
     files = {path.stem for path in (ROOM / artifacts.DIRECTORY).glob("*.json")}
     assert sources == files - {artifacts.FIRST_VAULT} == set(artifacts.CONTRACTS)
 
