@@ -35,6 +35,7 @@ COSTLY_BLOCKS_MAX = 6  # more among the last `RECENT_BLOCKS` are a finding: one 
 RECENT_BLOCKS = 30
 
 _STATE_MACHINE = re.compile(
+    r"(?!outcry\.features\.states\.types)"  # their loops pack words and hash trees of fixed size
     r"outcry\.(exchange\.|features\.\w+\.(types|rules)|primitives\.liquidity\.(curve|lots))"
 )
 _STEP = "_count_step"

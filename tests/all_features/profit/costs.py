@@ -10,6 +10,7 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.work.allowances import Allowances
 from outcry.features.leases.types import FileToLease
 from tests.all_features.findings import Violation, require
+from tests.all_features.generators.proven_actions import proven_ledger
 from tests.all_features.ledger import WALLET, Ledger
 from tests.all_features.profit.gains import Payments
 from tests.all_features.profit.setting import DOLLAR, outside_value
@@ -27,7 +28,7 @@ PAID_STEPS_MAX = 400_000  # that fees can save up
 REQUEST_DOLLARS = 0.05  # the gas of a request through the vault
 
 STATE_BYTES_PER_STEP = 64  # by which the state may grow for work that is covered,
-STATE_BYTES_PER_ENTRY = 512  # and for an inbox entry, which has paid gas
+STATE_BYTES_PER_ENTRY = 512  # and for an entry of either inbox, which has paid gas
 
 
 class Work:
@@ -84,6 +85,8 @@ class StoredState:
     def check(self) -> None:
         """Check that paid work and inbox entries explain the new bytes. Errors: `Violation`."""
         size, entries = len(take(self._exchange)), self._exchange.inbox.next_index
+        if proven := proven_ledger(self._exchange):
+            entries += proven.entries
         covered = STATE_BYTES_PER_STEP * self.steps
         covered += STATE_BYTES_PER_ENTRY * (entries - self._entries)
         grown = size - self._size

@@ -31,8 +31,11 @@ from tests.sizes import sized
 STRATEGY_BLOCKS = 45  # in which the first strategy of a history ends
 SEEDS_MAX = 25 * len(STRATEGIES)
 
-# Operators resolve on an unusual location for the proven state; a bond is taken from the margin.
-RARE_SEEDS = 20_069, 20_078
+RARE_SEEDS = [
+    20_069,  # operators resolve on an unusual location for the proven state
+    20_078,  # a bond is taken from the margin
+    20_357,  # the proven state's inbox has a burst of new keys
+]
 FINDINGS = {
     strategies.trigger_stops: "profit: .* from the holder",
     strategies.walk_thin_pool: "work: ",
