@@ -110,7 +110,7 @@ def test_neither_an_option_nor_a_file_has_other_sizes_compiled(ceremony, monkeyp
     rows = CIRCUITS["opening"]
     files.create(FILE, Ceremony.begin({"exit": rows, "piece of 1000000": rows}))
     assert "E148" in ceremony("verify", code=1).err
-    assert "no ceremony for proven" in ceremony("verify", "--contract", "", code=2).err
+    assert "not a ceremony for proven" in ceremony("verify", "--contract", "", code=2).err
 
 
 @pytest.mark.usefixtures("tiny")
