@@ -23,11 +23,9 @@ PENDING_ITEMS_MAX = 4_096  # with so many records, a further payment is refused 
 SIGNATURES_KEPT_ITEMS_MAX = 4  # in a locked record: the first, and the newest
 KEPT_MS = 30 * 86_400_000  # what nobody has asked for since is forgotten
 _FORMAT = "outcry/under-way/1"
-_ADVICE = (
-    "make the folder writable. If a record is damaged, check whether your last payment was made, "
-    "then move the file away. To send anyway, at the risk of paying twice: outcry "
-    "--allow-unrecorded COMMAND"
-)
+_IF_DAMAGED = "check whether your last payment was made, and then move the file away"
+_IF_INACCESSIBLE = "make the folder readable and writable, or free some disk space"
+_OVERRIDE = "To send anyway, at the risk of paying twice: outcry --allow-unrecorded COMMAND"
 
 
 class PendingTransaction(msgspec.Struct, eq=False):
@@ -246,7 +244,10 @@ def _checksum(record: PendingTransaction) -> str:
 
 
 def _unusable(sentence: str) -> RecordUnusable:
-    return RecordUnusable(sentence if WRITTEN_LATER in sentence else f"{sentence}; {_ADVICE}")
+    if WRITTEN_LATER in sentence:
+        return RecordUnusable(sentence)
+    advice = _IF_INACCESSIBLE if sentence.startswith("cannot ") else _IF_DAMAGED
+    return RecordUnusable(f"{sentence}; {advice}. {_OVERRIDE}")
 
 
 def _now_ms() -> int:

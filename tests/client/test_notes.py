@@ -113,7 +113,9 @@ def test_a_damaged_file_stops_all_payments_unless_that_is_overridden(path, data)
     notes.release(notes.begin("deposit 5", b"raw"))
     (file,) = path.parent.glob("*/*")
     file.write_bytes(data)
-    with pytest.raises(RecordUnusable, match=f"{file.name} is damaged.*--allow-unrecorded"):
+    with pytest.raises(
+        RecordUnusable, match=f"{file.name} is damaged.*; check.*--allow-unrecorded"
+    ):
         PendingTransactions(beside(path)).left("deposit 6")
     assert PendingTransactions(beside(path, allow_unrecorded=True)).left("deposit 5") is None
 
@@ -148,7 +150,7 @@ def test_a_folder_that_cannot_be_written_stops_a_payment_unless_that_is_overridd
     path, caplog, kind
 ):
     (path.parent / "wallet.json.under-way").write_text("a file")
-    with pytest.raises(RecordUnusable, match="under-way"):
+    with pytest.raises(RecordUnusable, match=r"under-way.*; make the folder"):
         kind(beside(path)).begin("deposit 5", b"raw")
     notes = kind(beside(path, allow_unrecorded=True))
     notes.release(notes.begin("deposit 5", b"raw"))
