@@ -39,6 +39,7 @@ from outcry.routing.settings import RoutingSettings
 from outcry.settlement import TokenPlan
 from outcry.settlement.compile import compile_contract
 from outcry.settlement.deploying.preparation import token_creation
+from tests.endpoint_limits import ORDINARY
 
 FUNDS = {"GAS": 100, "USD": 1_000_000, "ETH": 1_000, "BTC": 100, "XOM": 1_000_000}  # of alice
 ALICE = keccak(b"alice").hex()
@@ -119,6 +120,13 @@ class SwapWorld(DevChain):
         call = ContractCall(self.address(to), calldata(signature, *arguments))
         values = decoded(returns, from_hex(self.rpc("eth_call", call.request(), "latest")))
         return values if len(values) > 1 else values[0]
+
+    def logs(self, **where):
+        """Yield all logs that match a filter, read in ranges that a provider allows."""
+        head, span = int(self.rpc("eth_blockNumber"), 16), ORDINARY.log_blocks
+        for first in range(0, head + 1, span):
+            blocks = {"fromBlock": hex(first), "toBlock": hex(min(head, first + span - 1))}
+            yield from self.rpc("eth_getLogs", where | blocks)
 
     def refusal(self, call, sender):
         """The reason with which a call reverts; it must."""

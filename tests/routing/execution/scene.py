@@ -68,8 +68,7 @@ class Scene(ExitStack):
 
     def trades(self):
         """The hashes of all transactions that have traded through the aggregator."""
-        where = {"topics": [to_hex(SWAPPED)], "fromBlock": "0x0"}
-        return [log["transactionHash"] for log in self.world.rpc("eth_getLogs", where)]
+        return [log["transactionHash"] for log in self.world.logs(topics=[to_hex(SWAPPED)])]
 
     def assert_traded(self, swap, times=1):
         """No trade twice, and none forgotten."""

@@ -63,10 +63,8 @@ def suspects(world, address, known, pool_log):
     if address in known:
         return {address}
     topics = [TRANSFER, None, to_hex(word(address))]
-    where = {"address": to_hex(world.tokens["USD"]), "topics": topics, "fromBlock": "0x0"}
-    if senders := known & {
-        from_hex(log["topics"][1])[12:] for log in world.rpc("eth_getLogs", where)
-    }:
+    logs = world.logs(address=to_hex(world.tokens["USD"]), topics=topics)
+    if senders := known & {from_hex(log["topics"][1])[12:] for log in logs}:
         return senders
     trail = Trail()
     for entry in map(decode_entry, pool_log):
