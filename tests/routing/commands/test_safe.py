@@ -185,7 +185,7 @@ async def test_a_restart_between_signing_and_sending_trades_once(treasury, monke
     await treasury.propose()
     treasury.sign(BOB)
     with monkeypatch.context() as patch:
-        patch.setattr(Outbox, "_offer", lose)
+        patch.setattr(Outbox, "offer", lose)
         await treasury.run("it was lost")
     treasury.check_traded_once(await treasury.run())
 
