@@ -32,8 +32,8 @@ class Result:
 
 def answer(request): return Result()
 
-for name in "", ".states", ".states.provers", ".states.provers._worker":
-    sys.modules["outcry.privacy" + name] = sys.modules[__name__]
+for name in "", ".states", ".states.lib", ".states.lib.provers", ".states.lib.provers._worker":
+    sys.modules["outcry.features" + name] = sys.modules[__name__]
 """
 
 
