@@ -62,6 +62,7 @@ from outcry.consensus.evidence import check_evidence as check_evidence
 from outcry.consensus.light import LightChain as LightChain
 from outcry.consensus.marks import MARKS_BYTES_MAX as MARKS_BYTES_MAX
 from outcry.consensus.marks import Marks as Marks
+from outcry.consensus.position import ReplicaPosition as ReplicaPosition
 from outcry.consensus.replica.meter import ReplicaStatistics as ReplicaStatistics
 from outcry.consensus.replica.replica import SENDERS_FAULTS as SENDERS_FAULTS
 from outcry.consensus.replica.replica import Replica as Replica

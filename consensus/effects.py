@@ -12,6 +12,7 @@ from outcry.consensus.certificate import QuorumCertificate
 from outcry.consensus.checkpoint import CheckpointCertificate
 from outcry.consensus.evidence import Evidence
 from outcry.consensus.marks import Mark, Marks
+from outcry.consensus.position import ReplicaPosition
 from outcry.consensus.sequencer import Circle
 from outcry.primitives import codec
 from outcry.primitives.validator_set import ValidatorSet
@@ -94,10 +95,12 @@ class Finalized:
     """A notice that `block` is final, and makes the envelopes of `circles` executable, in order.
 
     Inside a circle the order is open until its envelopes are: see `consensus.final_order`.
+    About once a minute, `position` is the replica's position before this block.
     """
 
     block: Block
     circles: tuple[Circle, ...]
+    position: ReplicaPosition | None = None
 
     @property
     def batch(self) -> tuple[bytes, ...]:

@@ -34,6 +34,7 @@ from outcry.consensus.fair_order import (
     precedence,
     ranked_pairs,
 )
+from outcry.consensus.position import PendingEnvelope, QueuedCircle, ReportTally
 from outcry.consensus.report import ReportLink
 from outcry.primitives import codec
 from outcry.primitives.hashing import digest
@@ -111,6 +112,21 @@ class _Reports:
     power: int = 0
     lost: int = 0
     waits: bool = True
+
+    def record(self, name: bytes) -> PendingEnvelope:
+        places = [(author, place) for author, place in enumerate(self.places) if place != NOWHERE]
+        return PendingEnvelope(name, self.height, places, self.openers, self.waits)
+
+    @classmethod
+    def restored(cls, record: PendingEnvelope, weights: Sequence[int]) -> "_Reports":
+        reports = cls(record.height, [NOWHERE] * len(weights), record.openers, waits=record.waits)
+        for author, place in record.places:
+            reports.places[author] = place
+            if record.openers >> author & 1:
+                reports.power += weights[author]
+            else:
+                reports.lost += weights[author]
+        return reports
 
 
 class Sequencer:
@@ -192,6 +208,35 @@ class Sequencer:
         of the last `SEQUENCED_HEIGHTS_MAX` heights, all."""
         for height, group in groupby(sequenced, key=lambda item: item[0]):
             self._remember(height, tuple(name for _, name in group))
+
+    def record(self) -> ReportTally:
+        """Return the tally of this epoch."""
+        return ReportTally(
+            pending=[reports.record(name) for name, reports in self._pending.items()],
+            ready=list(self._ready.items()),
+            close=list(self._close.items()),
+            queue=[
+                QueuedCircle(item.height, [*item.names], [*item.openers], item.places.tolist())
+                for item in self._queue
+            ],
+            lengths=list(self._positions),
+        )
+
+    def restore(self, tally: ReportTally) -> None:
+        """Continue a recorded tally, right after `start_epoch`."""
+        weights = self._committee.weights
+        self._pending = {item.envelope: _Reports.restored(item, weights) for item in tally.pending}
+        self._ready, self._close = dict(tally.ready), dict(tally.close)
+        self._positions = list(tally.lengths)
+        for item in tally.queue:
+            places = np.array(item.places, np.int64) if item.places else _ALONE
+            self._queue.append(Circle(item.height, (*item.names,), item.openers, places, weights))
+            self._queued += len(item.names)
+        waiting = (item for item in tally.pending if item.waits)
+        for author, _, name in sorted(
+            (*at, item.envelope) for item in waiting for at in item.places
+        ):
+            self._waiting[author][name] = None
 
     @property
     def has_backlog(self) -> bool:

@@ -71,6 +71,7 @@ from outcry.consensus.faults import (
 from outcry.consensus.handover import check_handover, decode_handover, make_handover
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.marks import Marks
+from outcry.consensus.position import ReplicaPosition
 from outcry.consensus.replica.attester import Attester
 from outcry.consensus.replica.clocks import Clocks
 from outcry.consensus.replica.collectors import EvidencePool, check_distance
@@ -204,6 +205,19 @@ class Replica:
             ) from fault
         self._state.begin_at(record, sequenced)
         return record.height
+
+    def begin_within(
+        self,
+        position: ReplicaPosition,
+        sequenced: Iterable[tuple[int, bytes]],
+        recent: Iterable[bytes],
+    ) -> None:
+        """Begin with a position within an epoch, as `begin_at` does with an epoch's start.
+
+        `recent` are up to `RECENT_BLOCKS_MAX` stored blocks that end with the position's tip. The
+        replica reads their certificates, and what other validators have signed in them.
+        """
+        self._state.begin_within(position, sequenced, recent)
 
     def replay(self, wire: bytes) -> Finalized:
         """Take a committed block from storage, in order of height.

@@ -3,7 +3,9 @@
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from itertools import chain, takewhile
+from itertools import chain, pairwise, takewhile
+
+from msgspec.structs import replace
 
 from outcry.consensus.block import Block, decode_block
 from outcry.consensus.certificate import (
@@ -21,6 +23,12 @@ from outcry.consensus.frontier import Frontier, extend, first_frontier
 from outcry.consensus.handover import decode_handover
 from outcry.consensus.late import next_window
 from outcry.consensus.leaders import Standing, carried_over
+from outcry.consensus.position import (
+    POSITION_INTERVAL_MS,
+    POSITION_PENDING_ITEMS_MAX,
+    ReplicaPosition,
+    begins_interval,
+)
 from outcry.consensus.replica.collectors import ProposalCollector, TimeoutCollector, VoteCollector
 from outcry.consensus.replica.epochs import Beginning, Epochs
 from outcry.consensus.replica.links import LinkPool
@@ -169,6 +177,7 @@ class ReplicaState:
         committee = self.committee
         self._identity = self._seat(committee)
         self.beginning = beginning
+        self._committed_handover = beginning.handover
         self.after_end: tuple[tuple[Block, ...], QuorumCertificate] | None = None
         self.start = genesis_certificate(committee.epoch, beginning.cid)
         self.safety = Safety(SafetyState(committee.epoch, 0, 0, None, None, self.start, None))
@@ -193,13 +202,16 @@ class ReplicaState:
             block=None,
         )
         self._root = root
-        self.tree = BlockTree(root)
-        self.links = LinkPool(committee, frontier)
         self.proposals = ProposalCollector()
         self.votes = VoteCollector(committee)
         self.timeouts = TimeoutCollector(committee)
         self.sets = SetCollector(committee)
-        self.validity = Validity(self.epochs, beginning, self.votes.knows, self.links)
+        self._build_on(root)
+
+    def _build_on(self, tip: Node) -> None:
+        self.tree = BlockTree(tip)
+        self.links = LinkPool(self.committee, tip.frontier)
+        self.validity = Validity(self.epochs, self.beginning, self.votes.knows, self.links)
 
     def hand_over(self, handover: bytes, end: Node) -> list[Finalized]:
         """End the epoch with the block `end`, by a handover or restart that was checked; begin the
@@ -280,6 +292,42 @@ class ReplicaState:
         self.sequencer.remember(sequenced)
         self._start_report()
 
+    # Positions
+
+    def _position_before(self, node: Node, parent: Node) -> ReplicaPosition | None:
+        """Return the position after `parent`, if one is due before its child is committed."""
+        began_ms = self.beginning.time_ms
+        if (
+            not begins_interval(began_ms, parent.time_ms, node.time_ms, POSITION_INTERVAL_MS)
+            or parent.block is None
+            or node.ended
+            or self.sequencer.statistics().pending > POSITION_PENDING_ITEMS_MAX
+        ):
+            return None
+        start = self.epoch_start()
+        if start is not None:
+            # Validators may hold different proofs; all have the one in the epoch's first block.
+            start = replace(start, handover=self._committed_handover)
+        return ReplicaPosition(start, began_ms, parent.record(), self.sequencer.record())
+
+    def begin_within(
+        self,
+        position: ReplicaPosition,
+        sequenced: Iterable[tuple[int, bytes]],
+        recent: Iterable[bytes],
+    ) -> None:
+        """Begin with a position instead of the genesis; see `Replica.begin_within`."""
+        if position.start is not None:
+            self.begin_at(position.start, ())
+        self.sequencer.remember(sequenced)
+        self.sequencer.restore(position.tally)
+        for wire in recent:
+            block = decode_block(wire, self.committee.network)
+            if block.epoch == self.committee.epoch:
+                self._adopt_certificates(block)
+                self.recent.append(block)
+        self._build_on(Node.restored(position.tip, self.recent[-1]))
+
     # Blocks
 
     def insert(self, block: Block, parent: Node) -> Node:
@@ -330,9 +378,11 @@ class ReplicaState:
                 "compare their data"
             )
         finalized = []
-        for step in reversed(path):
+        for parent, step in pairwise([self.tree.tip, *reversed(path)]):
             if step.block is not None:
-                final = Finalized(step.block, self.sequencer.commit(step.block))
+                self._committed_handover = step.block.handover or self._committed_handover
+                position = self._position_before(step, parent)
+                final = Finalized(step.block, self.sequencer.commit(step.block), position)
                 finalized.append(final)
                 self.recent.append(step.block)
                 if self.reporter is not None:
@@ -369,11 +419,14 @@ class ReplicaState:
             tip = self.tree.tip
         node = self._trusted_node(block, tip)
         self.tree.insert(node)
-        self.raise_certificates(block.qc, block.tc)
-        if block.checkpoint is not None:
-            self.checkpoints.adopt(block.checkpoint)
+        self._adopt_certificates(block)
         (final,) = self.commit(node)
         return final
+
+    def _adopt_certificates(self, stored: Block) -> None:
+        self.raise_certificates(stored.qc, stored.tc)
+        if stored.checkpoint is not None:
+            self.checkpoints.adopt(stored.checkpoint)
 
     def restore(self, journal: Journal) -> list[Finalized]:
         """Take the journal's entries, after all of storage was replayed; what became final.

@@ -1,13 +1,15 @@
 """Blocks above the committed tip, and what is certified among them."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 
 from outcry.consensus.block import Block
 from outcry.consensus.certificate import QuorumCertificate
-from outcry.consensus.frontier import Frontier
-from outcry.consensus.late import Window
-from outcry.consensus.leaders import Standing
+from outcry.consensus.epoch_start import Accused, Turns
+from outcry.consensus.frontier import Frontier, ReportTip
+from outcry.consensus.late import Certified, Window
+from outcry.consensus.leaders import Failures, Standing
+from outcry.consensus.position import CommittedTip
 from outcry.primitives.validator_set import ValidatorSet
 
 BLOCKS_ITEMS_MAX = 8_192  # uncommitted blocks; at the limit new ones are not kept
@@ -47,6 +49,45 @@ class Node:
     ended: bool
     end: bytes | None
     block: Block | None
+
+    def record(self) -> CommittedTip:
+        """Return the record of a node whose epoch has not ended."""
+        return CommittedTip(
+            block=self.cid,
+            height=self.height,
+            time_ms=self.time_ms,
+            frontier=[astuple(tip) for tip in self.frontier],
+            checkpoint_height=self.checkpoint_height,
+            accused=[Accused(*item) for item in sorted(self.accused)],
+            dealt=self.dealt,
+            standing=[Turns(item.count, item.until) for item in self.standing],
+            settled=[Turns(item.count, item.until) for item in self.settled],
+            certified=[astuple(item) for item in self.certified],
+            following=self.following,
+        )
+
+    @classmethod
+    def restored(cls, record: CommittedTip, block: Block) -> "Node":
+        """Return the node of `block` that gave this record."""
+        return cls(
+            cid=block.cid,
+            round=block.round,
+            height=block.height,
+            time_ms=block.time_ms,
+            parent=block.parent,
+            frontier=tuple(ReportTip(*tip) for tip in record.frontier),
+            checkpoint_height=record.checkpoint_height,
+            accused=frozenset((item.epoch, item.signer) for item in record.accused),
+            dealt=record.dealt,
+            standing=tuple(Failures(item.count, item.until) for item in record.standing),
+            settled=tuple(Failures(item.count, item.until) for item in record.settled),
+            certified=tuple(Certified(*item) for item in record.certified),
+            following=record.following,
+            ends=False,
+            ended=False,
+            end=None,
+            block=block,
+        )
 
 
 class BlockTree:
