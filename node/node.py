@@ -7,6 +7,8 @@ A validator votes; a gateway follows, serves and hands on. The agreement may run
 so it is known here only by `node.agreement.interface`.
 """
 
+import math
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, cast
 
 import structlog
@@ -47,6 +49,7 @@ from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.rollups import Rollups
+from outcry.node.sync.snapshots.local import LocalSnapshots, local_folder
 from outcry.node.sync.snapshots.service import Snapshots
 from outcry.node.telemetry import vitals
 from outcry.node.telemetry.metrics import Metric
@@ -128,9 +131,10 @@ class Node:
         self.ledger.after = transport.state_changed
         self.chat_node = ChatNode(genesis, index, self.exchange, network, self.feed, self.members)
         self.snapshots = Snapshots(
-            folder, index, network, self.replica, self.network, self.agreement.sign_snapshot
+            folder, index, network, self.replica, genesis, self.agreement.sign_snapshot
         )
-        self.ledger.before = self.snapshots.before
+        self.local_snapshots = LocalSnapshots(local_folder(folder), self.ledger.work)
+        self.ledger.before = self._take_snapshots
         self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
         self._mirror = mirror_of(config.storage.ipfs, index, folder, self.network)
         self.deny_list = deny_list
@@ -174,8 +178,18 @@ class Node:
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Recover, then work until cancelled. `started` comes once the recovery is done.
 
-        The agreement comes back first and votes while storage is executed again.
+        The agreement comes back first and votes while storage is executed again. A node that is
+        cancelled saves its state, so that its next start executes no block again.
         """
+        try:
+            await self._run(task_status)
+        finally:
+            if self._recovered and trio.current_effective_deadline() == -math.inf:
+                with trio.CancelScope(shield=True):
+                    if (state := await self.ledger.final_state()) is not None:
+                        await self.local_snapshots.take_at_stop(state)
+
+    async def _run(self, task_status: Any) -> None:
         await self.agreement.recover([codec.encode(start) for start in self.snapshots.starts])
         async with trio.open_nursery() as nursery:
             self._start_agreement(nursery)
@@ -191,6 +205,12 @@ class Node:
                 self.post(consensus.SetComputed(self.ledger.next_set))
             await self._start_execution(nursery)
             task_status.started()
+
+    def _take_snapshots(self, commit: consensus.Finalized, state: Callable[[], State]) -> None:
+        """Begin a snapshot before a block, if one is due; the signed one comes first."""
+        self.snapshots.before(commit, state)
+        if not self.snapshots.is_busy:
+            self.local_snapshots.take_if_due(state)
 
     async def _recall_keys(self) -> list[NodeKeys]:
         """The keys that this node had in the last sets, before they were replaced: it helps to
@@ -224,6 +244,7 @@ class Node:
         nursery.start_soon(self.ledger.run)
         nursery.start_soon(self.chat_node.run)
         nursery.start_soon(self.snapshots.run)
+        nursery.start_soon(self.local_snapshots.run)
         nursery.start_soon(self.snapshots.collect_signatures)
         nursery.start_soon(self.pruning.run)
         nursery.start_soon(self.deny_list.run)

@@ -28,16 +28,17 @@ from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys
 from outcry.node.node import Node
 from outcry.node.service import service_types
-from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
 from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME, finish_resync
+from outcry.node.sync.snapshots.service import SIGNED_INTERVAL_MS
+from outcry.node.sync.snapshots.starting import newest_state
 from outcry.node.tables import feature_tables
 from outcry.node.telemetry import migrations
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Index, SnapshotFolder
 
-EPOCHS_WITHOUT = 2  # a network that is younger has no snapshot yet
+EPOCHS_WITHOUT = 2  # a network that is younger, and under an hour old, has no snapshot yet
 GENESIS_PIN = "genesis"
 
 
@@ -109,7 +110,8 @@ async def _first_state(
     Errors: `StorageMismatch`.
     """
     is_new = await trio.to_thread.run_sync(index.newest) is None
-    if is_new and time.time_ns() // 1_000_000 > genesis.time_ms + EPOCHS_WITHOUT * genesis.epoch_ms:
+    age_ms = time.time_ns() // 1_000_000 - genesis.time_ms
+    if is_new and age_ms > min(EPOCHS_WITHOUT * genesis.epoch_ms, SIGNED_INTERVAL_MS):
         async with trio.open_nursery() as nursery:
             nursery.start_soon(transport.discard_frames)
             with shown() as progress:

@@ -1,17 +1,20 @@
 """Bringing the agreement back after a restart, before anything is executed again.
 
-    recover_replica(replica, index, journal_entries)   # the blocks of the present epoch
+    recover_replica(replica, index, journal_entries)   # the blocks of the last minute
     effects = replica.resume(journal_entries, now_ms)  # from here on it votes
 
-A replica needs the blocks of the epoch only: the journal holds where it began, the index which
-envelopes have their place. So a validator votes again after a time that does not grow with the
-history, and executes what storage holds meanwhile.
+A replica needs only the blocks since the start of the epoch, which the journal holds, or since its
+last position, which the index holds. The index also knows which envelopes have their place. So a
+validator votes again after a time that grows neither with the history nor with the length of an
+epoch, and executes what storage holds meanwhile.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
 
 from outcry.consensus import EPOCH_KIND, SEQUENCED_HEIGHTS_MAX, Replica, decode_epoch_start
+from outcry.consensus.replica.state import RECENT_BLOCKS_MAX
 from outcry.exchange import envelope_id
+from outcry.node.execution.marks import stored_position
 from outcry.node.execution.recording import stored_wires
 from outcry.storage import IndexView
 
@@ -24,7 +27,7 @@ Entries = Mapping[str, Mapping[bytes, bytes]]
 def recover_replica(
     replica: Replica, index: IndexView, entries: Entries, starts: Iterable[bytes] = ()
 ) -> int:
-    """Replay the newest epoch that storage holds the start of; the number of blocks.
+    """Replay the blocks since the newest epoch start or position; the number of blocks.
 
     `starts` are those of epochs that snapshots know, beside those of the journal.
     Errors: `JournalContradiction` when journal and storage do not fit each other.
@@ -41,13 +44,25 @@ def recover_replica(
 
 
 def _begin(replica: Replica, index: IndexView, wires: Iterable[bytes]) -> int:
-    """Start with the newest epoch whose first block's parent was executed here; its height."""
+    """Begin with the newest epoch start or position whose block was executed here; its height."""
+    position = stored_position(index)
+    height = 0 if position is None else position.tip.height
     starts = [(decode_epoch_start(wire), wire) for wire in wires]
     for start, wire in sorted(starts, key=lambda item: item[0].epoch, reverse=True):
         row = index.block(start.height)
-        if row is not None and row.block == start.block:
+        if row is not None and row.block == start.block and start.height >= height:
             return replica.begin_at(wire, sequenced_up_to(index, start.height))
-    return 0
+    if position is not None:
+        replica.begin_within(position, sequenced_up_to(index, height), _recent(index, height))
+    return height
+
+
+def _recent(index: IndexView, last: int) -> Iterator[bytes]:
+    """The blocks up to height `last` that a replica keeps in memory, as far as they are stored."""
+    oldest = index.oldest()
+    assert oldest is not None
+    for first in range(max(oldest.height, last - RECENT_BLOCKS_MAX + 1), last + 1, BLOCKS_PER_READ):
+        yield from stored_wires(index, first, min(BLOCKS_PER_READ, last + 1 - first), batches=False)
 
 
 def sequenced_up_to(index: IndexView, last: int) -> Iterator[tuple[int, bytes]]:

@@ -29,7 +29,7 @@ from outcry.node.genesis.document import agreement
 from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.anchor import open_chain
 from outcry.node.signing.remote import RemoteSigner
-from outcry.node.sync.snapshots.contents import read_head
+from outcry.node.sync.snapshots.contents import epoch_starts
 from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.runtime.durable import replace_file
@@ -77,7 +77,7 @@ class StoppedNode:
         network = genesis.network_id()
         kinds = (*consensus.RESUME_KINDS, ENVELOPE_KIND)
         entries = {} if journal is None else {kind: journal.read(kind) for kind in kinds}
-        starts = [codec.encode(read_head(item, network)) for item in snapshots]
+        starts = [codec.encode(start) for start in epoch_starts(snapshots, network)]
         wires = PendingWrites().resume(entries.get(ENVELOPE_KIND, {}))
         self._held = dict.fromkeys(envelope_id(wire, network) for wire in wires)
         at_hand = self._held.__contains__

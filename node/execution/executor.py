@@ -15,12 +15,12 @@ If a block raises `BlockFailed`, the exchange is half changed. The caller makes 
 stored blocks, and sets its `failed_height`: that one rehearses the block before it executes it.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 import structlog
 
-from outcry.consensus import Block, Finalized, decode_block, final_order
+from outcry.consensus import Block, Finalized, ReplicaPosition, decode_block, final_order
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange import (
     Admitted,
@@ -40,6 +40,7 @@ from outcry.exchange import (
 from outcry.exchange.due import NOW
 from outcry.exchange.protocol import decode_report
 from outcry.node.execution.batch import Batch, decode_batch
+from outcry.node.execution.marks import position_mark, reasons_mark, with_stored_reasons
 from outcry.node.execution.recorder import recorders
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
@@ -86,6 +87,7 @@ class Arranged:
     wires: tuple[bytes, ...]
     transactions: Verdicts
     openings: Openings
+    position: ReplicaPosition | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,6 +161,8 @@ class Execution:
         `on_block` hears of each of them.
         Errors: `StorageMismatch` when the result is not what was recorded.
         """
+        if self.participation is not None and self.participation.election is not None:
+            self.participation.election = with_stored_reasons(self.participation.election, index)
         count = 0
         while True:
             first = self.height + 1
@@ -246,7 +250,8 @@ class Execution:
         places = {verdict.id: place for place, verdict in enumerate(verdicts)}
         order = [places[name] for name in names]
         transactions = opened([verdicts[place] for place in order], openings)
-        return Arranged(block, tuple(wires[place] for place in order), transactions, openings)
+        ordered = tuple(wires[place] for place in order)
+        return Arranged(block, ordered, transactions, openings, commit.position)
 
     def complete(self, arranged: Arranged, proofs: Mapping[bytes, bool]) -> ExecutedBlock:
         """Execute the block, with verdicts on its `proofs`; the exchange reaches those it lacks.
@@ -275,8 +280,8 @@ class Execution:
         record = chain_record(
             block, batch, self._network, transactions, result, stake_token, in_force
         )
-        if block.handover is not None and self.upgrades.starts:
-            record = replace(record, marks=[*record.marks, starts_mark(self.upgrades)])
+        if marks := list(self._marks(arranged)):
+            record = replace(record, marks=[*record.marks, *marks])
         self._previous = record.block.batch
         signed = block.height % CHECKPOINT_HEIGHTS == 0 or result.rollup is not None
         for recorder in recorders():
@@ -285,6 +290,16 @@ class Execution:
         next_set = self.next_set if given.epoch is not None else None
         refused = refused_whole((*result.carried, *transactions), record)
         return ExecutedBlock(result, record, signed, next_set, refused, self.due_ms)
+
+    def _marks(self, arranged: Arranged) -> Iterator[tuple[str, bytes]]:
+        """What a restarted node has to find in the index after this block."""
+        if arranged.position is not None:
+            yield position_mark(arranged.position)
+        if arranged.block.handover is not None:
+            if self.upgrades.starts:
+                yield starts_mark(self.upgrades)
+            if self.participation is not None and self.participation.election is not None:
+                yield reasons_mark(self.participation.election)
 
     def begin(self, block: Block) -> EpochInput | None:
         """Look at the next block, once: from then on `groups` knows who opens its envelopes.

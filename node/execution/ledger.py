@@ -14,7 +14,7 @@ from dataclasses import dataclass
 import structlog
 import trio
 
-from outcry.consensus import Announced, Block, Executed, Finalized, SetComputed, VersionInForce
+from outcry.consensus import Announced, Executed, Finalized, SetComputed, VersionInForce
 from outcry.consensus.upgrades import Upgrades, first_unknown
 from outcry.exchange import Admitted, Event, Exchange, Refused
 from outcry.node.agreement.interface import EventSink
@@ -37,7 +37,7 @@ UNRECORDED_BLOCKS_MAX = 16  # execution waits for the index at this distance
 VerifyProofs = Callable[
     [Exchange, Sequence[Admitted | Refused], int], Awaitable[Mapping[bytes, bool]]
 ]
-Before = Callable[[Block, Callable[[], State]], None]
+Before = Callable[[Finalized, Callable[[], State]], None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +50,7 @@ class _PendingUpdate:
     fees: tuple[FeeShare, ...]
 
 
-def _nothing(_block: Block, _state: Callable[[], State]) -> None:
+def _nothing(_commit: Finalized, _state: Callable[[], State]) -> None:
     """No-op callback."""
 
 
@@ -102,6 +102,9 @@ class Ledger:
         self._on_rollup = on_rollup
         self._on_record = on_record
         self._thread = trio.CapacityLimiter(1)
+        self._unrecorded = WriteQueue(self._record)
+        self._is_within_block = False
+        self._first_height = state.exchange.height
         self._fetched = 0
         self._fee_totals = fee_totals(self.exchange)  # after the newest block that had events
         self.driver: EventSink | None = None
@@ -147,6 +150,11 @@ class Ledger:
         """The newest set that execution computed, for the epoch after that of `height`."""
         return self._execution.next_set
 
+    def work(self) -> int:
+        """Count the blocks, transactions and events since the state was loaded."""
+        execution = self._execution
+        return execution.height - self._first_height + execution.transactions + execution.events
+
     def rehearse_at(self, height: int) -> None:
         """Find the pauses for the block at this height, which has failed, before it is executed."""
         self._execution.failed_height = height
@@ -168,7 +176,7 @@ class Ledger:
         self._fee_totals = fee_totals(self.exchange)
         participation = self._execution.participation
         seeds = None if participation is None else copy(participation.seeds)
-        unrecorded = WriteQueue(self._record)
+        unrecorded = self._unrecorded
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._batches.follow, seeds)
             nursery.start_soon(unrecorded.run)
@@ -176,18 +184,31 @@ class Ledger:
                 for ready in taken:
                     if ready is not taken[0]:
                         await trio.lowlevel.checkpoint()  # clients are served between blocks
-                    await unrecorded.drain(self._unrecorded_before(ready.commit.block))
+                    await unrecorded.drain(self._unrecorded_before(ready.commit))
                     unrecorded.put(await self._execute(ready))
             await unrecorded.drain()
             nursery.cancel_scope.cancel()
 
-    def _unrecorded_before(self, block: Block) -> int:
+    async def final_state(self) -> State | None:
+        """Record the last executed blocks after `run` was cancelled, and return their state.
+
+        Returns None if a block was interrupted, because the state is half changed then.
+        """
+        if self._is_within_block:
+            return None
+        if self._unrecorded.waiting:
+            await self._write(self._unrecorded.waiting)
+        return self._execution.state
+
+    def _unrecorded_before(self, commit: Finalized) -> int:
         """How many blocks the index may lack when this one is executed.
 
-        The snapshot before an epoch needs a complete index. A rehearsed block has to come from
-        storage, with its pauses, if a later one fails too.
+        A signed snapshot needs a complete index. A rehearsed block has to come from storage,
+        with its pauses, if a later one fails too.
         """
-        if block.handover is not None or block.height - 1 == self._execution.failed_height:
+        block = commit.block
+        may_take_snapshot = block.handover is not None or commit.position is not None
+        if may_take_snapshot or block.height - 1 == self._execution.failed_height:
             return 0
         return UNRECORDED_BLOCKS_MAX - 1
 
@@ -195,7 +216,8 @@ class Ledger:
         commit, wires, verdicts, fetched, openings = ready
         block = commit.block
         self._fetched += fetched
-        self.before(block, lambda: self._execution.state)
+        self.before(commit, lambda: self._execution.state)
+        self._is_within_block = True
         self._execution.begin(block)
         if openings is None:
             openings = await self._batches.openings(block.height, self.groups)
@@ -206,6 +228,7 @@ class Ledger:
         done = self._execution.complete(arranged, proofs)
         for hear in self.at_checkpoint if done.is_checkpoint else ():
             hear(done.record)
+        self._is_within_block = False
         return _PendingUpdate(commit, verdicts, done, self._fee_shares(done.result.events))
 
     def _fee_shares(self, events: tuple[Event, ...]) -> tuple[FeeShare, ...]:
@@ -217,14 +240,17 @@ class Ledger:
 
     async def _record(self, executed: Sequence[_PendingUpdate]) -> None:
         """Keep these blocks, then tell everybody of each."""
+        await self._write(executed)
+        for item in executed:
+            await self._publish(item)
+
+    async def _write(self, executed: Sequence[_PendingUpdate]) -> None:
         records = [item.done.record for item in executed]
         # If a later block fails, the node must not serve its half-changed exchange while it waits
         # for this thread. `Index.close` waits for it.
         await trio.to_thread.run_sync(  # type: ignore[call-arg]
             self._index.record_executed, records, limiter=self._thread, abandon_on_cancel=True
         )
-        for item in executed:
-            await self._publish(item)
 
     async def _publish(self, item: _PendingUpdate) -> None:
         block, done = item.commit.block, item.done

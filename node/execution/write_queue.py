@@ -23,6 +23,11 @@ class WriteQueue(Generic[T]):
         self._items: list[T] = []
         self._changed = trio.lowlevel.ParkingLot()
 
+    @property
+    def waiting(self) -> tuple[T, ...]:
+        """The items whose write has not returned."""
+        return tuple(self._items)
+
     def put(self, item: T) -> None:
         """Add an item to the next write."""
         self._items.append(item)
@@ -38,7 +43,7 @@ class WriteQueue(Generic[T]):
         while True:
             while not self._items:
                 await self._changed.park()
-            group = tuple(self._items)
+            group = self.waiting
             await self._write(group)
             del self._items[: len(group)]
             self._changed.unpark_all()

@@ -15,7 +15,7 @@ from outcry.node.execution.executor import Execution
 from outcry.node.execution.state import State, write_state
 from outcry.node.files.blocks import reader_of
 from outcry.node.sync.server import SyncServer
-from outcry.node.sync.snapshots.contents import head, parts
+from outcry.node.sync.snapshots.contents import Head, parts
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.service import Snapshots
@@ -44,10 +44,10 @@ async def live(world: World, epochs: int = EPOCHS) -> Taken:
     found: list[Taken] = []
     begun = [world.epoch]
 
-    def before(block: Block, state) -> None:
+    def before(commit, state) -> None:
         if world.epoch > begun[-1]:
             begun.append(world.epoch)
-            found.append(Taken(world.epoch, write_state(state()), block))
+            found.append(Taken(world.epoch, write_state(state()), commit.block))
 
     world.node.ledger.before = before
     for _ in range(epochs):
@@ -90,7 +90,8 @@ def write(world: World, taken: Taken, directory: Path) -> Snapshot:
     path.write_bytes(taken.data)
     value = parts(history_up_to(index, start.height), path)
     folder = SnapshotFolder(directory / "snapshots")
-    return folder.write(start.height, head(world.network, start), value)
+    head = Head(start, start.block, start.height)
+    return folder.write(start.height, head.encode(world.network), value)
 
 
 class Wires:
@@ -147,7 +148,7 @@ def serve(world: World, wires: Wires, name: str, directory: Path, signers) -> Sn
     members = SimpleNamespace(peers=dict)  # nobody asks here who is a validator
     SyncServer(network, replica, None, index, members, None, world.network).serve()
     folder = SnapshotFolder(directory / "snapshots")
-    node = Snapshots(folder, index, network, replica, world.network, None)
+    node = Snapshots(folder, index, network, replica, world.node.genesis, None)
     for snapshot in folder:
         for signer in signers:
             own = Signatures(world.network, lambda _epoch: present)

@@ -14,10 +14,10 @@ from outcry.exchange.types.actions import AllOrNone, CloseAccount, Lifetime
 from outcry.features.rooms.types import CloseRoom, SetRoom
 from outcry.features.staking.service.directory import Validators
 from outcry.node.faults import StorageMismatch
-from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.service import Offer, Snapshots
 from outcry.node.sync.snapshots.signing import Signatures, SnapshotSignature
+from outcry.node.sync.snapshots.starting import newest_state
 from outcry.node.sync.wire import PROTOCOL_BATCHES, PROTOCOL_SETS, PROTOCOL_SNAPSHOTS, BatchesAnswer
 from outcry.primitives import codec
 from outcry.storage import DiskFull, Snapshot, SnapshotFolder
@@ -218,7 +218,7 @@ async def test_a_validator_that_starts_again_signs_what_it_has_however_old(world
         signatures = Signatures(world.network, lambda _epoch: committee)
         said.append(signatures.sign(world.signers[0], epoch, root))
 
-    node = Snapshots(folder, index, None, replica, world.network, sign)
+    node = Snapshots(folder, index, None, replica, world.node.genesis, sign)
     async with trio.open_nursery() as nursery:
         nursery.start_soon(node.run)
         await trio.testing.wait_all_tasks_blocked()

@@ -12,13 +12,13 @@ import psutil
 import pytest
 import trio
 
-from outcry.consensus import Committee
+from outcry.consensus import Committee, Finalized
 from outcry.consensus.faults import BadVoteSignature, WrongEpoch
 from outcry.exchange import BlockInput
-from outcry.node.execution.state import State, read_state
+from outcry.node.execution.state import read_state
 from outcry.node.sync.snapshots.contents import load, read_head
-from outcry.node.sync.snapshots.maker import SnapshotMaker, write_in_child
-from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, is_due
+from outcry.node.sync.snapshots.maker import write_in_child
+from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, Snapshots, is_due
 from outcry.node.sync.snapshots.signing import Signatures, is_signed
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import SnapshotFolder
@@ -39,13 +39,19 @@ async def world(tmp_path):
 
 async def made_of(world, folder, state, start, meanwhile=lambda: None):
     """The snapshot that comes of it, None if none does."""
-    maker, made = SnapshotMaker(folder, world.node.index, world.network), []
+    replica, made = SimpleNamespace(committee=committee(world), epoch_start=start), []
+
+    def sign(_committee, _epoch, root):
+        made.extend(snapshot for snapshot in folder if snapshot.root == root)
+
+    maker = Snapshots(folder, world.node.index, None, replica, world.node.genesis, sign)
+    commit = Finalized(replace(world.taken.block, handover=start.handover), ())
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(maker.run, made.append)
+        nursery.start_soon(maker.run)
         await trio.testing.wait_all_tasks_blocked()
-        maker.take(state, start)
-        await trio.testing.wait_all_tasks_blocked()
-        maker.take(state, start)  # while one is under way, another one is left out
+        maker.before(commit, lambda: state)
+        assert maker.is_busy
+        maker.before(commit, lambda: state)  # while one is under way, another one is left out
         meanwhile()
         with trio.fail_after(60):
             while maker.is_busy:
@@ -65,7 +71,7 @@ async def test_the_state_is_that_of_the_moment_whatever_happens_meanwhile(world,
         state.exchange.apply(BlockInput(height + 1, world.taken.block.time_ms + 1, ()))
 
     snapshot = await made_of(world, folder, state, start, go_on)
-    assert read_head(snapshot, world.network) == start
+    assert read_head(snapshot, world.network) == (start, start.block, start.height)
     found, _ = load(snapshot, world.node.genesis)
     assert (found.exchange.height, found.exchange.root) == (height, root)
     assert state.exchange.height == height + 1
@@ -83,7 +89,7 @@ async def test_validators_write_the_same_whatever_proofs_are_in_their_batches(wo
 
 async def test_what_cannot_be_written_costs_a_snapshot_and_nothing_else(world, tmp_path):
     folder = SnapshotFolder(tmp_path / "snapshots")
-    unwritable = State(SimpleNamespace(height=1), None, None, ROOT)
+    unwritable = replace(read_state(world.taken.data, world.node.genesis), participation="none")
     assert await made_of(world, folder, unwritable, start_of(world, world.taken)) is None
     assert list(folder) == []
 
@@ -127,15 +133,28 @@ time.sleep(60)
 
 
 def test_the_larger_the_state_the_more_epochs_go_by():
-    def epochs(records, attached=0):
+    def epochs(records, attached=0, version=8, epoch_ms=60_000):
         pool = SimpleNamespace(attachments=lambda: {"log": range(attached)})
         held = SimpleNamespace(accounts=0, open_orders=records, waiting_orders=0)
         state = SimpleNamespace(exchange=SimpleNamespace(features=[pool], statistics=lambda: held))
-        return [epoch for epoch in range(1, 13) if is_due(state, epoch)]
+        state.upgrades = SimpleNamespace(version=version)
+        return [epoch for epoch in range(1, 13) if is_due(state, epoch, epoch_ms)]
 
     assert epochs(0) == list(range(1, 13))
     assert epochs(0, attached=3 * 10**9) == [4, 8, 12]
     assert epochs(2 * RECORDS_PER_EPOCH) == [3, 6, 9, 12]
+    assert epochs(5 * RECORDS_PER_EPOCH, epoch_ms=1_800_000) == [2, 4, 6, 8, 10, 12]
+    assert epochs(5 * RECORDS_PER_EPOCH, epoch_ms=86_400_000) == list(range(1, 13))
+    assert epochs(5 * RECORDS_PER_EPOCH, epoch_ms=86_400_000, version=7) == [6, 12]
+
+
+async def test_further_signatures_in_an_epoch_displace_none_of_a_stored_snapshot(world):
+    present, key = committee(world), next(iter(world._keys.values()))
+    known = Signatures(world.network, lambda _epoch: present, lambda: {ROOT})
+    roots = [ROOT, *(cid_of(b"%d" % hour) for hour in range(30))]
+    for root in roots:
+        known.sign(key, present.epoch, root)
+    assert [root for root in roots if known.under(present.epoch, root)] == [ROOT, *roots[-2:]]
 
 
 async def test_only_validators_of_the_epoch_sign_and_each_counts_once(world):

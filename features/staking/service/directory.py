@@ -25,6 +25,7 @@ from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord, decode_node_r
 from outcry.features.staking.service.scores import Scores, ScoresStatistics
 from outcry.features.staking.types import responses
 from outcry.node.api.faults import NoSuchValidator
+from outcry.node.execution.marks import stored_position
 from outcry.node.execution.recording import set_mark
 from outcry.node.node import Node
 from outcry.node.service import Service
@@ -309,9 +310,15 @@ class Validators(Service):
         if height == 0:
             return self._genesis.time_ms
         if self._began[0] != height:
-            row = await trio.to_thread.run_sync(self._index.block, height)
-            self._began = (height, self._exchange.time_ms if row is None else row.time_ms)
+            self._began = height, await trio.to_thread.run_sync(self._start_time_ms, height)
         return self._began[1]
+
+    def _start_time_ms(self, height: int) -> int:
+        """The time of an epoch's start block, which may be pruned, or older than this node."""
+        if (row := self._index.block(height)) is not None:
+            return row.time_ms
+        position = stored_position(self._index)
+        return self._exchange.time_ms if position is None else position.began_ms
 
     def _certificate(self, since: int) -> SetCertificate | None:
         """The agreement on the set that decides since then; None for that of the genesis.

@@ -1,10 +1,10 @@
 """The contents of a snapshot: writing them, loading them, and installing them on a node.
 
-    snapshot = folder.write(start.height, head(network, start), parts(history, path))
+    snapshot = folder.write(head.height, head.encode(network), parts(history, path))
     state, history = load(snapshot, genesis)
     state = install(state, history, blocks, index, sets)     # an empty index
 
-The head of its manifest holds the network, the start of the epoch that begins on it for the
+The head of its manifest holds the network, the start of the next block's epoch for the
 agreement, and a link to the newest block. Its value is the ids that have their place already and
 the newest withdrawals (`node.sync.snapshots.history`), then the state (`node.execution.state`).
 """
@@ -13,10 +13,9 @@ from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import msgspec
-import structlog
 
 from outcry import storage
 from outcry.consensus import EpochStart, decode_epoch_start
@@ -24,12 +23,13 @@ from outcry.exchange import Exchange
 from outcry.exchange.orders.brackets import Exit
 from outcry.exchange.orders.offers import PrivateOffer
 from outcry.exchange.orders.parents import Parent
-from outcry.exchange.types.network import NetworkGenesis
+from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.node.execution.history import KINDS, waiting_row
 from outcry.node.execution.recorder import recorders
 from outcry.node.execution.state import State, read_state
-from outcry.node.faults import SnapshotInvalid, StorageMismatch
+from outcry.node.execution.upgrading import starts_mark
+from outcry.node.faults import SnapshotInvalid
 from outcry.node.sync.snapshots.history import History
 from outcry.primitives import codec
 from outcry.primitives.codec import Malformed, Oversized
@@ -38,36 +38,55 @@ from outcry.primitives.ipfs.dagcbor import Link
 from outcry.primitives.runtime.collector import quiet_collector
 from outcry.storage.file_buffer import FileBuffer
 
-log = structlog.get_logger(__name__)
-
 _LENGTH_BYTES = 8
 
 
-def head(network: bytes, start: EpochStart) -> list[Any]:
-    """What the manifest says of a snapshot that was taken before the epoch of `start`."""
-    return [network, codec.encode(start), Link(start.block)]
+class Head(NamedTuple):
+    """Where a snapshot was taken: after `block` of `height`, at or after the `start` of its epoch.
+
+    `start` is None in the first epoch, which begins with the genesis.
+    """
+
+    start: EpochStart | None
+    block: bytes
+    height: int
+
+    @property
+    def epoch(self) -> int:
+        """The epoch whose validators sign the snapshot."""
+        return FIRST_EPOCH if self.start is None else self.start.epoch
+
+    def encode(self, network: bytes) -> list[Any]:
+        """Return the head of the snapshot's manifest."""
+        return [network, b"" if self.start is None else codec.encode(self.start), Link(self.block)]
 
 
 def parts(history: History, state: Path) -> list[bytes | Path]:
     """Its value, where a file holds the state."""
-    wire = codec.encode(history)
+    wire = history.encode()
     return [len(wire).to_bytes(_LENGTH_BYTES, "big") + wire, state]
 
 
-def read_head(snapshot: storage.Snapshot, network: bytes) -> EpochStart:
-    """The start of the epoch that begins on it.
+def read_head(snapshot: storage.Snapshot, network: bytes) -> Head:
+    """Return where a snapshot was taken.
 
     Errors: `SnapshotInvalid` for that of another network, and for anything else.
     """
     match snapshot.manifest.head:
         case [bytes(named), bytes(wire), Link(block)] if named == network:
             try:
-                start = decode_epoch_start(wire)
+                start = decode_epoch_start(wire) if wire else None
             except (Malformed, Oversized) as fault:
                 raise SnapshotInvalid(fault.sentence) from None
-            if (start.block, start.height) == (block, snapshot.manifest.height):
-                return start
+            height = snapshot.manifest.height
+            if not start or start.height < height or (start.block, start.height) == (block, height):
+                return Head(start, block, height)
     raise SnapshotInvalid("it belongs to another network, or its head is malformed")
+
+
+def epoch_starts(folder: storage.SnapshotFolder, network: bytes) -> list[EpochStart]:
+    """Return the starts of epochs that a node's snapshots hold, the newest first."""
+    return [start for item in folder if (start := read_head(item, network).start) is not None]
 
 
 def load(snapshot: storage.Snapshot, genesis: NetworkGenesis) -> tuple[State, History]:
@@ -76,7 +95,7 @@ def load(snapshot: storage.Snapshot, genesis: NetworkGenesis) -> tuple[State, Hi
     Errors: `SnapshotInvalid`; `DiskFull`, `StorageUnusable`.
     """
     network = genesis.network_id()
-    start = read_head(snapshot, network)
+    head = read_head(snapshot, network)
     try:
         value = snapshot.open()
         length = min(int.from_bytes(value.read(_LENGTH_BYTES), "big"), snapshot.manifest.size)
@@ -84,7 +103,7 @@ def load(snapshot: storage.Snapshot, genesis: NetworkGenesis) -> tuple[State, Hi
         state = read_state(value, genesis, partial(FileBuffer, snapshot.path.parent))
     except (storage.SnapshotMalformed, *codec.UNDECODABLE) as error:
         raise SnapshotInvalid(f"it is damaged: {error}") from None
-    if (state.exchange.height, state.exchange.network) != (start.height, network):
+    if (state.exchange.height, state.exchange.network) != (head.height, network):
         raise SnapshotInvalid("its state belongs to another height")
     return state, history
 
@@ -117,7 +136,7 @@ def install(
             transactions=history.transactions(),
             rollups=history.rollup_rows(),
             withdrawals=history.withdrawal_rows(),
-            marks=sets,
+            marks=[*sets, *history.marks(), starts_mark(state.upgrades)],
         )
         for recorder in recorders():
             record = recorder.add_snapshot(record, exchange)
@@ -166,31 +185,3 @@ def _keys(exchange: Exchange, known: Container[tuple[bytes, bytes]]) -> Iterator
             address = subaccount_address(exchange.network, account.address, key.subaccount)
             if (address, public) not in known:
                 yield storage.KeyRow(address, public, 0, key.scope, key.expires_ms)
-
-
-def newest_state(
-    folder: storage.SnapshotFolder, index: storage.Index, genesis: NetworkGenesis
-) -> State:
-    """The state with which a node starts again: that of its newest snapshot, or of the genesis.
-
-    Errors: `StorageMismatch` when no snapshot is usable, and the index does not reach back to the
-        first block either.
-    """
-    for snapshot in folder:
-        try:
-            start = read_head(snapshot, genesis.network_id())
-            row = index.block(start.height)
-            if row is not None and row.block == start.block:
-                state, _ = load(snapshot, genesis)
-                if state.exchange.root == row.root:
-                    return replace(state, batch=row.batch)
-        except SnapshotInvalid as fault:
-            log.warning("snapshot_refused", file=snapshot.path.name, reason=fault.sentence)
-    oldest = index.oldest()
-    if oldest is not None and oldest.height > 1:
-        raise StorageMismatch(
-            f"the stored blocks begin at height {oldest.height}, and no snapshot in "
-            f"{folder.directory} is intact; restore that folder from a backup, or let the node "
-            "join the network again as docs/operations/storage.md describes"
-        )
-    return State.first(genesis, partial(FileBuffer, folder.directory))

@@ -1,6 +1,6 @@
 """The recent history that a node needs beside the state, and that snapshots include.
 
-    wire = codec.encode(history_up_to(index, height))
+    wire = history_up_to(index, height).encode()
 
 The ids of envelopes that have their place, so that none takes a second one; the withdrawals of the
 newest rollup blocks, so that their owners get proofs from any node, and validators know who signs
@@ -17,8 +17,12 @@ from typing import Annotated, Final
 import msgspec
 
 from outcry import storage
+from outcry.consensus import ReplicaPosition
 from outcry.node.agreement.recovery import sequenced_up_to
+from outcry.node.execution.marks import position_mark
+from outcry.node.execution.recording import set_mark
 from outcry.node.settlement.signers import SIGNERS_BYTES_MAX
+from outcry.primitives import codec, later_fields
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 
 ROLLUPS_ITEMS_MAX: Final = 4_096  # the withdrawals of older ones are known to nodes that were there
@@ -46,13 +50,29 @@ class History(Record):
     """The recent history in a snapshot.
 
     `sequenced` are ids by height, `rollups` the newest ones, `rooms` and `keys` how community rooms
-    and trading keys changed lately; all ascend.
+    and trading keys changed lately; all ascend. Only a snapshot within an epoch has the replica's
+    `position`, and the certificate of the `next_set` if a block has carried it by then.
     """
+
+    later = 2
 
     sequenced: list[tuple[Unsigned, list[Bytes32]]]
     rollups: list[RolledUp]
     rooms: list[storage.RoomRow]
     keys: list[storage.KeyRow]
+    position: ReplicaPosition | None = None
+    next_set: bytes | None = None
+
+    def encode(self) -> bytes:
+        """Return its bytes, which at the start of an epoch are those that all releases write."""
+        return codec.encode([getattr(self, name) for name in later_fields.shown(self)])
+
+    def marks(self) -> Iterator[tuple[str, bytes]]:
+        """The marks that the earlier blocks of the epoch would have left in the index."""
+        if self.position is not None:
+            yield position_mark(self.position)
+            if (following := self.position.tip.following) and self.next_set:
+                yield set_mark(following.epoch), self.next_set
 
     def transactions(self) -> list[storage.TransactionRow]:
         """Rows for the ids; what became of them is not known, and pruning need not wait for it."""
@@ -76,8 +96,11 @@ class History(Record):
         ]
 
 
-def history_up_to(index: storage.Index, height: int) -> History:
+def history_up_to(
+    index: storage.Index, height: int, position: ReplicaPosition | None = None
+) -> History:
     """What an index knows of it after the block at `height`; later ones may be there already."""
+    following = None if position is None else position.tip.following
     return History(
         [
             (number, [name for _, name in group])
@@ -86,6 +109,8 @@ def history_up_to(index: storage.Index, height: int) -> History:
         list(_rollups(index, height))[::-1],
         index.room_changes(height, ROOM_CHANGES_ITEMS_MAX),
         index.key_changes(height, KEY_CHANGES_ITEMS_MAX),
+        position,
+        None if following is None else index.mark(set_mark(following.epoch)),
     )
 
 

@@ -16,7 +16,7 @@ from typing import Any, Final, TypeVar
 import structlog
 import trio
 
-from outcry.consensus import SENDERS_FAULTS, Committee, EpochStart, Validator
+from outcry.consensus import SENDERS_FAULTS, Committee, Validator
 from outcry.exchange import envelope_id
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.interface import PeerNetwork
@@ -25,7 +25,7 @@ from outcry.node.execution.recording import set_mark
 from outcry.node.execution.state import State
 from outcry.node.faults import HistoryPruned, SnapshotInvalid
 from outcry.node.genesis.document import agreement
-from outcry.node.sync.snapshots.contents import install, load, read_head
+from outcry.node.sync.snapshots.contents import Head, install, load, read_head
 from outcry.node.sync.snapshots.history import History
 from outcry.node.sync.snapshots.service import OFFERS_BYTES_MAX, Offer, Offers, SetWanted
 from outcry.node.sync.snapshots.signing import SnapshotSignature, is_signed
@@ -46,6 +46,7 @@ from outcry.primitives.skipping import skip_to
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertificate, ValidatorSet
 from outcry.storage import BlocksUnavailable, Index, Snapshot, SnapshotFolder, retrieve
 from outcry.storage.faults import disk_fault
+from outcry.storage.snapshots import decode_manifest
 
 OFFER_MS_MAX: Final = 10_000  # without an offer that is signed by then, the blocks are asked for
 ANSWER_MS_MAX: Final = 3_000  # a peer that takes longer to say what it has is passed over
@@ -205,7 +206,21 @@ class Joining:
 
         await _each(self._peers(), ask)
         await _each(found.values(), check)
-        return max(signed, key=lambda offered: offered.epoch, default=None)
+        epoch = max((offered.epoch for offered in signed), default=0)
+        return await self._highest([offered for offered in signed if offered.epoch == epoch])
+
+    async def _highest(self, signed: list[_Offered]) -> _Offered | None:
+        """Return the newest of an epoch's signed snapshots; their manifests have the heights."""
+        heights: dict[bytes, int] = {}
+
+        async def read(offered: _Offered) -> None:
+            with trio.move_on_after(ANSWER_MS_MAX / 1_000), suppress(RemoteFault):
+                blocks = await self._fetch([offered.root], offered.by)
+                heights[offered.root] = decode_manifest(blocks[offered.root]).height
+
+        if len(signed) > 1:
+            await _each(signed, read)
+        return max(signed, key=lambda offered: heights.get(offered.root, 0), default=None)
 
     async def _offers(self, peer: str) -> list[Offer]:
         found: list[Offer] | None = await self._ask(
@@ -293,12 +308,12 @@ class Joining:
         holders = offer.by
         manifest = (await self._fetch([offer.root], holders))[offer.root]
         snapshot = await trio.to_thread.run_sync(self._folder.begin, offer.root, manifest)
-        start = read_head(snapshot, self._network_id)
-        if start.epoch != offer.epoch:
+        head = read_head(snapshot, self._network_id)
+        if head.epoch != offer.epoch:
             raise SnapshotInvalid("it belongs to another epoch")
-        if start.height <= self._above:
+        if head.height <= self._above:
             raise SnapshotInvalid("it is not newer than this node's state")
-        block = (await self._fetch([start.block], holders))[start.block]
+        block = (await self._fetch([head.block], holders))[head.block]
         await self._fill(snapshot, holders, progress)
         await trio.to_thread.run_sync(self._folder.finish, snapshot)
         try:
@@ -306,19 +321,19 @@ class Joining:
         except SnapshotInvalid:
             self._folder.drop(snapshot)
             raise
-        blocks = block, await self._newest_batch(start, history, holders)
+        blocks = block, await self._newest_batch(head, history, holders)
         sets = list(self._proven.items())
         state = await trio.to_thread.run_sync(install, state, history, blocks, self._index, sets)
-        log.info("joined", height=start.height, epoch=start.epoch, bytes=snapshot.manifest.size)
+        log.info("joined", height=head.height, epoch=head.epoch, bytes=snapshot.manifest.size)
         return state
 
-    async def _newest_batch(self, start: EpochStart, history: History, holders: list[str]) -> bytes:
+    async def _newest_batch(self, head: Head, history: History, holders: list[str]) -> bytes:
         """The batch of the newest block, as anybody has it: validators may have different ones.
 
         Errors: `BlocksUnavailable`.
         """
-        names = dict(history.sequenced).get(start.height, [])
-        question = codec.encode(BatchesWanted(start.height, 1))
+        names = dict(history.sequenced).get(head.height, [])
+        question = codec.encode(BatchesWanted(head.height, 1))
         for peer in holders:
             answer: BatchesAnswer | None = await self._ask(
                 peer, PROTOCOL_BATCHES, question, BatchesAnswer, RESPONSE_BYTES_MAX
@@ -327,7 +342,7 @@ class Joining:
                 with suppress(*SENDERS_FAULTS, NotABatch):
                     batch = decode_batch(wire, self._network_id)
                     found = [envelope_id(item, self._network_id) for item in batch.envelopes]
-                    if (batch.block, found) == (start.block, names):
+                    if (batch.block, found) == (head.block, names):
                         return wire
         raise BlocksUnavailable(1, ANSWER_MS_MAX)
 

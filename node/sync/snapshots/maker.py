@@ -1,6 +1,6 @@
 """Writing snapshots beside the node's work.
 
-    maker.take(state, start)        # between two blocks, from the loop's thread
+    maker.take(height, make, keep)  # between two blocks, from the loop's thread
     await maker.run(on_made)        # `on_made(snapshot)` hears of each; it is durable by then
 
 A child process (`node.forking`) writes the state to a file and ends.
@@ -16,23 +16,20 @@ from typing import Final
 import structlog
 import trio
 
-from outcry.consensus import EpochStart
-from outcry.node.execution.state import State, state_pieces
 from outcry.node.forking import fork_child
-from outcry.node.sync.snapshots.contents import head, parts
-from outcry.node.sync.snapshots.history import history_up_to
-from outcry.storage import Index, Snapshot, SnapshotFolder
+from outcry.storage import Snapshot
 from outcry.storage.faults import QueriesBusy, QueryTooSlow
 
-TAKE_S_MAX: Final = (
-    300  # a child that writes nothing for so long is ended, and there is no snapshot
-)
+TAKE_S_MAX: Final = 300  # a child that writes nothing for so long is ended
 NICENESS: Final = 10  # of the child: the node comes first
 _LOOK_MS = 20  # between two looks at the child
 
 log = structlog.get_logger(__name__)
 
-OnMade = Callable[[Snapshot], None]
+Make = Callable[[], Iterable[bytes]]
+"""Gives the bytes of the state; runs in the child."""
+Keep = Callable[[Path], Snapshot]
+"""Turns the file with these bytes into a durable snapshot; runs in a thread."""
 
 
 @dataclass(frozen=True)
@@ -41,68 +38,68 @@ class _Taken:
 
     child: int
     path: Path
-    start: EpochStart
+    height: int
+    keep: Keep
     began_s: float
 
 
 class SnapshotMaker:
     """Takes one snapshot at a time; while it is at one, others are left out."""
 
-    def __init__(self, folder: SnapshotFolder, index: Index, network: bytes) -> None:
-        """What is left of earlier states that were not finished goes."""
-        self._folder = folder
-        self._index = index
-        self._network = network
-        send, receive = trio.open_memory_channel[_Taken](0)
-        self._taken, self._waiting = send, receive
-        for path in folder.directory.glob("*.state"):
+    def __init__(self, directory: Path, kind: str = "snapshot") -> None:
+        """Remove what is left of unfinished snapshots. Events in the log begin with `kind`."""
+        self._directory = directory
+        self._succeeded, self._failed = f"{kind}_taken", f"{kind}_not_taken"
+        self._taken: _Taken | None = None
+        self._begun = trio.lowlevel.ParkingLot()
+        for path in directory.glob("*.state"):
             path.unlink()
 
     @property
     def is_busy(self) -> bool:
-        """Whether it is at a snapshot, or does not run."""
-        return not self._waiting.statistics().tasks_waiting_receive
+        """Whether a snapshot is under way."""
+        return self._taken is not None
 
-    def take(self, state: State, start: EpochStart) -> None:
-        """Begin to write `state`, on which the epoch of `start` begins, unless one is under way."""
-        path = self._folder.directory / f"{start.height}.{os.getpid()}.state"
+    def take(self, height: int, make: Make, keep: Keep) -> None:
+        """Begin to write the state after `height`, unless a snapshot is under way."""
         if self.is_busy:
             return
-        began_s = trio.current_time()
+        path, began_s = self._directory / f"{height}.{os.getpid()}.state", trio.current_time()
         try:
-            child = write_in_child(path, lambda: state_pieces(state))
+            self._taken = _Taken(write_in_child(path, make), path, height, keep, began_s)
         except OSError as error:
-            log.warning("snapshot_not_taken", height=start.height, reason=error.strerror)
-            return
-        self._taken.send_nowait(_Taken(child, path, start, began_s))
+            log.warning(self._failed, height=height, reason=error.strerror)
+        self._begun.unpark()
 
-    async def run(self, on_made: OnMade) -> None:
+    async def run(self, on_made: Callable[[Snapshot], None] = lambda _snapshot: None) -> None:
         """Finish what children write, until cancelled."""
-        async for taken in self._waiting:
-            try:
-                status = await _end_of(taken.child)
-                if status:
-                    log.warning("snapshot_not_taken", height=taken.start.height, status=status)
-                    continue
-                snapshot = await trio.to_thread.run_sync(self._finish, taken)
-                took_ms = round((trio.current_time() - taken.began_s) * 1_000)
-                size = snapshot.manifest.size
-                log.info("snapshot_taken", height=taken.start.height, bytes=size, ms=took_ms)
+        while True:
+            if not self.is_busy:
+                await self._begun.park()
+            if (snapshot := await self.finish()) is not None:
                 on_made(snapshot)
-            except (OSError, QueriesBusy, QueryTooSlow) as error:
-                log.warning("snapshot_not_taken", height=taken.start.height, reason=str(error))
-            finally:
-                taken.path.unlink(missing_ok=True)
 
-    def _finish(self, taken: _Taken) -> Snapshot:
-        return self._folder.write(
-            taken.start.height,
-            head(self._network, taken.start),
-            parts(history_up_to(self._index, taken.start.height), taken.path),
-        )
+    async def finish(self) -> Snapshot | None:
+        """Wait for the snapshot that is under way. Returns None if there is none, or it fails."""
+        if (taken := self._taken) is None:
+            return None
+        try:
+            if status := await _end_of(taken.child):
+                log.warning(self._failed, height=taken.height, status=status)
+                return None
+            snapshot = await trio.to_thread.run_sync(taken.keep, taken.path)
+        except (OSError, QueriesBusy, QueryTooSlow) as error:
+            log.warning(self._failed, height=taken.height, reason=str(error))
+            return None
+        finally:
+            taken.path.unlink(missing_ok=True)
+            self._taken = None
+        took_ms = round((trio.current_time() - taken.began_s) * 1_000)
+        log.info(self._succeeded, height=taken.height, bytes=snapshot.manifest.size, ms=took_ms)
+        return snapshot
 
 
-def write_in_child(path: Path, make: Callable[[], Iterable[bytes]]) -> int:
+def write_in_child(path: Path, make: Make) -> int:
     """Begin a process that writes to `path` what `make` gives, with everything as it is now.
 
     Returns its id; it ends with status 0 when all is written. Errors: OSError.

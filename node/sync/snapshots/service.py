@@ -3,30 +3,36 @@
 import random
 from collections.abc import Callable
 from contextlib import suppress
+from pathlib import Path
 from typing import Annotated
 
 import msgspec
 import structlog
 import trio
 
-from outcry.consensus import Block, Committee, EpochStart
+from outcry.consensus import Block, Committee, EpochStart, Finalized, ReplicaPosition
 from outcry.consensus.faults import WrongEpoch
+from outcry.consensus.position import begins_interval
 from outcry.exchange.snapshots import attachments_of
+from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.view import ReplicaView
 from outcry.node.execution.recording import set_mark
-from outcry.node.execution.state import State
+from outcry.node.execution.state import State, state_pieces
 from outcry.node.faults import NotFound
-from outcry.node.sync.snapshots.contents import read_head
+from outcry.node.sync.snapshots.contents import Head, epoch_starts, parts, read_head
+from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.maker import SnapshotMaker
 from outcry.node.sync.snapshots.signing import Root, Signatures, Under, is_signed
 from outcry.node.sync.wire import PROTOCOL_SETS, PROTOCOL_SNAPSHOTS
 from outcry.primitives import codec
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.protocol_versions import HOURLY_SNAPSHOTS_VERSION
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX
 from outcry.storage import Index, Snapshot, SnapshotFolder
 
+SIGNED_INTERVAL_MS = 3_600_000  # of block time between two snapshots; a multiple of the positions'
 RECORDS_PER_EPOCH = 100_000  # accounts and orders; with more of them some epochs have no snapshot
 ATTACHED_BYTES_PER_EPOCH = 10**9  # of the pool's log; with more, some epochs have no snapshot
 OFFERS_ITEMS_MAX = 4  # in one answer
@@ -39,7 +45,7 @@ log = structlog.get_logger(__name__)
 
 
 class Offer(Record):
-    """A snapshot that a node has: that of the state on which `epoch` began."""
+    """A snapshot that a node has, of a state at the start of `epoch` or within it."""
 
     epoch: Unsigned
     root: Root
@@ -55,15 +61,25 @@ class SetWanted(Record):
     epoch: Unsigned
 
 
-def is_due(state: State, epoch: int) -> bool:
+def is_due(state: State, epoch: int, epoch_ms: int) -> bool:
     """Whether a snapshot is taken before `epoch`; all validators come to the same.
 
-    The more there is in it, the more epochs go by: the work for a record stays the same.
+    The more there is in it, the more epochs go by, but from version 8 on at most an hour of them.
     """
     held = state.exchange.statistics()
     records = held.accounts + held.open_orders + held.waiting_orders
     attached = sum(map(len, attachments_of(state.exchange).values()))
-    return epoch % (1 + records // RECORDS_PER_EPOCH + attached // ATTACHED_BYTES_PER_EPOCH) == 0
+    epochs = 1 + records // RECORDS_PER_EPOCH + attached // ATTACHED_BYTES_PER_EPOCH
+    if state.upgrades.version >= HOURLY_SNAPSHOTS_VERSION:
+        epochs = min(epochs, max(1, SIGNED_INTERVAL_MS // epoch_ms))
+    return epoch % epochs == 0
+
+
+def is_due_within(state: State, position: ReplicaPosition, block: Block) -> bool:
+    """Whether a snapshot is taken at the position before a block, within a long epoch."""
+    return state.upgrades.version >= HOURLY_SNAPSHOTS_VERSION and begins_interval(
+        position.began_ms, position.tip.time_ms, block.time_ms, SIGNED_INTERVAL_MS
+    )
 
 
 class Snapshots:
@@ -75,7 +91,7 @@ class Snapshots:
         index: Index,
         network: PeerNetwork,
         replica: ReplicaView,
-        network_id: bytes,
+        genesis: NetworkGenesis,
         sign: Callable[[Committee, int, bytes], None],
     ) -> None:
         """`sign` is `AgreementInterface.sign_snapshot`."""
@@ -83,17 +99,20 @@ class Snapshots:
         self._index = index
         self._network = network
         self._replica = replica
-        self._network_id = network_id
+        self._network_id = genesis.network_id()
+        self._epoch_ms = genesis.epoch_ms
         self._have_signed = sign
-        self._maker = SnapshotMaker(folder, index, network_id)
-        self._signatures = Signatures(network_id, self._committee_of)
+        self._maker = SnapshotMaker(folder.directory)
+        self._signatures = Signatures(
+            self._network_id, self._committee_of, lambda: {item.root for item in folder}
+        )
         self._signed_root = b""  # of the newest snapshot for which enough signatures are here
 
     def _committee_of(self, epoch: int) -> Committee:
         """Return the committee of an epoch.
 
         Errors: `WrongEpoch` if the epoch is older than the previous one, unless a stored snapshot
-        was taken just before it. Such a snapshot is signed again after a restart.
+        belongs to it. Such a snapshot is signed again after a restart.
         """
         present = self._replica.committee
         if present.epoch == epoch:
@@ -114,24 +133,37 @@ class Snapshots:
 
     @property
     def starts(self) -> list[EpochStart]:
-        """The epochs that began on the states that are here, the newest first."""
-        return [read_head(item, self._network_id) for item in self._folder]
+        """The starts of the epochs of the snapshots that are here, the newest first."""
+        return epoch_starts(self._folder, self._network_id)
 
     # Making them
 
-    def before(self, block: Block, state: Callable[[], State]) -> None:
-        """The next block is about to be executed. If an epoch begins with it, the state goes into a
-        snapshot; not while this node catches up, which others do not wait for."""
-        if block.handover is None:
+    @property
+    def is_busy(self) -> bool:
+        """Whether a snapshot is being written."""
+        return self._maker.is_busy
+
+    def before(self, commit: Finalized, state: Callable[[], State]) -> None:
+        """Take a snapshot if the next block begins an epoch, or a further hour of its epoch.
+
+        A node that is an epoch behind takes none, because the others do not wait for it.
+        """
+        block, position, start = commit.block, commit.position, self._replica.epoch_start
+        if block.epoch != self._replica.committee.epoch:
             return
-        start = self._replica.epoch_start
-        if start is None or start.epoch != block.epoch:
-            return
-        now = state()
-        if is_due(now, block.epoch):
+        if position is not None and is_due_within(state(), position, block):
+            self._take(state(), Head(position.start, block.parent, block.height - 1), position)
+        elif block.handover and start and is_due(state(), block.epoch, self._epoch_ms):
             # Every validator may have another proof that the epoch is over; this one all have.
             start = msgspec.structs.replace(start, handover=block.handover)
-            self._maker.take(now, start)
+            self._take(state(), Head(start, start.block, start.height), None)
+
+    def _take(self, state: State, head: Head, position: ReplicaPosition | None) -> None:
+        def keep(path: Path) -> Snapshot:
+            value = parts(history_up_to(self._index, head.height, position), path)
+            return self._folder.write(head.height, head.encode(self._network_id), value)
+
+        self._maker.take(head.height, lambda: state_pieces(state), keep)
 
     async def run(self) -> None:
         """Finish and sign what is taken, until cancelled."""

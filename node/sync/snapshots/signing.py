@@ -10,7 +10,7 @@ signing another one, and nothing is lost by signing twice, so this is no slot of
 no evidence: a version that writes other bytes has no quorum, and joiners take an older snapshot.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from typing import Annotated
 
 import msgspec
@@ -23,13 +23,14 @@ from outcry.primitives.validator_set import Place
 
 SIGNATURE_BYTES_MAX = 256  # larger: refused with E002
 EPOCHS_KEPT_ITEMS = 3  # signatures for older epochs are forgotten
+UNKNOWN_ROOTS_KEPT_ITEMS = 2  # of one validator and epoch, for snapshots that this node lacks
 SNAPSHOT_DOMAIN = "outcry/snapshot-signature/1"
 
 Root = Annotated[bytes, msgspec.Meta(min_length=36, max_length=36)]
 
 
 class SnapshotSignature(Record):
-    """The signature by validator `voter` of snapshot `root`, written before `epoch` began."""
+    """The signature of snapshot `root` by validator `voter` of `epoch`."""
 
     epoch: Unsigned
     root: Root
@@ -41,13 +42,20 @@ Under = Annotated[list[SnapshotSignature], msgspec.Meta(max_length=VALIDATORS_IT
 
 
 class Signatures:
-    """The newest snapshot signatures, one for each validator and epoch."""
+    """The newest snapshot signatures, by epoch, validator and root."""
 
-    def __init__(self, network: bytes, committee_of: Callable[[int], Committee]) -> None:
-        """`committee_of` raises `WrongEpoch` for those that are not known."""
+    def __init__(
+        self,
+        network: bytes,
+        committee_of: Callable[[int], Committee],
+        stored: Callable[[], Container[bytes]] = frozenset,
+    ) -> None:
+        """`committee_of` raises `WrongEpoch` for those that are not known. `stored` gives the roots
+        of this node's snapshots, whose signatures no other ones displace."""
+        self._stored = stored
         self._network = network
         self._committee_of = committee_of
-        self._known: dict[int, dict[int, SnapshotSignature]] = {}
+        self._known: dict[int, dict[int, dict[bytes, SnapshotSignature]]] = {}
 
     def sign(self, key: Signer, epoch: int, root: bytes) -> bytes | None:
         """This validator's own signature for others; None while it is not in the set.
@@ -75,14 +83,19 @@ class Signatures:
         self._keep(found)
 
     def _keep(self, found: SnapshotSignature) -> None:
-        self._known.setdefault(found.epoch, {})[found.voter] = found
+        by_root = self._known.setdefault(found.epoch, {}).setdefault(found.voter, {})
+        by_root[found.root] = found
+        stored = self._stored()
+        unknown = [root for root in by_root if root not in stored]
+        for root in unknown[:-UNKNOWN_ROOTS_KEPT_ITEMS]:
+            del by_root[root]
         while len(self._known) > EPOCHS_KEPT_ITEMS:
             del self._known[min(self._known)]
 
     def under(self, epoch: int, root: bytes) -> list[SnapshotSignature]:
         """Those for one snapshot, by place."""
         known = self._known.get(epoch, {})
-        return [item for _, item in sorted(known.items()) if item.root == root]
+        return [by_root[root] for _, by_root in sorted(known.items()) if root in by_root]
 
 
 def check_signature(found: SnapshotSignature, committee: Committee) -> None:

@@ -9,9 +9,9 @@ from msgspec.structs import replace
 
 from outcry.node.config import Config, EvmSection, NodeSection, StorageSection
 from outcry.node.faults import HistoryPruned
-from outcry.node.sync.snapshots.contents import newest_state
 from outcry.node.sync.snapshots.history import history_up_to
 from outcry.node.sync.snapshots.resync import STALLS_BELIEVED, Resync, finish_resync
+from outcry.node.sync.snapshots.starting import newest_state
 from outcry.node.sync.wire import PROTOCOL_CHAIN, PROTOCOL_SETS
 from outcry.node.tables import feature_tables
 from outcry.primitives.ed25519 import SigningKey

@@ -9,8 +9,9 @@ from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
 from outcry.node.files.pruning import LOOSE_SHARE, PAUSE_S
 from outcry.node.files.uploads import DISK_SPARE_BYTES
 from outcry.node.sync.snapshots.history import ROLLUPS_ITEMS_MAX
+from outcry.node.sync.snapshots.local import SCHEDULE, STOP_MS_MAX
 from outcry.node.sync.snapshots.resync import STALLED_S
-from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH
+from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, SIGNED_INTERVAL_MS
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX
 from outcry.storage._pruning import ACCOUNT_DAYS_KEPT
 from outcry.storage.index import INDEX_BYTES_MAX
@@ -33,7 +34,12 @@ FIGURES = [
     f"can have at most {INDEX_BYTES_MAX / 10**12:.1f} TB",
     f"{SEQUENCED_HEIGHTS_MAX:,} blocks before that",
     f"removes old data every {_NUMBERS[PAUSE_S // 60]} minutes",
-    f"the {_NUMBERS[SNAPSHOTS_KEPT_ITEMS]} newest of these snapshots",
+    f"the {_NUMBERS[SNAPSHOTS_KEPT_ITEMS]} newest of each",
+    f"after {SCHEDULE[0][1]:,} blocks, envelopes and events",
+    f"at most every {SCHEDULE[0][0]} seconds",
+    f"after {SCHEDULE[1][0] // 60} minutes if there were {SCHEDULE[1][1]:,}",
+    f"every {SIGNED_INTERVAL_MS // 60_000} minutes of a longer epoch",
+    f"would take more than {STOP_MS_MAX // 1_000} seconds",
     f"With more than {RECORDS_PER_EPOCH:,} accounts and orders it writes one every second epoch",
     f"with more than {2 * RECORDS_PER_EPOCH:,} every third",
     f"blocks of more than {FOREIGN_BLOCK_BYTES_MAX >> 20} MiB from a daemon",

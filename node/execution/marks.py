@@ -1,0 +1,67 @@
+"""The marks in the index with which a node resumes in the middle of an epoch.
+
+Each is recorded in the transaction of its block, and replaces the previous one of its name.
+"""
+
+from dataclasses import replace
+from typing import Final
+
+import msgspec
+import structlog
+
+from outcry.consensus import ReplicaPosition
+from outcry.consensus.participation import Election
+from outcry.primitives import codec
+from outcry.primitives.ipfs.cid import CID_BYTES, RAW, cid_of, matches
+from outcry.storage import IndexView
+
+POSITION_MARK: Final = "agreement/position"
+REASONS_MARK: Final = "election/reasons"
+
+log = structlog.get_logger(__name__)
+
+
+def position_mark(position: ReplicaPosition) -> tuple[str, bytes]:
+    """Return the mark of the replica's position."""
+    return _mark(POSITION_MARK, position)
+
+
+def stored_position(index: IndexView) -> ReplicaPosition | None:
+    """Return the replica's newest position, unless its block was pruned."""
+    wire = _read(index, POSITION_MARK)
+    if wire is None:
+        return None
+    position = msgspec.msgpack.decode(wire, type=ReplicaPosition)
+    row = index.block(position.tip.height)
+    return position if row is not None and row.block == position.tip.block else None
+
+
+def reasons_mark(election: Election) -> tuple[str, bytes]:
+    """Return the mark of an election's explanations, which snapshots leave out."""
+    return _mark(REASONS_MARK, (election.set.epoch, dict(election.reasons)))
+
+
+def with_stored_reasons(election: Election, index: IndexView) -> Election:
+    """Return an election with its explanations, if the index has them."""
+    wire = _read(index, REASONS_MARK)
+    if wire is None:
+        return election
+    epoch, reasons = msgspec.msgpack.decode(wire, type=tuple[int, dict[bytes, str]])
+    return replace(election, reasons=reasons) if epoch == election.set.epoch else election
+
+
+def _mark(name: str, value: object) -> tuple[str, bytes]:
+    """A value follows its CID, because SQLite does not notice a changed byte."""
+    wire = codec.encode(value)
+    return name, cid_of(wire, RAW) + wire
+
+
+def _read(index: IndexView, name: str) -> bytes | None:
+    stored = index.mark(name)
+    if stored is None:
+        return None
+    cid, wire = stored[:CID_BYTES], stored[CID_BYTES:]
+    if not matches(cid, wire):
+        log.warning("mark_damaged", name=name, next="check the disk, and run outcry storage verify")
+        return None
+    return wire

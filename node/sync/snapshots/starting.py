@@ -1,0 +1,61 @@
+"""Chooses the state with which a node starts again, among its signed and local snapshots."""
+
+from dataclasses import replace
+from functools import partial
+
+import structlog
+
+from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.execution.state import State
+from outcry.node.faults import SnapshotInvalid, StorageMismatch
+from outcry.node.sync.snapshots.contents import load, read_head
+from outcry.node.sync.snapshots.local import load_local, local_folder
+from outcry.storage import Index, Snapshot, SnapshotFolder
+from outcry.storage.file_buffer import FileBuffer
+
+log = structlog.get_logger(__name__)
+
+
+def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) -> State:
+    """Return the state of the newest snapshot that fits the index, or that of the genesis.
+
+    Local snapshots that turn out to be unusable are removed, so that they displace no new ones.
+    Errors: `StorageMismatch` when no snapshot is usable, and the index does not reach back to the
+        first block either.
+    """
+    local = local_folder(folder)
+    for snapshot in sorted([*local, *folder], key=lambda item: -item.manifest.height):
+        is_local = snapshot in local
+        try:
+            state = (_local_state if is_local else _signed_state)(snapshot, index, genesis)
+            if state is not None:
+                return state
+        except SnapshotInvalid as fault:
+            log.warning("snapshot_refused", file=str(snapshot.path), reason=fault.sentence)
+        if is_local:
+            local.drop(snapshot)
+    oldest = index.oldest()
+    if oldest is not None and oldest.height > 1:
+        raise StorageMismatch(
+            f"the stored blocks begin at height {oldest.height}, and no snapshot in "
+            f"{folder.directory} is intact; restore that folder from a backup, or let the node "
+            "join the network again as docs/operations/storage.md describes"
+        )
+    return State.first(genesis, partial(FileBuffer, folder.directory))
+
+
+def _local_state(snapshot: Snapshot, index: Index, genesis: NetworkGenesis) -> State | None:
+    row = index.block(snapshot.manifest.height)
+    if row is None or row.batch != snapshot.manifest.head:
+        return None
+    state = load_local(snapshot, genesis)
+    return state if state.exchange.root == row.root else None
+
+
+def _signed_state(snapshot: Snapshot, index: Index, genesis: NetworkGenesis) -> State | None:
+    head = read_head(snapshot, genesis.network_id())
+    row = index.block(head.height)
+    if row is None or row.block != head.block:
+        return None
+    state, _ = load(snapshot, genesis)
+    return replace(state, batch=row.batch) if state.exchange.root == row.root else None
