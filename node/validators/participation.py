@@ -364,6 +364,11 @@ class Participation:
         pace = [] if self.pace is None else [self.pace.record()]
         return digest(_BINDING, self._network, codec.encode([in_force, standings, *pace]))
 
+    def measured_so_far(self) -> Measurement:
+        """Measure the running epoch as if its newest block were its last."""
+        witness = self._witness
+        return Witness.restored(self._network, witness.opening.before, witness.record()).close()
+
     def decides_since(self, epoch: int) -> int:
         """Since which epoch the set of `epoch` decides."""
         return self._agreed_for[max(1, bisect_right(self._agreed_for, epoch)) - 1]

@@ -151,12 +151,13 @@ class Scores:
         last = self._height()
         if last - opening.height > BLOCKS_MAX:
             raise EpochTooLong(members.epoch, last - opening.height, BLOCKS_MAX)
+        measured = kept.measured_so_far()
         look = await self._look(opening, last, age_s_max=RUNNING_AGE_S_MAX)
+        if look.last > opening.height:  # else the epoch's first blocks are not stored here
+            measured, last = look.measured, look.last
         limit = None if kept.pace is None else partial(kept.pace.jailable, members)
-        judgement = judge(kept.rules, look.measured, members, standings, jail_limit=limit)
-        judged = _Epoch(
-            opening, members, look.measured, judgement, standings, look.last, closed=False
-        )
+        judgement = judge(kept.rules, measured, members, standings, jail_limit=limit)
+        judged = _Epoch(opening, members, measured, judgement, standings, last, closed=False)
         return _score_view(operator, judged, look)
 
     def statistics(self) -> ScoresStatistics:
