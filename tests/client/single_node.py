@@ -190,6 +190,7 @@ def _found(
     *,
     tokens: Sequence[TokenPlan | TokenDeployment] = PLANS,
     vault: int = 2,
+    age_ms: int = 0,
     **rules: object,
 ) -> tuple[Path, Bank]:
     """A validator's files, and a vault for these tokens, with other `rules` than `EXCHANGE`."""
@@ -201,7 +202,7 @@ def _found(
     contracts = [TokenContract(item.address_bytes, item.scale) for item in deployment.tokens]
     genesis = NetworkGenesis(
         name="test",
-        time_ms=time.time_ns() // 1_000_000,
+        time_ms=time.time_ns() // 1_000_000 - age_ms,
         exchange=msgspec.structs.replace(EXCHANGE, **({"staking": STAKING} | rules)),
         validators=[validator],
         vault=deployment.vault_bytes,

@@ -185,6 +185,30 @@ async def test_execution_goes_a_bounded_way_ahead_of_the_index_and_tells_nothing
     assert house.feed.statistics().published == UNRECORDED_BLOCKS_MAX + 2
 
 
+async def test_a_stopped_ledger_records_what_it_has_executed(house, monkeypatch):
+    monkeypatch.setattr(house.ledger._unrecorded, "run", trio.sleep_forever)
+    await stop_when_blocked(house, house.commits(3, []))
+    assert house.index.newest() is None
+    state = await house.ledger.final_state()
+    assert (state.exchange.height, state.batch) == (3, house.index.newest().batch)
+
+
+async def test_a_ledger_that_is_stopped_within_a_block_has_no_state_to_save(house):
+    async def never(*_):
+        await trio.sleep_forever()
+
+    house.ledger.verify = never
+    await stop_when_blocked(house, house.commits(1, []))
+    assert await house.ledger.final_state() is None
+
+
+async def stop_when_blocked(house, commits):
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(house.run, commits)
+        await trio.testing.wait_all_tasks_blocked()
+        nursery.cancel_scope.cancel()
+
+
 async def test_an_epoch_begins_only_on_a_complete_index(house):
     *commits, last = house.commits(3, [])
     commits.append(replace(last, block=replace(last.block, handover=object())))

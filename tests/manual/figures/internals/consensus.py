@@ -11,6 +11,7 @@ from outcry.consensus.leaders import (
     PENALTY_ROUNDS_MAX,
     SKIPPED_ROUNDS_MAX,
 )
+from outcry.consensus.position import POSITION_PENDING_ITEMS_MAX
 from outcry.consensus.replica.missing import BLOCK_PAUSE_MS
 from outcry.consensus.replica.pacemaker import (
     FORWARD_QC_MS,
@@ -18,6 +19,7 @@ from outcry.consensus.replica.pacemaker import (
     REFRESH_MS_MAX,
     Pacemaker,
 )
+from outcry.consensus.replica.state import RECENT_BLOCKS_MAX
 from outcry.consensus.replica.watch import WATCH_MARGIN_MS
 from outcry.consensus.restart_plan import SKIPPED_AHEAD_MS_MAX
 from outcry.consensus.sequencer import PENDING_HEIGHTS_MAX
@@ -50,6 +52,8 @@ _SAID = Said(bytes(CID_BYTES), bytes(64))
 _LARGEST = len(codec.encode(Evidence(Slot.VOTE, 2**63 - 1, 2**63 - 1, 31, _SAID, _SAID)))
 
 FIGURES = [
+    f"the {RECENT_BLOCKS_MAX:,} blocks before it",
+    f"more than {POSITION_PENDING_ITEMS_MAX:,} reported envelopes",
     f"another gateway every {QUIET_MS_MAX // 1_000} s",
     f"at most {CHAIN_BLOCKS_ITEMS_MAX} blocks or {CHAIN_BYTES_MAX // 2**20} MiB",
     f"its first answer after {CHAIN_TURN_MS_MAX // 1_000} s",
