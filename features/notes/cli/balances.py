@@ -127,8 +127,9 @@ def receive(
     address = viewing_key_of(key).address.text()
 
     async def work(viewer: "Viewer", line: StatusLine) -> list[dict[str, Any]]:
-        # By its mere word for the length, a node could pass an old payment off as the next one.
-        shielded, last = viewer.notes.wallet(key), len(await viewer.notes.log(progress=line)) - 1
+        # Only the proven log says which payments are old: a node could understate its length.
+        history = await viewer.notes.wallet(key, progress=line).history()
+        shielded, last = viewer.notes.wallet(key), history[0].entry if history else -1
         line.clear()
         typer.echo(address, err=options.as_json)
         say("waiting for a payment; Ctrl-C stops, and payments arrive all the same")
