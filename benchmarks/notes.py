@@ -1,8 +1,8 @@
 """Finding one's notes among 100,000: `python -m benchmarks.notes [ROWS.json]`.
 
-A new wallet reads a whole log on one core: it decodes and hashes each entry, and tries its box. A
-payment makes two notes, a shielding one; one entry in a hundred is the wallet's. The reference only
-tries as many of libsodium's sealed boxes. The tree is hashed once, before the wallet first spends.
+A new wallet reads a whole log on one core: it decodes and hashes each entry, tries its box, and
+hashes the note tree. A payment makes two notes, a shielding one; one entry in a hundred is the
+wallet's. The reference only tries as many of libsodium's sealed boxes.
 """
 
 import time
@@ -42,16 +42,14 @@ def measure(notes: int = NOTES) -> list[Row]:
         ("shieldings", _shielding, notes),
     ):
         wires = [codec.encode(make(random, number)) for number in range(count)]
-        ours, trees, peers = [], [], []
+        ours, peers = [], []
         for _ in range(RUNS):
             wallet = Wallet(_OWNER)
             ours.append(_seconds(wallet.read, wires))
-            trees.append(_seconds(getattr, wallet, "root"))
             peers.append(_seconds(_try_sealed, [wire[-entries.BOX_BYTES :] for wire in wires]))
         assert len(wallet.notes()) == len(range(0, count, OWN_EVERY))
         name, own, peer = f"{notes:,} notes of {kind}, found", median(ours), median(peers)
         rows.append(Row(name, own, PEER, peer, own / peer, "s", ours))
-        rows.append(Row("their tree, hashed", median(trees), "", None, None, "s", trees))
     saved = wallet.to_bytes()
     loads = [_seconds(Wallet.from_bytes, _OWNER, saved) * _MS for _ in range(RUNS)]
     return [*rows, Row("that wallet, loaded again", median(loads), "", None, None, "ms", loads)]

@@ -4,11 +4,14 @@
     frontier.append(leaves)
     Frontier(frontier.size, frontier.nodes).root
 
-    tree = NoteTree()                        # what a wallet keeps: all nodes
+    tree = NoteTree()                        # what a liquidator keeps: all nodes
     tree.append(leaves)
     root_above(leaf, place, tree.path(place)) == tree.root
 
-Both hash a node once, when its last leaf comes: a third of a hash for each leaf. The nodes on the
+    pruned = PrunedTree()                    # what a wallet keeps: the frontier and its own paths
+    pruned.append_keeping(leaves, places)
+
+All hash a node once, when its last leaf comes: a third of a hash for each leaf. The nodes on the
 way from the first empty place to the root cost a hash a level, whenever somebody asks after a
 change. A tree without leaves needs no kernel.
 """
@@ -112,6 +115,16 @@ class _GrowingTree:
             self._known_edge = edge
         return self._known_edge
 
+    def _path(self, place: int, families: Iterable[bytes]) -> list[Siblings]:
+        """The path of a leaf, given the finished children of each node above it."""
+        path = []
+        for finished, edge, empty in zip(families, self._edge(), EMPTY_NODES, strict=False):
+            place, at = divmod(place, CHILDREN)
+            family = [*_scalars(finished), edge, *[empty] * CHILDREN][:CHILDREN]
+            first, second, third = family[:at] + family[at + 1 :]
+            path.append((first, second, third))
+        return path
+
 
 class Frontier(_GrowingTree):
     """The note tree's frontier: just enough nodes to append leaves and compute the root."""
@@ -137,7 +150,54 @@ class Frontier(_GrowingTree):
         Errors: ValueError if a leaf is not a scalar or does not fit. The tree is then unchanged.
         """
         super().append(leaves)
+        self._prune()
+
+    def _prune(self) -> None:
         self._levels = [bytearray(_orphans(level)) for level in self._levels]
+
+
+class PrunedTree(Frontier):
+    """A frontier that also keeps the paths of chosen leaves up to date.
+
+    For each level, `families` has the finished nodes on and beside those paths, by the index of
+    their parent.
+    """
+
+    def __init__(
+        self, size: int = 0, nodes: Sequence[int] = (), families: Sequence[dict[int, bytes]] = ()
+    ) -> None:
+        super().__init__(size, nodes)
+        self.families: list[dict[int, bytes]] = list(families) or [{} for _ in range(DEPTH)]
+
+    def append(self, leaves: Sequence[int]) -> None:
+        """Append leaves, and keep the same paths. Errors: those of `Frontier.append`."""
+        self.append_keeping(leaves, [parent * CHILDREN for parent in self.families[0]])
+
+    def append_keeping(self, leaves: Sequence[int], places: Iterable[int]) -> None:
+        """Append leaves, and keep only the paths of `places`, which are new or were kept so far.
+
+        Errors: those of `Frontier.append`.
+        """
+        first, indexes = self._size, set(places)
+        _GrowingTree.append(self, leaves)
+        for height in range(DEPTH):
+            level, kept = self._levels[height], self.families[height]
+            first, indexes = first // CHILDREN, {index // CHILDREN for index in indexes}
+            self.families[height] = {
+                index: kept[index] if index < first else _family(level, index - first)
+                for index in indexes
+            }
+        self._prune()
+
+    def path(self, place: int) -> list[Siblings]:
+        """The siblings of a leaf and of the nodes above it, the lowest first.
+
+        Errors: IndexError if the path of this place was not kept.
+        """
+        if place >= self._size or place // CHILDREN not in self.families[0]:
+            raise IndexError(f"the path of leaf {place} was not kept")
+        levels = zip(self.families, _ancestors(place), strict=True)
+        return self._path(place, [kept[index] for kept, index in levels])
 
 
 class NoteTree(_GrowingTree):
@@ -158,14 +218,7 @@ class NoteTree(_GrowingTree):
         Errors: IndexError if there is no leaf at this place.
         """
         self.leaf(place)
-        path = []
-        for level, edge, empty in zip(self._levels[:-1], self._edge(), EMPTY_NODES, strict=False):
-            place, at = divmod(place, CHILDREN)
-            finished = _scalars(level[place * _FAMILY_BYTES : (place + 1) * _FAMILY_BYTES])
-            family = [*finished, edge, *[empty] * CHILDREN][:CHILDREN]
-            first, second, third = family[:at] + family[at + 1 :]
-            path.append((first, second, third))
-        return path
+        return self._path(place, map(_family, self._levels[:-1], _ancestors(place)))
 
     def to_bytes(self) -> bytes:
         """All nodes, so that `from_bytes` hashes nothing."""
@@ -201,6 +254,15 @@ def _cut(words: bytes, counts: Iterable[int]) -> list[Buffer]:
         levels.append(bytearray(words[start : start + count * SCALAR_BYTES]))
         start += count * SCALAR_BYTES
     return levels
+
+
+def _ancestors(place: int) -> list[int]:
+    """The index of each node above a leaf within its level, the lowest first."""
+    return [place // CHILDREN**height for height in range(1, DEPTH + 1)]
+
+
+def _family(level: Buffer, parent: int) -> bytes:
+    return bytes(level[parent * _FAMILY_BYTES : (parent + 1) * _FAMILY_BYTES])
 
 
 def _orphans(level: Buffer) -> bytes:

@@ -140,7 +140,6 @@ class ShareRedeemer(Shareholder):
         """Fix the root, and wait. Only then bind the proof: its last height counts from there."""
         unbound = RelayBinding(self._viewer.network, NO_RECIPIENT, 0)
         await self._prover.ready()
-        await self._holdings.hash_tree()
         async with self._holdings.newest(inf) as wallet:
             if any(map(wallet.spender, part.step.places)):
                 return

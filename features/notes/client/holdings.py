@@ -7,7 +7,7 @@ from math import inf
 import trio
 
 from outcry.features.notes.client.log import PAGE_ENTRIES, ProvenLog
-from outcry.features.notes.client.progress import HASHING, SCANNING, Stages
+from outcry.features.notes.client.progress import SCANNING, Stages
 from outcry.features.notes.lib.clues import Trail
 from outcry.features.notes.lib.faults import WalletUnreadable
 from outcry.features.notes.lib.keys import ViewingKey
@@ -42,23 +42,18 @@ class Holdings:
         Errors: those of `ProvenLog.catch_up`.
         """
         async with self._reading:
+            # Before the log, because another program may meanwhile save a wallet that is ahead.
+            if self._wallet is None:
+                self._wallet = await trio.to_thread.run_sync(self._saved)
             if trio.current_time() - self._caught_up_at >= age_s:
                 self.view = await self.pool.catch_up()
                 self._caught_up_at = trio.current_time()
-            if self._wallet is None:
-                self._wallet = await trio.to_thread.run_sync(self._saved)
             await self._scan(self._wallet)
             if self._wallet.running != self.pool.running:  # it was saved from a longer log
                 self._wallet = Wallet(self._viewing)
                 await self._scan(self._wallet)
             self._wallet.leaves_max = max(self.view.leaves_max, KEPT_LEAVES_MAX)
             yield self._wallet
-
-    async def hash_tree(self) -> None:
-        """Do now what only a proof needs: the first time it takes seconds for a long log."""
-        async with self.newest(age_s=inf) as wallet:
-            self._progress(HASHING, 0, 0)
-            await trio.to_thread.run_sync(lambda: wallet.root)
 
     async def trail(self) -> Trail:
         """What an observer has learnt from the log; reads each entry once. Use it in `newest`."""

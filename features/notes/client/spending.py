@@ -117,7 +117,6 @@ class StepRunner(Generic[T]):
     async def carry(self, places: list[int], relayers: list[Relayer], prove: Attempt) -> Movement:
         """Try relayers until the log shows a leaf at one of the `places` as spent; see `take`."""
         await self._prover.ready()
-        await self._holdings.hash_tree()
         faults: list[ClientFault] = []
         for relayer in relayers[:RELAYERS_ITEMS_MAX]:
             try:

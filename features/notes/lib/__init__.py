@@ -12,7 +12,6 @@ boxes        what an entry of the log tells its payee and its payer, and nobody 
 records      notes and movements
 wallet       finds them in the log
 positions    and its positions
-late_tree    the tree of all notes, for the day when one is spent
 planning     which notes a transfer spends, and in how many steps
 changes      what it asks of a position, and can ask
 drafts       the actions for a step, but for their proofs

@@ -7,6 +7,7 @@
 
 It tries every entry, so the node that serves them does not learn which ones are its own. It
 believes what it is given: the caller compares `running` with what validators have signed.
+Of the note tree it keeps only its own paths, so its size does not follow the length of the log.
 """
 
 from collections import Counter
@@ -20,11 +21,10 @@ from nacl.secret import Aead
 from outcry.features.notes.lib import boxes
 from outcry.features.notes.lib.faults import NoteGone, WalletUnreadable
 from outcry.features.notes.lib.keys import PrivateAddress, ViewingKey
-from outcry.features.notes.lib.late_tree import LateTree, SavedTree
 from outcry.features.notes.lib.positions import OwnPosition, OwnPositions, SavedPosition
 from outcry.features.notes.lib.records import GIVEN_UP, Kind, Movement, Note, common_origin
 from outcry.primitives import codec
-from outcry.primitives.bn254.field import to_word
+from outcry.primitives.bn254.field import from_word, is_scalar, to_word
 from outcry.primitives.notes.entries import (
     EMPTY_LOG,
     KEPT_LEAVES_MAX,
@@ -40,16 +40,21 @@ from outcry.primitives.notes.entries import (
 )
 from outcry.primitives.notes.formulas import nullifier_of
 from outcry.primitives.notes.operations import Change, Conversion
-from outcry.primitives.notes.tree import Siblings
+from outcry.primitives.notes.tree import PrunedTree, Siblings
 from outcry.privacy.statements import Position
 
-_SAVING: Final = "saved wallet/3"
+SAVED_BYTES_MIN: Final = 65_536  # a saved wallet is padded to this, or to the next power of two
+
+_SAVING: Final = "saved wallet/4"
+_END: Final = b"\x80"  # before the padding, as in ISO/IEC 7816-4
 
 
 class _Saved(codec.Record):
     entries: int
     running: bytes
-    tree: SavedTree
+    leaves: int
+    frontier: list[bytes]
+    families: list[list[tuple[int, bytes]]]
     unspent: list[Note]
     history: list[Movement]
     positions: list[SavedPosition]
@@ -67,7 +72,7 @@ class Wallet:
         self.entries = 0
         self.running = EMPTY_LOG
         self.history: list[Movement] = []
-        self._tree = LateTree()
+        self._tree = PrunedTree()
         self._unspent: dict[bytes, Note] = {}
         self._positions = OwnPositions(viewing)
 
@@ -75,22 +80,29 @@ class Wallet:
     def from_bytes(cls, viewing: ViewingKey, data: bytes) -> Self:
         """The wallet that was saved with this key. Errors: `WalletUnreadable`."""
         try:
-            plain = Aead(viewing.derive(_SAVING)).decrypt(data)
+            plain = Aead(viewing.derive(_SAVING)).decrypt(data).rpartition(_END)[0]
         except (CryptoError, ValueError):
             raise WalletUnreadable("the saved notes are damaged, or another wallet's") from None
         saved = codec.decode(_Saved, plain, bytes_max=len(plain))
         wallet = cls(viewing)
         wallet.entries, wallet.running, wallet.history = saved.entries, saved.running, saved.history
-        wallet._tree = LateTree.restored(saved.tree)
+        frontier = [from_word(node) for node in saved.frontier]
+        wallet._tree = PrunedTree(saved.leaves, frontier, [dict(kept) for kept in saved.families])
         wallet._unspent = {note.nullifier: note for note in saved.unspent}
         wallet._positions = OwnPositions(viewing, saved.positions)
         return wallet
 
     def to_bytes(self) -> bytes:
-        """All that it has read, encrypted for its viewing key."""
+        """All that it has read, encrypted for its viewing key.
+
+        It is padded, because its exact length would tell something about the places of its notes.
+        """
+        frontier = [to_word(node) for node in self._tree.nodes]
+        tree = self.leaves, frontier, [list(kept.items()) for kept in self._tree.families]
         held = self.notes(), self.history, self._positions.saved()
-        saved = _Saved(self.entries, self.running, self._tree.saved(), *held)
-        return bytes(Aead(self.viewing.derive(_SAVING)).encrypt(codec.encode(saved)))
+        plain = codec.encode(_Saved(self.entries, self.running, *tree, *held))
+        padded = (plain + _END).ljust(max(SAVED_BYTES_MIN, 1 << len(plain).bit_length()), b"\0")
+        return bytes(Aead(self.viewing.derive(_SAVING)).encrypt(padded))
 
     @property
     def address(self) -> PrivateAddress:
@@ -99,8 +111,8 @@ class Wallet:
 
     @property
     def root(self) -> int:
-        """That of the tree of everybody's notes, which is hashed when it is first needed."""
-        return self._tree.hashed().root
+        """The root of the tree of everybody's notes."""
+        return self._tree.root
 
     @property
     def leaves(self) -> int:
@@ -130,8 +142,8 @@ class Wallet:
         raise NoteGone(f"the wallet has no position at place {place}")
 
     def path(self, leaf: Note | Position) -> list[Siblings]:
-        """What shows that a note or a position is below the `root`."""
-        return self._tree.hashed().path(leaf.place)
+        """The path from one of its unspent notes or present positions to the `root`."""
+        return self._tree.path(leaf.place)
 
     def balances(self) -> dict[int, int]:
         """The units in unspent notes, for each token that has some."""
@@ -149,12 +161,16 @@ class Wallet:
 
         Errors: `Malformed`, `Oversized`; the entries before the bad one are read.
         """
-        known = len(self.history)
-        for wire in wires:
-            entry, place = decode_entry(wire), self._tree.size
-            self._tree.add(entry)
-            self.history += self._movements(entry, place)
-            self.entries, self.running = self.entries + 1, continued(self.running, wire)
+        known, leaves = len(self.history), list[int]()
+        try:
+            for wire in wires:
+                entry, place = decode_entry(wire), self._tree.size + len(leaves)
+                leaves += _checked_leaves(entry)
+                self.history += self._movements(entry, place)
+                self.entries, self.running = self.entries + 1, continued(self.running, wire)
+        finally:
+            places = [note.place for note in self.notes()]
+            self._tree.append_keeping(leaves, places + [own.now.place for own in self.positions()])
         return self.history[known:]
 
     def _movements(self, entry: PoolEntry, place: int) -> Iterator[Movement]:
@@ -314,6 +330,22 @@ class Wallet:
             place, token, letter.units, origin, to_word(letter.randomness), nullifier, self.entries
         )
         return [place]
+
+
+def _checked_leaves(entry: PoolEntry) -> list[int]:
+    """The leaves of an entry. Errors: `Malformed` for an entry that no exchange makes."""
+    if isinstance(entry, Shielding):
+        _check_scalars([entry.address])
+    elif isinstance(entry, Dealing | FundTrade):
+        _check_scalars([entry.blank])
+    leaves = leaves_of(entry)
+    _check_scalars(map(to_word, leaves))
+    return leaves
+
+
+def _check_scalars(words: Iterable[bytes]) -> None:
+    if not all(map(is_scalar, words)):
+        raise codec.Malformed("an entry of the pool's log has a number that is too large")
 
 
 def _less_change(offer: Movement, change: Movement) -> Movement:

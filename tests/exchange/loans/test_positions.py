@@ -21,6 +21,7 @@ from outcry.features.notes.types.errors import (
 from outcry.primitives.notes import cover
 from outcry.primitives.notes.entries import NO_NOTES
 from outcry.primitives.notes.operations import NO_COLLATERAL
+from outcry.primitives.notes.tree import root_above
 from tests.exchange.loan_world import COIN, FEE, lent
 from tests.exchange.perpetual_world import BTC_TOKEN, ETH, ETH_TOKEN, USD, USD_TOKEN, XOM
 from tests.exchange.pool_world import STRANGER
@@ -65,7 +66,9 @@ def test_a_wallet_that_was_saved_goes_on_with_its_positions():
     world.liquidate()
     copy.read(world.notes.entries[copy.entries :])
     assert (copy.positions(), copy.history) == (alice.wallet.positions(), alice.wallet.history)
-    assert copy.positions()[0].liquidations == 1
+    [own] = copy.positions()
+    assert own.liquidations == 1
+    assert root_above(own.now.leaf, own.now.place, copy.path(own.now)) == copy.root
 
 
 def test_a_loan_ends_at_seventy_percent_of_the_pledges():

@@ -1,4 +1,4 @@
-"""Both forms of the tree of notes against one that is computed level by level."""
+"""The forms of the tree of notes against one that is computed level by level."""
 
 import random
 
@@ -12,6 +12,7 @@ from outcry.primitives.notes.tree import (
     LEAVES_MAX,
     Frontier,
     NoteTree,
+    PrunedTree,
     root_above,
 )
 
@@ -51,6 +52,33 @@ def test_both_forms_have_the_plain_root_however_leaves_come_and_are_stored(seed)
             tree = NoteTree.from_bytes(tree.to_bytes())
 
 
+@pytest.mark.parametrize("seed", range(3))
+def test_a_pruned_tree_has_the_paths_of_the_whole_tree_while_kept_leaves_come_and_go(seed):
+    rng = random.Random(seed)
+    pruned, tree, kept = PrunedTree(), NoteTree(), []
+    for _ in range(30):
+        more = [rng.randrange(ORDER) for _ in range(rng.choice([0, 1, 1, 3, 4, 16, 70]))]
+        tree.append(more)
+        if rng.random() < 0.2:
+            pruned.append(more)
+        else:
+            kept = [place for place in kept if rng.random() < 0.8]
+            kept += rng.sample(range(pruned.size, tree.size), min(2, len(more)))
+            pruned.append_keeping(more, kept)
+        pruned = PrunedTree(pruned.size, pruned.nodes, pruned.families)
+        assert pruned.root == tree.root
+        assert list(map(pruned.path, kept)) == list(map(tree.path, kept))
+        assert max(map(len, pruned.families)) <= len(kept)
+
+
+@pytest.mark.parametrize("place", [-1, 0, 5])
+def test_a_pruned_tree_refuses_a_path_that_it_has_not_kept(place):
+    pruned = PrunedTree()
+    pruned.append_keeping([1, 2, 3, 4, 5], [4])
+    with pytest.raises(IndexError):
+        pruned.path(place)
+
+
 def test_every_path_leads_to_the_root_at_every_size_up_to_a_full_tree():
     tree = NoteTree(depth=3)
     for size in range(1, 65):
@@ -84,7 +112,7 @@ def test_a_frontier_takes_the_last_leaf_and_no_more():
         frontier.append([8])
 
 
-@pytest.mark.parametrize("kind", [Frontier, NoteTree])
+@pytest.mark.parametrize("kind", [Frontier, NoteTree, PrunedTree])
 @pytest.mark.parametrize("wrong", [-1, ORDER])
 def test_a_leaf_that_is_no_scalar_changes_nothing(kind, wrong):
     tree = kind()

@@ -170,6 +170,21 @@ def test_a_saved_wallet_goes_on_where_it_was(log, ann, bob):
     assert b"a secret" not in saved
 
 
+def test_the_size_of_a_saved_wallet_shows_neither_its_notes_nor_the_length_of_the_log(ann, eve):
+    empty = len(ann.wallet.to_bytes())
+    for _ in range(20):
+        ann.shield(1)
+    assert len(ann.wallet.to_bytes()) == len(eve.wallet.to_bytes()) == empty
+
+
+def test_a_wallet_that_outgrows_the_least_padding_is_restored_with_its_paths(ann, monkeypatch):
+    monkeypatch.setattr("outcry.features.notes.lib.wallet.SAVED_BYTES_MIN", 64)
+    for _ in range(5):
+        ann.shield(1)
+    restored, notes = Wallet.from_bytes(ann.key.viewing, ann.wallet.to_bytes()), ann.wallet.notes()
+    assert list(map(restored.path, notes)) == list(map(ann.wallet.path, notes))
+
+
 def test_a_saved_wallet_is_refused_if_it_is_damaged_or_anothers(ann, eve):
     saved = ann.wallet.to_bytes()
     for data in (b"", saved[:10], saved[:-1], saved + b"!", eve.wallet.to_bytes()):
