@@ -29,7 +29,7 @@ _BEHIND = re.compile(
     r"header not found|unknown block|beyond (the )?(current )?head|blocks? .{0,80}(not|be) found"
 )
 # The endpoint does not keep this, so waiting does not help.
-_NOT_KEPT = re.compile(r"finalized block not found|historical state")
+_NOT_KEPT = re.compile(r"finalized block not found|historical state|pruned history")
 _TIMEOUT = re.compile(r"time.?out|timed out|deadline exceeded")
 _SIZE = re.compile(r"range|results|response|\blogs\b|too (large|wide|big|many blocks)")
 _KNOWN = re.compile(

@@ -13,6 +13,7 @@ import math
 from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from functools import partial
+from pathlib import Path
 from typing import Any, TypeVar
 
 import msgspec
@@ -54,6 +55,7 @@ THREADS_MAX = 4  # further calls wait for a free one
 UNTRUSTED_THREADS_MAX = 2  # for calls to contracts that anybody can choose; further ones wait
 CALL_DEADLINE_S = 30.0
 CONFIRMATIONS_MAX = 1_000
+_REASONS_IF_COMMITTED = "final", "disputed", "the same"  # the later checks of the vault's `dispute`
 
 # What web3's formatters and decoders raise for answers of a wrong shape.
 _ANSWER_FAULTS = (
@@ -106,11 +108,13 @@ class Chain:
         confirmations: Confirmations = 0,
         is_thrifty: bool = False,
         is_sole_sender: bool = False,
+        hint_file: Path | None = None,
     ) -> None:
         """`key` is a 32-byte secret, a `Web3Signer`, or None for reading only. What the chain holds
         counts when so many blocks follow, or when it is final by the chain's own rules. Nothing is
         asked before a call, and less is if it `is_thrifty`: then `entries_view` is to be called
-        every `pause_s`. If it `is_sole_sender`, it may replace any stuck transaction of `key`."""
+        every `pause_s`. If it `is_sole_sender`, it may replace any stuck transaction of `key`.
+        A `hint_file` keeps the block at which to look for the next entry after a restart."""
         if confirmations != "finalized" and not 0 <= confirmations <= CONFIRMATIONS_MAX:
             raise ValueError(f"{confirmations} confirmations; 0 to {CONFIRMATIONS_MAX}")
         self.deployment = deployment
@@ -123,6 +127,7 @@ class Chain:
             deployment.block,
             confirmations,
             is_thrifty=is_thrifty,
+            hint_file=hint_file,
         )
         self.is_thrifty = is_thrifty
         self._sender = (
@@ -174,14 +179,22 @@ class Chain:
         """The newest block, whatever its depth."""
         return await self._run(self._ledger.head)
 
-    async def entries_view(self, from_index: int, limit: int) -> ChainView:
+    async def entries_view(
+        self, from_index: int, limit: int, consumed: bytes | None = None
+    ) -> ChainView:
         """At most `limit` entries of the inbox, as of one block of the confirmed depth.
 
-        Costs one cheap call while the chain stands still. Errors: `ChainBehind` while a long
-        history is being read (ask again).
+        An exchange gives the running hash of the entries that it has `consumed`, which must be the
+        vault's. While it is behind the vault's last rollup block, no entries are searched for.
+
+        Costs one cheap call while the chain stands still. With a `limit` of 0 it needs no logs of
+        confirmed blocks. Errors: `ChainBehind` while many blocks are being read (ask again).
         """
+        read = partial(self._ledger.view, from_index, limit, consumed)
+        if not limit:
+            return await self._run(read)
         async with self._reading:
-            return await self._run(partial(self._ledger.view, from_index, limit))
+            return await self._run(read)
 
     async def last_rollup(self) -> VaultRollup:
         """What the vault knows of the newest rollup block."""
@@ -206,6 +219,25 @@ class Chain:
         found, time_s = read_posted(log), read_block(self._web3, hex(log.block)).time_s
         kept = number, found.height, found.state_root, found.balance_root, found.entries
         return VaultRollup(*kept, found.signers_hash, time_s), found.content
+
+    async def confirms_rollup(self, before: RollupStatement, statement: RollupStatement) -> bool:
+        """Whether the vault's present state shows that `statement` was committed after `before`.
+
+        A vault with a window keeps a hash of each such pair. It has no view of that, but `dispute`
+        checks it first, so the reason for refusing a simulated dispute tells. False proves nothing.
+        """
+        time_s = max(0, await self.payable_from(before.number) - await self.window_s())
+        roots, content = (before.state_root, before.balance_root), statement.content()
+        kept = before.number, before.height, *roots, before.entries, before.signers_hash, time_s
+        data = self._vault.calldata("dispute", kept, content, content, b"", 0, b"")
+        vault = checksum_address(self.deployment.vault_bytes)
+        try:
+            await self._run(lambda: self._web3.eth.call({"to": vault, "data": data}))
+        except TransactionReverted as fault:
+            return fault.reason in _REASONS_IF_COMMITTED
+        except ChainContradiction:  # the endpoint reports reverts in a form of its own
+            return False
+        return False
 
     async def payable_from(self, number: int) -> int:
         """From when on rollup block `number` is final and pays, in seconds since 1970."""

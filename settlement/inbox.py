@@ -1,9 +1,9 @@
-"""The vault's inbox as one endpoint-independent, verified history. Synchronous, for threads.
+"""The vault's inbox from any entry on, verified against the contract. Synchronous, for threads.
 
-Every view is pinned to one block hash: the contract's count and running hash at that block
-must equal those recomputed from the logs. So logs that an endpoint leaves out, invents, or
-mixes from two forks are noticed, whatever it does. What was verified stays: only a
-reorganisation takes it back.
+Every view is pinned to one block hash, at which the contract gives its count and running hash.
+Logs are read only for the entries that are asked for. These must lead from one running hash of the
+contract to another, so logs that an endpoint leaves out, invents, or mixes from two forks are
+noticed. Earlier entries are neither read nor kept.
 
 When nothing happened, a refresh is one `eth_getBlockByNumber`; when there is a new block without
 entries, one `eth_call` more. A ledger that is `thrifty` asks less often: see `evm.polling`.
@@ -11,8 +11,10 @@ entries, one `eth_call` more. A ledger that is `thrifty` asks less often: see `e
 
 import threading
 import time
-from bisect import bisect_right
+from collections import deque
+from collections.abc import Iterator
 from itertools import islice
+from pathlib import Path
 from typing import Literal
 
 import msgspec
@@ -22,20 +24,17 @@ from web3 import Web3
 from outcry.evm.polling import ConfirmationSchedule
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, EMPTY_ACCUMULATOR, entry_accumulator
+from outcry.settlement._entry_search import EntrySearch, SearchHint
 from outcry.settlement._posted import COMMITTED, read_posted
 from outcry.settlement.faults import ChainBehind, ChainContradiction
 from outcry.settlement.reading import BlockId, Event, Log, LogReader, read_block, view
-from outcry.settlement.rollups import LAST_ROLLUP
+from outcry.settlement.rollups import LAST_ROLLUP, VaultRollup
 
 log = structlog.get_logger(__name__)
 
 SPANS_PER_CALL_MAX = 64  # a longer history takes several calls: ChainBehind
 SCAN_S_MAX = 10.0  # so does a slower scan
-ENTRIES_CACHED_MAX = 16_384  # older ones are read from the chain again
 ENTRIES_VIEW_MAX = 1_000  # per answer; the rest waits for the next call
-MARK_EVERY_ENTRIES = 64
-MARK_EVERY_BLOCKS = 32  # so one call gets from a mark to its entries, even block by block
-MARKS_MAX = 65_536  # beyond, every second one of the older half is dropped
 _KINDS = range(5)  # the vault knows no others
 
 Confirmations = int | Literal["finalized"]
@@ -74,6 +73,9 @@ class ChainView(msgspec.Struct, frozen=True):
     rollup: int = 0
 
 
+_UNREAD = ChainView(-1, b"", 0, EMPTY_ACCUMULATOR, [])
+
+
 class InboxLedger:
     """The inbox of one vault up to the newest block that is deep enough."""
 
@@ -85,6 +87,7 @@ class InboxLedger:
         confirmations: Confirmations,
         *,
         is_thrifty: bool = False,
+        hint_file: Path | None = None,
     ) -> None:
         self._web3 = web3
         self._vault = vault
@@ -95,22 +98,22 @@ class InboxLedger:
         self._pace = ConfirmationSchedule() if is_thrifty else None
         self._newest: tuple[int, bytes, int] | None = None
         self._has_past = True  # the endpoint knows the state of blocks that are deep enough
-        self._head: BlockId | None
-        self._pinned: BlockId
-        self._scanned: int
-        self._count: int
-        self._rollup: int
-        self._accumulator: bytes
-        self._cached: list[ChainEntry]
-        self._marks: list[tuple[int, int]]  # (index, its block), ascending
+        self._head: BlockId | None = None
+        self._pinned: BlockId | None = None
+        self._confirmed = _UNREAD
+        self._window = _EntryWindow(web3, vault, first_block, SearchHint(hint_file))
+        self._window_lock = threading.Lock()  # a view without entries does not wait for it
         self.refreshes = 0
-        self.resets = 0
-        self._forget()
 
     @property
     def count(self) -> int:
-        """Entries read so far."""
-        return self._count
+        """The entries that are deep enough."""
+        return self._confirmed.count
+
+    @property
+    def resets(self) -> int:
+        """How often a reorganisation has taken entries back."""
+        return self._window.resets
 
     @property
     def head_number(self) -> int | None:
@@ -120,7 +123,8 @@ class InboxLedger:
     @property
     def rollups(self) -> tuple[int, int]:
         """The newest rollup block that was seen, and the newest that is deep enough."""
-        return (self._newest[2] if self._newest else self._rollup), self._rollup
+        deep = self._confirmed.rollup
+        return (self._newest[2] if self._newest else deep), deep
 
     @property
     def pause_s(self) -> float:
@@ -137,41 +141,44 @@ class InboxLedger:
         number = max(0, head.number - self._confirmations)
         return head if number == head.number else read_block(self._web3, hex(number))
 
-    def view(self, from_index: int, limit: int) -> ChainView:
+    def view(self, from_index: int, limit: int, consumed: bytes | None = None) -> ChainView:
         """Entries `from_index`, ... (at most `limit`) at the newest block deep enough.
 
+        See `Chain.entries_view` for `consumed`.
         Errors: `ChainBehind`, `ChainContradiction`, and what the endpoints raise.
         """
         if from_index < 0 or limit < 0:
             raise ValueError("an index or a limit is below zero")
-        limit = min(limit, ENTRIES_VIEW_MAX)
         with self._lock:
             self._refresh()
-            if from_index >= self._cached_from:
-                start = from_index - self._cached_from
-                entries = self._cached[start : start + limit]
-            else:
-                entries = self._read_again(from_index, limit) if limit else []
-            pinned = self._pinned
-            seen = pinned.number, pinned.hash, self._count, self._accumulator
-            return ChainView(*seen, entries, self._rollup)
+        if not limit:
+            return self._confirmed
+        wanted = range(from_index, from_index + min(limit, ENTRIES_VIEW_MAX))
+        try:
+            with self._window_lock:
+                return self._window.read(self._confirmed, wanted, consumed)
+        except ChainContradiction:
+            with self._lock:
+                self._pinned = None  # the count may be what was wrong
+            raise
 
     # refreshing
 
     def _refresh(self) -> None:
         self.refreshes += 1
-        if self._head is not None and not self._is_look_due():
+        if self._pinned is not None and not self._is_look_due():
             return
-        head = read_block(self._web3)
-        if head != self._head:
+        head, pinned = read_block(self._web3), self._pinned
+        if pinned is None or head != self._head:
             pinned = self._below(head)
             if pinned != self._pinned:
-                self._advance(pinned, head)
-            self._head = head
+                count, running, rollup = self._contract_head(pinned, head)
+                self._confirmed = ChainView(pinned.number, pinned.hash, count, running, [], rollup)
+            self._head, self._pinned = head, pinned
         if self._pace:
-            is_young = self._pinned.number <= 0  # the first block may say any time
-            lag_s = 0 if is_young else head.time_s - self._pinned.time_s
-            self._pace.looked(time.monotonic(), lag_s, self._count, self._rollup)
+            is_young = pinned.number <= 0  # the first block may say any time
+            lag_s = 0 if is_young else head.time_s - pinned.time_s
+            self._pace.looked(time.monotonic(), lag_s, self.count, self._confirmed.rollup)
 
     def _is_look_due(self) -> bool:
         """Ask one cheap question before all others, if questions are to be few."""
@@ -182,118 +189,6 @@ class InboxLedger:
             self._newest = newest
             self._pace.observe(time.monotonic(), newest[0], newest[2])
         return self._pace.is_look_due(time.monotonic())
-
-    def _advance(self, pinned: BlockId, head: BlockId) -> None:
-        count, accumulator, rollup = self._contract_head(pinned, head)
-        if (count, accumulator) != (self._count, self._accumulator):
-            if pinned.number < self._pinned.number and self._knows(count, accumulator):
-                return  # the endpoint that was asked now is behind the one before
-            if count <= self._count:
-                self._reset()  # a reorganisation took entries back
-            elif pinned.number <= self._scanned:
-                self._go_back()
-            self._scan(pinned.number, count)
-            if (count, accumulator) != (self._count, self._accumulator):
-                found = self._count
-                self._go_back()
-                raise ChainContradiction(f"{found} in the logs, {count} in the vault")
-        self._scanned = pinned.number
-        self._pinned, self._rollup = pinned, rollup
-
-    def _knows(self, count: int, accumulator: bytes) -> bool:
-        """Whether the vault had this running hash after so many of the entries read here."""
-        place = count - 1 - self._cached_from
-        if place < 0:
-            return count == 0
-        return place < len(self._cached) and self._cached[place].accumulator == accumulator
-
-    def _go_back(self) -> None:
-        """Some logs were left out: read again what came after the last entry that is right."""
-        known = view(self._web3, self._vault, ACCUMULATOR_AT, self._count)
-        if known != self._accumulator:
-            self._reset()
-        else:
-            self._scanned = self._last_block - 1
-
-    def _reset(self) -> None:
-        log.warning("entries_reset", count=self._count, scanned=self._scanned)
-        self.resets += 1
-        self._forget()
-
-    def _forget(self) -> None:
-        self._head = None
-        self._pinned = BlockId(-1, b"")
-        self._scanned = self._first_block - 1
-        self._last_block = self._first_block  # of the newest entry
-        self._count = self._rollup = 0
-        self._accumulator = EMPTY_ACCUMULATOR
-        self._cached = []
-        self._cached_from = 0
-        self._marks = []
-
-    def _scan(self, last: int, count: int) -> None:
-        """Read on up to `count` entries, which the vault has in block `last`; fewer may be found.
-
-        Errors: `ChainBehind`, `ChainContradiction`.
-        """
-        spans, deadline = 0, time.monotonic() + SCAN_S_MAX
-        for end, logs in self._logs.news(
-            [ENTRY.topic],
-            self._scanned + 1,
-            last,
-            (count,),
-            read_counters=lambda: (self._count,),
-            counters_at=lambda block: view(self._web3, self._vault, VAULT_HEAD, at=block)[:1],
-        ):
-            for item in logs:
-                entry = read_entry(item)
-                if entry.index < self._count:
-                    continue  # it stands in a block that was read before
-                try:
-                    check_follows(entry, self._count, self._accumulator)
-                except ChainContradiction:
-                    self._go_back()
-                    raise
-                self._append(entry, item.block)
-            self._scanned = end
-            spans += 1
-            if self._count < count and (spans >= SPANS_PER_CALL_MAX or time.monotonic() > deadline):
-                raise ChainBehind(self._scanned, last)
-
-    def _append(self, entry: ChainEntry, block: int) -> None:
-        index, marked = self._marks[-1] if self._marks else (-MARK_EVERY_ENTRIES, block)
-        if entry.index >= index + MARK_EVERY_ENTRIES or block >= marked + MARK_EVERY_BLOCKS:
-            self._marks.append((entry.index, block))
-            if len(self._marks) > MARKS_MAX:
-                del self._marks[1 : MARKS_MAX // 2 : 2]
-        self._cached.append(entry)
-        self._last_block = block
-        self._count += 1
-        self._accumulator = entry.accumulator
-        if len(self._cached) > ENTRIES_CACHED_MAX + ENTRIES_VIEW_MAX:
-            # In large steps, because each one copies the list.
-            del self._cached[:ENTRIES_VIEW_MAX]
-            self._cached_from += ENTRIES_VIEW_MAX
-
-    def _read_again(self, from_index: int, limit: int) -> list[ChainEntry]:
-        place = bisect_right(self._marks, from_index, key=lambda mark: mark[0]) - 1
-        wanted = range(from_index, min(from_index + limit, self._count))
-        found: list[ChainEntry] = []
-        spans = self._logs.spans([ENTRY.topic], self._marks[place][1], self._pinned.number)
-        for _, logs in islice(spans, SPANS_PER_CALL_MAX):
-            for entry in map(read_entry, logs):
-                if entry.index in wanted:
-                    if found:
-                        check_follows(entry, found[-1].index + 1, found[-1].accumulator)
-                    found.append(entry)
-            if len(found) == len(wanted):
-                break
-        if not found or found[0].index != from_index:
-            raise ChainContradiction(f"entry {from_index} is not in the logs")
-        known = view(self._web3, self._vault, ACCUMULATOR_AT, found[-1].index + 1)
-        if known != found[-1].accumulator:
-            raise ChainContradiction("old entries in the logs differ from those in the vault")
-        return found
 
     def _contract_head(self, pinned: BlockId, head: BlockId) -> tuple[int, bytes, int]:
         """Entries, their running hash, and the last rollup block, as of `pinned`."""
@@ -319,7 +214,8 @@ class InboxLedger:
         """The same, by what the vault has now and what its logs tell since: full nodes keep the
         state of 128 blocks, and on some chains many more pass before one is final.
 
-        A log that is left out shows: entries up to `pinned` would have another running hash.
+        If an entry's log is left out, the count is too high. That entry still gets into no view,
+        because it is not in the logs up to `pinned`.
         """
         count, _, _ = view(self._web3, self._vault, VAULT_HEAD, at=head.exactly)
         rollup, *_, rollup_s = view(self._web3, self._vault, LAST_ROLLUP, at=head.exactly)
@@ -335,6 +231,158 @@ class InboxLedger:
             raise ChainContradiction(f"rollup block {rollup} is missing in the logs")
         accumulator = view(self._web3, self._vault, ACCUMULATOR_AT, count, at=head.exactly)
         return count, accumulator, rollup
+
+
+class _EntryWindow:
+    """The verified entries from the first that was last asked for: one view and a page at most."""
+
+    def __init__(self, web3: Web3, vault: str, first_block: int, hint: SearchHint) -> None:
+        self._web3, self._vault, self._first_block, self._hint = web3, vault, first_block, hint
+        self._logs = LogReader(web3, vault)
+        self._confirmed = _UNREAD
+        self._start, self._start_accumulator = 0, EMPTY_ACCUMULATOR
+        self._entries: deque[tuple[ChainEntry, int]] = deque()  # each with its block
+        self._next_block: int | None = None  # where further entries begin, if that is known
+        self._search: EntrySearch | None = None
+        self._settled = b"", 0  # a confirmed block's hash, and `_settled_count` at that time
+        self.resets = 0
+
+    @property
+    def _end(self) -> int:
+        return self._start + len(self._entries)
+
+    def read(self, confirmed: ChainView, wanted: range, consumed: bytes | None) -> ChainView:
+        """Add the `wanted` entries to a view. Errors: those of `InboxLedger.view`."""
+        self._follow(confirmed)
+        confirmed = self._confirmed
+        if wanted.start > confirmed.count:
+            return confirmed
+        self._move_to(wanted.start)
+        if consumed is not None:
+            self._check_consumed(consumed)
+        if self._end < (end := min(wanted.stop, confirmed.count)):
+            is_searching = consumed is not None and self._next_block is None
+            if is_searching and wanted.start < self._settled_count():
+                return confirmed
+            self._fill(end)
+        if self._end == confirmed.count:
+            self._next_block, self._search = max(self._first_block, confirmed.number + 1), None
+        if block := self._entries[0][1] if self._entries else self._next_block:
+            self._hint.note(block, time.monotonic())
+        entries = [entry for entry, _ in islice(self._entries, len(wanted))]
+        return msgspec.structs.replace(confirmed, entries=entries)
+
+    def _follow(self, new: ChainView) -> None:
+        """Take over the vault's state, and forget the entries if it does not continue them."""
+        old, end = self._confirmed, self._end
+        if (new.count, new.accumulator) != (old.count, old.accumulator):
+            is_older = new.number < old.number
+            if is_older and new.count < end and self._known_at(new.count) == new.accumulator:
+                return  # the endpoint that was asked now is behind the one before
+            if new.count < end or self._in_vault_at(end, new) != self._known_at(end):
+                if not is_older or new.count >= self._start:  # otherwise it may only be behind
+                    log.warning("entries_reset", count=end, block=old.number)
+                    self.resets += 1
+                self._begin(0, EMPTY_ACCUMULATOR)
+            elif new.number <= old.number:
+                self._next_block = self._search = None  # blocks that were read have been replaced
+        self._confirmed = new
+
+    def _move_to(self, index: int) -> None:
+        if not self._start <= index <= self._end:
+            self._begin(index, self._in_vault_at(index, self._confirmed))
+        while self._start < index:
+            entry, _ = self._entries.popleft()
+            self._start, self._start_accumulator = entry.index + 1, entry.accumulator
+
+    def _begin(self, index: int, accumulator: bytes) -> None:
+        self._start, self._start_accumulator = index, accumulator
+        self._entries.clear()
+        self._next_block = self._search = None
+
+    def _check_consumed(self, accumulator: bytes) -> None:
+        if accumulator != self._start_accumulator:
+            count = self._start
+            self._begin(0, EMPTY_ACCUMULATOR)  # so that the vault is asked again
+            raise ChainContradiction(
+                f"the vault's first {count} entries are not those that the exchange has consumed"
+            )
+
+    def _fill(self, end: int) -> None:
+        """Read the entries below index `end`. Errors: `ChainBehind`, `ChainContradiction`."""
+        deadline = time.monotonic() + SCAN_S_MAX
+        try:
+            for spans, block in enumerate(self._read_pages(), 1):
+                if self._end >= end:
+                    return
+                if spans >= SPANS_PER_CALL_MAX or time.monotonic() > deadline:
+                    raise ChainBehind(block, self._confirmed.number)
+        except ChainContradiction:
+            self._next_block = self._search = None  # verified entries stay
+            if not self._entries:
+                self._begin(0, EMPTY_ACCUMULATOR)
+            raise
+
+    def _read_pages(self) -> Iterator[int]:
+        """Find the next entry and read on from there; yield the block that each page reaches."""
+        last, count = self._confirmed.number, self._confirmed.count
+        while self._next_block is None:
+            blocks = range(self._first_block, last + 1)
+            self._search = self._search or EntrySearch(
+                self._logs, ENTRY, self._end, blocks, self._hint.block, self._count_at
+            )
+            self._next_block = self._search.step()
+            yield self._search.position
+        for block, logs in self._logs.news(
+            [ENTRY.topic],
+            self._next_block,
+            last,
+            (count,),
+            read_counters=lambda: (self._end,),
+            counters_at=lambda block: (self._count_at(int(block, 16)),),
+        ):
+            self._append(logs)
+            self._next_block = block + 1
+            yield block
+        raise ChainContradiction(f"{self._end} in the logs, {count} in the vault")
+
+    def _append(self, logs: list[Log]) -> None:
+        """Keep the new entries of a page, if the vault confirms their running hash."""
+        end = self._end
+        accumulator = self._entries[-1][0].accumulator if self._entries else self._start_accumulator
+        found = [(entry, item.block) for item in logs if (entry := read_entry(item)).index >= end]
+        for entry, _ in found:
+            check_follows(entry, end, accumulator)
+            end, accumulator = end + 1, entry.accumulator
+        if end > self._confirmed.count:
+            raise ChainContradiction(f"{end} in the logs, {self._confirmed.count} in the vault")
+        if found and accumulator != self._in_vault_at(end, self._confirmed):
+            raise ChainContradiction("the entries in the logs differ from those in the vault")
+        self._entries.extend(found)
+
+    def _known_at(self, count: int) -> bytes | None:
+        """The running hash after `count` entries, if the window has it."""
+        if self._start < count <= self._end:
+            return self._entries[count - self._start - 1][0].accumulator
+        return self._start_accumulator if count == self._start else None
+
+    def _in_vault_at(self, count: int, confirmed: ChainView) -> bytes:
+        """The vault's running hash after `count` entries, which its newest state still has."""
+        if count == confirmed.count:
+            return confirmed.accumulator
+        if count == 0:
+            return EMPTY_ACCUMULATOR
+        return bytes(view(self._web3, self._vault, ACCUMULATOR_AT, count))
+
+    def _count_at(self, block: int) -> int:
+        return int(view(self._web3, self._vault, VAULT_HEAD, at=hex(block))[0])
+
+    def _settled_count(self) -> int:
+        """How many entries the vault's last rollup block has consumed."""
+        if self._settled[0] != self._confirmed.hash:
+            last = VaultRollup(*view(self._web3, self._vault, LAST_ROLLUP))
+            self._settled = self._confirmed.hash, last.entries
+        return self._settled[1]
 
 
 def check_follows(entry: ChainEntry, index: int, accumulator: bytes) -> None:

@@ -9,6 +9,7 @@ Nothing here trusts an endpoint to answer what was asked: another shape is `Chai
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from copy import copy
 from typing import Any, TypeVar, cast
 
 import msgspec
@@ -110,13 +111,29 @@ class LogReader:
         Errors: `ChainContradiction` when an endpoint does not give the logs of a single block,
         `ChainUnreachable`.
         """
-        scan = LogScan([{"address": self._address, "topics": topics}], first, last, self._spans)
+        scan = self.scan(topics, first, last)
         while not scan.is_done:
-            try:
-                found = run_steps(scan.next_page(_may_be_too_large), self._fetch)
-            except RpcRefused as fault:
-                raise ChainContradiction(f"the endpoint keeps no logs: {fault}") from None
-            yield scan.first - 1, _converted(LOGS, found, list[Log])
+            logs = self.page(scan)
+            yield scan.first - 1, logs
+
+    def scan(self, topics: Topics, first: int, last: int, *, newest_first: bool = False) -> LogScan:
+        """A scan of blocks `first` to `last`, to be read with `page`."""
+        filters = [{"address": self._address, "topics": topics}]
+        return LogScan(filters, first, last, self._spans, newest_first=newest_first)
+
+    def page(self, scan: LogScan) -> list[Log]:
+        """The next logs of a scan. Errors: those of `spans`."""
+        try:
+            found = run_steps(scan.next_page(_may_be_too_large), self._fetch)
+        except RpcRefused as fault:
+            raise ChainContradiction(f"the endpoint keeps no logs: {fault}") from None
+        return cast(list[Log], _converted(LOGS, found, list[Log]))
+
+    def copy(self) -> "LogReader":
+        """A reader that learns the endpoint's limits by itself from now on."""
+        other = copy(self)
+        other._spans = copy(self._spans)
+        return other
 
     def _fetch(self, query: dict[str, Any]) -> Any:
         return ask(self._web3, LOGS, [query], list[RawLog])

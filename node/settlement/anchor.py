@@ -9,8 +9,8 @@ A node that is no validator only watches what the vault has.
 """
 
 from collections.abc import Collection, Mapping
-from contextlib import suppress
 from dataclasses import dataclass
+from pathlib import Path
 
 import structlog
 import trio
@@ -26,7 +26,6 @@ from outcry.node.reading import read
 from outcry.node.settlement.disputes import Disputes
 from outcry.node.settlement.rollups import PendingRollup, Rollups
 from outcry.primitives.faults import RemoteFault
-from outcry.settlement.faults import ChainBehind
 from outcry.storage import QUERY_ROWS_MAX, Index
 
 log = structlog.get_logger(__name__)
@@ -152,9 +151,7 @@ class Anchor:
         last = await self._chain.last_rollup()
         deep, payable = last.number, self.payable
         if last.height != self.final_height:
-            with suppress(ChainBehind):  # a long history keeps no rollup block waiting
-                await self._chain.entries_view(0, 0)
-            _, deep = self._chain.rollups_seen
+            deep = (await self._chain.entries_view(0, 0)).rollup
         is_sound = await self._disputes.look(last, deep)
         self.committed_height = last.height
         if last.number != self._rollups.settled:
@@ -253,7 +250,9 @@ class Anchor:
         return AnchorStatistics(self.committed, self._sent, self._failures)
 
 
-def open_chain(evm: EvmSection, genesis: NetworkGenesis, key: bytes | None) -> settlement.Chain:
+def open_chain(
+    evm: EvmSection, genesis: NetworkGenesis, key: bytes | None, hint_file: Path | None = None
+) -> settlement.Chain:
     """The chain that holds this network's money; `key` is None for a node that does not send, and
     does not matter if `evm` names a signer."""
     return settlement.Chain(
@@ -265,4 +264,5 @@ def open_chain(evm: EvmSection, genesis: NetworkGenesis, key: bytes | None) -> s
         confirmations=evm.confirmations,
         is_thrifty=evm.fixed_poll_ms is None,
         is_sole_sender=True,
+        hint_file=hint_file,
     )

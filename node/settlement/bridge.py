@@ -29,6 +29,8 @@ if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
 
 log = structlog.get_logger(__name__)
 
+INBOX_HINT_FILE = "inbox.block"
+
 
 class Bridge(NamedTuple):
     """The components that connect a node to the vault.
@@ -45,7 +47,8 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
     """Nothing of it runs yet. Its connections to the chain end with the `nursery`."""
     module = await trio.to_thread.run_sync(import_module, "outcry.node.settlement.anchor")
     votes, evm = node.role == "validator", node.config.evm
-    chain = module.open_chain(evm, node.genesis, keys.evm if votes else None)
+    hint_file = node.config.path(node.config.node.data) / INBOX_HINT_FILE
+    chain = module.open_chain(evm, node.genesis, keys.evm if votes else None, hint_file)
     nursery.start_soon(_close_when_cancelled, chain)
     nursery.start_soon(_report_unfit_endpoints, chain)
     mines_on_demand = node.genesis.exchange.chain_id in DEVELOPMENT_CHAINS
@@ -53,6 +56,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         chain,
         poll_ms=evm.fixed_poll_ms,
         next_entry=lambda: node.exchange.inbox.next_index,
+        accumulator=lambda: node.exchange.inbox.accumulator,
         settled=lambda: node.exchange.inbox.settled,
         accusation=partial(_accusation, node),
         is_linked=node.replica.is_linked,

@@ -83,6 +83,11 @@ class Disputes:
         if deep <= self.payable or not await is_over(self.payable + 1):
             return
         low, high = self.payable + 1, deep
+        if not self.payable:  # after a start it is near the newest, however many there are
+            distance = 1
+            while deep - distance > low and not await is_over(deep - distance):
+                high, distance = deep - distance - 1, 2 * distance
+            low = max(low, deep - distance)
         while low < high:
             middle = (low + high + 1) // 2
             low, high = (middle, high) if await is_over(middle) else (low, middle - 1)
@@ -100,6 +105,9 @@ class Disputes:
         if row is None:
             return  # what came before the snapshot with which this node began
         if number < last.number:
+            if await self._is_confirmed(number + 1) or await self._is_confirmed(number):
+                self._compared = number
+                return
             there, _ = await self._chain.posted_rollup(number)
         own = row.height, row.root, row.balance_root
         if own == (there.height, there.state_root, there.balance_root):
@@ -112,8 +120,20 @@ class Disputes:
                 next="find out which of the endpoints under [evm] in node.toml is wrong",
             )
 
+    async def _is_confirmed(self, number: int) -> bool:
+        """Whether the vault shows, without logs, that it has this node's rollup block `number` and
+        the roots of the one before it."""
+        before = await read(self._index.rollup, number - 1)
+        row = await read(self._index.rollup, number)
+        if before is None or row is None or not await self.has_window():
+            return False
+        statement = self._rollups.statement
+        return await self._chain.confirms_rollup(statement(before), statement(row))
+
     async def _is_meant(self, row: RollupRow) -> bool:
         """Whether the chain has all that was signed here: a withdrawal more is enough to steal."""
+        if await self._is_confirmed(row.number):
+            return True
         _, content = await self._chain.posted_rollup(row.number)
         return content == self._rollups.statement(row).content()
 

@@ -25,7 +25,7 @@ from outcry.exchange import Accusation, Entry, EntryKind, Observation
 from outcry.node.agreement.interface import EventSink
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
-from outcry.settlement.faults import ChainBehind
+from outcry.settlement.faults import ChainBehind, ChainContradiction
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.settlement import Chain, ChainView
@@ -71,6 +71,7 @@ class Observer:
         *,
         poll_ms: int | None,
         next_entry: Callable[[], int],
+        accumulator: Callable[[], bytes | None] = lambda: None,
         accusation: Callable[[], Accusation | None] = lambda: None,
         is_linked: Callable[[bytes], bool] = lambda _observation: True,
         epoch: Callable[[], int] = lambda: 0,
@@ -80,11 +81,13 @@ class Observer:
         """`poll_ms` None leaves it to the chain how often to look. `accusation` gives what is to be
         said against another validator, if there is anything. `is_linked` tells whether an
         observation is in a link of this validator, and `epoch` is that of its next link. `settled`
-        is the newest rollup block that the exchange knows to be in the vault."""
+        is the newest rollup block that the exchange knows to be in the vault, and `accumulator`
+        its running hash of the entries before `next_entry`."""
         self._accusation = accusation
         self._chain = chain
         self._poll_ms = poll_ms
         self._next_entry = next_entry
+        self._accumulator = accumulator
         self._is_linked = is_linked
         self._epoch = epoch
         self._settled = settled
@@ -132,7 +135,16 @@ class Observer:
     async def look(self) -> None:
         """Read the vault's inbox once, and report what is new. Errors: those of `Chain`."""
         limit = 0 if self.driver is None else ENTRIES_PER_LOOK_ITEMS_MAX
-        self._view = view = await self._chain.entries_view(self._next_entry(), limit)
+        try:
+            view = await self._chain.entries_view(self._next_entry(), limit, self._accumulator())
+        except ChainContradiction:
+            # The exchange stops cutting rollup blocks unless it learns that the vault has them.
+            self._take(await self._chain.entries_view(0, 0, None))
+            raise
+        self._take(view)
+
+    def _take(self, view: "ChainView") -> None:
+        self._view = view
         self._number, self._entries = view.number, view.count
         if view.entries:
             self._backlog.set()

@@ -41,6 +41,19 @@ class Forgetful(Manners):
         return chain(method, *params)
 
 
+class Pruned(Manners):
+    """Has dropped the logs of blocks before `oldest`, as geth does when history expires."""
+
+    def __init__(self, oldest: int = 0) -> None:
+        super().__init__()
+        self._oldest = oldest
+
+    def answer(self, chain: Chain, method: str, params: list[Any]) -> Any:
+        if method == "eth_getLogs" and int(params[0]["fromBlock"], 16) < self._oldest:
+            raise Told(4444, "pruned history unavailable")
+        return chain(method, *params)
+
+
 class Ordinary(Manners):
     """Limits the states and logs of any chain as the embedded chain does in tests."""
 

@@ -119,7 +119,7 @@ async def test_before_the_vault_is_deep_enough_there_are_no_entries(evm, make_be
 async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch):
     monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 2)
     monkeypatch.setattr(settlement.inbox, "SPANS_PER_CALL_MAX", 2)
-    chain._ledger._logs._spans = log_spans.LogSpans(2)
+    chain._ledger._window._logs._spans = log_spans.LogSpans(2)
     for _ in range(9):
         bench.send("deposit", 0, 5, OWNER)
     with pytest.raises(ChainBehind, match="ask again"):
@@ -132,9 +132,7 @@ async def test_a_long_history_is_read_in_several_calls(chain, bench, monkeypatch
 
 @pytest.mark.long
 async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(settlement.inbox, "ENTRIES_CACHED_MAX", 2)
     monkeypatch.setattr(settlement.inbox, "ENTRIES_VIEW_MAX", 3)
-    monkeypatch.setattr(settlement.inbox, "MARK_EVERY_ENTRIES", 2)
     for i in range(12):
         bench.send("deposit", 0, 5 + i, OWNER)
     everything = []
@@ -143,12 +141,12 @@ async def test_old_entries_are_read_from_the_chain_again(chain, bench, monkeypat
         assert 0 < len(view.entries) <= 3
         everything += view.entries
     assert [(d.index, d.units) for d in everything] == [(i, 5 + i) for i in range(12)]
-    assert chain._ledger._cached_from > 0
+    assert len(chain._ledger._window._entries) == 3
+    assert (await chain.entries_view(1, 2)).entries == everything[1:3]
 
 
 @pytest.mark.long
 async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatch):
-    monkeypatch.setattr(settlement.inbox, "ENTRIES_CACHED_MAX", 1)
     monkeypatch.setattr(settlement.inbox, "ENTRIES_VIEW_MAX", 1)
     bench.send("deposit", 0, 5, OWNER)
     mine(bench, settlement.inbox.SPANS_PER_CALL_MAX)
@@ -156,7 +154,7 @@ async def test_a_flood_after_a_quiet_time_is_read_again(chain, bench, monkeypatc
         bench.send("deposit", 0, 6, OWNER)
     await chain.entries_view(0, 0)
     monkeypatch.setattr(log_spans, "SPAN_BLOCKS_MAX", 1)
-    chain._ledger._logs._spans = log_spans.LogSpans(1)
+    chain._ledger._window._logs._spans = log_spans.LogSpans(1)
     assert [entry.units for entry in (await chain.entries_view(1, 1)).entries] == [6]
 
 

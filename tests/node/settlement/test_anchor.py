@@ -2,6 +2,7 @@
 
 import json
 from contextlib import suppress
+from types import SimpleNamespace
 
 import pytest
 import trio
@@ -20,10 +21,12 @@ from outcry.primitives.bls import AnchorKey, aggregate
 from outcry.primitives.evm.anchors import data_hash, keccak, withdrawal_leaf, word
 from outcry.primitives.evm.anchors import signers_hash as anchors_hash
 from outcry.settlement.evm import local_chain
-from outcry.settlement.faults import ChainBehind, TransactionReverted
+from outcry.settlement.faults import ChainBehind, ChainContradiction, TransactionReverted
 from tests.client.single_node import CHAIN_ID, GAS_WEI, PLANS
 from tests.node.signing_house import CHANGES, GENESIS, KEYS, House, rollup, signers_of
+from tests.providers import provider
 from tests.settlement.conftest import Relay
+from tests.settlement.manners import Pruned
 
 PATIENCE_S = 60
 TURN_MS = 2_000
@@ -152,7 +155,7 @@ def long_inbox(evm, monkeypatch):
         with settlement.Deployer(evm, settlement.dev_key(0)) as deployer:
             deployer.fund(chain.deployment, 0, [(bytes([i]) * 20, 5) for i in range(1, 4)])
         monkeypatch.setattr(settlement.inbox, "SPANS_PER_CALL_MAX", 1)
-        chain._ledger._logs._spans = LogSpans(1)
+        chain._ledger._window._logs._spans = LogSpans(1)
         return chain
 
     return make
@@ -329,6 +332,33 @@ async def test_withdrawals_are_sent_once_their_window_is_over_and_by_who_can(val
         await anchor.step()
     assert {anchor.payable for anchor in anchors} == {2}
     assert paid == [(1, 1), (1, 0), (2, 2), (2, 1)]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("window_s", [0, 1_000])
+async def test_rollup_blocks_are_sent_and_reported_without_any_log(validators, evm, window_s):
+    with provider(evm, pruned := Pruned(oldest=1 << 60)) as url:
+        houses, anchors = validators(window_s=window_s, endpoints=[url])
+        anchor, chain = anchors[1], anchors[1].chain
+        with settlement.Deployer(evm, settlement.dev_key(0)) as deployer:
+            deployer.fund(chain.deployment, 0, [(b"a" * 20, 5)])
+        for house in houses:
+            await house.start()
+        for number in range(1, 6):
+            await cut(houses, number, 4 + number)
+        statements = [stated(chain.deployment.vault_bytes, n, 4 + n) for n in range(1, 5)]
+        await steal(chain, *statements[:2])
+        await chain.inspect(lambda web3: web3.provider.make_request("evm_increaseTime", [window_s]))
+        await steal(chain, *statements[2:])
+        await anchor.step()
+        assert (anchor.committed, anchor.payable) == (5, 2 if window_s else 4)
+        assert pruned.asked["eth_getLogs"] == 0
+
+        observer, reports = Observer(chain, poll_ms=10, next_entry=lambda: 0), []
+        observer.driver = SimpleNamespace(post=reports.append)
+        with pytest.raises(ChainContradiction, match="pruned history"):
+            await observer.look()
+        assert len(reports) == 1
 
 
 async def test_nothing_is_sent_to_a_vault_that_has_stopped(validators):

@@ -43,7 +43,7 @@ class Network:
         self.under_way = deque()
         self.rollup = 0
 
-    async def entries_view(self, start, limit):
+    async def entries_view(self, start, limit, _consumed):
         self.looks += 1
         await trio.sleep(self.answer_s)
         told = {"number": 9, "hash": bytes(32), "accumulator": bytes(32), "rollup": self.rollup}
