@@ -43,6 +43,7 @@ class Feature:
     actions          the action types that it executes; each declares the key scope that it needs
     reports          the types of validators' reports that it handles
     form             the format of its state in snapshots; None if it has no state of its own
+    local_form       its format in local snapshots, if it has `buffers` that are too long to copy
     defines_markets  it defines tokens or terms of markets, so it is restored before the books
 
     These attributes control how it is paused when a block fails (see `exchange.recovery`):
@@ -59,6 +60,7 @@ class Feature:
     actions: ClassVar[tuple[type[Action], ...]] = ()
     reports: ClassVar[tuple[type[ValidatorReport], ...]] = ()
     form: ClassVar[Form[Any] | None] = None
+    local_form: ClassVar[Form[Any] | None] = None
     defines_markets: ClassVar[bool] = False
     needs: ClassVar[tuple[str, ...]] = ()
     exits: ClassVar[tuple[type[Action], ...]] = ()
@@ -234,6 +236,21 @@ class Feature:
         Accounts, order books and all earlier features have been restored already.
         """
         raise AssertionError(f"{type(self).__name__} remembers nothing of {record}")
+
+    def buffers(self) -> list[Buffer]:
+        """Return all buffers of a feature with a `local_form`, which a node keeps in place."""
+        return []
+
+    def local_record(self) -> Any:
+        """Return the state outside the `buffers`, as declared by `local_form`.
+
+        A local snapshot has it instead of the record and the attachments. Nodes may differ in it.
+        """
+        raise AssertionError(f"{type(self).__name__} has no buffers")
+
+    def restore_local(self, record: Any, buffers: Sequence[Buffer]) -> None:
+        """Load the feature's state from a local snapshot; otherwise like `restore`."""
+        raise AssertionError(f"{type(self).__name__} has no use for {record} and {buffers}")
 
 
 keep_released_hooks(Feature)

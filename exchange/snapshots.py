@@ -11,8 +11,9 @@ The account tree is not in there. It is made anew from the accounts, and its roo
 that the state root binds. For the rest a snapshot is as good as the signatures under its hash.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from io import BytesIO
+from typing import Final, TypeAlias
 
 from outcry.exchange.core_state import (
     ACCOUNTS,
@@ -32,6 +33,10 @@ from outcry.primitives import sections
 from outcry.primitives.attachments import attach, detach
 from outcry.primitives.runtime.buffers import Buffer, NewBuffer
 from outcry.primitives.sections import Section, Unreadable
+
+Buffers: TypeAlias = Mapping[str, Sequence[Buffer]]
+"""The buffers of features, by the name of each one's `local_form`."""
+NO_BUFFERS: Final[Buffers] = {}
 
 _DAMAGED = (LookupError, TypeError, ValueError, AttributeError, ArithmeticError, AssertionError)
 
@@ -65,10 +70,21 @@ def attachments_of(exchange: Exchange) -> dict[str, Buffer]:
     return {name: data for one in exchange.features for name, data in one.attachments().items()}
 
 
-def sections_of(exchange: Exchange) -> list[Section]:
-    """The records of its parts."""
+def buffers_of(exchange: Exchange) -> Buffers:
+    """The buffers that a local snapshot refers to, instead of copying them."""
+    return {one.local_form.name: one.buffers() for one in exchange.features if one.local_form}
+
+
+def sections_of(exchange: Exchange, in_place: Container[str] = ()) -> list[Section]:
+    """The records of its parts; local records of those whose buffers stay `in_place`."""
     context = exchange.context
-    records = [(one.form, one.record()) for one in exchange.features if one.form is not None]
+    records = [
+        (one.local_form, one.local_record())
+        if one.local_form and one.local_form.name in in_place
+        else (one.form, one.record())
+        for one in exchange.features
+        if one.form is not None
+    ]
     return [
         TIME.pack(exchange.time_record()),
         ACCOUNTS.pack(accounts_record(context.accounts)),
@@ -85,6 +101,7 @@ def restored(
     vault: bytes = bytes(20),
     attachments: dict[str, Buffer] | None = None,
     new_buffer: NewBuffer = bytearray,
+    buffers: Buffers = NO_BUFFERS,
 ) -> Exchange:
     """The exchange whose records these are, in the network that began so.
 
@@ -99,10 +116,12 @@ def restored(
             raise Unreadable("it lacks the accounts, the books, or the time")
         restore_accounts(exchange.accounts, accounts)
         exchange.upgrade_to(time.version)  # whose features find the accounts that they have opened
-        _restore_features([one for one in exchange.features if one.defines_markets], kept)
+        _restore_features([one for one in exchange.features if one.defines_markets], kept, buffers)
         exchange.begin_again(time)
         restore_books(exchange.context, books)
-        _restore_features([one for one in exchange.features if not one.defines_markets], kept)
+        _restore_features(
+            [one for one in exchange.features if not one.defines_markets], kept, buffers
+        )
         is_whole = exchange.complete()
     except Unreadable as error:
         raise SnapshotUnreadable(str(error)) from None
@@ -113,8 +132,11 @@ def restored(
     return exchange
 
 
-def _restore_features(features: Sequence[Feature], kept: Mapping[str, Section]) -> None:
+def _restore_features(
+    features: Sequence[Feature], kept: Mapping[str, Section], buffers: Buffers
+) -> None:
     for feature in features:
-        record = None if feature.form is None else feature.form.unpack(kept)
-        if record is not None:
+        if (local := feature.local_form) and local.name in buffers:
+            feature.restore_local(local.unpack(kept), buffers[local.name])
+        elif feature.form and (record := feature.form.unpack(kept)) is not None:
             feature.restore(record)

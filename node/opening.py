@@ -37,6 +37,7 @@ from outcry.node.tables import feature_tables
 from outcry.node.telemetry import migrations
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Index, SnapshotFolder
+from outcry.storage.file_buffer import page_files, remove_files
 
 EPOCHS_WITHOUT = 2  # a network that is younger, and under an hour old, has no snapshot yet
 GENESIS_PIN = "genesis"
@@ -112,6 +113,7 @@ async def _first_state(
     is_new = await trio.to_thread.run_sync(index.newest) is None
     age_ms = time.time_ns() // 1_000_000 - genesis.time_ms
     if is_new and age_ms > min(EPOCHS_WITHOUT * genesis.epoch_ms, SIGNED_INTERVAL_MS):
+        await trio.to_thread.run_sync(remove_files, page_files(folder.directory))
         async with trio.open_nursery() as nursery:
             nursery.start_soon(transport.discard_frames)
             with shown() as progress:

@@ -40,6 +40,7 @@ from outcry.node.telemetry.memory import give_memory_back
 from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
 from outcry.primitives.keystore import WrongPassphrase
 from outcry.primitives.runtime.collector import collect_rarely
+from outcry.storage.faults import PagesDamaged
 
 log = structlog.get_logger(__name__)
 
@@ -107,6 +108,7 @@ class _Process:
         self._following: NodeKeys | None = None
         self._network = b""
         self._failed_height = 0
+        self._has_rebuilt = False
 
     async def run(self) -> None:
         """Until a signal comes. Errors: those of `run_node`, in groups."""
@@ -119,6 +121,12 @@ class _Process:
                     await self._serve(api)
                 except* BlockFailed as failures:
                     self._go_back(failures)
+                except* PagesDamaged as damages:
+                    if self._has_rebuilt:
+                        raise  # the disk keeps failing
+                    self._has_rebuilt = True
+                    for damage in faults_in(damages):
+                        log.error("pages_damaged", code=damage.code, reason=damage.sentence)
                 except* ClockStepped as steps:
                     [step] = faults_in(steps)
                     log.warning("clock_stepped", code=step.code, reason=step.sentence)

@@ -262,6 +262,16 @@ def disk_fault(path: Path, error: OSError) -> DiskFull | StorageUnusable:
     return StorageUnusable(path, error.strerror or str(error))
 
 
+class PagesDamaged(StorageFault, code="E639"):
+    """A file with the shielded pool's log or its trees is damaged or missing."""
+
+    def __init__(self, path: Path, what: str) -> None:
+        super().__init__(
+            f"{path} cannot be read ({what}); check the disk, and start the node if it has "
+            "stopped: it builds the file again"
+        )
+
+
 class IndexContradiction(StorageFault, code="E624"):
     """New data contradicts the node's database `index.db`."""
 

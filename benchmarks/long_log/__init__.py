@@ -1,1 +1,1 @@
-"""The memory of a node whose shielded pool has a long log."""
+"""The memory and the start of a node whose shielded pool has a long log."""

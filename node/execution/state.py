@@ -8,7 +8,7 @@ There is a record for each part that remembers anything (`primitives.sections`).
 executed the same blocks write the same bytes.
 """
 
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import dataclass
 from io import BytesIO
 from typing import BinaryIO
@@ -17,7 +17,7 @@ from outcry.consensus import Committee
 from outcry.consensus.upgrades import FIRST_VERSION, UPGRADES, Upgrades, first_record, notice_epochs
 from outcry.exchange import Exchange
 from outcry.exchange import first_release as stored_exchange
-from outcry.exchange.snapshots import attachments_of, restored, sections_of
+from outcry.exchange.snapshots import NO_BUFFERS, Buffers, attachments_of, restored, sections_of
 from outcry.exchange.types.faults import SnapshotUnreadable
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.upgrading import KNOWN
@@ -80,20 +80,28 @@ def write_state(state: State) -> bytes:
 
 def state_pieces(state: State) -> Iterator[bytes]:
     """The bytes of `write_state`, without holding the attachments in memory."""
+    return attach(attachments_of(state.exchange), state_records(state))
+
+
+def state_records(state: State, in_place: Container[str] = ()) -> bytes:
+    """The state without its attachments, and without the `Buffers` that stay `in_place`."""
     with quiet_collector():
-        kept = [*sections_of(state.exchange), UPGRADES.pack(state.upgrades.record())]
+        kept = [*sections_of(state.exchange, in_place), UPGRADES.pack(state.upgrades.record())]
         if state.participation is not None:
             kept.append(PARTICIPATION.pack(state.participation.record()))
             if state.participation.pace is not None:
                 kept.append(PACE.pack(state.participation.pace.record()))
-        return attach(attachments_of(state.exchange), sections.write(kept))
+        return sections.write(kept)
 
 
 def read_state(
-    data: bytes | memoryview | BinaryIO, genesis: NetworkGenesis, new_buffer: NewBuffer = bytearray
+    data: bytes | memoryview | BinaryIO,
+    genesis: NetworkGenesis,
+    new_buffer: NewBuffer = bytearray,
+    buffers: Buffers = NO_BUFFERS,
 ) -> State:
     """The state that `data` was written of, by this release or an earlier one. `genesis` is that of
-    the network.
+    the network, and `buffers` are those that stayed in place.
 
     Errors: `SnapshotInvalid` for anything else.
     """
@@ -104,7 +112,7 @@ def read_state(
         )
         with quiet_collector():
             kept = _read(records)
-            exchange = restored(kept, *origin, attachments, new_buffer)
+            exchange = restored(kept, *origin, attachments, new_buffer, buffers)
         committee = agreement(genesis).committee
         record, announced = PARTICIPATION.unpack(kept), UPGRADES.unpack(kept)
         participation = None

@@ -15,7 +15,7 @@ from itertools import accumulate, repeat
 
 from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR as _PADDING
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
-from outcry.primitives.runtime.buffers import NewBuffer
+from outcry.primitives.runtime.buffers import Buffer, NewBuffer
 
 DEPTH_MAX = 32  # a proof is never longer; more leaves than 2^32 are a programming error: ValueError
 
@@ -78,10 +78,16 @@ class KeccakTree:
     Only nodes that have leaves below are held, 32 bytes each.
     """
 
-    def __init__(self, new_buffer: NewBuffer = bytearray) -> None:
+    def __init__(self, new_buffer: NewBuffer = bytearray, buffers: Sequence[Buffer] = ()) -> None:
+        """Begin without leaves, or go on with the `buffers` of a tree."""
         self._new_buffer = new_buffer
-        self._levels = [new_buffer()]
-        self.root = _PADDING
+        self._levels = list(buffers) or [new_buffer()]
+        self.root = bytes(self._levels[-1][:]) or _PADDING
+
+    @property
+    def buffers(self) -> Sequence[Buffer]:
+        """The nodes of each level, leaves first."""
+        return self._levels
 
     def __len__(self) -> int:
         return len(self._levels[0]) // WORD_BYTES

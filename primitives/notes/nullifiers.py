@@ -10,14 +10,15 @@ so a new one changes two paths, where a sorted tree would move half of its leave
 begins at 0, and the largest nullifier is followed by the largest word.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from itertools import chain, pairwise
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, Self
 
+from outcry.primitives.codec import Record
 from outcry.primitives.evm.anchors import WORD_BYTES, keccak
 from outcry.primitives.evm.keccak_tree import KeccakTree
-from outcry.primitives.notes.word_index import HIGHEST, WordIndex
-from outcry.primitives.runtime.buffers import NewBuffer, pieces
+from outcry.primitives.notes.word_index import HIGHEST, Shape, WordIndex
+from outcry.primitives.runtime.buffers import Buffer, NewBuffer, pieces
 
 _LEAF: Final = b"\x03"
 _BATCH_BYTES: Final = 4_096 * WORD_BYTES  # of the leaves that enter a new tree at once
@@ -30,6 +31,13 @@ class Gap(NamedTuple):
     high: bytes
     place: int
     siblings: list[bytes]
+
+
+class NullifiersRecord(Record):
+    """What `Nullifiers` knows beside its buffers; `outdated` are the gaps that its tree lacks."""
+
+    index: Shape
+    outdated: dict[int, tuple[bytes, bytes]]
 
 
 def gap_leaf(low: bytes, high: bytes) -> bytes:
@@ -54,6 +62,25 @@ class Nullifiers:
             leaves[place * WORD_BYTES : (place + 1) * WORD_BYTES] = gap_leaf(low, high)
         for batch in map(bytearray, pieces(leaves, _BATCH_BYTES)):
             self._tree.update(dict(enumerate(pieces(batch, WORD_BYTES), len(self._tree))))
+
+    @classmethod
+    def reopened(
+        cls, record: NullifiersRecord, buffers: Sequence[Buffer], new_buffer: NewBuffer
+    ) -> Self:
+        """Return the set that gave this record and these buffers, without hashing it again."""
+        used = cls()
+        used._index = WordIndex(buffers[0], record.index)
+        used._tree = KeccakTree(new_buffer, buffers[1:])
+        used._outdated = dict(record.outdated)
+        return used
+
+    def record(self) -> NullifiersRecord:
+        """Return what it knows beside its `buffers`."""
+        return NullifiersRecord(self._index.shape, dict(self._outdated))
+
+    def buffers(self) -> list[Buffer]:
+        """Return the index, and then the levels of the tree."""
+        return [self._index.pages, *self._tree.buffers]
 
     def __len__(self) -> int:
         return len(self._index) - 1

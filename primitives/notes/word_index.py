@@ -27,6 +27,8 @@ _WORDS: Final = [slice(at, at + len(LOWEST)) for at in range(0, _PAGE_BYTES, _RO
 
 Around: TypeAlias = tuple[bytes, int, bytes]
 """The largest word up to a given one, its place, and the next word or `HIGHEST`."""
+Shape: TypeAlias = tuple[int, int, int]
+"""The offset of an index's root page, its height, and its number of words."""
 
 
 class WordIndex:
@@ -35,11 +37,17 @@ class WordIndex:
     Only one thread uses it at a time.
     """
 
-    def __init__(self, pages: Buffer) -> None:
-        self._pages = pages
+    def __init__(self, pages: Buffer, shape: Shape | None = None) -> None:
+        """Begin in an empty buffer, or go on with the `pages` and the `shape` of an index."""
+        self.pages = pages
         self._cached: dict[int, bytes] = {}  # the rows of pages
-        self._root = self._write(0, _ROW.pack(LOWEST, 0))
-        self._height = self._count = 1
+        shape = shape or (self._write(0, _ROW.pack(LOWEST, 0)), 1, 1)
+        self._root, self._height, self._count = shape
+
+    @property
+    def shape(self) -> Shape:
+        """All that it knows beside its `pages`."""
+        return self._root, self._height, self._count
 
     def __len__(self) -> int:
         return self._count
@@ -69,8 +77,8 @@ class WordIndex:
                 return around
             half = _WORDS[len(rows) // _ROW.size // 2]
             self._write(page, rows[: half.start])
-            row = _ROW.pack(rows[half], self._write(len(self._pages), rows[half.start :]))
-        self._root = self._write(len(self._pages), _ROW.pack(LOWEST, self._root) + row)
+            row = _ROW.pack(rows[half], self._write(len(self.pages), rows[half.start :]))
+        self._root = self._write(len(self.pages), _ROW.pack(LOWEST, self._root) + row)
         self._height += 1
         return around
 
@@ -93,14 +101,14 @@ class WordIndex:
         if (rows := self._cached.get(page)) is None:
             if len(self._cached) >= _CACHED_PAGES_MAX:
                 self._cached = {}
-            data = self._pages[page : page + _PAGE_BYTES]
+            data = self.pages[page : page + _PAGE_BYTES]
             end = _LENGTH_BYTES + int.from_bytes(data[:_LENGTH_BYTES], "big")
             rows = self._cached[page] = bytes(data[_LENGTH_BYTES:end])
         return rows
 
     def _write(self, page: int, rows: bytes) -> int:
         data = len(rows).to_bytes(_LENGTH_BYTES, "big") + rows
-        self._pages[page : page + _PAGE_BYTES] = data.ljust(_PAGE_BYTES, b"\0")
+        self.pages[page : page + _PAGE_BYTES] = data.ljust(_PAGE_BYTES, b"\0")
         if page in self._cached:
             self._cached[page] = rows
         return page

@@ -30,7 +30,7 @@ from outcry.exchange.types.faults import ActionFault, StateCorrupt, UnknownRecip
 from outcry.exchange.types.genesis import ExchangeGenesis, PoolTerms
 from outcry.exchange.views import PoolView
 from outcry.features.notes.rules.limits import Day, Rate, exempt
-from outcry.features.notes.rules.log import Log, LogRecord, Roots
+from outcry.features.notes.rules.log import Log, LogRecord, LogSummary, Roots
 from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.notes.rules.proofs import Check
 from outcry.features.notes.rules.publishing import Publisher
@@ -60,6 +60,7 @@ from outcry.primitives.notes.entries import (
     NO_RECIPIENT,
     Shielding,
 )
+from outcry.primitives.notes.word_index import Shape, WordIndex
 from outcry.primitives.runtime.buffers import Buffer, BytesList, pieces
 from outcry.primitives.sections import Form, Unreadable
 
@@ -88,6 +89,14 @@ class NotesRecord(Record):
     annex: PoolCommitment | None
 
 
+class LocalNotesRecord(Record):
+    """The state of `Notes` outside its buffers. The lists of entries and roots are empty."""
+
+    notes: NotesRecord
+    log: LogSummary
+    roots: Shape
+
+
 class Notes(PoolMotions):
     """The feature of the shielded pool, which is open once it has `terms`. `features.loans.rules`
     builds on its public face."""
@@ -95,6 +104,7 @@ class Notes(PoolMotions):
     actions = (Shield, Spend)
     coupled = actions
     form = Form("notes", 1, NotesRecord)
+    local_form = Form("notes.local", 1, LocalNotesRecord)
 
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
@@ -104,7 +114,7 @@ class Notes(PoolMotions):
         self.verifier = Verifier(context)
         self.publisher = Publisher(context, self.log)
         self._keys_digest = b""
-        self._roots = Roots([self.log.root], context.new_buffer)
+        self._roots = Roots.of([self.log.root], context.new_buffer)
         self._day = Day(0, [0] * tokens, [0] * tokens)
         self._shieldings = Rate()
         self._counted = [0] * tokens  # `hidden` when conservation was last checked
@@ -402,6 +412,15 @@ class Notes(PoolMotions):
 
     def record(self) -> NotesRecord:
         entries, roots = ([], []) if self.attachments() else (list(self.entries), list(self._roots))
+        return self._record(entries, roots)
+
+    def buffers(self) -> list[Buffer]:
+        return [self._roots.words, self._roots.index.pages, *self.log.buffers()]
+
+    def local_record(self) -> LocalNotesRecord:
+        return LocalNotesRecord(self._record([], []), self.log.summary(), self._roots.index.shape)
+
+    def _record(self, entries: list[bytes], roots: list[bytes]) -> NotesRecord:
         return NotesRecord(
             self.terms,
             self.log.record(entries),
@@ -424,8 +443,18 @@ class Notes(PoolMotions):
             )
         except RemoteFault as fault:
             raise Unreadable(f"an entry of the pool is damaged: {fault.sentence}") from None
+        self._roots = Roots.of(record.roots or pieces(roots, SCALAR_BYTES), new_buffer)
+        self._restore_rest(record)
+
+    def restore_local(self, record: LocalNotesRecord, buffers: Sequence[Buffer]) -> None:
+        words, pages, *others = buffers
+        self.log = Log.reopened(record.notes.log, record.log, others, self.context.new_buffer)
+        self._roots = Roots(words, WordIndex(pages, record.roots))
+        self._restore_rest(record.notes)
+
+    def _restore_rest(self, record: NotesRecord) -> None:
+        """Restore all but the log and the roots."""
         self._adopt(record.terms)
-        self._roots = Roots(record.roots or pieces(roots, SCALAR_BYTES), new_buffer)
         self._day = record.day
         self.verifier.rate, self._shieldings = Rate(record.proofs_ms), Rate(record.shieldings_ms)
         self.verifier.wrong = record.wrong_proofs

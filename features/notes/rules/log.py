@@ -8,7 +8,7 @@ A wallet, or any reader of the rollup blocks, comes to the same by `primitives.n
 All that grows with the log is in `primitives.runtime.buffers`, which a node has on disk.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, Self
 
 from outcry.primitives import codec
@@ -23,10 +23,10 @@ from outcry.primitives.notes.entries import (
     leaves_of,
     nullifiers_of,
 )
-from outcry.primitives.notes.nullifiers import Nullifiers
+from outcry.primitives.notes.nullifiers import Nullifiers, NullifiersRecord
 from outcry.primitives.notes.tree import Frontier
 from outcry.primitives.notes.word_index import LOWEST, WordIndex
-from outcry.primitives.runtime.buffers import BytesList, NewBuffer, pieces
+from outcry.primitives.runtime.buffers import Buffer, BytesList, NewBuffer, pieces
 
 UNHASHED_ITEMS_MAX: Final = 1_000  # more nullifiers enter their tree now, not with a rollup block
 _REPLAYED_LEAVES: Final = 4_096  # that a replay hashes at once
@@ -40,25 +40,39 @@ class LogRecord(Record):
     frontier: list[Bytes32]
 
 
+class LogSummary(Record):
+    """What follows from all entries of a `Log`, and is not in its buffers."""
+
+    running: Bytes32
+    hidden: list[int]
+    nullifiers: NullifiersRecord
+    hashed: Unsigned
+
+
 class Roots:
     """The set of all roots that the tree has had; `words` has them in their order."""
 
-    def __init__(self, roots: Iterable[bytes], new_buffer: NewBuffer) -> None:
-        self.words = new_buffer()
-        self._index = WordIndex(new_buffer())
+    def __init__(self, words: Buffer, index: WordIndex) -> None:
+        self.words, self.index = words, index
+
+    @classmethod
+    def of(cls, roots: Iterable[bytes], new_buffer: NewBuffer) -> Self:
+        """Return a set of these roots, in new buffers."""
+        made = cls(new_buffer(), WordIndex(new_buffer()))
         for root in roots:
-            self.add(root)
+            made.add(root)
+        return made
 
     def __contains__(self, root: bytes) -> bool:
-        return root != LOWEST and root in self._index
+        return root != LOWEST and root in self.index
 
     def __iter__(self) -> Iterator[bytes]:
         return pieces(self.words, SCALAR_BYTES)
 
     def add(self, root: bytes) -> None:
         """Remember a root, if it is new."""
-        if root not in self._index:
-            self._index.add(root)
+        if root not in self.index:
+            self.index.add(root)
             self.words.extend(root)
 
 
@@ -117,6 +131,35 @@ class Log:
         """Its record, with those of its entries that are not attached."""
         return LogRecord(entries, self._tree.size, list(map(to_word, self._tree.nodes)))
 
+    def summary(self) -> LogSummary:
+        """Return what `reopened` needs beside the record and the buffers."""
+        return LogSummary(self.running, list(self.hidden), self.nullifiers.record(), self._hashed)
+
+    def buffers(self) -> list[Buffer]:
+        """Return those of the entries, and then those of the nullifiers."""
+        return [self.entries.data, self.entries.ends, *self.nullifiers.buffers()]
+
+    def _restore_tree(self, record: LogRecord) -> None:
+        self._tree = Frontier(record.leaves, list(map(from_word, record.frontier)))
+        self.root = to_word(self._tree.root)
+
+    @classmethod
+    def reopened(
+        cls,
+        record: LogRecord,
+        summary: LogSummary,
+        buffers: Sequence[Buffer],
+        new_buffer: NewBuffer,
+    ) -> Self:
+        """The log that gave these three; it reads no entry. Errors: ValueError."""
+        log, (data, ends, *others) = cls(len(summary.hidden)), buffers
+        log.entries = BytesList(data, ends)
+        log.running, log.hidden = summary.running, list(summary.hidden)
+        log.nullifiers = Nullifiers.reopened(summary.nullifiers, others, new_buffer)
+        log._restore_tree(record)
+        log._hashed = summary.hashed
+        return log
+
     @classmethod
     def restored(
         cls, tokens: int, record: LogRecord, attached: Iterable[bytes], new_buffer: NewBuffer
@@ -130,8 +173,7 @@ class Log:
 
         used = (one for wire in record.entries or attached for one in enter(wire))
         log.nullifiers = Nullifiers(used, new_buffer)
-        log._tree = Frontier(record.leaves, list(map(from_word, record.frontier)))
-        log.root = to_word(log._tree.root)
+        log._restore_tree(record)
         log._hashed = len(log.nullifiers)
         return log
 

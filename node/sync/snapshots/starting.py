@@ -9,9 +9,10 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.execution.state import State
 from outcry.node.faults import SnapshotInvalid, StorageMismatch
 from outcry.node.sync.snapshots.contents import load, read_head
-from outcry.node.sync.snapshots.local import load_local, local_folder
+from outcry.node.sync.snapshots.local import files_of, load_local, local_folder
+from outcry.primitives.runtime.durable import sync_directory
 from outcry.storage import Index, Snapshot, SnapshotFolder
-from outcry.storage.file_buffer import FileBuffer
+from outcry.storage.file_buffer import FileBuffer, page_files, remove_files
 
 log = structlog.get_logger(__name__)
 
@@ -19,21 +20,31 @@ log = structlog.get_logger(__name__)
 def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) -> State:
     """Return the state of the newest snapshot that fits the index, or that of the genesis.
 
+    If the shielded pool's log is in files, local snapshots come before newer signed ones, from
+    which the whole log would have to be read. Files that the state does not use are removed.
     Local snapshots that turn out to be unusable are removed, so that they displace no new ones.
     Errors: `StorageMismatch` when no snapshot is usable, and the index does not reach back to the
         first block either.
     """
-    local = local_folder(folder)
-    for snapshot in sorted([*local, *folder], key=lambda item: -item.manifest.height):
-        is_local = snapshot in local
+    local, files = local_folder(folder), page_files(folder.directory)
+    snapshots = [*local, *folder]
+    if not files:
+        snapshots.sort(key=lambda item: -item.manifest.height)
+    for snapshot in snapshots:
+        if not (is_local := snapshot in local):
+            remove_files(files)  # the new ones need the room
         try:
             state = (_local_state if is_local else _signed_state)(snapshot, index, genesis)
             if state is not None:
+                if files:
+                    _keep_only(snapshot, local)
+                    remove_files(files.difference(files_of(state)))
                 return state
         except SnapshotInvalid as fault:
             log.warning("snapshot_refused", file=str(snapshot.path), reason=fault.sentence)
         if is_local:
             local.drop(snapshot)
+    remove_files(files)
     oldest = index.oldest()
     if oldest is not None and oldest.height > 1:
         raise StorageMismatch(
@@ -42,6 +53,14 @@ def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) 
             "join the network again as docs/operations/storage.md describes"
         )
     return State.first(genesis, partial(FileBuffer, folder.directory))
+
+
+def _keep_only(snapshot: Snapshot, local: SnapshotFolder) -> None:
+    """Remove all other local snapshots durably, because their pages will be overwritten."""
+    for other in list(local):
+        if other is not snapshot:
+            local.drop(other)
+    sync_directory(local.directory)
 
 
 def _local_state(snapshot: Snapshot, index: Index, genesis: NetworkGenesis) -> State | None:

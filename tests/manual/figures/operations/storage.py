@@ -14,6 +14,7 @@ from outcry.node.sync.snapshots.resync import STALLED_S
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, SIGNED_INTERVAL_MS
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX
 from outcry.storage._pruning import ACCOUNT_DAYS_KEPT
+from outcry.storage.file_buffer import PAGE_BYTES
 from outcry.storage.index import INDEX_BYTES_MAX
 from outcry.storage.snapshots import SNAPSHOTS_KEPT_ITEMS
 from tests.test_tidy import ROOT
@@ -36,6 +37,7 @@ FIGURES = [
     f"removes old data every {_NUMBERS[PAUSE_S // 60]} minutes",
     f"the {_NUMBERS[SNAPSHOTS_KEPT_ITEMS]} newest of each",
     f"after {SCHEDULE[0][1]:,} blocks, envelopes and events",
+    f"for each page of {PAGE_BYTES:,} bytes",
     f"at most every {SCHEDULE[0][0]} seconds",
     f"after {SCHEDULE[1][0] // 60} minutes if there were {SCHEDULE[1][1]:,}",
     f"every {SIGNED_INTERVAL_MS // 60_000} minutes of a longer epoch",
