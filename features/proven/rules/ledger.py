@@ -281,8 +281,7 @@ class ProvenLedger:
             self._open_account(stored.number, stored.owner)
             live = self.sequencer.account(stored.number)
             live.key = int.from_bytes(stored.key)
-            for rank in stored.ranks:
-                live.use(rank)
+            live.restore_ranks(stored.ranks)
             live.restore(stored.balances)
         for slot, lifetime, lots in record.orders:
             consent = slot.authorized()

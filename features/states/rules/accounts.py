@@ -57,6 +57,12 @@ class LiveAccount:
         for token, units in balances:
             self.wallet(token).free = units
 
+    def restore_ranks(self, ranks: list[int]) -> None:
+        """Set its ranks, given in ascending order, and its fence, before it has any."""
+        self.ranks = {rank % HISTORY_PLACES: rank for rank in ranks}
+        if ranks:
+            self.use(ranks[-1])
+
     def wallet(self, token: int) -> Wallet:
         """Its balance of a token."""
         self.funds.widen(token + 1)
