@@ -52,8 +52,7 @@ class OperatorDesk:
         if self._store.note("markets") != (markets := encode(sequencer.terms.markets)):
             self.end_orders("new markets")
             self._store.set_note("markets", markets)
-        for account, rank in self._store.ranks():
-            sequencer.account(account).use(rank)
+        sequencer.used_ranks = self._store.ranks
         for taken in self._store.open_orders():
             sequencer.restore(taken)
         self._sequencer = sequencer

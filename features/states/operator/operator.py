@@ -89,7 +89,7 @@ class StateOperator(Closing):
         self.desk = OperatorDesk(self.store, self.now_s)
         self.history = StateHistory(state.domain)
         self._calls = OperatorCalls(state, wallet, folder)
-        self._follower = StateFollower(state, folder / "logs")
+        self._follower = StateFollower(state, folder / "logs", snapshot=folder / "snapshot")
         self._ledger = StateLedger()  # after all built blocks
         self._head, self._read_s, self._final = self.history.head, time.monotonic(), 0
         self._obstacle, self._is_turn_ending, self._breaks = "", False, (0, False)
@@ -185,10 +185,12 @@ class StateOperator(Closing):
 
     async def follow(self) -> None:
         """Read the chain, rebuild if the drafts no longer follow it, and take what it brings."""
+        if (finished := self.store.finished()) is not None:
+            self._follower.require_after(finished)
         history = await in_thread(self._follower.sync)
         breaks = history.reverts, history.is_closed  # a false block can have a later one's root
         if history is not self.history or breaks != self._breaks:
-            self.history, self._breaks, self._final = history, breaks, 0
+            self.history, self._breaks, self._final = history, breaks, self._follower.base.final
             self.desk.close()
         if history.head != self._head or not self.desk.is_open:
             await self._note_head()
@@ -200,6 +202,7 @@ class StateOperator(Closing):
             if not (self._obstacle or self._is_turn_ending or self._is_full()):
                 self._take_inbox(sequencer)
         self._take_registered()
+        await in_thread(self._follower.prune, self.store.finished() or 0)
 
     async def revert(self) -> None:
         """Revert the first pending block, if it is overdue and this operator cannot prove it."""

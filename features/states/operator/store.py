@@ -160,6 +160,16 @@ class OperatorStore:
         """The blocks from this number on, in any state."""
         return self._blocks("number >= ?", number)
 
+    def finished(self) -> int | None:
+        """The number before its first block that is not final and paid; None in a new store."""
+        sql = (
+            "SELECT min(number) FROM blocks WHERE state IN ('matched', 'committed', 'proved') "
+            "UNION ALL SELECT min(number) FROM blocks WHERE +state = 'final' AND number > ?"
+        )
+        rows = self._read(sql, self.note("claimed") or 0)
+        numbers: list[int] = [number - 1 for (number,) in rows if number is not None]
+        return min(numbers, default=None)
+
     def draft(self, block: OwnBlock) -> BlockDraft:
         """A block's slots."""
         rows = self._read("SELECT data FROM slots WHERE block = ? ORDER BY place", block.serial)
@@ -171,9 +181,10 @@ class OperatorStore:
         rows = self._read("SELECT data FROM secrets WHERE block = ?", block.serial)
         return decode(rows[0][0], type=BuiltBlock) if rows else None
 
-    def ranks(self) -> list[tuple[int, int]]:
-        """Account and rank of the newest order at each place."""
-        return self._read("SELECT account, max(rank) FROM orders GROUP BY account, place")
+    def ranks(self, account: int) -> list[int]:
+        """The rank of the newest order at each place of an account's history."""
+        sql = "SELECT max(rank) FROM orders WHERE account = ? GROUP BY place"
+        return [rank for (rank,) in self._read(sql, account)]
 
     def open_orders(self) -> list[TakenOrder]:
         """The orders in the books, the oldest first."""

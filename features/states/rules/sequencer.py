@@ -52,7 +52,8 @@ class Sequencer:
     """The books and balances that follow a `ledger`, which nothing else may change.
 
     The caller keeps two fields current: the number of `accounts` that the contract has, and the
-    operator's own account as `author`, or 0.
+    operator's own account as `author`, or 0. `used_ranks` gives the ranks of earlier orders, which
+    the ledger may lack, when an account is first read.
     """
 
     def __init__(
@@ -60,6 +61,7 @@ class Sequencer:
     ) -> None:
         self.terms, self.domain, self.netting, self._ledger = terms, domain, netting, ledger
         self.accounts = self.author = 0
+        self.used_ranks: Callable[[int], list[int]] | None = None
         self.last_payee = max(ledger.accounts, default=0)  # a reorganisation can undo later ones
         markets = [
             Market(one.symbol, one.base, one.quote, one.lot_units, one.tick_units, 0, 0)
@@ -75,7 +77,10 @@ class Sequencer:
     def account(self, number: int) -> LiveAccount:
         """An account that the contract has."""
         if number not in self._live:
-            self._live[number] = LiveAccount(number, self._ledger.account(number))
+            account = LiveAccount(number, self._ledger.account(number))
+            for rank in self.used_ranks(number) if self.used_ranks else ():
+                account.use(rank)
+            self._live[number] = account
         return self._live[number]
 
     @property

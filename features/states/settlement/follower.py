@@ -3,10 +3,17 @@
     follower = StateFollower(state, cache=folder / "logs")
     history = follower.sync(on_progress)
 
+Operators and validators need no old blocks, so they replace old logs with a snapshot:
+
+    follower = StateFollower(state, folder / "logs", snapshot=folder / "snapshot")
+    follower.require_after(done)
+    history = follower.sync()
+    follower.prune(done)
+
 The contracts do not count registered orders, so an endpoint can leave one out unnoticed.
 """
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from contextlib import suppress
 from pathlib import Path
 
@@ -16,6 +23,7 @@ from outcry.features.states.settlement.deployment import Progress
 from outcry.features.states.settlement.faults import StateLogsIncomplete
 from outcry.features.states.settlement.history import EVENTS, StateHistory, expect
 from outcry.features.states.settlement.messages import running_hash
+from outcry.features.states.settlement.snapshot import StateSnapshot
 from outcry.features.states.settlement.state import StateContract
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.durable import replace_file
@@ -25,8 +33,11 @@ from outcry.settlement.inbox import Confirmations
 from outcry.settlement.reading import BlockId, Log, LogReader, read_block
 
 ATTEMPTS_MAX = 4  # of one sync, while the chain moves under it; then E703
+FAILED_CHECKS_MAX = 2  # in a row; after more, the logs before the snapshot are read again too
 RECENT_BLOCKS = 64  # after reading more, the head is read again: endpoints forget older states
 QUIET_BLOCKS_MAX = 1_000  # so many without a log are saved as read
+SNAPSHOT_DEPTH_BLOCKS = 96  # of the chain; after a deeper reorganisation all logs are read again
+SNAPSHOT_LOG_BYTES = 256 << 10  # of the cache, about 4,000 slots; fewer are not worth a snapshot
 
 
 class _Span(msgspec.Struct, frozen=True):
@@ -44,23 +55,38 @@ class _Span(msgspec.Struct, frozen=True):
 class StateFollower:
     """A reader of one state's `history`, `confirmations` blocks behind the head, for one thread.
 
-    With a `cache` file, a new follower goes on where the last one has ended. It can be deleted.
+    With a `cache` file, a new follower goes on where the last one has ended. It can be deleted,
+    as can the `snapshot` file, which `prune` writes.
     """
 
     def __init__(
-        self, state: StateContract, cache: Path | None = None, confirmations: Confirmations = 0
+        self,
+        state: StateContract,
+        cache: Path | None = None,
+        confirmations: Confirmations = 0,
+        snapshot: Path | None = None,
     ) -> None:
         self._state, self._cache, self._confirmations = state, cache, confirmations
         self._web3, self._first = state.chain.web3, state.chain.deployment.block
         contracts = state.chain.states, state.chain.blocks
         self._reader = LogReader(self._web3, [checksum_address(one.address) for one in contracts])
-        self._spans: list[_Span] = []
+        self._snapshot_file = snapshot
+        stored = StateSnapshot.read(snapshot, state.domain) if snapshot else None
+        self._snapshot = stored or self._empty_snapshot()
+        self._spans: list[_Span] = []  # after the snapshot
+        self._finals: list[int] = []  # the count of final blocks after each applied span
+        self._failures = 0  # of checks, in a row
         self._tip: _Span | None = None  # the last that was read, even if it is not worth saving
-        self._trusted = self._applied = self._checked = 0  # spans, spans, final blocks
+        self._trusted = self._checked = 0  # spans, final blocks
         self._topics: list[str | list[str]] = [[*EVENTS], f"0x{state.number:064x}"]
         self._peeked = 0  # the last block in which `has_new_logs` has found nothing
-        self.history = StateHistory(state.domain)
+        self.history = self._snapshot.resumed()
         self._load()
+
+    @property
+    def base(self) -> StateHistory:
+        """The state in the snapshot; `history` has all later blocks. Do not change it."""
+        return self._snapshot.history
 
     def sync(self, on_progress: Progress | None = None) -> StateHistory:
         """Read on, and return the checked history: the same object, unless logs were undone.
@@ -80,6 +106,30 @@ class StateFollower:
                 return self.history
         raise ChainContradiction("its newest blocks keep changing")
 
+    def require_after(self, final: int) -> None:
+        """Have `sync` read all logs again if the snapshot has more than so many final blocks."""
+        if self.base.final > final:
+            self._forget_all()
+
+    def prune(self, final: int) -> None:
+        """Move old logs into the snapshot, if that is due, but at most so many final blocks."""
+        deepest = self.history.head.number - SNAPSHOT_DEPTH_BLOCKS
+        deep = bisect_right(self._spans, deepest, key=lambda span: span.head.number)
+        count = min(deep, self._trusted, bisect_right(self._finals, final))
+        old = self._spans[:count]
+        if not self._snapshot_file or sum(len(_line(span)) for span in old) < SNAPSHOT_LOG_BYTES:
+            return
+        self._snapshot.advance(
+            (log for span in old for log in span.logs), old[-1].last, old[-1].head
+        )
+        del self._spans[:count], self._finals[:count]
+        self._trusted -= count
+        self.history.prune(self.base.final)
+        self.history.ledger.accounts.pack()
+        with suppress(OSError):  # then the cache keeps its logs until the next snapshot
+            self._snapshot.write(self._snapshot_file)
+            self._rewrite_cache()
+
     def has_new_logs(self, height: int) -> bool:
         """Whether there are logs up to this height that `sync` has not read. Errors: `ChainFault`.
 
@@ -98,7 +148,7 @@ class StateFollower:
         """
         is_right = self._state.owner(account) == self.history.owners[account]
         if not is_right:
-            self._keep(0)
+            self._forget_all()
         expect("owners", is_right)
 
     def _head(self) -> BlockId:
@@ -116,12 +166,19 @@ class StateFollower:
         def is_undone(span: _Span) -> bool:
             return not self._is_canonical(span.head, head)
 
-        if self._tip and is_undone(self._tip):
+        if self._tip and not is_undone(self._tip):
+            return
+        oldest = self._snapshot.head
+        if oldest and oldest.number > head.number:  # a lagging endpoint must not cost the snapshot
+            raise ChainContradiction(f"it lacks block {oldest.number}, which was read before")
+        if oldest and not self._is_canonical(oldest, head):
+            self._forget_all()
+        else:
             self._keep(bisect_left(self._spans, True, key=is_undone))
 
     def _read(self, head: BlockId, on_progress: Progress | None) -> int:
         """Fetch the logs up to the head, and return of how many blocks."""
-        first = self._tip.last + 1 if self._tip else self._first
+        first = (self._tip or self._snapshot).last + 1
         for last, logs in self._reader.spans(self._topics, first, head.number):
             self._tip = self._span(last, head, logs)
             if logs or last - self._tip.first >= QUIET_BLOCKS_MAX:
@@ -136,18 +193,22 @@ class StateFollower:
             self._check(head)
         except StateLogsIncomplete:
             self._keep(self._trusted)
-            self._trusted = 0  # if it fails again, everything is read again
+            self._trusted = 0  # if it fails again, all logs after the snapshot are read again
+            self._failures += 1
+            if self._failures > FAILED_CHECKS_MAX:
+                self._start_over()  # the file stays, in case only the endpoint is wrong
             raise
-        if self._spans[-1].checked < self._checked:
+        self._failures = 0
+        if self._spans and self._spans[-1].checked < self._checked:
             self._save(self._span(head.number, head, []))
         self._trusted, self.history.head = len(self._spans), head
 
     def _apply(self) -> None:
-        spans, self._applied = self._spans[self._applied :], len(self._spans)
         try:
-            for span in spans:
+            for span in self._spans[len(self._finals) :]:
                 for log in span.logs:
                     self.history.apply(log)
+                self._finals.append(self.history.final)
         except ChainContradiction:
             raise StateLogsIncomplete("a log of the state cannot be read") from None
 
@@ -171,18 +232,39 @@ class StateFollower:
         """Forget all but the first spans."""
         if count < len(self._spans):
             del self._spans[count:]
-            self.history, self._applied = StateHistory(self._state.domain), 0
-            if self._cache:
-                with suppress(OSError):
-                    replace_file(self._cache, b"".join(map(_line, self._spans)))
+            self.history, self._finals = self._snapshot.resumed(), []
+            self._rewrite_cache()
         self._tip = self._spans[-1] if self._spans else None
-        self._checked = self._tip.checked if self._tip else 0
+        self._checked = max(self._tip.checked if self._tip else 0, self.base.final)
         self._trusted = min(self._trusted, count)
+
+    def _start_over(self) -> None:
+        """Go on without the snapshot and the spans."""
+        self._snapshot = self._empty_snapshot()
+        self.history = self._snapshot.resumed()
+        self._keep(0)
+
+    def _forget_all(self) -> None:
+        """Start over, and remove the snapshot's file."""
+        self._start_over()
+        if self._snapshot_file:
+            with suppress(OSError):
+                self._snapshot_file.unlink()
+
+    def _empty_snapshot(self) -> StateSnapshot:
+        return StateSnapshot(StateHistory(self._state.domain), self._first - 1)
+
+    def _rewrite_cache(self) -> None:
+        if self._cache:
+            with suppress(OSError):
+                replace_file(self._cache, b"".join(map(_line, self._spans)))
 
     @property
     def _next(self) -> tuple[str, int]:
         """The domain and the first block of the next span."""
-        return hex(self._state.domain), self._spans[-1].last + 1 if self._spans else self._first
+        return hex(self._state.domain), (
+            self._spans[-1] if self._spans else self._snapshot
+        ).last + 1
 
     def _span(self, last: int, head: BlockId, logs: list[Log]) -> _Span:
         return _Span(*self._next, last, head, self._checked, logs)
@@ -196,7 +278,7 @@ class StateFollower:
                     file.write(_line(span))
 
     def _load(self) -> None:
-        """Take the cache's spans that follow each other; a kill may have torn one."""
+        """Take the cache's spans that follow without a gap; a kill may have torn one."""
         if self._cache:
             with suppress(OSError), self._cache.open("rb") as file:
                 for line in file:

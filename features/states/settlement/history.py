@@ -1,16 +1,18 @@
 """A proven state as its logs give it. No I/O."""
 
 from collections.abc import Callable
-from copy import deepcopy
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from outcry.features.states.settlement.chain import OPENED
 from outcry.features.states.settlement.faults import StateLogsIncomplete
 from outcry.features.states.types.blocks import AuthorizedSlot, StateBlock
 from outcry.features.states.types.ledger import StateLedger
+from outcry.features.states.types.pruned_list import PrunedList
 from outcry.features.states.types.slots import Slot, Source, StateOrder, Target
 from outcry.settlement.reading import BlockId, Event, Log, decoded
+
+PAYING_BLOCKS_MAX: Final = 64  # validators leave payouts of older final blocks to their receivers
 
 _BLOCK = "uint256", "uint256", "uint256", "uint256[]", "uint256[]", "uint256[2][]"
 
@@ -59,16 +61,20 @@ class StateHistory:
     blocks     all that are not reverted; the one with the number 1 is the first
     final      how many of them are final
     ledger     the accounts after those; do not change it
+    payouts    of the newest final blocks that have any, by number
     reverts    how many there were
+
+    If its follower takes snapshots, it lacks old blocks, their entries, and expired orders.
     """
 
     def __init__(self, domain: int) -> None:
         self.domain, self.head = domain, BlockId(0, b"")
         self.token_ids: list[int] = []
         self.owners: list[bytes] = []
-        self.inbox: list[StateEntry] = []
+        self.inbox = PrunedList[StateEntry]()
         self.orders: dict[int, StateOrder] = {}
-        self.blocks: list[LoggedBlock] = []
+        self.blocks = PrunedList[LoggedBlock]()
+        self.payouts: dict[int, list[int]] = {}
         self.ledger = StateLedger()
         self.final = self.reverts = 0
         self.is_closed = False
@@ -94,9 +100,15 @@ class StateHistory:
 
     def committed_ledger(self) -> StateLedger:
         """A new ledger after all blocks. Pending ones may be false, and have other roots."""
-        ledger = deepcopy(self.ledger)
+        ledger = self.ledger.copy()
         replay(ledger, self.pending)
         return ledger
+
+    def prune(self, final: int) -> None:
+        """Drop the blocks before the final one of this number, and the entries up to its last."""
+        if final:
+            self.inbox.drop_before(self.blocks[final - 1].consumed)
+            self.blocks.drop_before(final - 1)
 
     def apply(self, log: Log) -> None:
         """Take the state's next log. Errors: `StateLogsIncomplete`, `ChainContradiction`."""
@@ -140,12 +152,18 @@ class StateHistory:
     def _on_proved(self, number: int, final: int, sender: str) -> None:
         expect("blocks", self.final < number <= len(self.blocks) and final <= len(self.blocks))
         self.blocks[number - 1].prover = bytes.fromhex(sender[2:])
-        replay(self.ledger, self.blocks[self.final : final])
+        expect("proofs", final >= self.final)
+        blocks = self.blocks[self.final : final]
+        replay(self.ledger, blocks)
+        payouts = self.payouts | {one.number: one.payouts for one in blocks if one.payouts}
+        self.payouts = {
+            at: words for at, words in payouts.items() if at > final - PAYING_BLOCKS_MAX
+        }
         self.final = final
 
     def _on_reverted(self, number: int, _operator: str) -> None:
         expect("proofs", number == self.final + 1)
-        del self.blocks[self.final :]
+        self.blocks.truncate(self.final)
         self.reverts += 1
 
 

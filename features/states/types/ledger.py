@@ -6,10 +6,13 @@
 It checks nothing: the circuit says which slots are allowed.
 """
 
-from typing import Final, NamedTuple
+from collections.abc import Iterator, Mapping
+from typing import Final, NamedTuple, Self
+
+import msgspec
 
 from outcry.features.states.types.slots import WORD, Slot, Target
-from outcry.features.states.types.tree import SparseTree
+from outcry.features.states.types.tree import SparseTree, TreeLevels
 from outcry.primitives.bn254.field import ORDER
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes.tree import CHILDREN, Siblings
@@ -19,6 +22,8 @@ BALANCES_DEPTH: Final = 4
 HISTORY_DEPTH: Final = 5
 HISTORY_PLACES: Final[int] = CHILDREN**HISTORY_DEPTH
 FILLED_BITS: Final = WORD["sold"]  # the low bits of a history's leaf; the others are the rank
+
+_ACCOUNT: Final = msgspec.json.Decoder(tuple[int, int, TreeLevels, TreeLevels])
 
 
 class LedgerAccount:
@@ -38,6 +43,52 @@ class LedgerAccount:
     def order_at(self, number: int) -> tuple[int, int]:
         """The rank of the last order at this number's place, and the units that it has sold."""
         return divmod(self.history[number % HISTORY_PLACES], 1 << FILLED_BITS)
+
+    def encode(self) -> bytes:
+        """The account as JSON, which unlike msgpack has integers of any size."""
+        fields = self.key, self.fence, self.balances.stored(), self.history.stored()
+        return msgspec.json.encode(fields)
+
+    @classmethod
+    def decode(cls, wire: bytes) -> Self:
+        """The account that `encode` has written."""
+        account = cls()
+        account.key, account.fence, balances, history = _ACCOUNT.decode(wire)
+        account.balances.restore(balances)
+        account.history.restore(history)
+        return account
+
+
+class LedgerAccounts(Mapping[int, LedgerAccount]):
+    """Accounts by number. One that is encoded stays so until it is replaced.
+
+    Reading changes nothing, so another thread may do it.
+    """
+
+    def __init__(self, encoded: Mapping[int, bytes]) -> None:
+        self._accounts: dict[int, LedgerAccount | bytes] = {**encoded}
+
+    def __getitem__(self, number: int) -> LedgerAccount:
+        found = self._accounts[number]
+        return LedgerAccount.decode(found) if isinstance(found, bytes) else found
+
+    def __setitem__(self, number: int, account: LedgerAccount) -> None:
+        self._accounts[number] = account
+
+    def __iter__(self) -> Iterator[int]:
+        return iter(self._accounts)
+
+    def __len__(self) -> int:
+        return len(self._accounts)
+
+    def pack(self) -> dict[int, bytes]:
+        """Replace all accounts with their encodings, which take less memory, and return those."""
+        encoded = {
+            number: one if isinstance(one, bytes) else one.encode()
+            for number, one in self._accounts.items()
+        }
+        self._accounts.update(encoded)
+        return encoded
 
 
 class LeafPath(NamedTuple):
@@ -67,8 +118,20 @@ class StateLedger:
     """The `accounts` that slots have named, by number."""
 
     def __init__(self) -> None:
-        self.accounts: dict[int, LedgerAccount] = {}
+        self.accounts = LedgerAccounts({})
         self._tree, self._changed = SparseTree(ACCOUNTS_DEPTH, LedgerAccount().leaf), set[int]()
+
+    @classmethod
+    def restored(cls, tree: TreeLevels, accounts: Mapping[int, bytes]) -> Self:
+        """The ledger with this stored tree and these packed accounts."""
+        ledger = cls()
+        ledger.accounts = LedgerAccounts(accounts)
+        ledger._tree.restore(tree)
+        return ledger
+
+    def copy(self) -> Self:
+        """An independent ledger. Both share the memory of accounts that neither changes."""
+        return self.restored(self.tree.stored(), self.accounts.pack())
 
     @property
     def tree(self) -> SparseTree:

@@ -1,9 +1,14 @@
 """A sparse 4-ary Merkle tree with Poseidon, which hashes only when a root or path is read."""
 
 from functools import cache
+from typing import Final
 
 from outcry.primitives.bn254.poseidon import poseidon
 from outcry.primitives.notes.tree import CHILDREN, Siblings
+
+REHASHED_LEAVES_MAX: Final = 32  # a tree with more leaves is stored with its inner nodes
+
+TreeLevels = list[dict[int, int]]
 
 
 class SparseTree:
@@ -12,7 +17,7 @@ class SparseTree:
     __slots__ = ("_changed", "_empty", "_levels", "leaves")
 
     def __init__(self, depth: int, empty: int = 0) -> None:
-        self._levels: list[dict[int, int]] = [{} for _ in range(depth + 1)]
+        self._levels: TreeLevels = [{} for _ in range(depth + 1)]
         self._empty, self._changed = _empty_nodes(depth, empty), set[int]()
         self.leaves = self._levels[0]
 
@@ -40,6 +45,20 @@ class SparseTree:
             first, second, third = nodes[:child] + nodes[child + 1 :]
             path.append((first, second, third))
         return path
+
+    def stored(self) -> TreeLevels:
+        """The levels to store, from the leaves up. Do not change them."""
+        if len(self.leaves) <= REHASHED_LEAVES_MAX:
+            return [self.leaves]
+        self._hash()
+        return self._levels
+
+    def restore(self, levels: TreeLevels) -> None:
+        """Fill an empty tree with a copy of what `stored` has returned."""
+        for own, nodes in zip(self._levels, levels, strict=False):
+            own.update(nodes)
+        if len(levels) == 1:
+            self._changed.update(self.leaves)
 
     def _children(self, level: int, parent: int) -> list[int]:
         nodes, empty = self._levels[level], self._empty[level]

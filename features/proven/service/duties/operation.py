@@ -39,6 +39,7 @@ LOGS_S_MAX: Final = 600  # the logs are read this often even without news
 MISSING_S_MAX: Final = 60  # for which the confirmed chain may lack a final block; then E892
 RECORDED_POLL_S: Final = 0.02
 LOGS_FILE: Final = "proven.logs"
+SNAPSHOT_FILE: Final = "proven.snapshot"
 
 
 class StateOperation:
@@ -80,8 +81,9 @@ class StateOperation:
         assert node.anchor is not None, "the service runs only with a chain"
         chain.share_sender(node.anchor.chain.sender)
         calls, state = ValidatorCalls(self._quorum), self._quorum.state.number
-        cache = node.config.path(node.config.node.data) / LOGS_FILE
-        setup = MirrorSetup(evm.endpoints, chain.deployment, state, evm.confirmations, cache)
+        data = node.config.path(node.config.node.data)
+        files = data / LOGS_FILE, data / SNAPSHOT_FILE
+        setup = MirrorSetup(evm.endpoints, chain.deployment, state, evm.confirmations, *files)
         async with open_worker(setup) as worker, trio.open_nursery() as nursery:
             nursery.start_soon(self.provers.run)
             parts = calls, worker, self.provers, self._signatures, self._health

@@ -38,21 +38,21 @@ from outcry.primitives.runtime.calls import Child, open_child, serve
 
 ANSWER_S_MAX: Final = 1_800  # beyond this or the next, the process is replaced
 ANSWER_BYTES_MAX: Final = 16 << 20
-REPLAY_S_PER_BLOCK: Final = 0.1  # more time for each final block, as a look may replay them all
-PAYING_BLOCKS_MAX: Final = 64  # payouts of older final blocks are left for their receivers
+REPLAY_S_PER_BLOCK: Final = 0.1  # more time for each final block, as there may be no snapshot
 
 T = TypeVar("T")
 Ts = TypeVarTuple("Ts")
 
 
 class MirrorSetup(NamedTuple):
-    """Where the state is, how deep its logs must be, and the file that caches them."""
+    """Where the state is, how deep its logs must be, and the files that cache them."""
 
     endpoints: list[str]
     deployment: StatesDeployment
     state: int
     confirmations: int | Literal["finalized"]
     cache: Path
+    snapshot: Path
 
 
 class StateMirror:
@@ -60,7 +60,7 @@ class StateMirror:
 
     def __init__(self, setup: MirrorSetup) -> None:
         state = StateContract(StatesChain(setup.endpoints, setup.deployment), setup.state)
-        self._follower = StateFollower(state, setup.cache, setup.confirmations)
+        self._follower = StateFollower(state, setup.cache, setup.confirmations, setup.snapshot)
         self._builder = ProvenBuilder(state.domain, setup.deployment.plan.keys)
         self._drafts: dict[int, BlockDraft] = {}
         self._payouts: dict[int, list[int]] = {}
@@ -71,12 +71,14 @@ class StateMirror:
         Errors: `ChainFault`; the drafts are kept.
         """
         self._drafts = {at: new.get(at) or self._drafts[at] for at in position.serials}
+        self._follower.require_after(position.final)
         history = self._follower.sync()
         if history.final < position.final:
             return None
-        self._builder.follow(history.blocks[: position.final], self._drafts)
-        recent = history.blocks[: history.final][-PAYING_BLOCKS_MAX:]
-        self._payouts = {one.number: one.payouts for one in recent if one.payouts}
+        self._follower.prune(position.final)
+        base = history if history.final == position.final else self._follower.base
+        self._builder.follow(base, history.blocks[base.final : position.final], self._drafts)
+        self._payouts = history.payouts
         blocks = history.blocks[position.final :][: len(position.serials) + 1]
         entries = history.inbox[position.entries :][:ENTRIES_AHEAD_MAX]
         return ConfirmedView(

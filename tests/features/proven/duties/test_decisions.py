@@ -9,7 +9,7 @@ from outcry.features.proven.service.duties import jobs, views, worker
 from outcry.features.proven.service.duties.builder import ProvenBuilder
 from outcry.features.proven.service.duties.reports import reports_due
 from outcry.features.proven.types.reports import ProvenBlockReport, ProvenConditionReport
-from outcry.features.states.settlement.history import LoggedBlock
+from outcry.features.states.settlement.history import LoggedBlock, StateHistory
 from outcry.features.states.types.blocks import AGE_S_MAX, PROVING_S
 from outcry.features.states.types.keys import development_state_keys
 from outcry.features.states.types.slots import Target
@@ -38,7 +38,7 @@ class Duties(ProvenWorld):
 
     def build(self, builder, final=()):
         drafts = {block.serial: block.draft for block in self.ledger.backlog.cut}
-        builder.follow([LoggedBlock(0, block, 0) for block in final], drafts)
+        builder.follow(StateHistory(0), [LoggedBlock(0, block, 0) for block in final], drafts)
         return [built.block for built in builder.built.values()]
 
     def view(self, *blocks, prover=b"", age_s=0, is_closed=False, entries=()):

@@ -1,8 +1,9 @@
 """Limits in docs/internals/proven.md."""
 
 from outcry.features.proven.rules import feature, rewards
-from outcry.features.proven.service.duties import jobs, worker
+from outcry.features.proven.service.duties import jobs
 from outcry.features.proven.types import terms
+from outcry.features.states.settlement.history import PAYING_BLOCKS_MAX
 
 FIGURES = [
     f"After {feature.SIGNATURES_PER_BLOCK_ITEMS_MAX} such signatures",
@@ -13,7 +14,7 @@ FIGURES = [
     f"has waited for {terms.WAITING_S_MAX // 60} minutes",
     f"the last {rewards.PAID_CALLS_ITEMS_MAX} commits and proofs",
     f"fewer than {jobs.OWN_UNPROVED_BLOCKS_MAX} of its commits",
-    f"the last {worker.PAYING_BLOCKS_MAX} final blocks",
+    f"the last {PAYING_BLOCKS_MAX} final blocks",
     f"its turn within {jobs.TURNS_S_MAX // 60} minutes",
     f"a missing proof within {jobs.TAKEOVERS_S_MAX // 60} minutes",
 ]

@@ -2,6 +2,7 @@
 
 import re
 
+from outcry.features.states.settlement import follower
 from outcry.features.states.types import blocks, ledger
 from outcry.settlement.compile import source_of
 
@@ -10,6 +11,9 @@ _FEE = re.search(r"FEE_LIMIT: .* = (\d+) \* 10\*\*16", source_of("States").read_
 _POWERS = {2**24: "2²⁴"}
 
 FIGURES = [
+    f"once {follower.SNAPSHOT_LOG_BYTES >> 10} KiB",
+    f"at least {follower.SNAPSHOT_DEPTH_BLOCKS} blocks",
+    f"fails {follower.FAILED_CHECKS_MAX + 1} times",
     f"up to {_POWERS[4**ledger.ACCOUNTS_DEPTH]} accounts",
     f"{4**ledger.BALANCES_DEPTH} balances and {ledger.HISTORY_PLACES:,} places",
     f"1 to {blocks.PIECES_MAX} *pieces* of {blocks.SMALL_PIECE} or {blocks.LARGE_PIECE} slots",
