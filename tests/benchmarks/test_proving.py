@@ -18,3 +18,12 @@ def test_every_row_of_proven_markets_has_a_figure_and_a_reference():
 
     rows = measure(Sizes(piece=1, orders=2, trades=1))
     assert [row.ratio > 0 for row in rows] == [True] * 6
+
+
+@pytest.mark.full
+@pytest.mark.process
+def test_every_row_of_starts_has_a_figure():
+    from benchmarks.states.starting import Sizes, measure
+
+    rows = measure(Sizes(slots=5_000, accounts=4, recent=10, starts=1))
+    assert [row.ours > 0 for row in rows] == [True] * 7
