@@ -43,6 +43,7 @@ _ORDERS: Final = """orders
 _WHICH: Final = {
     None: "(coalesce(kind, '') = '' OR status GLOB 'E[0-9]*')",
     "open": "status = 'open'",  # in words, so that the partial index serves it
+    "waiting": "status = 'waiting'",
     "history": "status != 'waiting'",
 }
 _MARKETS_BY_ACCOUNT: Final = (
@@ -223,7 +224,9 @@ class Queries(CandleQueries, ChatQueries, TableQueries):
         conditions = ["account = ?", "position < ?"]
         values: list[Any] = [account, cursor(before)]
         if market is not None:
-            conditions.append("orders.market = ?")
+            # With the plus sign SQLite takes the index of live orders, not the market's history.
+            is_live = status in ("open", "waiting")
+            conditions.append("+orders.market = ?" if is_live else "orders.market = ?")
             values.append(integer(market))
         if status in _WHICH:
             conditions.append(_WHICH[status])
@@ -325,8 +328,8 @@ class Queries(CandleQueries, ChatQueries, TableQueries):
         """The next ones with numbers above `after` that the chain may still lack; they ascend."""
         return self._many(
             RollupRow,
-            f"""SELECT {_ROLLUP_COLUMNS} FROM rollups NATURAL JOIN unsettled WHERE number > ?
-            ORDER BY number LIMIT ?""",
+            f"""SELECT {_ROLLUP_COLUMNS} FROM unsettled CROSS JOIN rollups USING(number)
+            WHERE number > ? ORDER BY number LIMIT ?""",
             integer(after),
             rows_at_most(limit),
         )
@@ -372,10 +375,20 @@ class Queries(CandleQueries, ChatQueries, TableQueries):
     def withdrawals_above(
         self, units: Sequence[int], account: bytes, limit: int, before: Place | None = None
     ) -> list[WithdrawalRow]:
-        """Withdrawals to an account of more than `units`, by token. Smaller ones are not read."""
+        """Withdrawals to an account of more than `units`, by token.
+
+        If most of its newest withdrawals are smaller, all large ones are read, and no further small
+        ones.
+        """
+        page, window = _leaves_page(limit, before), 2 * limit
+        rows = f"withdrawals WHERE account = ? AND {_LEAVES_PAGE}"
+        newest = self._withdrawals(rows, account, *page[:2], window)
+        large = [row for row in newest if row.token < len(units) and row.units > units[row.token]]
+        if len(large) >= limit or len(newest) < window:
+            return large[:limit]
         rows = "withdrawals INDEXED BY withdrawals_by_size"
         rows += f" WHERE account = ? AND token = ? AND units > ? AND {_LEAVES_PAGE}"
-        page, found = _leaves_page(limit, before), []
+        found: list[WithdrawalRow] = []
         for token, least in enumerate(units):
             found += self._withdrawals(rows, account, token, min(least, INTEGER_MAX), *page)
         return sorted(found, reverse=True)[:limit]
