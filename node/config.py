@@ -29,7 +29,7 @@ signer = "http://127.0.0.1:9000"    # only if a Web3Signer has the EVM key
 address = "0x..."                   # whose key that is
 
 [storage]
-keep = "100 GB"             # of history; or "30 days", "500000 heights", "all"
+keep = "auto"               # history; or "100 GB", "30 days", "500000 heights", "all"
 pinned_gb = 64              # what pins may hold, and blocks that nobody keeps
 ipfs = "embedded"           # or the RPC of an IPFS daemon that keeps a copy: "http://127.0.0.1:5001"
 file_gb_per_account = 1     # of that, what each account may keep in files; 0: no files are taken
@@ -221,10 +221,10 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     keep: Annotated[
         str,
         msgspec.Meta(
-            pattern=r"^(all|[1-9][0-9]{0,8} (GB|days|heights))$",
-            description='"100 GB", "30 days", "500000 heights" or such, or "all"',
+            pattern=r"^(auto|all|[1-9][0-9]{0,8} (GB|days|heights))$",
+            description='"100 GB", "30 days", "500000 heights" or such, "auto" or "all"',
         ),
-    ] = "100 GB"
+    ] = "auto"
     pinned_gb: Annotated[int, msgspec.Meta(ge=1, le=1_000_000)] = 64
     ipfs: Annotated[
         str,

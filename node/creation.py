@@ -40,7 +40,7 @@ INITIAL_SETTINGS: Final[Settings] = {
     "api.listen": API_DEFAULT,
     "evm.endpoints": [EVM_DEFAULT],
     "evm.confirmations": 12,
-    "storage.keep": "100 GB",
+    "storage.keep": "auto",
     "storage.ipfs": IPFS_DEFAULT,
 }
 """The settings that every new configuration shows, in the order of the file."""
@@ -48,7 +48,7 @@ INITIAL_SETTINGS: Final[Settings] = {
 _HEADING = "# A node of an Outcry network. Paths are relative to this file.\n"
 _COMMENTS = {
     "p2p.bootstrap": 'Addresses of other nodes: "/ip4/203.0.113.7/tcp/4001/p2p/12D3KooW..."',
-    "storage.keep": 'How much history to keep: a size, or "30 days", "500000 heights" or "all".',
+    "storage.keep": 'How much history to keep: "auto" (what fits), "100 GB", "30 days" or "all".',
     "storage.ipfs": '"embedded", or the RPC address of an IPFS daemon that copies all blocks.',
 }
 

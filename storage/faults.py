@@ -233,12 +233,12 @@ class IndexDamaged(StorageFault, code="E621"):
 
 
 class DiskFull(StorageFault, code="E622"):
-    """The disk is full, or the file has its maximum size (1.1 TB for `index.db`)."""
+    """The disk is full, or the file has its maximum size."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(
-            f"there is no space to write {path}; free disk space or lower keep under [storage] in "
-            "node.toml, then start again"
+            f"there is no space to write {path}; free disk space as docs/operations/storage.md "
+            "describes, then start again"
         )
 
 

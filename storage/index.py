@@ -11,20 +11,28 @@ of what blocks say; who loses it builds it again from peers.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
+from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final, Self
 
 from outcry.primitives.runtime.locking import Lock
 from outcry.storage._carrying import carry_over
-from outcry.storage._database import CommitTimes, Readers, Writer, WriterReads
+from outcry.storage._database import (
+    LOG_KEPT_BYTES_MAX,
+    PAGE_BYTES,
+    CommitTimes,
+    Readers,
+    Writer,
+    WriterReads,
+)
 from outcry.storage._declared import DeclaredTables
 from outcry.storage._holds import PINNED_BYTES_MAX
-from outcry.storage._layout import LAYOUT
+from outcry.storage._layout import LAYOUT, PRUNABLE
 from outcry.storage._pruning import prune
 from outcry.storage._recording import unrecorded, write_records
 from outcry.storage._steps import Freed, in_steps
-from outcry.storage._versions import Progress, establish, silent
+from outcry.storage._versions import Progress, establish, silent, version_of
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
 from outcry.storage.changes import Changes
 from outcry.storage.faults import IndexContradiction, IndexDamaged, IndexInUse, IndexMismatch
@@ -34,9 +42,10 @@ from outcry.storage.rows import BlockRow, ChainRecord, ChatRow
 from outcry.storage.tables import Table
 from outcry.storage.view import IndexView, open_readers
 
-INDEX_BYTES_MAX: Final = 1_099_511_627_776  # default; a file that would grow larger: DiskFull
+INDEX_BYTES_MAX: Final = (2**32 - 2) * PAGE_BYTES  # the most that SQLite can address
 UNFLUSHED_MS_MAX: Final = 1_000  # of block time that a loss of power may take away, and
 UNFLUSHED_BLOCKS_MAX: Final = 32  # so many blocks; validators have their envelopes for longer
+PENDING_BYTES_MAX: Final = LOG_KEPT_BYTES_MAX  # of new pages wait in the log before the file grows
 CACHE_KB: Final = 16_384  # of pages that the writer keeps in memory
 
 
@@ -54,6 +63,7 @@ class Index(IndexView):
     ) -> None:
         """Use `Index.open`."""
         super().__init__(readers, block_readers, pinned_bytes_max)
+        self.path = writer.path
         self._writer = writer
         self._lock = lock
         self._declared = declared
@@ -106,6 +116,31 @@ class Index(IndexView):
             lock.release()
             raise
         return cls(writer, lock, readers, block_readers, pinned_bytes_max, declared)
+
+    @classmethod
+    def open_for_pruning(cls, path: Path, network: bytes, tables: Sequence[Table[Any]]) -> Self:
+        """Open an index in the way that needs the least disk space, only to remove data from it.
+
+        The file is migrated only if pruning requires that. No other process can read it meanwhile,
+        and its log holds one transaction at a time.
+        Errors: those of `open`.
+        """
+        with ExitStack() as undo:
+            lock = FILES.lock(path, IndexInUse)
+            undo.callback(lock.release)
+            writer = Writer(path, IndexDamaged, INDEX_BYTES_MAX, alone=True)
+            undo.callback(writer.abandon)
+            with writer.reading() as connection:
+                if (version_of(connection, path, LAYOUT, IndexDamaged) or 0) < PRUNABLE:
+                    establish(writer, LAYOUT, lambda: _newest(writer, network))
+                connection.pragma("cache_size", -CACHE_KB)
+                connection.wal_checkpoint()
+                connection.wal_autocheckpoint(1)
+                stored = [table for table in tables if connection.table_exists("main", table.name)]
+            _bind_network(writer, network)
+            undo.pop_all()
+        readers = WriterReads(writer)
+        return cls(writer, lock, readers, readers, PINNED_BYTES_MAX, DeclaredTables(stored))
 
     def record_block(self, record: ChainRecord) -> bool:
         """Keep a committed block and all that it did, durably; False if it was there already.

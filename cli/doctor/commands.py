@@ -115,6 +115,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         *checks.check_protocol(config, genesis),
         *(finding for check in doctor_checks for finding in check(config, genesis)),
         disk_checks.check_disk(config),
+        *disk_checks.check_history(config, genesis),
         *checks.check_ports(config, is_running=in_use or running is not None),
         *check_peers(config, keys, running),
         *of_chain,

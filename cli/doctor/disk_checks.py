@@ -1,18 +1,30 @@
-"""The check of `outcry doctor` that the data directory is writable, fast and large enough."""
+"""The checks of `outcry doctor` that the data directory is writable, fast and large enough."""
 
 import errno
 import os
 import shutil
 import time
+from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
-from outcry.cli.doctor.findings import Finding, fail, ok, warn
+from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
+from outcry.cli.output import size_text
+from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.config import Config
+from outcry.node.files.space import DiskSpace, history_bytes
 from outcry.node.sync.snapshots.resync import HISTORY_PREFIX
+from outcry.primitives.faults import Fault
+from outcry.storage import DAY_MS, IndexView
 
 FSYNC_ROUNDS = 20
 FSYNC_BYTES = 4_096
 FSYNC_MS_WARN = 20.0  # one flush delays every vote
+MEASURED_MS_MIN = 3_600_000  # with less history, its growth is assumed instead of measured
+ASSUMED_ORDERS_PER_SECOND = 100
+ORDER_BYTES = 2_000  # of history; see docs/benchmarks.md
+HISTORY_DAYS_WARN = 1  # if less history fits, traders soon miss their fills
+ARCHIVE_DAYS_WARN = 30  # until an archive's disk is full
 
 
 def check_disk(config: Config) -> Finding:
@@ -40,6 +52,48 @@ def check_disk(config: Config) -> Finding:
             "disk", what, "move the data directory to a faster disk: every vote waits for it"
         )
     return ok("disk", what)
+
+
+def check_history(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
+    """How many days of history fit on the disk, or how many days an archive has left."""
+    try:
+        disk = DiskSpace.measure(config.path(config.node.data))
+    except OSError:
+        return  # `check_disk` reports this
+    try:
+        stored, reusable, span_ms = _stored_history(config, genesis)
+    except Fault as fault:
+        yield replace(blamed("history", fault), state="warn")
+        return
+    is_measured = stored > 0 and span_ms >= MEASURED_MS_MIN
+    if is_measured:
+        daily = stored * DAY_MS / span_ms
+        rate = f"its average of {size_text(daily)} a day"
+    else:
+        daily = ASSUMED_ORDERS_PER_SECOND * ORDER_BYTES * DAY_MS / 1_000
+        rate = f"{ASSUMED_ORDERS_PER_SECOND} orders a second"
+    if config.storage.keep == "all":
+        days, days_min = (disk.free_bytes + reusable) / daily, ARCHIVE_DAYS_WARN
+        what = f"this archive fills the disk in {days:,.1f} days at {rate}"
+    else:
+        days, days_min = (stored + reusable + disk.usable_bytes) / daily, HISTORY_DAYS_WARN
+        what = f"the disk holds {days:,.1f} days of history at {rate}"
+    if disk.is_low or (is_measured and days < days_min):
+        free, snapshots = size_text(disk.free_bytes), size_text(disk.snapshot_bytes)
+        what += f"; {free} are free, and snapshots take {snapshots}"
+        yield warn("history", what, "delete other files on this disk, or enlarge it")
+    else:
+        yield ok("history", what)
+
+
+def _stored_history(config: Config, genesis: NetworkGenesis | None) -> tuple[int, int, int]:
+    """Return the index's bytes of history, its free bytes, and the milliseconds that it spans."""
+    if genesis is None or not config.index_path.exists():
+        return 0, 0, 0
+    with IndexView.open(config.index_path, genesis.network_id()) as view:
+        found, oldest, newest = view.statistics(), view.oldest(), view.newest()
+    span_ms = newest.time_ms - oldest.time_ms if oldest and newest else 0
+    return history_bytes(found), found.free_bytes, span_ms
 
 
 def _advice(folder: Path, error: OSError) -> str:

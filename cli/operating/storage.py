@@ -1,7 +1,7 @@
 """`outcry storage`: the blocks and history on a node's disk, and whether they are intact."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any
@@ -10,14 +10,22 @@ import typer
 
 from outcry.cli.option_groups import App
 from outcry.cli.options import ConfigOption, JsonOption
-from outcry.cli.output import check_target, counted, print_json, print_table, progress, size_text
+from outcry.cli.output import (
+    check_target,
+    counted,
+    print_json,
+    print_table,
+    progress,
+    say,
+    size_text,
+)
 
 if TYPE_CHECKING:
     from outcry.node import Config
-    from outcry.storage import Finding, Index, IndexView, Pin
+    from outcry.storage import Finding, Index, IndexView, Pin, Snapshot
 
 app = App(
-    help="Show, check, repair and shrink the data that a node stores.",
+    help="Show, check, repair, prune and shrink the data that a node stores.",
     no_args_is_help=True,
     epilog="Example: outcry storage stat --config alice/node.toml",
 )
@@ -25,16 +33,28 @@ app = App(
 FINDINGS_SHOWN_MAX = 20  # of damaged and missing blocks; --json has all
 _EXPORTED_HEIGHTS_MAX = 2_000  # in one archive of a node's API
 
+ShrinkOption = Annotated[
+    bool,
+    typer.Option(
+        "--shrink",
+        help="Also shrink the file. This needs as much free disk space as the remaining data.",
+    ),
+]
+
 
 @app.command("stat", epilog="Example: outcry storage stat --config alice/node.toml --json")
 def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
     """Show what a node stores, and how much space it takes. The node may be running."""
     with progress("reading"), _view(config) as (settings, view):
+        from outcry.node.files.space import DiskSpace
         from outcry.node.files.uploads import FILE_PINS, KEPT_PINS
-        from outcry.storage import SnapshotFolder
+        from outcry.node.sync.snapshots.local import LOCAL_NAME
 
         found, pins = view.statistics(), view.pins.all()
-        snapshots = list(SnapshotFolder(settings.path(settings.node.data) / "snapshots"))
+        data = settings.path(settings.node.data)
+        signed, local = _snapshots(data / "snapshots"), _snapshots(data / "snapshots" / LOCAL_NAME)
+        disk = DiskSpace.measure(data)
+    reserve = 0 if settings.storage.keep == "all" else disk.reserve_bytes
     if as_json:
         print_json(
             {
@@ -47,15 +67,9 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
                 "loose_bytes": found.pins.loose_bytes,
                 "pinned_bytes_max": found.pins.bytes_max,
                 "pins": [_pin(pin) for pin in pins],
-                "snapshots": [
-                    {
-                        "height": item.manifest.height,
-                        "root": _text(item.root),
-                        "bytes": item.manifest.size,
-                        "file": str(item.path),
-                    }
-                    for item in snapshots
-                ],
+                "snapshots": [_snapshot(item) for item in signed],
+                "local_snapshots": [_snapshot(item) for item in local],
+                "disk": {"free_bytes": disk.free_bytes, "reserve_bytes": reserve},
             }
         )
         return
@@ -71,6 +85,7 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
     for name, value in {
         "history": f"{history}; keeps {settings.storage.keep}",
         "file": f"{size_text(found.bytes)}, of which {size_text(found.free_bytes)} can be reused",
+        "disk": f"{size_text(disk.free_bytes)} free; the reserve is {size_text(reserve)}",
         "blocks": f"{found.blocks.blocks:,} with {size_text(found.blocks.bytes)}",
         "pinned": f"{pinned}, and {loose} without a pin; at most {most}",
         "files": f"{len(files):,} of accounts, with {size_text(sum(files))}",
@@ -84,24 +99,85 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
     ]
     if rows:
         print_table("pins", ["name", "root", "blocks>", "size>"], rows)
-    if snapshots:
+    for title, snapshots in ("snapshots", signed), ("local snapshots", local):
         rows = [
             [item.manifest.height, _text(item.root), size_text(item.manifest.size), item.path.name]
             for item in snapshots
         ]
-        print_table("snapshots", ["height>", "root", "size>", "file"], rows)
+        if rows:
+            print_table(title, ["height>", "root", "size>", "file"], rows)
+
+
+@app.command("prune", epilog='Example: outcry storage prune --config node.toml --keep "30 days"')
+def prune(
+    config: ConfigOption,
+    keep: Annotated[
+        str | None,
+        typer.Option(
+            "--keep",
+            metavar="LIMIT",
+            help='History to keep instead of the setting: "auto", "20 GB", "30 days" or '
+            '"500000 heights".',
+        ),
+    ] = None,
+    shrink: ShrinkOption = False,
+    as_json: JsonOption = False,
+) -> None:
+    """Remove the oldest history, as a running node does. The node must not be running.
+
+    Pins, files and the blocks that a restart needs always stay. You can interrupt this command at
+    any time, and repeat it.
+    """
+    settings, file, network = _place(config)
+    from outcry.node.files.retention import prune_history, removable_heights
+    from outcry.node.sync.snapshots.starting import oldest_intact_height
+    from outcry.node.tables import feature_tables
+    from outcry.storage import Freed, Index, SnapshotFolder
+    from outcry.storage.faults import IndexMissing
+
+    keep = _limit(settings.storage.keep if keep is None else keep)
+    if not file.exists():
+        raise IndexMissing(file)
+    with closing(Index.open_for_pruning(file, network, feature_tables())) as index:
+        with progress("reading"):
+            start = oldest_intact_height(SnapshotFolder(file.parent / "snapshots"), index, network)
+            freed = sum(index.pins.collect(), Freed())
+        removable = removable_heights(index.statistics(), start)
+        with counted("pruning heights", len(removable)) as done:
+            for step in prune_history(index, keep, start):
+                freed += step
+                done((index.statistics().oldest or 0) - removable.start)
+        if shrink:
+            _shrink(index)
+        found = index.statistics()
+    left = len(removable_heights(found, start))
+    if as_json:
+        print_json(
+            {
+                "rows": freed.rows,
+                "blocks": freed.blocks,
+                "bytes": freed.bytes,
+                "heights": None if found.height is None else [found.oldest, found.height],
+                "removable_heights": left,
+                "file_bytes": found.bytes,
+                "free_bytes": found.free_bytes,
+            }
+        )
+        return
+    size, free = size_text(found.bytes), size_text(found.free_bytes)
+    typer.echo(f"removed {len(removable) - left:,} heights and {freed.blocks:,} blocks")
+    typer.echo(f"the file has {size}, of which {free} can be reused")
+    if left:
+        typer.echo(f"a lower --keep can remove up to {left:,} more heights")
+    else:
+        reason = "a restart needs it" if start else "there is no intact signed snapshot"
+        typer.echo(f"the remaining history stays, because {reason}")
 
 
 @app.command("gc", epilog="Example: outcry storage gc --config alice/node.toml --shrink")
 def collect(
     config: ConfigOption,
-    shrink: Annotated[
-        bool,
-        typer.Option(
-            "--shrink",
-            help="Also shrink the file. This needs as much free disk space as the remaining data.",
-        ),
-    ] = False,
+    shrink: ShrinkOption = False,
     as_json: JsonOption = False,
 ) -> None:
     """Remove blocks that the node does not need and no pin keeps. The node must not be running.
@@ -334,6 +410,52 @@ def _place(path: Path) -> "tuple[Config, Path, bytes]":
     settings = load_config(path)
     genesis = load_genesis(settings.path(settings.node.genesis))
     return settings, settings.index_path, genesis.network_id()
+
+
+def _shrink(index: "Index") -> None:
+    """Shrink the file after pruning. Errors: `DiskFull`, after saying how much space it takes."""
+    from outcry.storage import DiskFull
+
+    found = index.statistics()
+    try:
+        with progress("shrinking"):
+            index.shrink()
+    except DiskFull:
+        needed = size_text(found.bytes - found.free_bytes)
+        say(f"pruning is done, but shrinking needs {needed} here and in the temporary directory")
+        raise
+
+
+def _limit(keep: str) -> str:
+    """Check how much history is to be kept. Errors: BadParameter, exit code 2."""
+    import msgspec
+
+    from outcry.node.config import StorageSection
+
+    advice = 'give --keep as "auto", "20 GB", "30 days" or "500000 heights"'
+    try:
+        checked = msgspec.convert({"keep": keep.strip()}, StorageSection).keep
+    except msgspec.ValidationError:
+        raise typer.BadParameter(f"{keep[:40]!r} is not a limit; {advice}") from None
+    if checked == "all":
+        raise typer.BadParameter(f"an archive keeps all history; to prune it anyway, {advice}")
+    return checked
+
+
+def _snapshots(folder: Path) -> "list[Snapshot]":
+    """List a folder's snapshots without creating it: the node may run as another user."""
+    from outcry.storage import SnapshotFolder
+
+    return list(SnapshotFolder(folder)) if folder.is_dir() else []
+
+
+def _snapshot(snapshot: "Snapshot") -> dict[str, Any]:
+    return {
+        "height": snapshot.manifest.height,
+        "root": _text(snapshot.root),
+        "bytes": snapshot.manifest.size,
+        "file": str(snapshot.path),
+    }
 
 
 def _print_pin(pin: "Pin", *, as_json: bool) -> None:

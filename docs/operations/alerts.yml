@@ -238,7 +238,7 @@ groups:
             At 2 GiB the validator stops. The journal stays small while blocks are executed, so
             check whether execution is behind.
       - alert: OutcryDiskNearlyFull
-        expr: outcry_disk_free_bytes / outcry_disk_size_bytes < 0.1
+        expr: outcry_disk_free_bytes / outcry_disk_size_bytes < 0.1 unless outcry_pruning_reserve_bytes > 0
         for: 5m
         labels:
           severity: warning
@@ -248,6 +248,17 @@ groups:
             A validator that cannot write its journal stops. Delete nothing in the data directory.
             Free space elsewhere, lower keep and pinned_gb (docs/operations/storage.md), or stop the node and
             move its whole folder to a larger disk.
+      - alert: OutcryPruningInsufficient
+        expr: outcry_pruning_missing_bytes > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} lacks {{ $value | humanize }}B of its reserve"
+          description: >-
+            Pruning cannot free enough, and the node stops when the disk is full. The log event
+            disk_space_low has the reason. Delete files of other programs, enlarge the disk, or
+            shrink the database (docs/operations/storage.md).
 
   - name: outcry-network
     rules:

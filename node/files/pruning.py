@@ -1,56 +1,62 @@
 """Keeping a node's disk bounded: old history goes, and so do blocks that nobody keeps.
 
-    pruning = Pruning(index, config.storage.keep, restartable_at=lambda: snapshots.newest_height)
+    pruning = Pruning(index, config.storage.keep, snapshots.restartable_at)
     nursery.start_soon(pruning.run)
 
 What the disk is spared is a matter for this node alone: nobody's votes or orders depend on it.
 """
 
-from bisect import bisect_left
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from dataclasses import dataclass
 from typing import Final
 
 import structlog
 import trio
 
-from outcry.consensus import SEQUENCED_HEIGHTS_MAX
-from outcry.storage import DAY_MS, Freed, Index
+from outcry.node.files.retention import prune_history, removable_heights
+from outcry.node.files.space import DiskSpace
+from outcry.storage import Freed, Index, IndexStatistics
 from outcry.storage.faults import QueriesBusy, QueryTooSlow
 
-PAUSE_S: Final = 600  # between two looks at what is over
+PAUSE_S: Final = 600  # between two rounds of pruning while the disk has room, and two warnings
+DISK_CHECK_S: Final = 5  # between two measurements of the disk
 WORK_SHARE: Final = 0.5  # of the time in which this may keep others from writing
 LOOSE_SHARE: Final = 0.5  # of what pins leave over: so much stays for peers that may ask for it
-_GB: Final = 10**9
 
 log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True)
 class PruningStatistics:
-    """Old history that was removed.
+    """Old history that was removed, and the space that pruning leaves free.
 
-    rows      orders, trades, transactions and other rows that were removed, since start
-    blocks    blocks that were removed, since start
-    bytes     bytes of the blocks that were removed, since start
+    rows             orders, trades, transactions and other rows that were removed, since start
+    blocks           blocks that were removed, since start
+    bytes            bytes of the blocks that were removed, since start
+    reserve_bytes    disk space that history leaves free; 0 in an archive
+    missing_bytes    bytes of the reserve that are in use, if pruning cannot free enough; else 0
     """
 
     rows: int
     blocks: int
     bytes: int
+    reserve_bytes: int
+    missing_bytes: int
 
 
 class Pruning:
-    """Removes what is older than `keep` says: "all", or a number of GB, days or heights."""
+    """Removes the history that exceeds `keep` or the disk, while a node runs."""
 
     def __init__(self, index: Index, keep: str, restartable_at: Callable[[], int]) -> None:
-        """`restartable_at` gives the height of the newest snapshot from which this node can start
-        again, 0 without one: what is newer is needed, and so are the ids of the
-        `SEQUENCED_HEIGHTS_MAX` heights before."""
+        """`restartable_at` gives the height of the oldest signed snapshot, or 0 without one."""
         self._index = index
         self._keep = keep
         self._restartable_at = restartable_at
         self._freed = Freed()
+        self._reserve_bytes = 0
+        self._missing_bytes = 0
+        self._next_warning_s = float("-inf")
+        self._space_needed = trio.Event()
         self._requested = trio.Event()
         self._requested.set()  # a process that was killed may have left something behind
 
@@ -62,6 +68,8 @@ class Pruning:
         """Look again and again, until cancelled."""
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._collect)
+            if self._keep != "all":
+                nursery.start_soon(self._watch_disk)
             await self._look()
 
     async def _collect(self) -> None:
@@ -72,24 +80,54 @@ class Pruning:
 
     async def _look(self) -> None:
         while True:
-            try:
-                await self.tidy()
-            except (QueriesBusy, QueryTooSlow) as fault:
-                log.warning("pruning_put_off", code=fault.code, reason=fault.sentence)
-            await trio.sleep(PAUSE_S)
+            self._space_needed = trio.Event()
+            await _attempt(self.tidy)
+            with trio.move_on_after(PAUSE_S):
+                await self._space_needed.wait()
+
+    async def _watch_disk(self) -> None:
+        while True:
+            await _attempt(self.check_disk)
+            await trio.sleep(DISK_CHECK_S)
+
+    async def check_disk(self) -> None:
+        """Have `run` prune at once if space is short, and warn if that cannot free enough."""
+        disk, found = await trio.to_thread.run_sync(self._measure)
+        is_needed = disk.needs_pruning(found)
+        is_possible = bool(removable_heights(found, self._restartable_at()))
+        if is_needed and is_possible:
+            self._space_needed.set()
+        is_short = disk.is_low or (is_needed and not is_possible)
+        self._reserve_bytes = disk.reserve_bytes
+        self._missing_bytes = max(0, disk.reserve_bytes - disk.free_bytes) if is_short else 0
+        if self._missing_bytes and trio.current_time() >= self._next_warning_s:
+            self._next_warning_s = trio.current_time() + PAUSE_S
+            log.warning(
+                "disk_space_low",
+                free_bytes=disk.free_bytes,
+                reserve_bytes=disk.reserve_bytes,
+                reason="pruning returns no space to the disk"
+                if is_possible
+                else "a restart needs all the remaining history",
+                next="delete other files on this disk, or enlarge it; see outcry storage stat",
+            )
 
     async def tidy(self) -> Freed:
-        """Remove what is over by now; what that was."""
-        restartable_at = self._restartable_at()
-        below = await trio.to_thread.run_sync(self._below)
-        below = min(below, restartable_at - SEQUENCED_HEIGHTS_MAX)
-        freed = await self._do(self._index.prune(below, restartable_at=restartable_at))
-        pins = await trio.to_thread.run_sync(self._index.pins.statistics)
-        if pins.loose_bytes > LOOSE_SHARE * (pins.bytes_max - pins.pinned_bytes):
+        """Remove surplus blocks from outside, and then old history. Return what that has freed."""
+        disk, found = await trio.to_thread.run_sync(self._measure)
+        freed, pins = Freed(), found.pins
+        room = 0 if disk.needs_pruning(found) else pins.bytes_max - pins.pinned_bytes
+        if pins.loose_bytes > LOOSE_SHARE * room:
             freed += await self._do(self._index.pins.collect())
+        freed += await self._do(prune_history(self._index, self._keep, self._restartable_at()))
         if freed != Freed():
+            oldest = await trio.to_thread.run_sync(self._index.oldest)
+            below = 0 if oldest is None else oldest.height
             log.info("pruned", below=below, rows=freed.rows, blocks=freed.blocks, bytes=freed.bytes)
         return freed
+
+    def _measure(self) -> tuple[DiskSpace, IndexStatistics]:
+        return DiskSpace.measure(self._index.path.parent), self._index.statistics()
 
     async def _do(self, steps: Iterator[Freed]) -> Freed:
         """Step by step in a thread, so that a node that is stopped does not wait."""
@@ -104,25 +142,18 @@ class Pruning:
             spent = trio.current_time() - begun
             await trio.sleep(spent * (1 - WORK_SHARE) / WORK_SHARE)
 
-    def _below(self) -> int:
-        """The first height that `keep` wants, as far as history goes. Runs in a thread."""
-        found = self._index.statistics()
-        if self._keep == "all" or found.oldest is None or found.height is None:
-            return 0
-        number, unit = int(self._keep.split()[0]), self._keep.split()[1]
-        heights = range(found.oldest, found.height + 1)
-        if unit == "heights":
-            return heights.stop - number
-        if unit == "days":
-            first_ms = self._time_ms(heights[-1]) - number * DAY_MS
-            return heights.start + bisect_left(heights, first_ms, key=self._time_ms)
-        # Of what is too much, history has the largest part: next time it is nearly right.
-        used = found.bytes - found.free_bytes - found.pins.pinned_bytes - found.pins.loose_bytes
-        return heights.start + len(heights) * max(0, used - number * _GB) // max(1, used)
-
-    def _time_ms(self, height: int) -> int:
-        row = self._index.block(height)
-        return 0 if row is None else row.time_ms
-
     def statistics(self) -> PruningStatistics:
-        return PruningStatistics(self._freed.rows, self._freed.blocks, self._freed.bytes)
+        freed = self._freed
+        return PruningStatistics(
+            freed.rows, freed.blocks, freed.bytes, self._reserve_bytes, self._missing_bytes
+        )
+
+
+async def _attempt(work: Callable[[], Awaitable[object]]) -> None:
+    """Do periodic work, which is put off if the index is busy or the disk cannot be measured."""
+    try:
+        await work()
+    except (QueriesBusy, QueryTooSlow) as fault:
+        log.warning("pruning_put_off", code=fault.code, reason=fault.sentence)
+    except OSError as error:
+        log.warning("pruning_put_off", reason=str(error))

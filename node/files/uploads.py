@@ -8,7 +8,6 @@ to the process. Anybody may read it, here (`node.files.downloads`) and over Bits
 leaves half of its room to what it has to keep (`features.leases.service.keeping`).
 """
 
-import shutil
 import time
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager, suppress
@@ -27,6 +26,7 @@ from outcry.exchange.types.file_request import KeepFile, RemoveFile, Request, re
 from outcry.node import faults
 from outcry.node.config import Config
 from outcry.node.files.deny_list import DenyList
+from outcry.node.files.space import DiskSpace
 from outcry.primitives.ipfs.cid import RAW, codec_of, to_text
 from outcry.primitives.ipfs.unixfs import Cutter
 from outcry.storage import Draft, FileReader, Index, Pin
@@ -43,6 +43,7 @@ WRITTEN_BYTES: Final = 1_048_576  # put in one transaction; a vote waits for no 
 READING_THREADS_MAX: Final = 2  # requests checked at once; further ones wait for their turn
 WRITING_THREADS_MAX: Final = 1  # however many files come, votes and blocks wait for one of them
 DISK_SPARE_BYTES: Final = 1_000_000_000  # stay free on the disk: FilesFull
+RESERVE_SPARE_SHARE: Final = 0.5  # of the disk's reserve stays free, if that is more
 FILE_FOLDER: Final = "file/"
 FILE_PINS: Final = f"{FILE_FOLDER}0x"  # then the account's hex, a slash, and the file's name
 KEPT_PINS: Final = "lease/"  # then the number of the lease
@@ -297,7 +298,9 @@ def disk_room(index: Index, folder: Path) -> int:
 
     What was removed from the index leaves room in its file, not on the disk.
     """
-    return shutil.disk_usage(folder).free + index.empty_bytes() - DISK_SPARE_BYTES
+    disk = DiskSpace.measure(folder)
+    spare = max(DISK_SPARE_BYTES, int(RESERVE_SPARE_SHARE * disk.reserve_bytes))
+    return disk.free_bytes + index.empty_bytes() - spare
 
 
 def deadline_s(size: int) -> float:

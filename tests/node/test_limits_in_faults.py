@@ -35,7 +35,6 @@ from outcry.storage import faults as storage
 from outcry.storage._database import READER_WAIT_MS_MAX
 from outcry.storage._transfer import EXPORT_BYTES_MAX
 from outcry.storage.blockstore import BLOCK_BYTES_MAX
-from outcry.storage.index import INDEX_BYTES_MAX
 from outcry.storage.ipfs.dag import WALK_BLOCKS_MAX
 from outcry.storage.ipfs.unixfs import FILE_BYTES_MAX
 from outcry.storage.queries import QUERY_MS_MAX
@@ -82,7 +81,6 @@ KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
         (p2p.AddressesExceeded, f"at most {DIALLED_PEERS_MAX} peers"),
         (p2p.AddressesExceeded, f"with {ADDRESSES_PER_PEER_MAX} addresses for each"),
         (p2p.MessageTooLarge, f"{_gossip.GOSSIP_BYTES_MAX // KIB} KiB in gossip"),
-        (storage.DiskFull, f"{INDEX_BYTES_MAX / 1e12:.1f} TB for `index.db`"),
         (storage.ExportOversized, f"exceeds the {EXPORT_BYTES_MAX // MIB} MiB"),
         (storage.BlockOversized, f"more than {BLOCK_BYTES_MAX // MIB} MiB"),
         (storage.QueryTooSlow, f"more than {QUERY_MS_MAX // 1_000} seconds"),

@@ -320,6 +320,17 @@ def test_the_next_key_goes_on_from_an_older_journal(stored: StoredNetwork, tmp_p
     journal.close()
 
 
+def test_pruning_migrates_only_a_file_that_lacks_its_tables(
+    stored: StoredNetwork, tmp_path: Path
+) -> None:
+    old = stored.copy("index.db", "v1", tmp_path)
+    before = version(old)
+    with Index.open_for_pruning(old, stored.id, feature_tables()) as index:
+        list(index.prune(20, restartable_at=20))
+        assert index.statistics().oldest == 20
+    assert (version(old) == before) == (before >= index_module.PRUNABLE)
+
+
 # ---- reading without changing ------------------------------------------------------------------
 
 

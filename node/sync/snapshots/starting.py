@@ -1,5 +1,6 @@
 """Chooses the state with which a node starts again, among its signed and local snapshots."""
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
@@ -61,6 +62,17 @@ def _keep_only(snapshot: Snapshot, local: SnapshotFolder) -> None:
         if other is not snapshot:
             local.drop(other)
     sync_directory(local.directory)
+
+
+def oldest_intact_height(folder: SnapshotFolder, index: Index, network: bytes) -> int:
+    """Return the height of the oldest signed snapshot that is intact and fits the index, or 0."""
+    for snapshot in reversed(list(folder)):
+        with suppress(SnapshotInvalid):
+            head = read_head(snapshot, network)
+            row = index.block(head.height)
+            if row is not None and row.block == head.block and not snapshot.missing():
+                return head.height
+    return 0
 
 
 def _local_state(snapshot: Snapshot, index: Index, genesis: NetworkGenesis) -> State | None:

@@ -1,21 +1,36 @@
 """Looking after a node's disk: what is kept is shown, removed, carried away and repaired."""
 
 import json
+import shutil
 import signal
 import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
+from outcry.cli.doctor.disk_checks import check_history
+from outcry.node import load_config
+from outcry.node.files import retention
+from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import create_keys
+from outcry.node.sync.snapshots.contents import Head
 from outcry.node.tables import feature_tables
 from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import RAW, cid_of, to_text
 from outcry.primitives.ipfs.dagcbor import Link
-from outcry.storage import Freed, Index, SnapshotFolder, write_archive
+from outcry.storage import (
+    DAY_MS,
+    BlockRow,
+    ChainRecord,
+    Freed,
+    Index,
+    SnapshotFolder,
+    write_archive,
+)
 from tests.cli.operating.test_journal import Validator, genesis_of
 from tests.client.single_node import SingleNode
 from tests.storage.test_verification import chain
@@ -85,13 +100,13 @@ def archive(tmp_path: Path) -> str:
 def test_what_is_kept_is_shown(storage: Outcry, archive: str) -> None:
     storage("import", "--from", archive, "--pin", "report")
     found = storage("stat", "--json")
-    assert (found["heights"], found["keep"]) == ([1, HEIGHTS], "100 GB")
+    assert (found["heights"], found["keep"]) == ([1, HEIGHTS], "auto")
     assert found["blocks"]["number"] == 2 * HEIGHTS + 2
     assert found["pins"] == [
         {"name": "report", "root": to_text(ROOT[0]), "blocks": 2, "bytes": len(ROOT[1]) + 4}
     ]
     told = storage("stat").out
-    assert f"history   heights 1 to {HEIGHTS}; keeps 100 GB" in told
+    assert f"history   heights 1 to {HEIGHTS}; keeps auto" in told
     assert to_text(ROOT[0]) in told
 
 
@@ -104,6 +119,81 @@ def test_snapshots_are_shown_with_the_file_that_a_new_node_can_take(
     assert made.path.name in storage("stat").out
 
 
+def test_local_snapshots_are_shown_apart(storage: Outcry, node: Validator) -> None:
+    made = SnapshotFolder(node.data / "snapshots" / "local").write(7, None, [b"state"])
+    found = storage("stat", "--json")
+    assert [item["file"] for item in found["local_snapshots"]] == [str(made.path)]
+    assert found["snapshots"] == []
+    assert made.path.name in storage("stat").out
+
+
+@pytest.fixture
+def snapshot(node: Validator, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """A signed snapshot, from which a restart needs the heights from 5 on."""
+    monkeypatch.setattr(retention, "SEQUENCED_HEIGHTS_MAX", 2)
+    head = Head(None, list(chain(7))[-1].block.block, 7).encode(node.network)
+    return SnapshotFolder(node.data / "snapshots").write(7, head, [b"state"]).path
+
+
+@pytest.mark.usefixtures("snapshot")
+def test_pruning_leaves_what_a_restart_needs(storage: Outcry) -> None:
+    assert "up to 4 more heights" in storage("prune").out
+    assert storage("prune", "--keep", "6 heights", "--json")["heights"] == [3, HEIGHTS]
+    assert "a restart needs it" in storage("prune", "--keep", "1 heights", "--shrink").out
+    assert storage("stat", "--json")["heights"] == [5, HEIGHTS]
+
+
+@pytest.mark.parametrize("flaw", ["damaged", "ahead of the index"])
+def test_pruning_relies_on_no_unusable_snapshot(
+    storage: Outcry, node: Validator, snapshot: Path, flaw: str
+) -> None:
+    snapshot.write_bytes(snapshot.read_bytes()[:-1])
+    if flaw != "damaged":
+        head = Head(None, LEAF[0], 99).encode(node.network)
+        SnapshotFolder(snapshot.parent).write(99, head, [b"state"])
+    told = storage("prune", "--keep", "1 heights").out
+    assert "removed 0 heights" in told
+    assert "no intact signed snapshot" in told
+
+
+@pytest.mark.parametrize("keep", ["", "all", "0 days", "much"])
+def test_pruning_needs_a_limit(storage: Outcry, keep: str) -> None:
+    assert "--keep" in storage("prune", "--keep", keep, code=2).err
+
+
+@pytest.mark.process
+@pytest.mark.usefixtures("snapshot")
+def test_pruning_that_is_killed_can_be_repeated(storage: Outcry, node: Validator) -> None:
+    words = ["prune", "--keep", "1 heights"]
+    window = "from outcry.node.files import retention; retention.SEQUENCED_HEIGHTS_MAX = 2"
+    program = [sys.executable, "-c", window + KILLED_IN_A_TRANSACTION, "6", "storage", *words]
+    ended = subprocess.run([*program, "--config", str(node.config)], check=False)
+    assert ended.returncode == -signal.SIGKILL
+    assert 1 < storage("stat", "--json")["heights"][0] < 5
+    assert storage("verify", "--json")["ok"]
+    assert storage(*words, "--json")["heights"] == [5, HEIGHTS]
+
+
+def test_doctor_says_how_many_days_fit(node: Validator, monkeypatch: pytest.MonkeyPatch) -> None:
+    disk = SimpleNamespace(total=10**11, free=10**11)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
+
+    def found() -> str:
+        config = load_config(node.config)
+        (finding,) = check_history(config, load_genesis(config.path(config.node.genesis)))
+        return f"{finding.state}: {finding.what}"
+
+    assert found() == "ok: the disk holds 5.2 days of history at 100 orders a second"
+    later = ChainRecord(BlockRow(HEIGHTS + 1, LEAF[0], LEAF[0], 3 * DAY_MS, bytes(32)))
+    with_index(node, lambda index: index.record_block(later))
+    disk.free = 10**10
+    assert found().startswith("ok: the disk holds 3.0 days of history at its average")
+    disk.free = 0
+    assert found().startswith("warn")
+    node.config.write_text(node.config.read_text() + '\n[storage]\nkeep = "all"\n')
+    assert found().startswith("warn: this archive fills the disk in 0.0 days")
+
+
 def test_it_is_shown_while_the_node_runs_and_changed_only_when_it_does_not(
     storage: Outcry, node: Validator, archive: str
 ) -> None:
@@ -113,6 +203,7 @@ def test_it_is_shown_while_the_node_runs_and_changed_only_when_it_does_not(
         storage("export", "--heights", "1-3", "--to", "part.car")
         for words in (
             ("gc",),
+            ("prune",),
             ("pin", "a", to_text(LEAF[0])),
             ("unpin", "a"),
             ("import", "--from", archive),

@@ -1,5 +1,6 @@
 """A node removes what is older than it is told to keep, and says so to whoever asks for it."""
 
+import shutil
 from itertools import count
 from types import SimpleNamespace
 
@@ -12,20 +13,25 @@ from outcry.consensus import SEQUENCED_HEIGHTS_MAX
 from outcry.consensus.certificate import genesis_certificate
 from outcry.node.config import StorageSection, load_config
 from outcry.node.faults import ConfigInvalid, HistoryPruned, StorageMismatch
-from outcry.node.files import pruning
+from outcry.node.files import pruning, retention
 from outcry.node.files.pruning import Pruning
+from outcry.node.files.space import DiskSpace
+from outcry.node.files.uploads import disk_room
 from outcry.node.opening import keep_genesis
 from outcry.node.sync import wire
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.server import SyncServer
+from outcry.node.sync.snapshots.local import local_folder
 from outcry.p2p import RequestRefused
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import RAW, cid_of
-from outcry.storage import DAY_MS, BlockRow, ChainRecord, Freed, Index
+from outcry.storage import DAY_MS, BlockRow, ChainRecord, Freed, Index, SnapshotFolder
 from tests.node.test_ledger import House
+from tests.waiting import until
 
 NETWORK = bytes(32)
 HEIGHTS = 40
+GB = 10**9
 BLOCK_BYTES = 50_000
 
 
@@ -52,19 +58,100 @@ async def oldest_after(index, keep, restartable_at=HEIGHTS + SEQUENCED_HEIGHTS_M
 
 
 @pytest.mark.parametrize(
-    ("keep", "oldest"), [("all", 1), ("7 heights", 34), ("2 days", 20), ("99 days", 1)]
+    ("keep", "oldest"), [("all", 1), ("auto", 1), ("7 heights", 34), ("2 days", 20), ("99 days", 1)]
 )
 async def test_so_much_is_kept(index, keep, oldest):
     assert await oldest_after(index, keep) == oldest
     assert await oldest_after(index, keep) == oldest
 
 
-async def test_a_size_is_kept_to_within_a_few_looks(index, monkeypatch, tmp_path):
+async def test_a_size_is_kept(index, monkeypatch, tmp_path):
     Index.open(empty := tmp_path / "empty.db", NETWORK).close()
-    monkeypatch.setattr(pruning, "_GB", empty.stat().st_size + 17 * BLOCK_BYTES)
-    for _ in range(5):
-        oldest = await oldest_after(index, "1 GB")
+    monkeypatch.setattr(retention, "_GB", empty.stat().st_size + 17 * BLOCK_BYTES)
+    oldest = await oldest_after(index, "1 GB")
     assert 15 <= HEIGHTS + 1 - oldest <= 20
+
+
+@pytest.fixture(autouse=True)
+def disk(monkeypatch):
+    """What the system reports of the disk."""
+    usage = SimpleNamespace(total=100 * GB, free=90 * GB)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: usage)
+    return usage
+
+
+@pytest.mark.parametrize("keep", [StorageSection().keep, "100 GB", "99 days", "99 heights"])
+async def test_a_disk_that_others_fill_costs_little_history_and_only_once(index, disk, keep):
+    disk.free = 9 * GB
+    oldest = await oldest_after(index, keep)
+    assert 1 < oldest <= 5
+    disk.free = 0
+    assert await oldest_after(index, keep) == oldest
+
+
+async def test_an_archive_may_fill_its_disk(index, disk):
+    disk.free = 0
+    assert await oldest_after(index, "all") == 1
+
+
+async def test_a_large_disk_needs_less_than_a_tenth(index, disk):
+    disk.total, disk.free = 1_000 * GB, 20 * GB
+    assert await oldest_after(index, "auto") == 1
+
+
+@pytest.mark.long
+def test_the_file_has_the_same_size_at_ten_times_the_age(index, disk):
+    disk.free, size = 9 * GB, index.statistics().bytes
+    for height in range(HEIGHTS + 1, 10 * HEIGHTS):
+        list(retention.prune_history(index, "auto", height + SEQUENCED_HEIGHTS_MAX))
+        index.record_executed([record_of(height)])
+    assert index.statistics().bytes == size
+    assert height - index.oldest().height > 0.85 * HEIGHTS
+
+
+async def test_blocks_that_nobody_keeps_go_first_if_space_is_short(index, disk):
+    index.blocks.put(cid_of(b"loose", RAW), b"loose")
+    disk.free = 9 * GB
+    assert await Pruning(index, "auto", lambda: 0).tidy() == Freed(blocks=1, bytes=5)
+
+
+def test_the_reserve_has_room_for_large_local_snapshots(tmp_path, disk):
+    disk.total = 10_000
+    made = local_folder(SnapshotFolder(tmp_path / "snapshots")).write(7, None, [bytes(1_000)])
+    assert DiskSpace.measure(tmp_path).reserve_bytes == 5 * made.path.stat().st_size
+
+
+def test_files_leave_half_of_the_reserve(index, disk, tmp_path):
+    disk.free = 11 * GB
+    assert disk_room(index, tmp_path) == 6 * GB + index.empty_bytes()
+
+
+@pytest.mark.parametrize(
+    ("free_gb", "removable", "missing_gb"), [(11, 0, 0), (9, 30, 0), (9, 0, 1), (3, 30, 7)]
+)
+async def test_one_warning_says_that_pruning_cannot_free_enough(
+    index, disk, free_gb, removable, missing_gb
+):
+    disk.free = free_gb * GB
+    watched = Pruning(index, "auto", lambda: SEQUENCED_HEIGHTS_MAX + removable)
+    with capture_logs() as logs:
+        await watched.check_disk()
+        await watched.check_disk()
+    assert watched.statistics().missing_bytes == missing_gb * GB
+    assert [item["event"] for item in logs] == ["disk_space_low"] * bool(missing_gb)
+    disk.free = 90 * GB
+    await watched.check_disk()
+    assert watched.statistics().missing_bytes == 0
+
+
+async def test_short_space_does_not_wait_for_the_next_round(index, disk, nursery, monkeypatch):
+    monkeypatch.setattr(pruning, "DISK_CHECK_S", 0.01)
+    with capture_logs() as logs:
+        nursery.start_soon(Pruning(index, "39 heights", lambda: 2 * SEQUENCED_HEIGHTS_MAX).run)
+        await until(lambda: logs)
+    disk.free = 9 * GB
+    await until(lambda: index.oldest().height > 2)
+    nursery.cancel_scope.cancel()
 
 
 async def test_what_a_restart_needs_is_never_removed(index):

@@ -77,8 +77,12 @@ CASES: dict[str, tuple[Values, Values]] = {
     ),
     "OutcryJournalLarge": ({"journal_bytes": "2e9+0"}, {"journal_bytes": "1e7+0"}),
     "OutcryDiskNearlyFull": (
-        {"disk_free_bytes": "9e9+0", "disk_size_bytes": "1e11+0"},
-        {"disk_free_bytes": "2e10+0", "disk_size_bytes": "1e11+0"},
+        {"disk_free_bytes": "9e9+0", "disk_size_bytes": "1e11+0", "pruning_reserve_bytes": "0+0"},
+        {"disk_free_bytes": "2e10+0", "disk_size_bytes": "1e11+0", "pruning_reserve_bytes": "0+0"},
+    ),
+    "OutcryPruningInsufficient": (
+        {"pruning_missing_bytes": "1e9+0"},
+        {"pruning_missing_bytes": "0+0"},
     ),
     "OutcryPeerLags": ({"validator_rounds_behind": "51+0"}, {"validator_rounds_behind": "3+0"}),
     "OutcryPeerNotLinked": ({"peer_linked": "0+0"}, {"peer_linked": "1+0"}),

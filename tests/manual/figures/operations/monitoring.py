@@ -79,7 +79,8 @@ FIGURES = [
     row("OutcryPassedOver", "a leader is passed over"),
     row("OutcryJournalSlow", f"a flush takes more than {_flush_ms:.0f} ms"),
     row("OutcryJournalLarge", f"the journal has more than {JOURNAL_BYTES_MAX // 2 >> 30} GiB"),
-    row("OutcryDiskNearlyFull", "less than {:.0%} of the disk is free"),
+    row("OutcryDiskNearlyFull", "less than {:.0%} of an archive's disk is free"),
+    row("OutcryPruningInsufficient", "pruning cannot keep the disk's reserve free"),
     row("OutcryPeerLags", "a validator is more than {:.0f} rounds behind"),
     row("OutcryPeerNotLinked", "a link to a validator is missing"),
     row(

@@ -6,8 +6,9 @@ from outcry.consensus import SEQUENCED_HEIGHTS_MAX
 from outcry.exchange.types.genesis import StorageRules
 from outcry.features.marketplace.service.fetching import RETRY_S, RETRY_S_MAX
 from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
-from outcry.node.files.pruning import LOOSE_SHARE, PAUSE_S
-from outcry.node.files.uploads import DISK_SPARE_BYTES
+from outcry.node.files import space
+from outcry.node.files.pruning import DISK_CHECK_S, LOOSE_SHARE, PAUSE_S
+from outcry.node.files.uploads import DISK_SPARE_BYTES, RESERVE_SPARE_SHARE
 from outcry.node.sync.snapshots.history import ROLLUPS_ITEMS_MAX
 from outcry.node.sync.snapshots.local import SCHEDULE, STOP_MS_MAX
 from outcry.node.sync.snapshots.resync import STALLED_S
@@ -32,9 +33,15 @@ FIGURES = [
     f"{ACCOUNT_DAYS_KEPT} days longer than blocks",
     f"the newest {LANE.in_room:,} messages in each of the {len(LANES)} groups",
     f"or they take {_SHARES[LOOSE_SHARE]} of the space that pins leave",
-    f"can have at most {INDEX_BYTES_MAX / 10**12:.1f} TB",
+    f"limit of {INDEX_BYTES_MAX / 10**12:.1f} TB",
     f"{SEQUENCED_HEIGHTS_MAX:,} blocks before that",
-    f"removes old data every {_NUMBERS[PAUSE_S // 60]} minutes",
+    f"{space.RESERVE_SHARE:.0%} of the disk up to {space.RESERVE_BYTES_MAX // 10**9} GB",
+    f"{space.RESERVE_SNAPSHOTS} times the largest snapshot",
+    f"about {space.HEADROOM_FILE_SHARE_MAX:.0%} of the database",
+    f"less than {space.LOW_SHARE:.0%} of the reserve is free",
+    f"less than {_SHARES[RESERVE_SPARE_SHARE]} of the reserve",
+    f"measures the disk every {DISK_CHECK_S} seconds",
+    f"applies other limits every {_NUMBERS[PAUSE_S // 60]} minutes",
     f"the {_NUMBERS[SNAPSHOTS_KEPT_ITEMS]} newest of each",
     f"after {SCHEDULE[0][1]:,} blocks, envelopes and events",
     f"for each page of {PAGE_BYTES:,} bytes",
@@ -42,7 +49,7 @@ FIGURES = [
     f"after {SCHEDULE[1][0] // 60} minutes if there were {SCHEDULE[1][1]:,}",
     f"every {SIGNED_INTERVAL_MS // 60_000} minutes of a longer epoch",
     f"would take more than {STOP_MS_MAX // 1_000} seconds",
-    f"With more than {RECORDS_PER_EPOCH:,} accounts and orders it writes one every second epoch",
+    f"With more than {RECORDS_PER_EPOCH:,} accounts and orders, only every second epoch",
     f"with more than {2 * RECORDS_PER_EPOCH:,} every third",
     f"blocks of more than {FOREIGN_BLOCK_BYTES_MAX >> 20} MiB from a daemon",
     f"The tests run against Kubo {_KUBO}",
