@@ -62,7 +62,8 @@ class Allowances(Feature):
         self.table = AllowanceTable([context.size_units(token) for token in tokens])
         self.billing = Billing(self.table, context.engine.meter)
         self.on_pauses_changed()
-        self._count_published(context.accounts.by_index)
+        if context.height:  # otherwise nothing is published yet, or `restore` follows
+            self._count_published(context.accounts.by_index)
         context.the(Rollups).on_published = self._count_published
         context.the(Deposits).on_credited = self.count_deposit
         context.the(Fees).on_collected = self.billing.credit_fee
