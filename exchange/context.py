@@ -107,7 +107,7 @@ class ExchangeContext:
     def add_token(self, admitted: AdmittedToken) -> None:
         """Add a token behind all others, and notify all features."""
         self.tokens[admitted.id], self.later_tokens[admitted.id] = admitted.token, admitted
-        self.accounts.widen(admitted.id + 1)
+        self.accounts.token_ids.widen(admitted.id + 1)
         self.widen(self.supply, self.engine.collected)
         for feature in self.features.values():
             feature.add_token()
@@ -115,7 +115,7 @@ class ExchangeContext:
     def widen(self, *by_token: list[int]) -> None:
         """Append zeros to these lists until they have a place for each token."""
         for units in by_token:
-            units.extend([0] * (len(self.fee_collector.wallets) - len(units)))
+            units.extend([0] * (self.accounts.token_ids.count - len(units)))
 
     def check_token(self, token: int) -> None:
         """Check that the network has a token with this id. Errors: `UnknownToken`."""

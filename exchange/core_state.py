@@ -4,16 +4,23 @@ Accounts are named by their index, orders by their number. A book lists its orde
 match: levels, queues and what orders reserve follow from that.
 """
 
-from typing import Final, TypeAlias
+from collections.abc import Iterable, Iterator
+from typing import Annotated, Final, Self, TypeAlias
+
+from msgspec import Raw
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.matching.book import Book, BookSide, Order
 from outcry.exchange.matching.icebergs import Hidden
-from outcry.exchange.money.accounts import Account, Accounts, TradingKey, Wallet
+from outcry.exchange.money.accounts import Account, Accounts, TradingKey
+from outcry.exchange.money.wallets import NO_DAY, Wallets
 from outcry.exchange.types.genesis import Market
+from outcry.primitives import codec, sections
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.evm.balances import Leaf
-from outcry.primitives.sections import Form
+from outcry.primitives.sections import Form, Unreadable
+
+_UNUSED_WALLET: Final = (0, 0, NO_DAY)
 
 
 class TimeRecord(Record):
@@ -48,7 +55,8 @@ class KeptAccount(Record):
     """The stored form of an `Account`.
 
     `wallets` have (free, reserved, day) by token, `subaccounts` the indexes of those of a main
-    account, in the order in which they were opened.
+    account, in the order in which they were opened. From version 8 of the protocol on, the wallets
+    of later tokens end with the last used one, except in account 0, which shows how many ids exist.
     """
 
     address: Bytes20
@@ -67,9 +75,26 @@ class KeptAccount(Record):
 
 
 class AccountsRecord(Record):
-    """The stored state of all accounts, by index."""
+    """The stored state of all accounts, by index.
 
-    accounts: list[KeptAccount]
+    Each stays encoded until it is needed: decoded, the entries of unused wallets could take
+    many times the memory of the whole state.
+    """
+
+    accounts: list[Annotated[Raw, KeptAccount]]
+
+    @classmethod
+    def of(cls, accounts: Iterable[KeptAccount]) -> Self:
+        """The record of these accounts."""
+        return cls([Raw(sections.encode(account)) for account in accounts])
+
+    def decoded(self) -> Iterator[KeptAccount]:
+        """The accounts, one at a time. Errors: `Unreadable`."""
+        try:
+            for data in self.accounts:
+                yield sections.decode(data, KeptAccount)
+        except codec.UNDECODABLE as error:
+            raise Unreadable(f"{ACCOUNTS.name} is damaged: {error}") from None
 
 
 KeptOrder: TypeAlias = tuple[int, int, int, int, int, str, tuple[int, int] | None]
@@ -120,10 +145,14 @@ BOOKS: Final = Form("books", 1, BooksRecord)
 
 
 def accounts_record(accounts: Accounts) -> AccountsRecord:
-    return AccountsRecord([_kept_account(account) for account in accounts.by_index])
+    tokens, is_padded = accounts.token_ids.count, accounts.stores_unused_wallets
+    return AccountsRecord.of(
+        _kept_account(account, tokens if is_padded or not account.index else account.genesis_tokens)
+        for account in accounts.by_index
+    )
 
 
-def _kept_account(account: Account) -> KeptAccount:
+def _kept_account(account: Account, wallets_min: int) -> KeptAccount:
     return KeptAccount(
         account.address,
         account.owner.index,
@@ -135,10 +164,21 @@ def _kept_account(account: Account) -> KeptAccount:
         account.bonded,
         account.unbonding,
         account.published,
-        [(wallet.free, wallet.reserved, wallet.day) for wallet in account.wallets],
+        _kept_wallets(account.wallets, wallets_min),
         [other.index for other in account.subaccounts.values()],
         [_kept_key(public, key) for public, key in sorted(account.keys.items())],
     )
+
+
+def _kept_wallets(wallets: Wallets, items_min: int) -> list[tuple[int, int, int]]:
+    """The entries up to the last used wallet, and at least `items_min`."""
+    entries: list[tuple[int, int, int]] = []
+    for token, wallet in wallets.used():
+        if (entry := (wallet.free, wallet.reserved, wallet.day)) != _UNUSED_WALLET:
+            if token > len(entries):
+                entries += [_UNUSED_WALLET] * (token - len(entries))
+            entries.append(entry)
+    return entries + [_UNUSED_WALLET] * (items_min - len(entries))
 
 
 def _kept_key(public: bytes, key: TradingKey) -> KeptKey:
@@ -157,26 +197,36 @@ def _kept_key(public: bytes, key: TradingKey) -> KeptKey:
 
 def restore_accounts(accounts: Accounts, record: AccountsRecord) -> None:
     """Let there be these accounts; those that a genesis opens are there already."""
-    accounts.widen(len(record.accounts[0].wallets))
-    found = [accounts.open(kept.address) for kept in record.accounts]
-    for account, kept in zip(found, record.accounts, strict=True):
-        account.owner, account.number = found[kept.owner], kept.number
+    found: list[Account] = []
+    related: list[tuple[Account, int, list[int]]] = []
+    for index, kept in enumerate(record.decoded()):
+        if not index:
+            accounts.token_ids.widen(len(kept.wallets))
+        found.append(account := accounts.open(kept.address))
+        if kept.owner != index or kept.subaccounts:
+            related.append((account, kept.owner, kept.subaccounts))
+        account.number = kept.number
         account.name, account.sequence, account.tier = kept.name, kept.sequence, kept.tier
         account.withdrawals = kept.withdrawals
         account.bonded, account.unbonding = kept.bonded, kept.unbonding
         account.staked = kept.bonded + kept.unbonding
         account.published = kept.published
-        account.subaccounts = {found[index].number: found[index] for index in kept.subaccounts}
         account.keys = {item.public: _key(item) for item in kept.keys}
-        for wallet, (free, reserved, day) in zip(account.wallets, kept.wallets, strict=True):
-            _fill(wallet, free, reserved, day)
-    for account, kept in zip(found, record.accounts, strict=True):  # by now all have their numbers
-        account.subaccounts = {found[index].number: found[index] for index in kept.subaccounts}
+        _restore_wallets(account.wallets, kept.wallets)
+    for account, owner, subaccounts in related:  # by now all have their numbers
+        account.owner = found[owner]
+        account.subaccounts = {found[index].number: found[index] for index in subaccounts}
 
 
-def _fill(wallet: Wallet, free: int, reserved: int, day: int) -> None:
-    wallet.free, wallet.reserved = free, reserved
-    wallet.counted, wallet.day = free + reserved, day
+def _restore_wallets(wallets: Wallets, entries: list[tuple[int, int, int]]) -> None:
+    genesis_tokens = len(wallets.genesis)
+    if not genesis_tokens <= len(entries) <= len(wallets):
+        raise Unreadable(f"an account has {len(entries)} wallets for {len(wallets)} tokens")
+    for token, entry in enumerate(entries):
+        if entry != _UNUSED_WALLET or token < genesis_tokens:
+            wallet = wallets[token]
+            wallet.free, wallet.reserved, wallet.day = entry
+            wallet.counted = wallet.free + wallet.reserved
 
 
 def _key(kept: KeptKey) -> TradingKey:

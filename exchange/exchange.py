@@ -91,7 +91,7 @@ from outcry.exchange.work.scheduler import MeteredScheduler, Scheduler, check_un
 from outcry.primitives import codec, later_fields
 from outcry.primitives.hashing import digest
 from outcry.primitives.merkle import MerkleTree
-from outcry.primitives.protocol_versions import ADAPTIVE_VERSION
+from outcry.primitives.protocol_versions import ADAPTIVE_VERSION, TRIMMED_WALLETS_VERSION
 from outcry.primitives.runtime.buffers import NewBuffer
 
 LIFETIME_HEIGHTS_MAX = 20_000  # an envelope valid further ahead is refused with E110
@@ -142,6 +142,7 @@ class Exchange(Queries):
                 if kind.is_in(self.genesis):
                     context.add(kind)
         self.version = self.context.version = version
+        context.accounts.stores_unused_wallets = version < TRIMMED_WALLETS_VERSION
         self.features = tuple(context.features.values())
         self.pauses = context.the(Pauses)
         self._hooks = Hooks(self.features, self.pauses)
@@ -482,7 +483,8 @@ class Exchange(Queries):
     def complete(self) -> bool:
         """Make what follows from accounts that were restored; whether the state root binds them."""
         for account in self.accounts.by_index:
-            account.waiting = dict(sorted(account.waiting.items()))  # the oldest first
+            if account.waiting:
+                account.waiting = dict(sorted(account.waiting.items()))  # the oldest first
         self.engine.drain()
         self._hooks = Hooks(self.features, self.pauses)
         self._tree = MerkleTree()

@@ -53,7 +53,7 @@ def read_first_release(stored: Thing) -> list[Section]:
         "time": core_state.TimeRecord(
             1, stored.height, stored.time_ms, stored._history, stored.root, stored._supply
         ),
-        "accounts": core_state.AccountsRecord(
+        "accounts": core_state.AccountsRecord.of(
             [_account(account) for account in stored.accounts.by_index]
         ),
         "books": _books(stored.engine),

@@ -29,6 +29,7 @@ MODULES = (
     "outcry.exchange.matching.tape",
     "outcry.exchange.money.accounts",
     "outcry.exchange.money.nonces",
+    "outcry.exchange.money.wallets",
     "outcry.exchange.work.allowance",
     "outcry.exchange.work.billing",
     "outcry.exchange.work.bucket",

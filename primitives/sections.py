@@ -52,11 +52,7 @@ class Form(Generic[T]):
     older: Mapping[int, Callable[[bytes], T]] = field(default_factory=dict)
 
     def pack(self, record: T) -> Section:
-        try:
-            data = codec.encode(record)
-        except OverflowError:
-            data = codec.encode(_extended(msgspec.to_builtins(record, builtin_types=[bytes])))
-        return Section(self.name, self.version, data)
+        return Section(self.name, self.version, encode(record))
 
     def unpack(self, sections: Mapping[str, Section]) -> T | None:
         """The record among these, None where there is none: the part came later than they.
@@ -68,7 +64,7 @@ class Form(Generic[T]):
             return None
         try:
             if found.version == self.version:
-                return _decode(found.data, self.record)
+                return decode(found.data, self.record)
             if found.version in self.older:
                 return self.older[found.version](found.data)
         except codec.UNDECODABLE as error:
@@ -77,6 +73,14 @@ class Form(Generic[T]):
             f"{self.name} is of version {found.version}, and this program knows up to "
             f"{self.version}; install a newer one"
         )
+
+
+def encode(record: object) -> bytes:
+    """The bytes of a record, which may have large integers."""
+    try:
+        return codec.encode(record)
+    except OverflowError:
+        return codec.encode(_extended(msgspec.to_builtins(record, builtin_types=[bytes])))
 
 
 def _extended(value: Any) -> Any:
@@ -91,7 +95,7 @@ def _extended(value: Any) -> Any:
     return msgspec.msgpack.Ext(_LARGE_INTEGER, data)
 
 
-def _decode(data: bytes, record: type[T]) -> T:
+def decode(data: bytes | msgspec.Raw, record: type[T]) -> T:
     """A record, with or without large integers. Errors: those of `codec.UNDECODABLE`."""
     try:
         return msgspec.msgpack.decode(data, type=record)

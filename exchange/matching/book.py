@@ -27,7 +27,8 @@ if TYPE_CHECKING:
     from outcry.exchange.matching.icebergs import Hidden
     from outcry.exchange.matching.margined import MarginedOrders
     from outcry.exchange.matching.pools import LiquidityPool
-    from outcry.exchange.money.accounts import Account, Wallet
+    from outcry.exchange.money.accounts import Account
+    from outcry.exchange.money.wallets import Wallet
     from outcry.exchange.work.meter import WorkMeter
 
 ANY_PRICE_KEY: Final = -(2**62)  # below the key of every level, as its opposite is above: no limit

@@ -2,7 +2,7 @@
 
     accounts = Accounts(network, tokens=2, fee_account=address)
     account = accounts.open(address)
-    account.wallets[token].free                  # changed by `exchange.money.money` alone
+    account.wallets.free(token)                  # changed by `exchange.money.money` alone
 
 An account is owned by an EVM address and gets the next index on its first deposit; the fee
 account has index 0 from the start. Indexes are dense and never reused, so an account's leaf
@@ -21,6 +21,7 @@ from typing import TYPE_CHECKING
 import msgspec
 
 from outcry.exchange.money.nonces import NonceWindow
+from outcry.exchange.money.wallets import TokenIds, Wallets
 from outcry.exchange.types.faults import (
     KeyNotAuthorized,
     KeyRestricted,
@@ -141,23 +142,6 @@ class TradingKey:
         return is_useless and height > self.last_valid and not self.is_answered_for(time_ms)
 
 
-class Wallet:
-    """An account's balance of one token, in units, never negative.
-
-    `reserved` is what its open orders may have to pay, and the bonds of its commitments. `counted`
-    is the sum of both when conservation was last checked, and `day` the last one of block time on
-    which that changed.
-    """
-
-    __slots__ = ("counted", "day", "free", "reserved")
-
-    def __init__(self) -> None:
-        self.free = 0
-        self.reserved = 0
-        self.counted = 0
-        self.day = -1
-
-
 class Account:
     """One account. `wallets` are by token id.
 
@@ -195,7 +179,9 @@ class Account:
         "withdrawals",
     )
 
-    def __init__(self, index: int, address: bytes, tokens: int) -> None:
+    def __init__(
+        self, index: int, address: bytes, tokens: int, ids: TokenIds | None = None
+    ) -> None:
         self.index = index
         self.address = address
         self.owner: Account = self
@@ -203,7 +189,7 @@ class Account:
         self.name = ""
         self.subaccounts: dict[int, Account] = {}
         self.genesis_tokens = tokens
-        self.wallets = tuple(Wallet() for _ in range(tokens))
+        self.wallets = Wallets(tokens, ids or TokenIds(tokens))
         self.orders: defaultdict[int, dict[int, Order]] = defaultdict(dict)
         self.open_count = 0
         self.waiting: dict[int, OffBookOrder] = {}
@@ -216,10 +202,6 @@ class Account:
         self.unbonding = 0
         self.staked = 0
         self.published: Leaf = (b"", (0,) * tokens)
-
-    def widen(self, tokens: int) -> None:
-        """Add empty wallets until there are this many."""
-        self.wallets += tuple(Wallet() for _ in range(len(self.wallets), tokens))
 
     @property
     def markets(self) -> list[int]:
@@ -309,10 +291,7 @@ class Account:
         Stakes are part of it where the network has any, and a name where the owner has one. Later
         tokens count up to the last one that it holds, so a new token changes no leaf.
         """
-        wallets, end = self.wallets, len(self.wallets)
-        while end > self.genesis_tokens and not wallets[end - 1].free + wallets[end - 1].reserved:
-            end -= 1
-        wallets = wallets[:end]
+        wallets = self.wallets.up_to_last_held()
         keys = [
             (
                 public,
@@ -392,7 +371,10 @@ def _check_restricted(key: TradingKey | None, request: Authorization) -> None:
 
 
 class Accounts:
-    """All accounts, by address and by index."""
+    """All accounts, by address and by index.
+
+    If it `stores_unused_wallets`, a snapshot has an entry for each account and token.
+    """
 
     def __init__(
         self, network: bytes, tokens: int, fee_account: bytes, has_stakes: bool = False
@@ -400,7 +382,8 @@ class Accounts:
         self._network = network
         self._has_stakes = has_stakes
         self._tokens = tokens
-        self._wallets = tokens
+        self.token_ids = TokenIds(tokens)
+        self.stores_unused_wallets = True
         self._by_address: dict[bytes, Account] = {}
         self.by_index: list[Account] = []
         self.fees = self.open(fee_account)
@@ -432,18 +415,10 @@ class Accounts:
         """The account owned by `address`, made with the next index if there was none."""
         account = self._by_address.get(address)
         if account is None:
-            account = Account(len(self.by_index), address, self._tokens)
-            account.widen(self._wallets)
+            account = Account(len(self.by_index), address, self._tokens, self.token_ids)
             self._by_address[address] = account
             self.by_index.append(account)
         return account
-
-    def widen(self, tokens: int) -> None:
-        """Give every account, also future ones, at least this many wallets."""
-        if tokens > self._wallets:
-            self._wallets = tokens
-            for account in self.by_index:
-                account.widen(tokens)
 
     def leaf(self, account: Account) -> bytes:
         """The leaf of `account` in the state tree."""

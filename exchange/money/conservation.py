@@ -39,7 +39,7 @@ class Conservation:
         context.widen(held)
         day, balances = context.time_ms // DAY_MS, list[OpeningBalance]()
         for account in context.touched:
-            for token, wallet in enumerate(account.wallets):
+            for token, wallet in account.wallets.used():
                 free, reserved = wallet.free, wallet.reserved
                 if free < 0 or reserved < 0:
                     raise StateCorrupt(
@@ -72,22 +72,32 @@ class Conservation:
         accounts, supply = self._context.accounts.by_index, self._context.supply
         staking = self._context.genesis.staking
         bonds: Counter[tuple[Account, int]] = Counter()
-        custodied_units: Counter[int] = Counter()
+        held: Counter[int] = Counter()
         for feature in features:
             bonds.update(feature.reserved())
-            custodied_units.update(feature.custodied_units())
-        for token, units in enumerate(supply):
-            wallets = [account.wallets[token] for account in accounts]
-            held = custodied_units[token] + sum(wallet.free + wallet.reserved for wallet in wallets)
-            if staking is not None and token == staking.token:
-                held += sum(item.bonded + item.unbonding for item in accounts)
-            if held != units:
-                raise StateCorrupt(f"token {token} does not add up to its supply of {units}")
+            held.update(feature.custodied_units())
         for account in accounts:
-            reserved = [bonds[account, token] for token in range(len(supply))]
-            for order in account.open_orders():
-                reserved[order.level.side.token] += order.remaining * order.level.reserved_per_lot
-            if reserved != [wallet.reserved for wallet in account.wallets]:
-                raise StateCorrupt(f"account {account.index} should have reserved {reserved}")
-            if min(wallet.free for wallet in account.wallets) < 0:
-                raise StateCorrupt(f"account {account.index} holds less than nothing")
+            for token, wallet in account.wallets.used():
+                held[token] += wallet.free + wallet.reserved
+            if staking is not None:
+                held[staking.token] += account.bonded + account.unbonding
+        for token, units in enumerate(supply):
+            if held[token] != units:
+                raise StateCorrupt(f"token {token} does not add up to its supply of {units}")
+        bonds_of: dict[Account, list[tuple[int, int]]] = {}
+        for (account, token), units in bonds.items():
+            bonds_of.setdefault(account, []).append((token, units))
+        for account in accounts:
+            _audit_account(account, bonds_of.get(account, ()))
+
+
+def _audit_account(account: Account, bonds: Iterable[tuple[int, int]]) -> None:
+    """Check that it reserves what its orders and `bonds` need. Errors: `StateCorrupt`."""
+    needed, wallets = Counter(dict(bonds)), dict(account.wallets.used())
+    for order in account.open_orders():
+        needed[order.level.side.token] += order.remaining * order.level.reserved_per_lot
+    if needed != Counter({token: wallet.reserved for token, wallet in wallets.items()}):
+        by_token = [needed[token] for token in range(len(account.wallets))]
+        raise StateCorrupt(f"account {account.index} should have reserved {by_token}")
+    if any(wallet.free < 0 for wallet in wallets.values()):
+        raise StateCorrupt(f"account {account.index} holds less than nothing")

@@ -162,7 +162,7 @@ class Fees(Feature):
             fills = self.context.engine.fills()
             self._pay_traders(self._earnings(fills))
             self.volumes.count(fills, self.context.time_ms)
-        for token, wallet in enumerate(self.context.fee_collector.wallets):
+        for token, wallet in self.context.fee_collector.wallets.used():
             if wallet.free:
                 self._split(token)
 

@@ -41,7 +41,7 @@ class Money:
 
         Errors: `InsufficientFunds`, which names the `purpose`.
         """
-        free = account.wallets[token].free
+        free = account.wallets.free(token)
         if free < units:
             raise InsufficientFunds(
                 f"{purpose} needs {units} units of token {token}, and {free} units of token "

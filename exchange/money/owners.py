@@ -70,7 +70,7 @@ class Owners(Feature):
         """
         account, withdrawals = request.account, self.context.the(WithdrawalQueue)
         others = list(account.subaccounts.values())
-        wallets = [wallet for one in (account, *others) for wallet in enumerate(one.wallets)]
+        wallets = [wallet for one in (account, *others) for wallet in one.wallets.used()]
         self.context.engine.meter.add(SUBACCOUNT_WORK * len(others))
         self.context.engine.meter.look((1 + len(others)) * len(self.context.tokens))
         held = {token for token, wallet in wallets if wallet.free or wallet.reserved}
@@ -104,7 +104,7 @@ class Owners(Feature):
     def _bring_home(self, request: ActionContext, withdraw: Handler) -> None:
         """Move what is free to the owner's main account, or from there to the owner's address."""
         account = request.account
-        for token, wallet in enumerate(account.wallets):
+        for token, wallet in account.wallets.used():
             if wallet.free and account.number:
                 self.context.the(Transfers).move(
                     account, account.owner, token, wallet.free, request.source
@@ -127,7 +127,7 @@ class Owners(Feature):
             for custodian in custodians(self.context):
                 custodian.check_unbound(one)
         for number, other in account.subaccounts.items():
-            if other.markets or any(wallet.reserved for wallet in other.wallets):
+            if other.markets or any(wallet.reserved for _, wallet in other.wallets.used()):
                 raise AccountBound(f"subaccount {number} has orders; close that account first")
 
     def _revoke_keys(self, account: Account, source: bytes) -> list[TradingKey]:

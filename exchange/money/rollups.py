@@ -28,7 +28,7 @@ vault four times as much input.
 """
 
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import zip_longest
 from operator import add
 from typing import Protocol
@@ -288,8 +288,10 @@ class Rollups(Feature):
 
     def _sums(self, rows: Iterable[Sequence[int]]) -> list[int]:
         """The sum for each token over rows that may end early."""
-        sums = [sum(units) for units in zip_longest(*rows, fillvalue=0)]
-        self.context.widen(sums)
+        sums = [0] * self.context.accounts.token_ids.count
+        for row in rows:
+            for token, units in enumerate(row):
+                sums[token] += units
         return sums
 
     def _outdated(self) -> set[int]:
@@ -297,17 +299,16 @@ class Rollups(Feature):
         revalued = [account.index for item in self._custodians for account in item.revalued()]
         return self._changed.union(revalued)
 
-    def _leaf(self, account: Account, waiting: Counter[tuple[Account, int]]) -> Leaf:
+    def _leaf(self, account: Account, waiting: dict[Account, Counter[int]]) -> Leaf:
         """What there is to say of an account now."""
-        units = [
-            wallet.free + wallet.reserved + waiting[account, token]
-            for token, wallet in enumerate(account.wallets)
-        ]
+        units = [wallet.free + wallet.reserved for wallet in account.wallets.up_to_last_held()]
         if self._stake_token is not None:
             units[self._stake_token] += account.bonded + account.unbonding
+        if account in waiting:
+            _add_units(units, waiting[account])
         for custodian in self._custodians:
-            for token, held in custodian.holdings(account).items():
-                units[token] += held
+            if held := custodian.holdings(account):
+                _add_units(units, held)
         payee = self.context.accounts.fees if account.address in self._nobodys else account.owner
         return payee.address, leaf_units(units, account.genesis_tokens)
 
@@ -344,3 +345,10 @@ class Rollups(Feature):
             is_current = account.published == self._leaf(account, waiting)
             if not is_current and account.index not in outdated:
                 raise StateCorrupt(f"no rollup block would tell what account {account.index} has")
+
+
+def _add_units(units: list[int], added: Mapping[int, int]) -> None:
+    """Add to a list of units by token, and extend it as far as necessary."""
+    for token, more in added.items():
+        units.extend([0] * (token + 1 - len(units)))
+        units[token] += more

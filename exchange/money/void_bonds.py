@@ -47,7 +47,7 @@ class VoidBonds(Feature):
         Errors: `VoidBondMissing` when it has fewer bonds free than that.
         """
         bonds = self._units.items()
-        if not bonds or sum(account.wallets[at].free // bond for at, bond in bonds) > under_way:
+        if not bonds or sum(account.wallets.free(at) // bond for at, bond in bonds) > under_way:
             return  # spares `covered`, which values all positions, for nearly every envelope
         check_covered(self.covered(account), under_way)
 
@@ -76,7 +76,7 @@ class VoidBonds(Feature):
             is_whole = self._covers(account, token)
             units = min(self._units[token], _liable(account, token, custodians(self.context)))
             for custodian in custodians(self.context):
-                missing = units - account.wallets[token].free
+                missing = units - account.wallets.free(token)
                 if (part := min(missing, custodian.forfeitable(account, token))) > 0:
                     custodian.surrender(account, token, part, source)
             if units:
@@ -91,4 +91,4 @@ class VoidBonds(Feature):
 
 def _liable(account: Account, token: int, keepers: Iterable[Custodian]) -> int:
     """The units that a bond can be taken from."""
-    return account.wallets[token].free + sum(one.forfeitable(account, token) for one in keepers)
+    return account.wallets.free(token) + sum(one.forfeitable(account, token) for one in keepers)

@@ -153,12 +153,12 @@ class WithdrawalQueue(Feature):
             self.askers.append(owner.address)
         return chosen
 
-    def by_account(self) -> Counter[tuple[Account, int]]:
+    def by_account(self) -> dict[Account, Counter[int]]:
         """How much waits, by account and token."""
-        found: Counter[tuple[Account, int]] = Counter()
+        found: dict[Account, Counter[int]] = {}
         queues = chain(self._insisting.values(), self._waiting.values())
         for account, withdrawal in chain.from_iterable(queues):
-            found[account, withdrawal.token] += withdrawal.units
+            found.setdefault(account, Counter())[withdrawal.token] += withdrawal.units
         return found
 
     def defer_dust(self) -> None:

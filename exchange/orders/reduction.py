@@ -36,7 +36,7 @@ def cut_to_free(engine: Engine, account: Account, order: Place) -> Place:
         return known.order_entry.cut(account, order)
     check_reduces(order)
     book = engine.open_for(order.market)
-    lots = account.wallets[book.base].free // book.lot_units
+    lots = account.wallets.free(book.base) // book.lot_units
     if not 0 < lots < order.size:
         return order
     return msgspec.structs.replace(order, size=lots)

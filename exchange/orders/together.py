@@ -143,7 +143,9 @@ class Trial:
         self._engine = context.engine
         self._checks_partners = context.get(CheckedPartners) is not None
         self.account = account
-        self._free = [wallet.free for wallet in account.wallets]
+        self._free = [0] * len(account.wallets)
+        for token, wallet in account.wallets.used():
+            self._free[token] = wallet.free
         self._open_count = account.open_count
         self._waiting = 0  # new ones outside the books
         self._named: set[int] = set()

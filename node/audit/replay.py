@@ -84,7 +84,7 @@ def replay(archive: Path, genesis: NetworkGenesis, *further: Path) -> Replayed:
     exchange.audit()
     held = [0] * len(supply)
     for account in exchange.accounts.by_index:
-        for token, wallet in enumerate(account.wallets):
+        for token, wallet in account.wallets.used():
             held[token] += wallet.free + wallet.reserved
     if genesis.exchange.staking is not None:
         staked = sum(item.bonded + item.unbonding for item in exchange.accounts.by_index)

@@ -39,7 +39,6 @@ WHY_IT_ENDS = {
     "features/proven/rules/feature.py _follow_inbox": "each step consumes a reported entry",
     "features/states/rules/sequencer.py advance": "each step closes orders",
     "features/listings/rules.py owners_in": "raises if a step leaves the first order there",
-    "exchange/money/accounts.py content": "counts down",
     "exchange/money/inbox.py agreed": "each step consumes a reported entry",
     "exchange/money/volumes.py _forget": "each step removes a volume or a day",
     "exchange/money/withdrawals.py take": "counts up to a bound",

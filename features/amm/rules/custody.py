@@ -166,5 +166,5 @@ class Custody:
             if self._values[account] != self._value(account):
                 raise StateCorrupt(f"the pools have not revalued account {account.index}")
         for token, units in self._total.items():
-            if units > self.account.wallets[token].free:
+            if units > self.account.wallets.free(token):
                 raise StateCorrupt(f"the pools owe {units} units of token {token}, and have fewer")

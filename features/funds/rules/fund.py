@@ -69,7 +69,7 @@ class Fund:
                 if token in idle:
                     idle[token] += units * FINE
         elif self.shares:  # the closing of the market has paid everything to the account
-            idle = {token: self.account.wallets[token].free * FINE for token in self.tokens}
+            idle = {token: self.account.wallets.free(token) * FINE for token in self.tokens}
         root = 0 if pool is None else pool.curve.point.root
         liquidity = 0 if position is None else position.liquidity
         base, quote = idle.values()
@@ -109,7 +109,7 @@ class Fund:
     def audit(self) -> None:
         """Check that the account holds what is idle. Errors: `StateCorrupt`."""
         for token, idle in zip(self.tokens, self.idle, strict=True):
-            if not 0 <= idle <= self.account.wallets[token].free * FINE:
+            if not 0 <= idle <= self.account.wallets.free(token) * FINE:
                 raise StateCorrupt(f"fund {self.id} has miscounted its units of token {token}")
 
     # ---- changes ------------------------------------------------------------------------------
@@ -147,7 +147,7 @@ class Fund:
     def sweep(self) -> None:
         """Pay the network what no share owns: gifts, remainders, and rewards in a third token."""
         context, idle = self._context, dict(zip(self.tokens, self.idle, strict=True))
-        for token, wallet in enumerate(self.account.wallets):
+        for token, wallet in self.account.wallets.used():
             if units := wallet.free - ceil_div(idle.get(token, 0), FINE):
                 network = context.accounts.fees
                 context.the(Transfers).move(self.account, network, token, units, NO_SOURCE)

@@ -101,9 +101,9 @@ def treasury_view(context: ExchangeContext) -> responses.TreasuryView:
         height=context.height,
         address=hexed(treasury.address),
         stake_token=treasury.stake_token,
-        stake_units=wallets[treasury.stake_token].free,
+        stake_units=wallets.free(treasury.stake_token),
         dollar_token=dollar,
-        dollar_units=0 if dollar is None else wallets[dollar].free,
+        dollar_units=0 if dollar is None else wallets.free(dollar),
         allocations=[
             responses.AllocationView(*queue, left.stake_units, left.dollar_units, left.until_ms)
             for queue, left in treasury.allocations.items()

@@ -111,7 +111,7 @@ class Isolation:
             if number in keyed or not self._context.accounts.can_open(address):
                 continue
             if account is None:
-                account = Account(0, address, len(owner.wallets))
+                account = Account(0, address, owner.genesis_tokens, owner.wallets.ids)
                 account.owner, account.number = owner, number
             if not self._is_used(account):
                 return account
@@ -120,7 +120,7 @@ class Isolation:
     def _is_used(self, account: Account) -> bool:
         margin = self._clearing.margins.get(account)
         has_margin = margin is not None and bool(margin.cash or margin.positions or margin.posted)
-        has_money = any(wallet.free or wallet.reserved for wallet in account.wallets)
+        has_money = any(wallet.free or wallet.reserved for _, wallet in account.wallets.used())
         return has_margin or has_money or account in self.accounts or bool(account.markets)
 
     def end_block(self) -> None:

@@ -146,7 +146,7 @@ class PerpetualQueries:
             elsewhere += sum(item.bonded + item.unbonding for item in accounts)
         if (notes := self.context.get(Notes)) is not None:
             elsewhere += notes.publisher.held()[token]
-        wallets = enumerate(clearing.insurance.wallets[: len(self.context.genesis.tokens)])
+        wallets = enumerate(clearing.insurance.wallets.genesis)
         return FundsView(
             token,
             clearing.insurance.address,

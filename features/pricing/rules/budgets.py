@@ -51,7 +51,7 @@ class Budgets(Feature):
         for (place, token), due in (self._earned() - self._settled).items():
             budget = self._budgets[place]
             payer = known(context.genesis.share(budget.share)[0])
-            if units := min(due, payer.wallets[token].free):
+            if units := min(due, payer.wallets.free(token)):
                 context.the(Transfers).move(payer, known(budget.account), token, units, NO_SOURCE)
                 self._settled[place, token] += units
 

@@ -99,7 +99,7 @@ class ProvenLedger:
 
     def balances(self, account: int) -> Counter[int]:
         """An account's units by the state's tokens, reserved ones included."""
-        wallets = enumerate(self.sequencer.account(account).funds.wallets)
+        wallets = self.sequencer.account(account).funds.wallets.used()
         return Counter({at: units for at, one in wallets if (units := one.free + one.reserved)})
 
     def due_ms(self) -> int:

@@ -102,7 +102,7 @@ def _account_view(
     ledger: ProvenLedger, account: int, final: Counter[int]
 ) -> responses.ProvenAccountView:
     live, balances = ledger.sequencer.account(account), []
-    wallets = {at: (one.free, one.reserved) for at, one in enumerate(live.funds.wallets)}
+    wallets = {at: (one.free, one.reserved) for at, one in live.funds.wallets.used()}
     for token in sorted(final):
         if any(units := (*wallets.get(token, (0, 0)), final[token])):
             listed = ledger.terms.token_id(token)

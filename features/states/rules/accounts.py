@@ -4,7 +4,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import count
 
-from outcry.exchange.money.accounts import Account, Wallet
+from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.wallets import Wallet
 from outcry.exchange.types.actions import Lifetime
 from outcry.features.states.types.blocks import AuthorizedSlot
 from outcry.features.states.types.ledger import HISTORY_PLACES, LedgerAccount
@@ -65,7 +66,7 @@ class LiveAccount:
 
     def wallet(self, token: int) -> Wallet:
         """Its balance of a token."""
-        self.funds.widen(token + 1)
+        self.funds.wallets.ids.widen(token + 1)
         return self.funds.wallets[token]
 
     def is_fresh(self, rank: int) -> bool:

@@ -259,7 +259,7 @@ class Sequencer:
 
     def _place(self, taken: TakenOrder, action: Place) -> list[StateTrade]:
         order, account = taken.order, self.account(taken.order.account)
-        account.funds.widen(max(order.sells, order.buys) + 1)
+        account.funds.wallets.ids.widen(max(order.sells, order.buys) + 1)
         self.engine.place(account.funds, action, b"")
         number = account.open[order.number % HISTORY_PLACES] = self.engine.placed
         self._open[number], taken.lots = taken, action.size

@@ -187,7 +187,7 @@ class Tokens(StakedFeature):
         proposal, number = self._proposals.pop(motion.proposal), self._next_id
         token = Token(motion.symbol, proposal.terms.decimals, 0, motion.payout_fee_units)
         scale = self.outcome(proposal).scale
-        # Each account gets a wallet, for which the last voter is not to pay.
+        # The protocol counts a look at each account, for which the last voter is not to pay.
         self.context.engine.meter.add_prepaid(len(self.context.accounts) // LOOKS_PER_UNIT)
         self.context.add_token(
             AdmittedToken(number, token, motion.contract, scale, motion.size_units)

@@ -7,7 +7,7 @@ from tests.exchange.sources import FILES
 
 MOVERS = {
     "exchange/money/money.py": "the one function that all others call",
-    "exchange/money/accounts.py": "an empty wallet",
+    "exchange/money/wallets.py": "an empty wallet",
     "exchange/matching/engine.py": "a call for each fill would cost a tenth of its speed",
     "exchange/core_state.py": "a wallet as it was in a snapshot",
     "features/states/rules/accounts.py": "a wallet of a proven state as it was stored",
