@@ -355,3 +355,9 @@ class ProvenUnavailable(DevnetFault, code="E954"):
     """This development network cannot open a proven market at present."""
 
     advice = "look at outcry status, or start a new network with another --dir"
+
+
+class AgedNetworkFailed(DevnetFault, code="E998"):
+    """An aged network cannot be generated with these options, or cannot be stored."""
+
+    advice = "free some disk space, or name folders that you can write in --dir and XDG_CACHE_HOME"

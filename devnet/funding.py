@@ -17,6 +17,7 @@ from outcry.devnet.layout import ClusterState
 from outcry.devnet.packs import PACK_ITEMS_MAX, post_pack
 from outcry.exchange.envelope import Scope, sign_authorization
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.hashing import digest
 from outcry.primitives.sealing import Sealer
 
@@ -83,17 +84,7 @@ async def authorize(
 
     Errors: `DemoFailed`.
     """
-    wires = [
-        sign_authorization(
-            item.wallet.evm,
-            genesis.domain(),
-            item.wallet.trading.public,
-            Scope.TRADE | Scope.WITHDRAW | Scope.CHAT,
-            _KEY_MS,
-            1,
-        )
-        for item in accounts
-    ]
+    wires = [authorization_of(item, genesis.domain()) for item in accounts]
     for start in range(0, len(wires), PACK_ITEMS_MAX):
         results = await post_pack(http, api, wires[start : start + PACK_ITEMS_MAX])
         errors = [item["error"] for item in results if "error" in item]
@@ -101,6 +92,12 @@ async def authorize(
             raise DemoFailed(f"the authorization of a trading key was rejected: {errors[0]}")
     while not all([await _has_key(http, api, item) for item in accounts[-3:]]):
         await trio.sleep(POLL_MS / 1_000)
+
+
+def authorization_of(account: Account, domain: Domain) -> bytes:
+    """Sign the first authorization of an account's trading key."""
+    wallet, scope = account.wallet, Scope.TRADE | Scope.WITHDRAW | Scope.CHAT
+    return sign_authorization(wallet.evm, domain, wallet.trading.public, scope, _KEY_MS, 1)
 
 
 async def _learn(http: httpx.AsyncClient, api: str, item: Account, tokens: Sequence[int]) -> bool:

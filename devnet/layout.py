@@ -55,6 +55,7 @@ class ClusterState(msgspec.Struct, kw_only=True):
     """The whole of cluster.json. `evm_kind` is embedded or anvil.
 
     `services` has the pid of each of the `SERVICES` that was ever started, None if it is stopped.
+    `keep` is how much history the nodes keep; empty for the default.
     """
 
     format: str = FORMAT
@@ -69,6 +70,7 @@ class ClusterState(msgspec.Struct, kw_only=True):
     traders: list[TraderState]
     services: dict[str, int | None] = {}
     chain_ports: list[int] = []
+    keep: str = ""
 
 
 class Layout:

@@ -44,7 +44,7 @@ RECONNECT_PAUSE_S = 0.2
 LIFETIME_HEIGHTS = 5_000
 MESSAGE_BYTES_MAX = 4 << 20
 PRESIGNED_PACKS_MAX = 10_000  # later ones are signed when they are due: memory is bounded
-_BASE_PRICE = 10_000
+BASE_PRICE = 10_000
 _RESTING_SPREAD = 100  # ticks
 
 
@@ -326,7 +326,7 @@ def make_actions(number: int, accounts: int, batch: int, spread: int = 0) -> lis
     side = Side.BUY if (number + number // accounts) % 2 else Side.SELL
     actions: list[Action] = []
     for order in range(number * batch, (number + 1) * batch):
-        price, size = _BASE_PRICE + order * 7 % 11 - 5, 1 + order % 5
+        price, size = BASE_PRICE + order * 7 % 11 - 5, 1 + order % 5
         if spread:  # small, so that the funds last for many
             price, size = price - spread if side is Side.BUY else price + spread, 1
         actions.append(Place(0, side, price, size, Lifetime.GTC, SelfTrade.CANCEL_RESTING, ""))

@@ -72,6 +72,8 @@ def write_config(
         settings["p2p.private_networks"] = [host]
     if _is_one_process(state, node, wiring):
         settings["node.processes"] = 1
+    if state.keep:
+        settings["storage.keep"] = state.keep
     if node.name in wiring.with_worker:
         settings["node.api_workers"] = 1
     creation.write_config(layout.node(node.name) / "config.toml", settings)

@@ -128,6 +128,12 @@ ProvenSwitch = Annotated[
     bool,
     typer.Option("--proven", help="Open a proven market, and let bots trade there."),
 ]
+AgedSwitch = Annotated[
+    bool,
+    typer.Option(
+        "--aged", help="Begin a new network with 50,000 accounts, their orders, and old history."
+    ),
+]
 ChainsSwitch = Annotated[
     bool,
     typer.Option("--chains", help="Add a second EVM chain, Solana and a solver, from now on."),
@@ -163,6 +169,7 @@ def up(
     ] = False,
     has_chains: ChainsSwitch = False,
     is_proven: ProvenSwitch = False,
+    is_aged: AgedSwitch = False,
     json_file: JsonFileOption = None,
 ) -> None:
     """Start a network on this machine, and run it until Ctrl-C.
@@ -187,6 +194,8 @@ def up(
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
         plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains)
+        if is_aged:
+            _prepare_aged(cluster, plan)
         if is_proven:
             _up_proven(cluster, plan)
         else:
@@ -196,6 +205,15 @@ def up(
         _show_cluster(cluster)
         write_json(json_file, cluster.state)
         _stay_up(cluster, directory, is_live=is_live, is_proven=is_proven, detach=detach)
+
+
+def _prepare_aged(cluster: "Cluster", plan: Any) -> None:
+    """Install an aged network, unless the directory has one; any other network is refused."""
+    from outcry.devnet.aged.cache import install_aged
+    from outcry.devnet.aged.size import AgedSize
+
+    if not (cluster.layout.exists() and cluster.state.keep):
+        install_aged(cluster.layout, plan, AgedSize(), say)
 
 
 def _up_proven(cluster: "Cluster", plan: Any) -> None:

@@ -58,7 +58,7 @@ async def open_resources(
             # A key that may have signed is silent at first where its journal is missing.
             unused = take_unused_note(config.path(config.node.keystore))
             signed = not unused or index.newest() is not None
-            journal = _open_journal(data, keys, network_id, watch=signed)
+            journal = open_journal(data, keys, network_id, watch=signed)
             stack.callback(journal.close)
         host, port = split_listen(config.p2p.listen)
         network_config = NetworkConfig(
@@ -85,7 +85,7 @@ async def open_resources(
             yield Resources(config, genesis, keys, index, journal, network, workers)
 
 
-def _open_journal(data: Path, keys: NodeKeys, network_id: bytes, *, watch: bool) -> Journal:
+def open_journal(data: Path, keys: NodeKeys, network_id: bytes, *, watch: bool) -> Journal:
     """The vote journal; where there is none it is begun, with the given `watch`.
 
     Errors: `JournalExported`, `JournalMismatch`, and others of storage.

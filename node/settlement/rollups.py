@@ -117,6 +117,25 @@ class RollupsStatistics:
     refused: int
 
 
+def rollup_statement(
+    genesis: NetworkGenesis, row: RollupRow, following: Signers
+) -> RollupStatement:
+    """Return what is signed of a rollup block; `following` are the signers of the next one."""
+    return RollupStatement(
+        genesis.exchange.chain_id,
+        genesis.vault,
+        row.number,
+        row.height,
+        row.root,
+        row.balance_root,
+        row.withdrawal_root,
+        row.entries,
+        row.accumulator,
+        row.data_hash,
+        anchors.signers_hash(following),
+    )
+
+
 class Rollups:
     """A node's pending rollup blocks and their signatures; without a journal it signs nothing."""
 
@@ -259,19 +278,7 @@ class Rollups:
 
     def statement(self, row: RollupRow) -> RollupStatement:
         """What validators sign."""
-        return RollupStatement(
-            self._genesis.exchange.chain_id,
-            self._genesis.vault,
-            row.number,
-            row.height,
-            row.root,
-            row.balance_root,
-            row.withdrawal_root,
-            row.entries,
-            row.accumulator,
-            row.data_hash,
-            anchors.signers_hash(self._named_by(row)),
-        )
+        return rollup_statement(self._genesis, row, self._named_by(row))
 
     def _add(self, row: RollupRow, signers: Signers) -> None:
         statement = self.statement(row)

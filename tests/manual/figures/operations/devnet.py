@@ -6,6 +6,7 @@ import inspect
 from outcry.cli.devnet import commands as cli
 from outcry.cli.devnet import crash
 from outcry.cli.devnet.participation import participation
+from outcry.devnet.aged.size import AgedSize
 from outcry.devnet.chains import FINALITY_S
 from outcry.devnet.chains.evm import CHAIN_ID
 from outcry.devnet.chains.faucet import COINS, DOLLARS
@@ -47,6 +48,8 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
+    f"{AgedSize.accounts:,} funded accounts, {AgedSize.orders:,} open orders",
+    f"{AgedSize.holders:,} holders",
     "A piece has {} or {} slots".format(*starting.PLAN.pieces),
     f"cut after {starting.PLAN.block_s} seconds",
     f"of {opening.BOND // 10**18:,} XOM, and a prover",

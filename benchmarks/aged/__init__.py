@@ -1,0 +1,1 @@
+"""Restarts, disk writes and memory of a validator in an aged network."""

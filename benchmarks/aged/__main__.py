@@ -1,0 +1,124 @@
+"""Restarts, disk writes and memory of a validator in an aged network, under sealed load.
+
+    python -m benchmarks.aged [--rate 1000] [--seconds 120] [--validators 1] [--peer PEER]
+
+This tree and its peer each run on a copy of the same network.
+"""
+
+import argparse
+import sqlite3
+import sys
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from dataclasses import asdict, replace
+from pathlib import Path
+
+from benchmarks.aged.run import Result, run
+from benchmarks.rows import OUT_PATH, Row, show, write
+from benchmarks.support.logs import quiet_logs
+from benchmarks.support.releases import THIS, UnknownRevision, check_out
+from outcry.devnet.aged.cache import install_aged
+from outcry.devnet.aged.size import AgedSize
+from outcry.devnet.cluster import Cluster
+from outcry.devnet.faults import DevnetFault
+from outcry.devnet.load import LoadPlan
+from outcry.devnet.plan import DAY_S, Plan
+
+RELEASE = "1b100bd"
+RELEASE_LAYOUT = 23  # of its index
+NO_SNAPSHOTS = "no-local-snapshots"
+WITHOUT_SNAPSHOTS = sys.executable, "-P", str(Path(__file__).with_name("without_snapshots.py"))
+NETWORK = Plan(traders=0, epoch_ms=DAY_S * 1_000, rollup_interval_ms=60_000)
+
+
+def measure(validators: int, size: AgedSize, load: LoadPlan, peer: str) -> list[Row]:
+    """Run this tree and then the peer, on the newest protocol that both know."""
+    plan = replace(NETWORK, validators=validators)
+    prefix: Sequence[str] = WITHOUT_SNAPSHOTS
+    if peer == RELEASE:
+        release = check_out(RELEASE)
+        release.build()
+        plan, prefix = replace(plan, version=release.version), release.prefix
+    ours = _run_on_copy(THIS.name, THIS.prefix, plan, size, load)
+    return compare(ours, peer, _run_on_copy(peer, prefix, plan, size, load))
+
+
+def compare(ours: Result, peer: str, theirs: Result) -> list[Row]:
+    """Put the figures of two runs side by side."""
+    return [
+        Row(name, value, peer, other, value / other if other else None, unit, [value])
+        for (name, value, unit), (_, other, _) in zip(_figures(ours), _figures(theirs), strict=True)
+    ]
+
+
+def _figures(result: Result) -> Iterator[tuple[str, float, str]]:
+    load = result.load
+    for cause, restart in (("a kill", result.after_kill), ("a stop", result.after_stop)):
+        yield f"back after {cause}", restart.seconds, "s"
+        yield f"replayed after {cause}", restart.blocks, "blocks"
+    yield "written to disk for an envelope", result.written_bytes / load.executed / 1_000, "KB"
+    yield "memory before the load", result.memory_mib[0], "MiB"
+    yield "memory after the load", result.memory_mib[-1], "MiB"
+    yield "peak memory", max(result.memory_mib), "MiB"
+    yield "executed", load.executed_per_second, "orders/s"
+    yield "sent but not executed", load.sent - load.executed, "orders"
+    yield "pruned during the load", result.pruned_rows, "rows"
+
+
+def _run_on_copy(
+    name: str, prefix: Sequence[str], plan: Plan, size: AgedSize, load: LoadPlan
+) -> Result:
+    def progress(message: str) -> None:
+        print(f"  {name}: {message}", file=sys.stderr)
+
+    OUT_PATH.parent.mkdir(exist_ok=True)  # the usual temporary folder may not be on a disk
+    with tempfile.TemporaryDirectory(dir=OUT_PATH.parent) as root, Cluster(Path(root)) as cluster:
+        install_aged(cluster.layout, plan, size, progress)
+        nodes = [node.name for node in cluster.state.nodes]
+        for node in nodes if name == RELEASE else ():
+            _undo_migrations(cluster.layout.node(node) / "data" / "index.db")
+        cluster.prepare(plan)
+        cluster.rewire(replace(cluster.wiring, commands=dict.fromkeys(nodes, prefix)))
+        return run(cluster, load, progress)
+
+
+def _undo_migrations(index: Path) -> None:
+    """Give an index the layout of the `RELEASE`, which refuses a later one."""
+    with closing(sqlite3.connect(index)) as connection:
+        connection.execute("DROP INDEX IF EXISTS orders_of_account_in_market")
+        connection.execute(f"PRAGMA user_version = {RELEASE_LAYOUT}")
+
+
+def main() -> None:
+    """Measure, print and write the rows."""
+    parser = argparse.ArgumentParser(
+        "python -m benchmarks.aged", formatter_class=argparse.ArgumentDefaultsHelpFormatter
+    )
+    parser.add_argument("--rate", type=int, default=1_000, help="sealed orders a second")
+    parser.add_argument("--seconds", type=int, default=120, help="length of the load")
+    parser.add_argument("--senders", type=int, default=200, help="accounts that send the load")
+    parser.add_argument("--validators", type=int, default=1, help="all run on this machine")
+    parser.add_argument(
+        "--peer", choices=(RELEASE, NO_SNAPSHOTS), default=RELEASE, help="reference"
+    )
+    sizes = asdict(AgedSize())
+    for name, default in sizes.items():
+        option = "--" + name.replace("_", "-")
+        parser.add_argument(option, type=int, default=default, help="in the aged network")
+    given = parser.parse_args()
+    if min(given.rate, given.seconds, given.senders, given.validators) < 1:
+        parser.error("give 1 or more for --rate, --seconds, --senders and --validators")
+    quiet_logs()
+    try:
+        size = AgedSize(**{name: getattr(given, name) for name in sizes})
+        load = LoadPlan(given.rate, given.seconds, min(given.senders, size.accounts), sealed=True)
+        rows = measure(given.validators, size, load, given.peer)
+    except (DevnetFault, UnknownRevision) as fault:
+        sys.exit(str(fault))
+    show(rows, title=f"A network of {size.accounts:,} accounts after {load.seconds} s of load")
+    write(rows)
+
+
+if __name__ == "__main__":
+    main()
