@@ -39,9 +39,6 @@ CREATE INDEX orders_waiting ON orders(account, position) WHERE status = 'waiting
 CREATE INDEX private_trades_of_owner_in_market ON private_trades(owner, market, position);
 CREATE INDEX private_trades_of_taker_in_market ON private_trades(taker, market, position);
 """
-_MARKET_ORDERS_INDEX: Final = """
-CREATE INDEX orders_of_account_in_market ON orders(account, market, position);
-"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
@@ -156,7 +153,6 @@ CREATE INDEX chat_of_room ON chat(room, position);
 """
     + _CLAIM_TABLES
     + _ACTIVITY_INDEXES
-    + _MARKET_ORDERS_INDEX
 )
 
 
@@ -189,11 +185,6 @@ def _total_pins(connection: apsw.Connection) -> None:
     connection.execute(PIN_TOTALS)
 
 
-def _index_market_orders(connection: apsw.Connection) -> None:
-    """An account's orders in one market are found without reading those in other markets."""
-    connection.execute(_MARKET_ORDERS_INDEX)
-
-
 PRUNABLE: Final = 19  # the oldest layout that has all core tables that pruning uses
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
@@ -212,7 +203,11 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", None),
         Migration("0.3.0", None),
         Migration("0.3.0", None),
-        Migration("0.3.0", _index_market_orders),
     ),
     readable=11,
+    declared={
+        "orders_of_account_in_market": (
+            "CREATE INDEX orders_of_account_in_market ON orders(account, market, position)"
+        ),
+    },
 )

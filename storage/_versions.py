@@ -103,7 +103,7 @@ def establish(
     """
 
     def add_declared(connection: apsw.Connection) -> None:
-        """The tables of new features are added."""
+        """New tables and indexes are added."""
         for sql in _missing(connection, writer.path, layout):
             connection.execute(sql)
 

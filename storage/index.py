@@ -93,7 +93,7 @@ class Index(IndexView):
             `SchemaUnreleased`, `MigrationRefused`, `TableMismatch`, `DiskFull`, `StorageUnusable`.
         """
         declared = DeclaredTables(tables)
-        layout = replace(LAYOUT, declared=declared.schema)
+        layout = replace(LAYOUT, declared={**LAYOUT.declared, **declared.schema})
         lock = medium.lock(path, IndexInUse)
         writer: Writer | None = None
         try:

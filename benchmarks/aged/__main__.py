@@ -26,7 +26,6 @@ from outcry.devnet.load import LoadPlan
 from outcry.devnet.plan import DAY_S, Plan
 
 RELEASE = "1b100bd"
-RELEASE_LAYOUT = 23  # of its index
 NO_SNAPSHOTS = "no-local-snapshots"
 WITHOUT_SNAPSHOTS = sys.executable, "-P", str(Path(__file__).with_name("without_snapshots.py"))
 NETWORK = Plan(traders=0, epoch_ms=DAY_S * 1_000, rollup_interval_ms=60_000)
@@ -84,10 +83,9 @@ def _run_on_copy(
 
 
 def _undo_migrations(index: Path) -> None:
-    """Give an index the layout of the `RELEASE`, which refuses a later one."""
+    """Remove what the `RELEASE` lacks from an index, so that it does not pay for writing that."""
     with closing(sqlite3.connect(index)) as connection:
         connection.execute("DROP INDEX IF EXISTS orders_of_account_in_market")
-        connection.execute(f"PRAGMA user_version = {RELEASE_LAYOUT}")
 
 
 def main() -> None:

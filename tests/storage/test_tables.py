@@ -55,7 +55,7 @@ def test_a_new_table_appears_in_an_existing_file_once(opened, record_of, tip, tm
     for height in 2, 3:
         with opened(table, progress=heard.append) as index:
             index.record_block(tip(height))
-    assert [one.what for one in heard].count("The tables of new features are added.") == 1
+    assert [one.what for one in heard].count("New tables and indexes are added.") == 1
     with IndexView.open(tmp_path / "i.db", network) as view:
         assert (view.oldest().height, heights(view, by)) == (1, [3, 2])
 
