@@ -17,7 +17,7 @@ change. A tree without leaves needs no kernel.
 """
 
 from collections.abc import Iterable, Sequence
-from typing import Final, Self, TypeAlias
+from typing import Final, TypeAlias
 
 from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES, from_word, to_word
 from outcry.primitives.bn254.poseidon import poseidon, poseidon_many
@@ -50,7 +50,6 @@ EMPTY_NODES: Final = (
 EMPTY_ROOT: Final = EMPTY_NODES[DEPTH]
 
 _FAMILY_BYTES: Final = CHILDREN * SCALAR_BYTES
-_SIZE_BYTES: Final = 4
 
 Siblings: TypeAlias = tuple[int, int, int]
 """The three other children of a node's parent, from left to right."""
@@ -219,26 +218,6 @@ class NoteTree(_GrowingTree):
         """
         self.leaf(place)
         return self._path(place, map(_family, self._levels[:-1], _ancestors(place)))
-
-    def to_bytes(self) -> bytes:
-        """All nodes, so that `from_bytes` hashes nothing."""
-        depth, levels = len(self._levels) - 1, (level[:] for level in self._levels)
-        return b"".join([bytes([depth]), self._size.to_bytes(_SIZE_BYTES, "big"), *levels])
-
-    @classmethod
-    def from_bytes(cls, stored: bytes) -> Self:
-        """The tree that `to_bytes` gave; its nodes are believed.
-
-        Errors: ValueError if the bytes do not have that form.
-        """
-        head, nodes = stored[: 1 + _SIZE_BYTES], stored[1 + _SIZE_BYTES :]
-        depth, size = from_word(head[:1]), from_word(head[1:])
-        counts = _finished(size, depth)
-        if len(stored) != 1 + _SIZE_BYTES + sum(counts) * SCALAR_BYTES:
-            raise ValueError(f"{len(stored)} bytes match no tree of {size} leaves")
-        tree = cls(depth)
-        tree._size, tree._levels = size, _cut(nodes, counts)
-        return tree
 
 
 def _finished(size: int, depth: int) -> list[int]:

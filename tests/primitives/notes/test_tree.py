@@ -49,7 +49,6 @@ def test_both_forms_have_the_plain_root_however_leaves_come_and_are_stored(seed)
         assert frontier.size == tree.size == len(leaves)
         if rng.random() < 0.5:
             frontier = Frontier(frontier.size, frontier.nodes)
-            tree = NoteTree.from_bytes(tree.to_bytes())
 
 
 @pytest.mark.parametrize("seed", range(3))
@@ -128,11 +127,3 @@ def test_a_leaf_that_is_no_scalar_changes_nothing(kind, wrong):
 def test_a_frontier_that_cannot_be_is_refused(size, nodes):
     with pytest.raises(ValueError):
         Frontier(size, nodes)
-
-
-def test_bytes_that_are_no_tree_are_refused():
-    stored = grown([1, 2, 3, 4, 5]).to_bytes()
-    too_shallow, too_deep = b"\x01" + stored[1:], b"\x10" + stored[1:]
-    for wrong in (b"", stored[:1], stored[:-1], stored + bytes(32), too_shallow, too_deep):
-        with pytest.raises(ValueError, match="no tree"):
-            NoteTree.from_bytes(wrong)
