@@ -55,6 +55,7 @@ class RestatedBlocks:
         fees, words = Counter[int](), ((Slot.of(one.slot.word), one.extra) for one in draft.slots)
         for slot, extra in words:
             if slot.source == Source.INBOX:
+                require(self._consumed < len(self._chain.entries), "the chain has not received it")
                 entry, key = self._chain.entries[self._consumed]
                 if entry.target == Target.WALLET:
                     entry = entry._replace(sold=slot.sold, got=slot.sold)

@@ -82,7 +82,9 @@ class ProvenAccounting:
         senders = {one.id: one.transaction.account for one in sent}
         for event in result.events:
             if hasattr(event, "state_account"):
-                owner = self._chain.owners[event.state_account]
+                owners = self._chain.owners
+                require(event.state_account < len(owners), "the chain has not opened the account")
+                owner = owners[event.state_account]
                 require(event.account == owner, f"{event} names another owner")
                 if _is_consent(event):
                     require(senders.get(event.source, owner) == owner, "another one has sent it")
