@@ -137,9 +137,19 @@ class FirstEpoch:
         prices = codec.encode(PriceReport(self.prices)) if self.prices else b""
         links = []
         for place, tip in enumerate(self._replica.tree.tip.frontier):
-            author = self._signers[place], self._network, FIRST_EPOCH, place
-            content = tip.sequence + 1, tip.hash, names, self._now_ms, observation
-            links.append(codec.encode(sign_link(*author, *content, answer=prices)))
+            link = sign_link(
+                self._signers[place],
+                self._network,
+                FIRST_EPOCH,
+                place,
+                tip.sequence + 1,
+                tip.hash,
+                names,
+                self._now_ms,
+                observation,
+                answer=prices,
+            )
+            links.append(codec.encode(link))
         return links
 
     def _certified_block(self, links: list[bytes]) -> Block:

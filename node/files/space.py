@@ -20,7 +20,7 @@ RESERVE_BYTES_MAX: Final = 10 * 10**9  # of that share: a large disk needs no mo
 RESERVE_SNAPSHOTS: Final = 5  # fit into any reserve; writing one of each kind takes room for four
 LOW_SHARE: Final = 0.4  # of the reserve; with less free space the operator is warned
 HEADROOM_RESERVE_SHARE: Final = 0.2  # of the reserve is kept ready for new blocks and files, but
-HEADROOM_FILE_SHARE_MAX: Final = 0.05  # at most this share of the index's file
+HEADROOM_FILE_SHARE: Final = 0.05  # at most this share of the index's file
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +59,7 @@ class DiskSpace:
     def needs_pruning(self, index: IndexStatistics) -> bool:
         """Whether the index is about to grow into the reserve."""
         headroom = min(
-            HEADROOM_RESERVE_SHARE * self.reserve_bytes, HEADROOM_FILE_SHARE_MAX * index.bytes
+            HEADROOM_RESERVE_SHARE * self.reserve_bytes, HEADROOM_FILE_SHARE * index.bytes
         )
         return self.usable_bytes + index.free_bytes < headroom
 

@@ -37,7 +37,7 @@ FIGURES = [
     f"{SEQUENCED_HEIGHTS_MAX:,} blocks before that",
     f"{space.RESERVE_SHARE:.0%} of the disk up to {space.RESERVE_BYTES_MAX // 10**9} GB",
     f"{space.RESERVE_SNAPSHOTS} times the largest snapshot",
-    f"about {space.HEADROOM_FILE_SHARE_MAX:.0%} of the database",
+    f"about {space.HEADROOM_FILE_SHARE:.0%} of the database",
     f"less than {space.LOW_SHARE:.0%} of the reserve is free",
     f"less than {_SHARES[RESERVE_SPARE_SHARE]} of the reserve",
     f"measures the disk every {DISK_CHECK_S} seconds",
