@@ -213,6 +213,7 @@ class Ledger:
         return UNRECORDED_BLOCKS_MAX - 1
 
     async def _execute(self, ready: ReadyBatch) -> _PendingUpdate:
+        await trio.lowlevel.checkpoint_if_cancelled()  # no task would finish a snapshot then
         commit, wires, verdicts, fetched, openings = ready
         block = commit.block
         self._fetched += fetched

@@ -202,6 +202,22 @@ async def test_a_ledger_that_is_stopped_within_a_block_has_no_state_to_save(hous
     assert await house.ledger.final_state() is None
 
 
+async def test_a_stop_that_comes_with_a_batch_begins_no_snapshot_and_no_block(house, monkeypatch):
+    take, begun = house.ledger._batches.take, []
+
+    async def take_and_stop():
+        taken = await take()
+        scope.cancel()
+        return taken
+
+    monkeypatch.setattr(house.ledger._batches, "take", take_and_stop)
+    house.ledger.before = lambda commit, _state: begun.append(commit)
+    with trio.CancelScope() as scope:
+        await house.run(house.commits(1, []))
+    assert begun == []
+    assert await house.ledger.final_state() is not None
+
+
 async def stop_when_blocked(house, commits):
     async with trio.open_nursery() as nursery:
         nursery.start_soon(house.run, commits)
