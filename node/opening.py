@@ -32,7 +32,7 @@ from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
 from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME, finish_resync
 from outcry.node.sync.snapshots.service import SIGNED_INTERVAL_MS
-from outcry.node.sync.snapshots.starting import newest_state
+from outcry.node.sync.snapshots.starting import newest_state, repair_position
 from outcry.node.tables import feature_tables
 from outcry.node.telemetry import migrations
 from outcry.node.validators.rotation import Rotation, RotationFiles
@@ -121,6 +121,7 @@ async def _first_state(
             nursery.cancel_scope.cancel()
         if state is not None:
             return state
+    await trio.to_thread.run_sync(repair_position, folder, index, genesis.network_id())
     return await trio.to_thread.run_sync(newest_state, folder, index, genesis)
 
 

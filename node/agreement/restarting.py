@@ -30,6 +30,7 @@ from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.anchor import open_chain
 from outcry.node.signing.remote import RemoteSigner
 from outcry.node.sync.snapshots.contents import epoch_starts
+from outcry.node.sync.snapshots.starting import repair_position
 from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.runtime.durable import replace_file
@@ -75,6 +76,7 @@ class StoppedNode:
         self._index = index
         self._journal = journal
         network = genesis.network_id()
+        repair_position(snapshots, index, network)
         kinds = (*consensus.RESUME_KINDS, ENVELOPE_KIND)
         entries = {} if journal is None else {kind: journal.read(kind) for kind in kinds}
         starts = [codec.encode(start) for start in epoch_starts(snapshots, network)]

@@ -13,7 +13,7 @@ from collections.abc import Container, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, BinaryIO, NamedTuple
 
 import msgspec
 
@@ -89,6 +89,16 @@ def epoch_starts(folder: storage.SnapshotFolder, network: bytes) -> list[EpochSt
     return [start for item in folder if (start := read_head(item, network).start) is not None]
 
 
+def read_history(snapshot: storage.Snapshot) -> tuple[History, BinaryIO]:
+    """Return a snapshot's history, and a stream of its state. Errors: `SnapshotInvalid`."""
+    value = snapshot.open()
+    try:
+        length = min(int.from_bytes(value.read(_LENGTH_BYTES), "big"), snapshot.manifest.size)
+        return msgspec.msgpack.decode(value.read(length), type=History), value
+    except (storage.SnapshotMalformed, *codec.UNDECODABLE) as error:
+        raise SnapshotInvalid(f"it is damaged: {error}") from None
+
+
 def load(snapshot: storage.Snapshot, genesis: NetworkGenesis) -> tuple[State, History]:
     """The state, and what belongs to it. Takes seconds where there are a million orders.
 
@@ -96,10 +106,8 @@ def load(snapshot: storage.Snapshot, genesis: NetworkGenesis) -> tuple[State, Hi
     """
     network = genesis.network_id()
     head = read_head(snapshot, network)
+    history, value = read_history(snapshot)
     try:
-        value = snapshot.open()
-        length = min(int.from_bytes(value.read(_LENGTH_BYTES), "big"), snapshot.manifest.size)
-        history = msgspec.msgpack.decode(value.read(length), type=History)
         state = read_state(value, genesis, partial(FileBuffer, snapshot.path.parent))
     except (storage.SnapshotMalformed, *codec.UNDECODABLE) as error:
         raise SnapshotInvalid(f"it is damaged: {error}") from None

@@ -7,9 +7,10 @@ from functools import partial
 import structlog
 
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.node.execution.marks import position_mark, stored_position
 from outcry.node.execution.state import State
 from outcry.node.faults import SnapshotInvalid, StorageMismatch
-from outcry.node.sync.snapshots.contents import load, read_head
+from outcry.node.sync.snapshots.contents import load, read_head, read_history
 from outcry.node.sync.snapshots.local import files_of, load_local, local_folder
 from outcry.primitives.runtime.durable import sync_directory
 from outcry.storage import Index, Snapshot, SnapshotFolder
@@ -62,6 +63,24 @@ def _keep_only(snapshot: Snapshot, local: SnapshotFolder) -> None:
         if other is not snapshot:
             local.drop(other)
     sync_directory(local.directory)
+
+
+def repair_position(folder: SnapshotFolder, index: Index, network: bytes) -> None:
+    """Replace a damaged position in the index with that of the newest signed snapshot.
+
+    A node that has joined or pruned within the epoch cannot replay it from its start.
+    """
+    if stored_position(index) is not None:
+        return
+    for snapshot in folder:
+        with suppress(SnapshotInvalid):
+            head = read_head(snapshot, network)
+            row = index.block(head.height)
+            if row is not None and row.block == head.block:
+                is_within = head.start is None or head.start.height < head.height
+                if is_within and (position := read_history(snapshot)[0].position):
+                    index.record_marks([position_mark(position)])
+                return
 
 
 def oldest_intact_height(folder: SnapshotFolder, index: Index, network: bytes) -> int:

@@ -93,6 +93,21 @@ def test_a_damaged_local_snapshot_and_position_only_cost_time(tmp_path):
 
 
 @pytest.mark.long
+def test_a_pruned_node_takes_a_damaged_position_from_its_signed_snapshot(tmp_path):
+    with local_node(tmp_path) as node:
+        node.advance(HOUR_S, step=HOUR_S / 4)
+        node.advance(180, step=60)
+        wait_until(lambda: snapshots(node.log))
+    (height,) = (item.manifest.height for item in snapshots(node.log))
+    config = load_config(node.log.with_name("config.toml"))
+    with Index.open(config.index_path, node.genesis.network_id()) as index:
+        assert sum(freed.blocks for freed in index.prune(height, restartable_at=height))
+        index.record_marks([(POSITION_MARK, index.mark(POSITION_MARK) + b"\0")])
+    with restarted(node, tmp_path) as again:
+        assert events(again.log, "agreement_recovered")[-1]["height"] == node.height
+
+
+@pytest.mark.long
 def test_a_restart_keeps_the_explanations_of_the_election(tmp_path):
     with local_node(tmp_path) as node:
         node.advance(25 * HOUR_S, step=5 * HOUR_S)
