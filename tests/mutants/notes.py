@@ -137,7 +137,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
      (Rollups._publish_commitment, "self.commitment is None", "not entries")),
     ("day-begins-with-restart", "A snapshot forgets what has left today.",
      keeping.test_a_snapshot_has_the_whole_log_and_all_that_refuses,
-     (Notes.restore, "= record.day", "= self._day")),
+     (Notes._restore_rest, "= record.day", "= self._day")),
 ]  # fmt: skip
 
 ACCOUNTING = [  # name, the mistake, and what is changed

@@ -51,7 +51,7 @@ def _found(test: LedgerTest) -> Finding | None:
 STORIES = [  # name, the mistake, the test, and what is changed
     ("told-before-recorded", "A block is published and signed before the index has it.",
      ledger.test_execution_goes_a_bounded_way_ahead_of_the_index_and_tells_nothing,
-     (Ledger._record, "records = ", "await self._publish(executed[0]); records = ")),
+     (Ledger._write, "records = ", "await self._publish(executed[0]); records = ")),
     ("snapshot-ahead-of-index", "An epoch begins while blocks before it are not recorded.",
      ledger.test_an_epoch_begins_only_on_a_complete_index,
      (Ledger._unrecorded_before, "block.handover is not None or ", "")),
