@@ -16,6 +16,7 @@ from outcry.node.faults import OtherHistory
 from outcry.node.reading import read
 from outcry.node.settlement.rollups import Rollups
 from outcry.settlement import Chain, VaultRollup
+from outcry.settlement.faults import ChainFault, ChainUnreachable
 from outcry.storage import Index, RollupRow
 
 ROWS_PER_LOOK: Final = 64  # rollup blocks compared at once, after an absence
@@ -36,6 +37,7 @@ class Disputes:
         self._sound = 0  # that are deep enough to stay
         self._seen: tuple[VaultRollup, int] | None = None
         self._shown: set[int] = set()
+        self._prefers_logs = False  # from a failed simulation until the logs fail too
         self.payable = 0
         """The newest one that nobody can dispute any more: by it the vault pays."""
 
@@ -108,7 +110,7 @@ class Disputes:
             if await self._is_confirmed(number + 1) or await self._is_confirmed(number):
                 self._compared = number
                 return
-            there, _ = await self._chain.posted_rollup(number)
+            there, _ = await self._posted(number)
         own = row.height, row.root, row.balance_root
         if own == (there.height, there.state_root, there.balance_root):
             self._compared = number
@@ -125,16 +127,28 @@ class Disputes:
         the roots of the one before it."""
         before = await read(self._index.rollup, number - 1)
         row = await read(self._index.rollup, number)
-        if before is None or row is None or not await self.has_window():
+        if before is None or row is None or self._prefers_logs or not await self.has_window():
             return False
         statement = self._rollups.statement
-        return await self._chain.confirms_rollup(statement(before), statement(row))
+        try:
+            return await self._chain.confirms_rollup(statement(before), statement(row))
+        except ChainUnreachable:  # some endpoints report a revert as a failure of their own
+            self._prefers_logs = True
+            return False
+
+    async def _posted(self, number: int) -> tuple[VaultRollup, bytes]:
+        """A rollup block and its content, from the logs."""
+        try:
+            return await self._chain.posted_rollup(number)
+        except ChainFault:
+            self._prefers_logs = False
+            raise
 
     async def _is_meant(self, row: RollupRow) -> bool:
         """Whether the chain has all that was signed here: a withdrawal more is enough to steal."""
         if await self._is_confirmed(row.number):
             return True
-        _, content = await self._chain.posted_rollup(row.number)
+        _, content = await self._posted(row.number)
         return content == self._rollups.statement(row).content()
 
     async def _dispute(self, row: RollupRow) -> None:

@@ -54,6 +54,18 @@ class Pruned(Manners):
         return chain(method, *params)
 
 
+class HidesReverts(Manners):
+    """Answers a call that a contract refuses with an error of the server."""
+
+    def answer(self, chain: Chain, method: str, params: list[Any]) -> Any:
+        try:
+            return chain(method, *params)
+        except Told:
+            if method == "eth_call":
+                raise Told(-32603, "the call failed", status=500) from None
+            raise
+
+
 class Ordinary(Manners):
     """Limits the states and logs of any chain as the embedded chain does in tests."""
 

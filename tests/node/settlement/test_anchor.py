@@ -26,7 +26,7 @@ from tests.client.single_node import CHAIN_ID, GAS_WEI, PLANS
 from tests.node.signing_house import CHANGES, GENESIS, KEYS, House, rollup, signers_of
 from tests.providers import provider
 from tests.settlement.conftest import Relay
-from tests.settlement.manners import Pruned
+from tests.settlement.manners import HidesReverts, Pruned
 
 PATIENCE_S = 60
 TURN_MS = 2_000
@@ -291,6 +291,21 @@ async def test_an_endpoint_that_refuses_to_answer_keeps_nobody_from_disputing(va
     await steal(chain, stated(chain.deployment.vault_bytes, 1, 5, balance_root=b"?" * 32))
     await go_on(houses, anchors, chain.is_stopped)
     relay.die()
+
+
+@pytest.mark.long
+async def test_an_endpoint_that_fails_at_reverts_keeps_nobody_from_disputing(validators, evm):
+    with provider(evm, HidesReverts()) as url:
+        houses, anchors = validators(window_s=1_000, endpoints=[url])
+        for house in houses:
+            await house.start()
+        await cut(houses, 1, 5)
+        await cut(houses, 2, 6)
+        chain = anchors[0].chain
+        vault = chain.deployment.vault_bytes
+        await steal(chain, stated(vault, 1, 5), stated(vault, 2, 6, balance_root=b"?" * 32))
+        await go_on(houses, anchors, chain.is_stopped)
+        assert (await chain.last_rollup()).number == 1
 
 
 @pytest.mark.long
