@@ -4,11 +4,11 @@
     frontier.append(leaves)
     Frontier(frontier.size, frontier.nodes).root
 
-    tree = NoteTree()                        # what a liquidator keeps: all nodes
+    tree = NoteTree()                        # all nodes
     tree.append(leaves)
     root_above(leaf, place, tree.path(place)) == tree.root
 
-    pruned = PrunedTree()                    # what a wallet keeps: the frontier and its own paths
+    pruned = PrunedTree()                    # for wallets and liquidators: only chosen paths
     pruned.append_keeping(leaves, places)
 
 All hash a node once, when its last leaf comes: a third of a hash for each leaf. The nodes on the
@@ -21,7 +21,7 @@ from typing import Final, TypeAlias
 
 from outcry.primitives.bn254.field import ORDER, SCALAR_BYTES, from_word, to_word
 from outcry.primitives.bn254.poseidon import poseidon, poseidon_many
-from outcry.primitives.runtime.buffers import Buffer, NewBuffer
+from outcry.primitives.runtime.buffers import Buffer
 
 DEPTH: Final = 15
 CHILDREN: Final = 4
@@ -168,25 +168,30 @@ class PrunedTree(Frontier):
         super().__init__(size, nodes)
         self.families: list[dict[int, bytes]] = list(families) or [{} for _ in range(DEPTH)]
 
-    def append(self, leaves: Sequence[int]) -> None:
-        """Append leaves, and keep the same paths. Errors: those of `Frontier.append`."""
-        self.append_keeping(leaves, [parent * CHILDREN for parent in self.families[0]])
+    def append(self, leaves: Sequence[int], new_places: Iterable[int] = ()) -> None:
+        """Append leaves, and also keep the paths of those among them that are at `new_places`.
+
+        Its cost does not depend on how many paths are kept. Errors: those of `Frontier.append`.
+        """
+        first, indexes = self._size, set(new_places)
+        _GrowingTree.append(self, leaves)
+        for level, kept in zip(self._levels, self.families, strict=False):
+            first, indexes = first // CHILDREN, {index // CHILDREN for index in indexes}
+            if first in kept:
+                indexes.add(first)
+            kept.update({index: _family(level, index - first) for index in indexes})
+        self._prune()
 
     def append_keeping(self, leaves: Sequence[int], places: Iterable[int]) -> None:
         """Append leaves, and keep only the paths of `places`, which are new or were kept so far.
 
         Errors: those of `Frontier.append`.
         """
-        first, indexes = self._size, set(places)
-        _GrowingTree.append(self, leaves)
-        for height in range(DEPTH):
-            level, kept = self._levels[height], self.families[height]
-            first, indexes = first // CHILDREN, {index // CHILDREN for index in indexes}
-            self.families[height] = {
-                index: kept[index] if index < first else _family(level, index - first)
-                for index in indexes
-            }
-        self._prune()
+        indexes = set(places)
+        self.append(leaves, [place for place in indexes if place >= self._size])
+        for height, kept in enumerate(self.families):
+            indexes = {index // CHILDREN for index in indexes}
+            self.families[height] = {index: kept[index] for index in indexes}
 
     def path(self, place: int) -> list[Siblings]:
         """The siblings of a leaf and of the nodes above it, the lowest first.
@@ -202,8 +207,8 @@ class PrunedTree(Frontier):
 class NoteTree(_GrowingTree):
     """The whole note tree, in 43 bytes a leaf. `depth` is at most `DEPTH`."""
 
-    def __init__(self, depth: int = DEPTH, new_buffer: NewBuffer = bytearray) -> None:
-        super().__init__(0, [new_buffer() for _ in _finished(0, depth)])
+    def __init__(self, depth: int = DEPTH) -> None:
+        super().__init__(0, [bytearray() for _ in _finished(0, depth)])
 
     def leaf(self, place: int) -> int:
         """Return the leaf at this place, or raise IndexError."""

@@ -1,8 +1,8 @@
 """The past of funds, from the pool's log and the index, so that a restart loses none of it."""
 
 from collections import Counter, deque
-from collections.abc import Hashable, Sequence
-from typing import Final, Generic, TypeVar
+from collections.abc import Hashable, Iterable, Sequence
+from typing import Final, Generic, Self, TypeVar
 
 from outcry.exchange import Event
 from outcry.exchange.money.accounts import Accounts
@@ -15,6 +15,7 @@ from outcry.features.funds.types.events import TicketEnded
 from outcry.features.funds.types.terms import LEVELS
 from outcry.node.execution.history import Events
 from outcry.node.execution.recorder import Recorder
+from outcry.primitives.codec import Record
 from outcry.primitives.notes.entries import FundTrade, PoolEntry, Shielding
 from outcry.storage import ChainRecord
 
@@ -37,11 +38,33 @@ class SlidingSums(Generic[Key]):
         self.sums[key] += amount
         self.advance(time_ms)
 
+    def extend(self, amounts: Iterable[tuple[int, Key, int]]) -> None:
+        """Add each (time, key, amount), the oldest first."""
+        for time_ms, key, amount in amounts:
+            self.add(time_ms, key, amount)
+
+    def amounts(self) -> list[tuple[int, Key, int]]:
+        """Return each (time, key, amount) in the window, the oldest first."""
+        return list(self._added)
+
     def advance(self, now_ms: int) -> None:
         """Forget what has left the window."""
         while self._added and self._added[0][0] <= now_ms - self._window_ms:
             _, key, amount = self._added.popleft()
             self.sums[key] -= amount
+
+
+class FundHistoryRecord(Record, tag="outcry/fund-history/1"):
+    """The part of a `FundHistory` that comes from the log. Expired tickets are in the index."""
+
+    entries: int
+    purchases: list[tuple[QueueId, int]]
+    batches: list[tuple[int, QueueId, int]]
+    filled: list[tuple[int, tuple[QueueId, int], int]]
+    redeemed: list[tuple[int, int, int]]
+    subaccounts: list[tuple[bytes, bytes]]
+    batch: tuple[int, QueueId] | None
+    batch_size: int
 
 
 class FundHistory:
@@ -67,6 +90,32 @@ class FundHistory:
         self.subaccounts: dict[bytes, bytes] = {}
         self._batch: tuple[int, QueueId] | None = None
         self._batch_size = 0
+
+    @classmethod
+    def restored(cls, record: FundHistoryRecord) -> Self:
+        """Return the history that gave this record, without its expired tickets."""
+        history = cls()
+        history.entries = record.entries
+        history.purchases.update(dict(record.purchases))
+        history.batches.extend(record.batches)
+        history.filled.extend(record.filled)
+        history.redeemed.extend(record.redeemed)
+        history.subaccounts.update(record.subaccounts)
+        history._batch, history._batch_size = record.batch, record.batch_size
+        return history
+
+    def record(self) -> FundHistoryRecord:
+        """Return the state for `restored`."""
+        return FundHistoryRecord(
+            self.entries,
+            list(self.purchases.items()),
+            self.batches.amounts(),
+            self.filled.amounts(),
+            self.redeemed.amounts(),
+            list(self.subaccounts.items()),
+            self._batch,
+            self._batch_size,
+        )
 
     def read(self, entry: PoolEntry, accounts: Accounts) -> None:
         """Count the log's next entry."""

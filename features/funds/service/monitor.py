@@ -13,11 +13,12 @@ import trio
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.features.funds.rules import FundQueues, Treasury
 from outcry.features.funds.rules.tickets import QueueId
-from outcry.features.funds.service.history import FundHistory
+from outcry.features.funds.service.history import FundHistory, FundHistoryRecord
 from outcry.features.funds.service.tables import EXPIRED_BY_TIME
 from outcry.features.funds.service.views import all_funds, treasury_view
 from outcry.features.funds.types.responses import FundAlert
 from outcry.features.notes.rules.feature import Notes
+from outcry.features.notes.service.progress import LogProgress
 from outcry.node.reading import read
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
@@ -27,6 +28,7 @@ from outcry.storage.faults import QueriesBusy, QueryTooSlow
 if TYPE_CHECKING:
     from outcry.node.node import Node
 
+PROGRESS_FILE: Final = "funds.progress"
 REFRESH_S: Final = 5.0
 READ_ITEMS_MAX: Final = 200  # entries or rows at once; then other tasks get their turn
 SIZE_PURCHASES_MIN: Final = 10  # fewer: an alert
@@ -81,21 +83,28 @@ class FundMonitor(Service):
         self.history = FundHistory()
         self._reading = trio.Lock()
         self._is_starting = True
+        file = node.config.path(node.config.node.data) / PROGRESS_FILE
+        self._progress = LogProgress(file, FundHistoryRecord, node.exchange.network)
+        self._has_resumed = False
 
     async def run(self) -> None:
         while True:
             with suppress(QueriesBusy, QueryTooSlow):
                 await self.refresh()
                 self._is_starting = False
+            async with self._reading:
+                await self._progress.save_if_due(self.history.record)
             await trio.sleep(REFRESH_S)
 
     async def refresh(self) -> None:
         """Read what is new in the index and in the log. Errors: `QueriesBusy`, `QueryTooSlow`."""
-        node, history = self._node, self.history
+        node = self._node
         if not all_funds(node.exchange.context):
             return
         async with self._reading:
-            expired = partial(node.index.rows_after, EXPIRED_BY_TIME)
+            if not self._has_resumed:
+                await self._resume()
+            history, expired = self.history, partial(node.index.rows_after, EXPIRED_BY_TIME)
             yesterday = node.time_ms() - DAY_MS, 0
             while rows := await read(expired, max(yesterday, history.last_expiry), READ_ITEMS_MAX):
                 for row in rows:
@@ -103,8 +112,14 @@ class FundMonitor(Service):
             while wires := self._unread():
                 for wire in wires:
                     history.read(decode_entry(wire), node.exchange.accounts)
+                self._progress.advance(wires)
                 await trio.lowlevel.checkpoint()
             history.advance(node.time_ms())
+
+    async def _resume(self) -> None:
+        if saved := await self._progress.load(self._node.exchange.context.the(Notes).log):
+            self.history = await trio.to_thread.run_sync(FundHistory.restored, saved)
+        self._has_resumed = True
 
     def _unread(self) -> list[bytes]:
         first = self.history.entries

@@ -1,6 +1,6 @@
 """A validator reads the positions, finds the weak ones, and proposes their liquidation.
 
-It keeps nothing on disk: after a restart it reads the pool's log again. If a round of its own is
+After a restart it continues from its saved progress in the pool's log. If a round of its own is
 refused, because another one was first with a position, it finds the rest again with the next block.
 """
 
@@ -16,12 +16,13 @@ from outcry.exchange import Exchange
 from outcry.features.loans.lib.discovery import EXPOSE_MS, LATE_MS, Discovery
 from outcry.features.loans.lib.keeper import Keeper
 from outcry.features.loans.lib.proposals import propose
-from outcry.features.loans.lib.watcher import Watcher
+from outcry.features.loans.lib.watcher import Watcher, WatcherRecord
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.service.blocks import Blocks
 from outcry.features.loans.service.provers import Provers
 from outcry.features.loans.types.actions import Liquidate
 from outcry.features.notes.service.account import CarryingAccount
+from outcry.features.notes.service.progress import LogProgress
 from outcry.features.notes.service.relayer import open_pool
 from outcry.features.notes.types.errors import CarrierBondMissing, NoteSpent
 from outcry.primitives.bn254.field import to_word
@@ -43,13 +44,19 @@ class Proposer:
     """
 
     def __init__(
-        self, exchange: Exchange, loans: Loans, keeper: Keeper, account: CarryingAccount
+        self,
+        exchange: Exchange,
+        loans: Loans,
+        keeper: Keeper,
+        account: CarryingAccount,
+        progress: LogProgress[WatcherRecord],
     ) -> None:
         self._exchange = exchange
         self._loans = loans
         self._keeper = keeper
         self._account = account
-        self.watcher = Watcher(keeper.secret_of, exchange.context.new_buffer)
+        self._progress = progress
+        self.watcher = Watcher(keeper.secret_of)
         self.discovery = Discovery(self.watcher.positions)
         self.provers: Provers | None = None
         self.overdue: list[bytes] = []
@@ -57,13 +64,20 @@ class Proposer:
 
     async def run(self, blocks: Blocks, is_ready: Callable[[], bool]) -> None:
         """Until cancelled."""
+        await self._resume()
         while True:
             height = self._exchange.height
             if is_ready() and self._keeper.holds_key(self._loans.watch):
                 await self._look()
                 await self._propose_in_turn(blocks)
+                if not self.watcher.unread:  # a restart must try those positions again
+                    await self._progress.save_if_due(self.watcher.record)
             if self._exchange.height == height:
                 await blocks.next()
+
+    async def _resume(self) -> None:
+        if saved := await self._progress.load(open_pool(self._exchange)[0].log):
+            await trio.to_thread.run_sync(self.watcher.restore, saved)
 
     async def _look(self) -> None:
         """At the state of one block, however many follow meanwhile."""
@@ -73,6 +87,7 @@ class Proposer:
         while watcher.entries < end:
             page = entries[watcher.entries : min(end, watcher.entries + PAGE_ENTRIES)]
             await trio.to_thread.run_sync(watcher.read, page)
+            self._progress.advance(page)
         await trio.to_thread.run_sync(self.discovery.look, quote, time_ms, rounds, unpriced)
         self.late = len(self.discovery.weak_for(LATE_MS))
         known = watcher.positions.by_nullifier

@@ -14,6 +14,7 @@ import trio
 from outcry.features.loans.rules import Loans
 from outcry.features.loans.service.blocks import Blocks
 from outcry.features.notes.service.account import CarryingAccount
+from outcry.features.notes.service.progress import LogProgress
 from outcry.features.notes.service.relayer import open_pool
 from outcry.features.notes.service.service import Pool
 from outcry.features.notes.service.settings import PoolSection
@@ -30,6 +31,7 @@ if TYPE_CHECKING:  # statements and prover: a node of a network without loans ne
 log = structlog.get_logger(__name__)
 
 PROVERS_USUAL_ITEMS_MAX: Final = 4  # on a machine with more cores, unless node.toml asks for more
+PROGRESS_FILE: Final = "watch.progress"
 WATCH_SHOWN: Final = Shown(frozenset({"unreadable", "proposals"}))
 
 
@@ -83,14 +85,17 @@ class LoansService(Service):
 
     async def _watch(self, nursery: trio.Nursery, loans: Loans, account: CarryingAccount) -> None:
         from outcry.features.loans.lib.keeper import Keeper
+        from outcry.features.loans.lib.watcher import WatcherRecord
         from outcry.features.loans.service.keeping import keep, kept_at, mailbox_of
         from outcry.features.loans.service.proposing import Proposer
         from outcry.features.loans.service.reporting import report
 
         network, blocks = self._node.exchange.network, self._blocks
-        keeper = Keeper(account.address, mailbox_of(network, self._node.keys))
-        nursery.start_soon(keep, kept_at(self._node.config), network, keeper, loans, blocks)
-        proposer = Proposer(self._node.exchange, loans, keeper, account)
+        mailbox, keys_file = mailbox_of(network, self._node.keys), kept_at(self._node.config)
+        keeper = Keeper(account.address, mailbox)
+        nursery.start_soon(keep, keys_file, network, keeper, loans, blocks)
+        progress = LogProgress(keys_file.with_name(PROGRESS_FILE), WatcherRecord, network, mailbox)
+        proposer = Proposer(self._node.exchange, loans, keeper, account, progress)
         self._at_work = loans, keeper, proposer
         nursery.start_soon(proposer.run, blocks, self._is_ready)
         arguments = blocks, lambda: proposer.overdue, self._is_ready

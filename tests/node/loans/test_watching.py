@@ -9,10 +9,12 @@ from trio.testing import wait_all_tasks_blocked
 
 from outcry.features.loans.lib import discovery
 from outcry.features.loans.lib.proving import Setup
+from outcry.features.loans.lib.watcher import WatcherRecord
 from outcry.features.loans.service.blocks import Blocks
 from outcry.features.loans.service.proposing import Proposer
 from outcry.features.loans.service.provers import Provers
 from outcry.features.loans.service.reporting import report
+from outcry.features.notes.service import progress
 from outcry.node.execution.feed import BlockUpdate, Feed
 from outcry.primitives import groth16
 from outcry.primitives.notes.development import development_keys
@@ -27,10 +29,11 @@ SETUP = Setup(development_keys(), "")
 class Node:
     """The first validator, with an account whose envelopes wait for the next `block`."""
 
-    def __init__(self, world):
+    def __init__(self, world, folder):
         self.world, self.validator, self.waiting = world, world.validators[0], []
         self.feed, self.address = Feed(), self.validator.address
-        self.proposer = Proposer(world.exchange, world.loans, self.validator.keeper, self)
+        saved = progress.LogProgress(folder / "progress", WatcherRecord, world.exchange.network)
+        self.proposer = Proposer(world.exchange, world.loans, self.validator.keeper, self, saved)
 
     def has_bond(self):
         return True
@@ -58,8 +61,8 @@ class Node:
 
 
 @asynccontextmanager
-async def running(world):
-    node = Node(world)
+async def running(world, folder):
+    node = Node(world, folder)
     blocks, proposer = Blocks(node.feed), node.proposer
     async with trio.open_nursery() as nursery:
         nursery.start_soon(blocks.run)
@@ -81,21 +84,21 @@ def world():
 
 
 @pytest.mark.long
-async def test_a_validator_without_workers_liquidates_by_itself(world):
-    async with running(world) as node:
+async def test_a_validator_without_workers_liquidates_by_itself(world, tmp_path):
+    async with running(world, tmp_path) as node:
         node.proposer.provers = Provers(SETUP, SETUP.load())
         await node.until(lambda: world.entries(Round), ms=1)
     assert [len(held.positions) for held in world.entries(Round)] == [2]
 
 
 @pytest.mark.long
-async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price():
+async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price(tmp_path):
     world = lent(version=6)
     for bitcoin in {}, {"BTC": 0.0001}, {"BTC": 0.005}, {"BTC": 0.007}:
         world.borrower(2_000, ETH=1, **bitcoin)
     world.lose_price(BTC)
     world.set_price(140_000, ETH)
-    async with running(world) as node:
+    async with running(world, tmp_path) as node:
         node.proposer.provers = Provers(SETUP, SETUP.load())
         await node.until(lambda: world.entries(Round), ms=1)
         await node.until(lambda: not node.proposer.discovery.weak, ms=100)
@@ -104,14 +107,40 @@ async def test_a_validator_liquidates_what_it_can_while_one_token_has_no_price()
 
 
 @pytest.mark.long
-async def test_weak_positions_that_nobody_liquidates_for_ten_minutes_are_exposed(world):
-    async with running(world) as node:
+async def test_weak_positions_that_nobody_liquidates_for_ten_minutes_are_exposed(world, tmp_path):
+    async with running(world, tmp_path) as node:
         began_ms = world.exchange.time_ms
         await node.until(lambda: world.entries(Exposed), ms=discovery.STEP_MS_MAX)
         await node.block()
         assert (node.proposer.late, node.waiting) == (2, [])
     assert world.entries(Exposed)[0].time_ms - began_ms >= discovery.EXPOSE_MS
     assert [one.wallet.positions()[0].is_exposed for one in world.people[1:]] == [True, True, False]
+
+
+@pytest.mark.long
+async def test_a_restarted_validator_liquidates_from_saved_progress(world, tmp_path, monkeypatch):
+    monkeypatch.setattr(progress, "UNSAVED_ENTRIES_MIN", 1)
+    async with running(world, tmp_path) as node:
+        await node.until((tmp_path / "progress").exists, ms=1)
+    world.people[-1].pledge(ETH=-0.25)
+    world.validators[0].keeper.secret_of = lambda _: pytest.fail("an opening was read again")
+    async with running(world, tmp_path) as node:
+        node.proposer.provers = Provers(SETUP, SETUP.load())
+        await node.until(lambda: world.entries(Round) and not node.proposer.discovery.weak, ms=1)
+    assert node.proposer.watcher.record() == world.watcher(1).record()
+
+
+@pytest.mark.long
+async def test_a_restart_tries_unread_positions_again(world, tmp_path, monkeypatch):
+    monkeypatch.setattr(progress, "UNSAVED_ENTRIES_MIN", 1)
+    world.validators[0].keeper.secret_of = lambda _: None
+    async with running(world, tmp_path) as node:
+        await node.until(lambda: node.proposer.discovery.quote, ms=1)
+        await node.block(ms=1)
+    world.validators[0].restart()
+    async with running(world, tmp_path) as node:
+        await node.until(lambda: node.proposer.discovery.quote, ms=1)
+    assert len(node.proposer.watcher.positions.by_nullifier) == 3
 
 
 @pytest.mark.process

@@ -59,7 +59,9 @@ def test_a_pruned_tree_has_the_paths_of_the_whole_tree_while_kept_leaves_come_an
         more = [rng.randrange(ORDER) for _ in range(rng.choice([0, 1, 1, 3, 4, 16, 70]))]
         tree.append(more)
         if rng.random() < 0.2:
-            pruned.append(more)
+            new = rng.sample(range(pruned.size, tree.size), min(rng.randrange(3), len(more)))
+            pruned.append(more, new)
+            kept += new
         else:
             kept = [place for place in kept if rng.random() < 0.8]
             kept += rng.sample(range(pruned.size, tree.size), min(2, len(more)))

@@ -8,11 +8,13 @@ import trio
 
 from outcry.features.funds.lib.score_trail import AccountOwners
 from outcry.features.funds.service import views
-from outcry.features.funds.service.history import FundHistory
-from outcry.features.funds.service.monitor import FundMonitor
+from outcry.features.funds.service.history import FundHistory, FundHistoryRecord
+from outcry.features.funds.service.monitor import PROGRESS_FILE, FundMonitor
 from outcry.features.funds.types import queries
 from outcry.features.funds.types.actions import AppointTreasury, JoinQueue
 from outcry.features.funds.types.terms import BATCH_DELAY_MS
+from outcry.features.notes.service import progress
+from outcry.primitives import codec
 from outcry.primitives.notes.entries import SHIELD_BOX_BYTES, decode_entry
 from tests.features.amm.traders import convert
 from tests.features.funds.local_fund import FUND, open_fund, resolve
@@ -76,6 +78,47 @@ def test_a_redemption_counts_for_an_hour_and_a_purchase_for_ever():
     world.wait(3_600_000)
     later = history_of(world)
     assert (later.redeemed.sums[FUND], later.purchases) == (0, {(FUND, SHARES): 1})
+
+
+def test_a_history_that_is_restored_after_each_entry_counts_the_same():
+    world, history = FundWorld(), FundHistory()
+    world.buy()
+    world.redeem()
+    world.join(world.providers(10), spare=9)
+    world.batch()
+    for wire in world.notes.entries:
+        history.read(decode_entry(wire), world.exchange.accounts)
+        data = codec.encode(history.record())
+        history = FundHistory.restored(codec.decode(FundHistoryRecord, data, bytes_max=len(data)))
+    whole = history_of(world)
+    assert history.record() == whole.record()
+    assert history.filled.sums == whole.filled.sums != {}
+
+
+@pytest.mark.long
+def test_a_new_monitor_reads_no_entry_that_was_saved(monitors, outcry_node, connect, monkeypatch):
+    open_fund(outcry_node)
+    trader = connect()
+    trader.confirm(trader.transfer("USD", 100, 1))
+    second = trader.subaccount(1)
+    second.confirm(second.notes.shield("USD", 50))
+    httpx.get(f"{outcry_node.url}/metrics", trust_env=False)
+    [node] = (one._node for one in monitors)
+    before, after = FundMonitor(node), FundMonitor(node)
+
+    async def save():
+        with trio.fail_after(60):
+            async with trio.open_nursery() as nursery:
+                nursery.start_soon(before.run)
+                while not node.config.path(f"data/{PROGRESS_FILE}").exists():
+                    await trio.sleep(0.01)
+                nursery.cancel_scope.cancel()
+
+    monkeypatch.setattr(progress, "UNSAVED_ENTRIES_MIN", 1)
+    trio.run(save)
+    monkeypatch.setattr(after, "_unread", list)
+    trio.run(after.refresh)
+    assert after.history.subaccounts == {second.address: trader.address}
 
 
 @pytest.mark.long
