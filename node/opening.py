@@ -32,12 +32,11 @@ from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
 from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME, finish_resync
 from outcry.node.sync.snapshots.service import SIGNED_INTERVAL_MS
-from outcry.node.sync.snapshots.starting import newest_state, repair_position
+from outcry.node.sync.snapshots.starting import newest_state, remove_local_state, repair_position
 from outcry.node.tables import feature_tables
 from outcry.node.telemetry import migrations
 from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.storage import Index, SnapshotFolder
-from outcry.storage.file_buffer import page_files, remove_files
 
 EPOCHS_WITHOUT = 2  # a network that is younger, and under an hour old, has no snapshot yet
 GENESIS_PIN = "genesis"
@@ -113,7 +112,7 @@ async def _first_state(
     is_new = await trio.to_thread.run_sync(index.newest) is None
     age_ms = time.time_ns() // 1_000_000 - genesis.time_ms
     if is_new and age_ms > min(EPOCHS_WITHOUT * genesis.epoch_ms, SIGNED_INTERVAL_MS):
-        await trio.to_thread.run_sync(remove_files, page_files(folder.directory))
+        await trio.to_thread.run_sync(remove_local_state, folder)
         async with trio.open_nursery() as nursery:
             nursery.start_soon(transport.discard_frames)
             with shown() as progress:

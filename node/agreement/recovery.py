@@ -16,6 +16,7 @@ from outcry.consensus.replica.state import RECENT_BLOCKS_MAX
 from outcry.exchange import envelope_id
 from outcry.node.execution.marks import stored_position
 from outcry.node.execution.recording import stored_wires
+from outcry.node.faults import StorageMismatch
 from outcry.storage import IndexView
 
 BLOCKS_PER_READ = 256
@@ -30,9 +31,16 @@ def recover_replica(
     """Replay the blocks since the newest epoch start or position; the number of blocks.
 
     `starts` are those of epochs that snapshots know, beside those of the journal.
-    Errors: `JournalContradiction` when journal and storage do not fit each other.
+    Errors: `JournalContradiction` when journal and storage do not fit each other,
+        `StorageMismatch` when blocks that the replica needs were pruned.
     """
     above = _begin(replica, index, [*starts, *entries.get(EPOCH_KIND, {}).values()])
+    if not above and (oldest := index.oldest()) is not None and oldest.height > 1:
+        raise StorageMismatch(
+            f"the stored blocks begin at height {oldest.height}, within an epoch, and no position "
+            "of the replica after it is intact; let the node join the network again as "
+            "docs/operations/storage.md describes"
+        )
     count = 0
     while True:
         wires = stored_wires(index, above + count + 1, BLOCKS_PER_READ, batches=False)

@@ -57,7 +57,13 @@ def newest_state(folder: SnapshotFolder, index: Index, genesis: NetworkGenesis) 
     return State.first(genesis, partial(FileBuffer, folder.directory))
 
 
-def _keep_only(snapshot: Snapshot, local: SnapshotFolder) -> None:
+def remove_local_state(folder: SnapshotFolder) -> None:
+    """Remove local snapshots and their page files, which are useless once the index is gone."""
+    _keep_only(None, local_folder(folder))
+    remove_files(page_files(folder.directory))
+
+
+def _keep_only(snapshot: Snapshot | None, local: SnapshotFolder) -> None:
     """Remove all other local snapshots durably, because their pages will be overwritten."""
     for other in list(local):
         if other is not snapshot:

@@ -12,6 +12,7 @@ from outcry.client.synchronous import Trader
 from outcry.devnet.layout import Layout
 from outcry.node.config import load_config
 from outcry.node.execution.marks import POSITION_MARK
+from outcry.node.faults import StorageMismatch
 from outcry.node.sync.snapshots import local
 from outcry.node.sync.snapshots.history import History
 from outcry.storage import DAY_MS, Index, SnapshotFolder
@@ -105,6 +106,18 @@ def test_a_pruned_node_takes_a_damaged_position_from_its_signed_snapshot(tmp_pat
         index.record_marks([(POSITION_MARK, index.mark(POSITION_MARK) + b"\0")])
     with restarted(node, tmp_path) as again:
         assert events(again.log, "agreement_recovered")[-1]["height"] == node.height
+
+
+@pytest.mark.long
+def test_a_pruned_node_without_any_intact_position_refuses_to_start(tmp_path):
+    with local_node(tmp_path) as node:
+        node.advance(180, step=30)
+    config = load_config(node.log.with_name("config.toml"))
+    with Index.open(config.index_path, node.genesis.network_id()) as index:
+        index.record_marks([(POSITION_MARK, b"damaged")])
+        list(index.prune(3, restartable_at=3))
+    with pytest.raises(StorageMismatch, match="join the network again"), restarted(node, tmp_path):
+        pass
 
 
 @pytest.mark.long
