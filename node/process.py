@@ -214,6 +214,8 @@ class _Process:
 
 
 async def _stop_on_signal(scope: trio.CancelScope) -> None:
+    # trio restores this handler after the first signal. A repeated one must not kill the node.
+    signal.signal(signal.SIGTERM, lambda _number, _frame: None)
     with trio.open_signal_receiver(signal.SIGINT, signal.SIGTERM) as signals:
         async for number in signals:
             log.info("stopping", signal=signal.Signals(number).name)
