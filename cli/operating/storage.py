@@ -99,7 +99,7 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
     ]
     if rows:
         print_table("pins", ["name", "root", "blocks>", "size>"], rows)
-    for title, snapshots in ("snapshots", signed), ("local snapshots", local):
+    for title, snapshots in ("signed snapshots", signed), ("local snapshots", local):
         rows = [
             [item.manifest.height, _text(item.root), size_text(item.manifest.size), item.path.name]
             for item in snapshots
@@ -432,7 +432,7 @@ def _limit(keep: str) -> str:
 
     from outcry.node.config import StorageSection
 
-    advice = 'give --keep as "auto", "20 GB", "30 days" or "500000 heights"'
+    advice = 'give --keep as "auto", or as 1 or more whole GB, days or heights, such as "20 GB"'
     try:
         checked = msgspec.convert({"keep": keep.strip()}, StorageSection).keep
     except msgspec.ValidationError:

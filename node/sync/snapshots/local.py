@@ -66,7 +66,9 @@ def load_local(snapshot: Snapshot, genesis: NetworkGenesis) -> State:
             for name, tables in attached.items()
         }
         state = read_state(records, genesis, partial(FileBuffer, folder), buffers)
-    except (SnapshotMalformed, PagesDamaged) as fault:
+    except SnapshotMalformed:
+        raise SnapshotInvalid("it is damaged") from None
+    except PagesDamaged as fault:
         raise SnapshotInvalid(fault.sentence) from None
     except (Unreadable, *codec.UNDECODABLE) as error:
         raise SnapshotInvalid(f"its page tables are damaged: {error}") from None
