@@ -2,9 +2,9 @@
 
     .venv/bin/python -m benchmarks.recovery --epoch-s 600 --rate 100
 
-They run a build with two defects. Sealed orders flow for nearly the whole first epoch, so that each
-node has to execute all of it again. The reference is the processor time that the node took for the
-same blocks when they were new.
+They run a build with two defects. Sealed orders flow for nearly the whole first epoch, and each
+node executes those since its last local snapshot again. The reference is the processor time that
+the node took for the whole load when it was new.
 """
 
 import argparse
