@@ -74,6 +74,8 @@ def write_config(
         settings["node.processes"] = 1
     if state.keep:
         settings["storage.keep"] = state.keep
+    elif node.name in wiring.commands:
+        settings["storage.keep"] = "100 GB"  # earlier releases do not know "auto"
     if node.name in wiring.with_worker:
         settings["node.api_workers"] = 1
     creation.write_config(layout.node(node.name) / "config.toml", settings)
