@@ -1,6 +1,7 @@
 """Channel `account`: what happens to an account's orders and money."""
 
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
+from functools import cache
 from itertools import chain
 
 from msgspec.structs import asdict, replace
@@ -56,15 +57,16 @@ class AccountChannel(StatelessChannel):
     def changes(self, update: Update, topics: Collection[Topic]) -> Iterator[Change]:
         if not isinstance(update, BlockUpdate) or not (update.events or update.fees):
             return
-        found: dict[bytes, list[EventView]] = {_address(topic): [] for topic in topics}
+        is_followed = cache(lambda address: Topic("account", account=hexed(address)) in topics)
+        found: dict[bytes, list[EventView]] = {}
         names = Names.of(self._node.exchange)
-        events = [event for event in update.events if _may_concern(event, found)]
+        events = [event for event in update.events if _may_concern(event, is_followed)]
         notifications = notify_block(events, update.refused, names)
         for address, view in chain(notifications, map(notify_fees, update.fees)):
-            if address in found:
-                found[address].append(self._compatible(self._explained(view)))
+            if is_followed(address):
+                found.setdefault(address, []).append(self._compatible(self._explained(view)))
         for address, views in found.items():
-            account = self._node.exchange.account(address) if views else None
+            account = self._node.exchange.account(address)
             if account is not None:
                 later = later_balances(self._node, account)
                 data = AccountUpdate(balances(self._node, account), views, later)
@@ -88,12 +90,12 @@ class AccountChannel(StatelessChannel):
         return replace(view, message=reason.message, next=reason.next)
 
 
-def _may_concern(event: Event, accounts: Collection[bytes]) -> bool:
+def _may_concern(event: Event, is_followed: Callable[[bytes], bool]) -> bool:
     """False for the most frequent events if they are other accounts': they need no view."""
     if type(event) is Placed or type(event) is Closed:
-        return event.account in accounts
+        return is_followed(event.account)
     if type(event) is Filled:
-        return event.maker_account in accounts or event.taker_account in accounts
+        return is_followed(event.maker_account) or is_followed(event.taker_account)
     return True
 
 
