@@ -461,7 +461,8 @@ class Viewer(Listener, ViewerFeatures):
             async with viewer.stream("trades", market="BTC-USD") as updates: ...
 
         If the connection drops, the stream reconnects and starts with a new snapshot. Use `tape` if
-        you must not miss any trades.
+        you must not miss any trades. With `interval="100ms"`, a book has at most ten updates a
+        second.
         """
         from outcry.client.stream import open_stream
 

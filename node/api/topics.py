@@ -27,6 +27,7 @@ from outcry.primitives.text.wording import suggestion
 
 SUBMIT_ITEMS_MAX: Final = 64  # more envelopes in one message: refused with E401
 ID_CHARS_MAX: Final = 64  # longer ids of requests: refused with E401
+BOOK_INTERVAL: Final = "100ms"  # the only one of a book
 _GROUP: Final = re.compile("([1-9]|25)0*")  # few, so that streams share their grouped books
 
 RoomOrKey = Annotated[
@@ -43,7 +44,7 @@ RequestId = (
 )
 
 TOPICS: Final[Mapping[str, TopicKind]] = {
-    "book": TopicKind(("market", "group")),
+    "book": TopicKind(("market", "group", "interval")),
     "trades": TopicKind(("market",)),
     "candles": TopicKind(("market", "interval")),
     "statistics": TopicKind(("market",)),
@@ -64,7 +65,7 @@ else:
 class _Named(msgspec.Struct, frozen=True, forbid_unknown_fields=True, tag_field="op"):
     channel: ChannelName
     market: GivenSymbol | None = None
-    interval: Interval | None = None
+    interval: Literal[Interval, "100ms"] | None = None
     account: GivenHex20 | None = None
     room: RoomOrKey | None = None
     id: RequestId = None
@@ -134,11 +135,17 @@ def topic_of(request: _Named, exchange: Exchange, chat: ChatService) -> Topic:
     }
     if request.channel == "candles":
         given.setdefault("interval", "1m")
-    if not set(wanted) - {"group"} <= set(given) <= set(wanted):
+    if not set(wanted) - {"group", "interval"} <= set(given) <= set(wanted):
         needed = ", ".join(wanted) or "none"
         raise BadRequest(
             f"the fields of channel {request.channel} are: {needed}; name these and no others"
         )
+    if request.channel == "book" and request.interval not in (None, BOOK_INTERVAL):
+        raise BadRequest(
+            f"a book has no interval of {request.interval}; use {BOOK_INTERVAL}, or leave it out"
+        )
+    if request.channel != "book" and request.interval == BOOK_INTERVAL:
+        raise BadRequest(f"only a book has the interval {BOOK_INTERVAL}; use 1m or a longer one")
     if request.group is not None and not _GROUP.fullmatch(str(request.group)):
         raise BadRequest(
             f"a stream has no group of {request.group} ticks; use one digit or 25, and any zeros "

@@ -5,12 +5,13 @@ the difference between the base and the book now, and the book now becomes the b
 new subscriber makes the others catch up first, so that all stand on the same base.
 
 A grouped book is merged from up to thousands of levels. So it is not made for each block, but by
-a task that rests many times as long as it has worked.
+a task that rests many times as long as it has worked. Another such task makes the books that have
+an `interval`. Their new subscribers begin from the base, and so cause no update for the others.
 """
 
 import time
 from collections.abc import Collection, Iterator
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 import trio
@@ -26,51 +27,74 @@ from outcry.node.execution.feed import BlockUpdate, Update
 
 STREAM_LEVELS: Final = 100  # of each side; deeper ones come into view as others go
 GROUPED_INTERVAL_S: Final = 0.05  # at least, between two updates of a grouped book
+THROTTLED_INTERVAL_S: Final = 0.1  # at least, between two updates of a book with an `interval`
 GROUPED_REST: Final = 9  # times as long as a grouped book took: all get a tenth of the processor
+
+
+@dataclass
+class _Backlog:
+    """Books that have not seen the newest block, and the least time between two rounds of them."""
+
+    interval_s: float
+    topics: set[Topic] = field(default_factory=set)
+    idle: trio.lowlevel.ParkingLot = field(default_factory=trio.lowlevel.ParkingLot)
 
 
 class BookChannel:
     def __init__(self, node: NodeInterface) -> None:
         self._node = node
         self._bases: dict[Topic, tuple[int, Book]] = {}
-        self._behind: set[Topic] = set()  # grouped ones that have not seen the newest block
-        self._wake = trio.Event()
+        self._grouped = _Backlog(GROUPED_INTERVAL_S)
+        self._throttled = _Backlog(THROTTLED_INTERVAL_S)
+        self._next_s: dict[Topic, float] = {}  # when a book with an `interval` may be made again
 
     async def snapshot(self, topic: Topic, publish: Publish) -> Snapshot:
-        change = self._advance(topic)
-        if change is not None:
-            publish(change)
-        height, book = self._bases[topic] = (self._node.exchange.height, self._book(topic))
+        if topic.interval is None or topic not in self._bases:
+            if (change := self._advance(topic)) is not None:
+                publish(change)
+            self._bases[topic] = (self._node.exchange.height, self._book(topic))
+        height, book = self._bases[topic]
         return Snapshot(height, _data(book, book.bids, book.asks))
 
     def changes(self, update: Update, topics: Collection[Topic]) -> Iterator[Change]:
         if not isinstance(update, BlockUpdate):
             return
         for topic in topics:
-            if _is_grouped(topic):
-                self._behind.add(topic)
-                self._wake.set()
+            if _is_grouped(topic) or topic.interval:
+                backlog = self._grouped if _is_grouped(topic) else self._throttled
+                backlog.topics.add(topic)
+                backlog.idle.unpark()
             elif (change := self._advance(topic)) is not None:
                 yield change
 
     def left(self, topic: Topic) -> None:
         self._bases.pop(topic, None)
-        self._behind.discard(topic)
+        self._next_s.pop(topic, None)
 
     async def run(self, publish: Publish) -> None:
-        """Let grouped books catch up, for ever."""
+        """Let grouped books and those with an interval catch up, for ever."""
+        async with trio.open_nursery() as nursery:
+            for backlog in (self._grouped, self._throttled):
+                nursery.start_soon(self._catch_up, backlog, publish)
+
+    async def _catch_up(self, backlog: _Backlog, publish: Publish) -> None:
         while True:
-            await self._wake.wait()
-            self._wake = trio.Event()
-            behind, self._behind = self._behind, set()
+            if not backlog.topics:
+                await backlog.idle.park()
+            behind, backlog.topics = backlog.topics, set()
             worked_s = 0.0
             for topic in behind:
+                if topic in self._next_s and trio.current_time() < self._next_s[topic]:
+                    backlog.topics.add(topic)
+                    continue
                 began_s = time.thread_time()
                 if (change := self._advance(topic)) is not None:
                     publish(change)
+                    if topic.interval:
+                        self._next_s[topic] = trio.current_time() + THROTTLED_INTERVAL_S
                 worked_s += time.thread_time() - began_s
                 await trio.lowlevel.checkpoint()
-            await trio.sleep(max(GROUPED_INTERVAL_S, GROUPED_REST * worked_s))
+            await trio.sleep(max(backlog.interval_s, GROUPED_REST * worked_s))
 
     def _advance(self, topic: Topic) -> Change | None:
         """Move a base to the book as it is now; None without a base, or without a difference."""

@@ -29,16 +29,19 @@ export const NO_DEPTH: Depth = {
 
 export const GROUPS = [1, 2, 5, 10, 100, 1_000, 10_000, 100_000]; // ticks
 export const SENT_LEVELS_MAX = 100; // of each side: a node sends the best ones
+const INTERVAL = "100ms"; // the node merges the changes of so long into one update
+const BAD_REQUEST = "E401";
 const RETRY_MS = 1_000; // a node whose snapshots are wrong, too, is asked no more often
 
 /** Show the book of a market in steps of `group` ticks, until the result is called. */
 export function followDepth(market: string, group: number, show: (depth: Depth) => void) {
-  const topic = { channel: "book", market, ...(group > 1 && { group }) } as const;
+  const plain = { channel: "book", market, ...(group > 1 && { group }) };
+  let topic: typeof plain & { interval?: string } = { ...plain, interval: INTERVAL };
   let book: Book | null = null;
   let depth = NO_DEPTH;
   let retry: ReturnType<typeof setTimeout> | undefined;
   const showing = paced(() => show(depth));
-  const leave = stream.subscribe<BookData>(topic, (news, isSnapshot) => {
+  const hear = (news: BookData, isSnapshot: boolean) => {
     if (isSnapshot) book = new Book();
     if (!book) return;
     clearTimeout(retry);
@@ -50,6 +53,12 @@ export function followDepth(market: string, group: number, show: (depth: Depth) 
       retry = setTimeout(() => stream.resubscribe(topic), RETRY_MS);
     }
     showing.ask();
+  };
+  let leave = stream.subscribe(topic, hear, ({ code }): void => {
+    if (code !== BAD_REQUEST) return;
+    leave(); // the books of release 0.3 have no interval
+    topic = plain;
+    leave = stream.subscribe(topic, hear);
   });
   return () => {
     leave();
