@@ -9,7 +9,7 @@ behind        all blocks wait, as after a restart
 """
 
 import tempfile
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from itertools import islice
 from pathlib import Path
 from time import process_time
@@ -34,7 +34,7 @@ from outcry.exchange.envelope import Scope, sign_envelope
 from outcry.exchange.money.accounts import TradingKey
 from outcry.exchange.money.inbox import deposited
 from outcry.node.api.channels.blocks import BlocksChannel
-from outcry.node.api.hub import Hub
+from outcry.node.api.hub import Hub, Subscriber
 from outcry.node.api.topics import Topic
 from outcry.node.config import ApiSection
 from outcry.node.genesis.document import agreement
@@ -123,16 +123,14 @@ class Chain:
 
 
 class Ear:
-    """A stream that is always ready for more."""
+    """A host of streams that sends nothing anywhere."""
 
-    def offer(self, payload: bytes) -> None:
-        """Nothing is sent anywhere."""
+    def send(self, *_arguments: object, **_keywords: object) -> None:
+        """Drop a message."""
 
-    def offer_large(self, _update: object, payloads: Iterable[bytes]) -> None:
-        for payload in payloads:
-            self.offer(payload)
+    join = begin = leave = publish = send
 
-    def end(self, fault: Exception) -> None:
+    def end(self, number: int, fault: Exception) -> None:  # noqa: ARG002
         raise fault
 
 
@@ -202,7 +200,7 @@ async def _measure(folder: Path, sizes: Sequence[int]) -> list[Row]:
     async with trio.open_nursery() as nursery:
         await nursery.start(house.hub.run)
         await house.fund()
-        await house.hub.subscribe(Topic("blocks"), Ear(), 1)
+        await house.hub.subscribe(Topic("blocks"), Subscriber(Ear(), 0), 1)
         for orders in sizes:
             for how, run in ("one by one", house.one_by_one), ("behind", house.behind):
                 blocks = house.prepare(orders)

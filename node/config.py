@@ -139,6 +139,8 @@ class ApiSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     envelopes_per_second: Annotated[int, msgspec.Meta(ge=1)] = 5_000
     messages_per_second: Annotated[int, msgspec.Meta(ge=1)] = 500
     proxies: list[str] = []
+    streams: Annotated[int, msgspec.Meta(ge=0)] = 10_000
+    stream_workers: Annotated[int, msgspec.Meta(ge=0, le=API_WORKERS_MAX)] = 2
 
     def __post_init__(self) -> None:
         parse_networks("proxies", self.proxies)

@@ -19,11 +19,11 @@ from outcry import features
 from outcry.answers.queries import Nothing
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.channels.registry import make_channels
-from outcry.node.api.connection import UNREAD_BYTES_MAX
 from outcry.node.api.hub import Hub
 from outcry.node.api.middleware import BODIES_BYTES_MAX, Middleware
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.openapi import openapi_document
+from outcry.node.api.outbox import UNREAD_BYTES_MAX
 from outcry.node.api.page import Start, installed_page
 from outcry.node.api.posts import Posts
 from outcry.node.api.proxies import Proxies
@@ -65,7 +65,7 @@ _ALLOWANCE: Final = Shown(
     | {"refused_proofs", "refused_entries"}
 )
 _STREAMS: Final = Shown(
-    frozenset({"changes", "feeds_lost", "received", "ended"}), {"ended": "code"}
+    frozenset({"changes", "feeds_lost", "received", "ended", "worker_failures"}), {"ended": "code"}
 )
 _SHARES: Final = Shown(frozenset({"refused"}))
 
@@ -151,12 +151,10 @@ class Application:
     async def run(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Spread the node's updates to the streams until cancelled; then end the streams."""
         async with trio.open_nursery() as nursery:
-            nursery.start_soon(flush_repeated, (self.middleware.log_mistakes, self.hub.log_failed))
-            nursery.start_soon(self.streams.batcher.run)
-            try:
-                await self.hub.run(task_status=task_status)
-            finally:
-                self.streams.stop()
+            logs = self.middleware.log_mistakes, self.hub.log_failed, self.streams.log_failed
+            nursery.start_soon(flush_repeated, logs)
+            await nursery.start(self.streams.run)
+            await self.hub.run(task_status=task_status)
 
     def _metrics(self) -> Iterator[Metric]:
         yield from from_statistics("outcry_api", self.middleware.statistics(), _MIDDLEWARE)

@@ -1,17 +1,16 @@
 """One client's TCP connection, held to its bounds whatever the protocol above it does.
 
 The HTTP server awaits every write to its end, shielded from cancellation; so the write itself
-must end: a client that takes nothing for SEND_TIMEOUT_S loses its connection. Only HTTP/1.1 and
-WebSocket are spoken: what would turn a connection into HTTP/2 closes it. And a client that
-keeps talking after this side has closed its WebSocket, or has answered, is cut off, instead of
-being collected. What waits to be read counts for the client: beyond its share the connection ends.
+must end: a client that takes nothing for SEND_TIMEOUT_S loses its connection. Only HTTP/1.1 is
+spoken: what would turn a connection into HTTP/2 closes it, and a WebSocket leaves for
+`node.api.sockets`. A client that keeps talking after its answer is cut off, instead of being
+collected. What waits to be read counts for the client: beyond its share the connection ends.
 """
 
 import math
 import os
-import select
-from collections.abc import Awaitable, Callable, Iterator, Mapping
-from contextlib import contextmanager
+import socket
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, Final
 
 import anyio
@@ -19,27 +18,20 @@ import trio
 from anyio.abc import ByteStream, SocketAttribute
 from starlette.types import Scope
 
+from outcry.node.api.outbox import SEND_TIMEOUT_S
 from outcry.node.api.shares import Shares
 from outcry.node.api.turns import Turns
 
-SEND_TIMEOUT_S: Final = 10.0  # one write that takes longer: the connection is dropped
 IDLE_TIMEOUT_S: Final = 15.0  # headers not complete, or nothing asked for, after this: closed
 SILENT_TIMEOUT_S: Final = 60.0  # no byte from the client, and none of an answer: no more is read
-CLOSING_TIMEOUT_S: Final = 5.0  # from our close frame to the end of the connection
-CLOSING_BYTES_MAX: Final = 65_536  # received after our close frame: more ends it at once
 LINGER_TIMEOUT_S: Final = 0.25  # what works for a client that left gets this long to notice
 RECEIVE_BYTES_MAX: Final = 16_384  # taken from the socket at a time
-FRAMES_BYTES_MAX: Final = 4_096  # likewise of a WebSocket: a thousand tiny frames take a while
 AHEAD_BYTES_MAX: Final = 20_480  # of a request for a WebSocket and what follows it; more: closed
-UNREAD_BYTES_MAX: Final = 64 << 20  # answers and updates that wait for all clients: see `Shares`
 SMALL_BYTES_MAX: Final = 16_384  # smaller writes are not counted: the connection stands for them
-AT_ONCE_BYTES_MAX: Final = 2_000  # a socket that is writable takes so much in one piece
 UNREAD_BODY_TIMEOUT_S: Final = 2.0  # for an answer whose request still comes; then it is cut off
 CONNECTION_KEY: Final = "connection"  # where the application finds it, in the scope's state
 _HTTP: Final = b"HTTP/1."
 _SWITCHING: Final = b"HTTP/1.1 101"
-_OTHER_PROTOCOL: Final = b"upgrade: h2c"
-_CLOSE_FRAME: Final = 0x88  # FIN and opcode 8, RFC 6455 section 5.2
 
 
 class Connection(ByteStream):
@@ -64,15 +56,11 @@ class Connection(ByteStream):
         self._turns = turns
         self._send_timeout_s = send_timeout_s
         self._answered = False
-        self._upgraded = False
         self._receive_until = math.inf
         self._active_s = 0.0
         self._is_idle = False
-        self._is_closing = False
         self._is_last = False
-        self._is_mid_write = False
         self._receiving: trio.CancelScope | None = None
-        self._after_close = 0
         self._since_answer = 0
         self._free = trio.Event()
         self._free.set()
@@ -133,53 +121,31 @@ class Connection(ByteStream):
         if self._receiving is not None:
             self._receiving.deadline = self._until(deadline)
 
-    async def turn(self) -> None:
-        """Wait until this client has its turn at the processor."""
-        await self._turns.wait(self._client)
-
-    @contextmanager
-    def busy(self) -> Iterator[None]:
-        """Leave in the kernel what the client sends until the block ends."""
-        self._free = trio.Event()
-        try:
-            yield
-        finally:
-            self._free.set()
-
     async def send(self, item: bytes) -> None:
         """Write all of `item`. Errors: BrokenResourceError, also when it takes too long, or when
         too much waits for this client."""
         self._watch(item)
-        if not self._upgraded:
-            self._active_s = trio.current_time()
+        self._active_s = trio.current_time()
         rest = self._write(item)
         if not rest:
             return
-        self._is_mid_write = True
         with self._unread.hold(self._client) as held:
             if len(rest) <= SMALL_BYTES_MAX or held.more(len(rest)):
                 with trio.move_on_after(self._send_timeout_s):
                     await self._translated(self._stream.send_all, rest)
-                    self._is_mid_write = False
                     return
         self.timed_out = True
         self.abort()
         raise anyio.BrokenResourceError
 
-    def send_at_once(self, frame: bytes) -> bool:
-        """Write a frame of about `AT_ONCE_BYTES_MAX` at most, or return False if it has to wait."""
-        if self._is_mid_write or self._is_closing:
-            return False
-        try:
-            writable = select.poll()
-            writable.register(self._number(), select.POLLOUT)
-            if not writable.poll(0):
-                return False
-            if self._write(frame):  # the kernel is short of memory, and nothing may follow a part
-                self.abort()
-        except (anyio.ClosedResourceError, anyio.BrokenResourceError):
-            return False
-        return True
+    def detach(self) -> socket.socket | None:
+        """Give up the socket; None if it is closed, or if the client has sent too much ahead."""
+        if self._since_answer > AHEAD_BYTES_MAX:
+            self.abort()
+        if (number := self._stream.socket.fileno()) < 0:
+            return None
+        trio.lowlevel.notify_closing(number)
+        return socket.socket(fileno=self._stream.socket.detach())
 
     async def send_eof(self) -> None:
         await self._translated(self._stream.send_eof)
@@ -199,19 +165,13 @@ class Connection(ByteStream):
         self.scope.deadline = min(self.scope.deadline, until)
 
     def _watch(self, item: bytes) -> None:
-        """Note what the server turns the connection into."""
+        """End a connection that the server turns into another protocol."""
         if not self._answered:
             self._answered = True
             if not item.startswith(_HTTP):  # HTTP/2 begins with its settings
                 self._refuse()
         if item.startswith(_SWITCHING):
-            if _OTHER_PROTOCOL in item.lower() or self._since_answer > AHEAD_BYTES_MAX:
-                self._refuse()
-            self._upgraded = True
-        elif self._upgraded and item[:1] and item[0] == _CLOSE_FRAME:
-            self._is_closing = True
-            until = trio.current_time() + CLOSING_TIMEOUT_S
-            self._end_receiving(min(self._receive_until, until))
+            self._refuse()
         self._since_answer = 0
 
     def _refuse(self) -> None:
@@ -222,10 +182,10 @@ class Connection(ByteStream):
         """The next bytes, when it is the client's turn: until then they wait in the kernel."""
         while True:
             await self._translated(trio.lowlevel.wait_readable, self._number())
-            await self.turn()
+            await self._turns.wait(self._client)
             if not self._free.is_set():
                 await self._free.wait()
-            size = min(max_bytes, FRAMES_BYTES_MAX if self._upgraded else RECEIVE_BYTES_MAX)
+            size = min(max_bytes, RECEIVE_BYTES_MAX)
             try:
                 data = os.read(self._number(), size)
             except BlockingIOError:
@@ -233,9 +193,7 @@ class Connection(ByteStream):
             except OSError:
                 raise anyio.BrokenResourceError from None
             self._since_answer += len(data)
-            if self._is_closing:
-                self._after_close += len(data)
-            if not data or self._after_close > CLOSING_BYTES_MAX:
+            if not data:
                 raise anyio.EndOfStream
             return data
 

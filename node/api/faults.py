@@ -197,7 +197,7 @@ class TooManyFaults(RequestFault, code="E486"):
 
 
 class TooManyStreams(RequestFault, code="E487"):
-    """The node serves its maximum of 256 streams."""
+    """The node serves as many streams as its settings allow."""
 
     status = 503
 

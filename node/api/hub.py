@@ -1,25 +1,22 @@
-"""Fans the node's updates out to all subscribers, building each change only once.
+"""Builds each change of a topic once, and sends it once to each host that has subscribers.
 
-A subscription joins its topic first and asks for a snapshot then. What is published meanwhile
-waits in it; once the snapshot is there, whatever the snapshot covers is dropped, and the rest
-follows it. So nothing is missing between a snapshot and its updates, and nothing comes twice.
-
+The hosts number the updates and write them to the sockets: see `node.api.sockets`.
 A large change is split into several updates, each with the next number.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
-from typing import Any, Final, Protocol
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Any, Final, NamedTuple, Protocol
 
 import msgspec
 import structlog
 import trio
 from msgspec.structs import replace
 
-from outcry.node.api.faults import FeedLost, TooSlow
-from outcry.node.api.integers import Integers, written
+from outcry.node.api.faults import FeedLost
 from outcry.node.api.node_interface import NodeInterface
-from outcry.node.api.outbox import LargeUpdate
+from outcry.node.api.sockets.interface import HostInterface
+from outcry.node.api.sockets.subscription import Covered, Updates
 from outcry.node.api.topics import RequestId, SnapshotMessage, Topic, UpdateMessage
 from outcry.node.execution.feed import BlockUpdate, Update
 from outcry.node.telemetry.repetition import Repeated
@@ -27,11 +24,9 @@ from outcry.primitives.faults import RemoteFault
 
 log = structlog.get_logger(__name__)
 
-WAITING_ITEMS_MAX: Final = 512  # changes held back for one snapshot; more: the stream is cut off
-COPIED_BYTES_MAX: Final = 32 << 10  # of a change; a larger one is held once for all streams
 PART_BYTES_MAX: Final = 128 << 10  # of the data of an update; a longer list is split
 
-_NO_DATA: Final = b"null}"  # how an update ends before its data, which all share, is put there
+_SEQUENCE: Final = b',"sequence":'
 _encode = msgspec.json.Encoder().encode
 
 
@@ -82,33 +77,34 @@ class Channel(Protocol):
         """Work of the channel's own, until cancelled."""
 
 
-class Encoded(dict[Integers, bytes]):
-    """A change's data in JSON, by the form of its integers: each is made once, if it is needed."""
-
-    def __init__(self, data: Any) -> None:
-        self["numbers"] = _encode(data)
-
-    def __missing__(self, integers: Integers) -> bytes:
-        self[integers] = written(self["numbers"], integers)
-        return self[integers]
-
-
-class Updates:
-    """A change as all subscriptions get it: the data of each update. If they are too much to be
-    copied for each stream, they are `large`."""
-
-    def __init__(self, change: Change) -> None:
-        self.height, self.name = change.height, change.name
-        self.parts = _parts(change.data, change.listed)
-        size = sum(len(part["numbers"]) for part in self.parts)
-        cause = change.name or change.height
-        self.large = LargeUpdate(cause, size) if size > COPIED_BYTES_MAX else None
+def updates_of(change: Change) -> Updates:
+    """Encode a change for all its subscribers."""
+    parts = _parts(change.data, change.listed)
+    halves = [
+        _around_sequence(change.topic, change.height, data, more=number < len(parts))
+        for number, data in enumerate(parts, 1)
+    ]
+    return Updates(halves[0][0], [tail for _, tail in halves], change.height, change.name)
 
 
-def _parts(data: Any, listed: str) -> list[Encoded]:
+def head_of(topic: Topic) -> bytes:
+    """The bytes with which all updates of a topic begin."""
+    return _around_sequence(topic, 0, b"null", more=False)[0]
+
+
+def _around_sequence(topic: Topic, height: int, data: bytes, *, more: bool) -> tuple[bytes, bytes]:
+    """The bytes of an update before and after its sequence number."""
+    message = UpdateMessage(
+        **topic.fields(), sequence=0, height=height, more=more, data=msgspec.Raw(data)
+    )
+    before, _, after = _encode(message).partition(_SEQUENCE + b"0")
+    return before + _SEQUENCE, after
+
+
+def _parts(data: Any, listed: str) -> list[bytes]:
     """Copies of `data` that share its list `listed` among them, each within `PART_BYTES_MAX`."""
-    whole = Encoded(data)
-    items, size = getattr(data, listed) if listed else (), len(whole["numbers"])
+    whole = _encode(data)
+    items, size = getattr(data, listed) if listed else (), len(whole)
     if size <= PART_BYTES_MAX or len(items) <= 1:
         return [whole]
     step = max(1, len(items) * PART_BYTES_MAX // size * 7 // 8)  # items differ in size
@@ -116,73 +112,14 @@ def _parts(data: Any, listed: str) -> list[Encoded]:
     return [part for piece in pieces for part in _parts(piece, listed)]
 
 
-class Listener(Protocol):
-    """A stream, as the hub sees it; no call waits."""
+class Subscriber(NamedTuple):
+    """A stream, as the hub sees it."""
 
-    def offer(self, payload: bytes) -> None: ...
-
-    def offer_large(self, update: LargeUpdate, payloads: Iterator[bytes]) -> None: ...
-
-    def end(self, fault: RemoteFault) -> None: ...
+    host: HostInterface
+    number: int
 
 
-@dataclass(eq=False)
-class Subscription:
-    """One topic of one stream, with the numbers of its messages."""
-
-    topic: Topic
-    listener: Listener
-    integers: Integers = "numbers"
-    sequence: int = 0
-    _snapshot: Snapshot | None = None
-    _waiting: list[Updates] = field(default_factory=list)
-
-    def take(self, change: Updates) -> None:
-        """Hand a change on, or keep it until the snapshot is there."""
-        if self._snapshot is not None:
-            self._hand_on(self._snapshot, change)
-        elif len(self._waiting) < WAITING_ITEMS_MAX:
-            self._waiting.append(change)
-        else:
-            self.listener.end(TooSlow())
-
-    def begin(self, snapshot: Snapshot, request: RequestId) -> None:
-        """Send the snapshot, then what has waited and is not part of it."""
-        self._snapshot = snapshot
-        message = SnapshotMessage(
-            **self.topic.fields(),
-            id=request,
-            sequence=self.sequence,
-            height=snapshot.height,
-            data=snapshot.data,
-        )
-        self.listener.offer(written(_encode(message), self.integers))
-        waiting, self._waiting = self._waiting, []
-        for change in waiting:
-            self._hand_on(snapshot, change)
-
-    def _hand_on(self, snapshot: Snapshot, change: Updates) -> None:
-        if change.name in snapshot.covers if change.name else change.height <= snapshot.height:
-            return
-        payloads = self._payloads(change, self.sequence)
-        self.sequence += len(change.parts)
-        if change.large is None:
-            self.listener.offer(next(payloads))
-        else:
-            self.listener.offer_large(change.large, payloads)
-
-    def _payloads(self, change: Updates, before: int) -> Iterator[bytes]:
-        """The messages of a change, numbered on from `before`."""
-        for number, data in enumerate(change.parts, 1):
-            message = UpdateMessage(
-                **self.topic.fields(),
-                sequence=before + number,
-                height=change.height,
-                more=number < len(change.parts),
-                data=None,
-            )
-            head = written(_encode(message), self.integers).removesuffix(_NO_DATA)
-            yield b"%b%b}" % (head, data[self.integers])
+_Members = dict[HostInterface, set[int]]
 
 
 @dataclass(frozen=True)
@@ -207,7 +144,8 @@ class Hub:
     def __init__(self, node: NodeInterface, channels: Mapping[str, Channel]) -> None:
         self._node = node
         self._channels = channels
-        self._topics: dict[str, dict[Topic, set[Subscription]]] = {name: {} for name in channels}
+        self._topics: dict[str, dict[Topic, _Members]] = {name: {} for name in channels}
+        self._subscriptions = 0
         self._changes = 0
         self._feeds_lost = 0
         self.log_failed = Repeated("channel_failed", logger=log)
@@ -230,47 +168,50 @@ class Hub:
                 for topics in self._topics.values():
                     self._end(topics, FeedLost())
 
-    async def subscribe(
-        self, topic: Topic, listener: Listener, request: RequestId, integers: Integers = "numbers"
-    ) -> Subscription:
+    async def subscribe(self, topic: Topic, subscriber: Subscriber, request: RequestId) -> None:
         """Join `topic` and send its snapshot.
 
-        Errors: those of the channel's snapshot; then the listener has not joined.
+        Errors: those of the channel's snapshot; then the subscriber has not joined.
         """
-        channel = self._channels[topic.channel]
-        subscription = Subscription(topic, listener, integers)
-        self._topics[topic.channel].setdefault(topic, set()).add(subscription)
+        (host, number), head = subscriber, head_of(topic)
+        self._topics[topic.channel].setdefault(topic, {}).setdefault(host, set()).add(number)
+        self._subscriptions += 1
+        host.join(number, head)
         try:
-            subscription.begin(await channel.snapshot(topic, self.publish), request)
+            snapshot = await self._channels[topic.channel].snapshot(topic, self.publish)
+            message = SnapshotMessage(
+                **topic.fields(), id=request, sequence=0, height=snapshot.height, data=snapshot.data
+            )
+            host.begin(number, head, _encode(message), Covered(snapshot.height, snapshot.covers))
         except BaseException:
-            self.leave(subscription)
+            self.leave(topic, subscriber)
             raise
-        return subscription
 
-    def leave(self, subscription: Subscription) -> None:
-        """End a subscription; again: nothing happens."""
-        topic = subscription.topic
-        members = self._topics[topic.channel].get(topic)
-        if members is None:
-            return
-        members.discard(subscription)
+    def leave(self, topic: Topic, subscriber: Subscriber) -> None:
+        """End a subscription."""
+        (host, number), members = subscriber, self._topics[topic.channel][topic]
+        host.leave(number, head_of(topic))
+        self._subscriptions -= 1
+        members[host].remove(number)
+        if not members[host]:
+            del members[host]
         if not members:
             del self._topics[topic.channel][topic]
             self._channels[topic.channel].left(topic)
 
     def publish(self, change: Change) -> None:
-        """Hand a change to all who are subscribed to its topic."""
+        """Hand a change to the hosts of its topic's subscribers."""
         members = self._topics[change.topic.channel].get(change.topic)
         if not members:
             return
         self._changes += 1
-        updates = Updates(change)
-        for subscription in list(members):
-            subscription.take(updates)
+        updates = updates_of(change)
+        for host in members:
+            host.publish(updates)
 
     def statistics(self) -> HubStatistics:
-        topics = [members for group in self._topics.values() for members in group.values()]
-        return HubStatistics(len(topics), sum(map(len, topics)), self._changes, self._feeds_lost)
+        topics = sum(map(len, self._topics.values()))
+        return HubStatistics(topics, self._subscriptions, self._changes, self._feeds_lost)
 
     def _spread(self, update: Update) -> None:
         if isinstance(update, BlockUpdate) and update.transactions:
@@ -289,7 +230,8 @@ class Hub:
                 self.log_failed.exception(name, channel=name)
                 self._end(topics, FeedLost())
 
-    def _end(self, topics: Mapping[Topic, set[Subscription]], fault: RemoteFault) -> None:
-        for members in list(topics.values()):
-            for subscription in list(members):
-                subscription.listener.end(fault)
+    def _end(self, topics: Mapping[Topic, _Members], fault: RemoteFault) -> None:
+        for members in topics.values():
+            for host, numbers in members.items():
+                for number in numbers:
+                    host.end(number, fault)

@@ -1,24 +1,31 @@
 """The outgoing queues of WebSocket streams, and the limits at which a stream is too slow.
 
 A small update is copied for each stream. A large one is split into parts and held once, in the
-node's `LargeUpdates`; a stream has only its place in it. So one block, however large, closes no
+host's `LargeUpdates`; a stream has only its place in it. So one block, however large, closes no
 stream, and a stream's own memory does not grow with it.
 """
 
 from collections import Counter, deque
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Final
-
-import trio
+from typing import Final, NamedTuple
 
 from outcry.node.api.faults import TooSlow
 from outcry.node.api.shares import Held
 from outcry.primitives.faults import RemoteFault
 
+SEND_TIMEOUT_S: Final = 10.0  # one write that takes longer: the connection is dropped
+UNREAD_BYTES_MAX: Final = 64 << 20  # that wait for all clients of one process: see `Shares`
 OUTGOING_BYTES_MAX: Final = 4 << 20  # of one stream, or its client's share; more: closed with 4008
 MESSAGE_BYTES: Final = 64  # that a waiting message takes beside its text
 LARGE_BYTES_MAX: Final = 64 << 20  # beside the largest block; more: 4008 for who is furthest behind
+
+
+class Part(NamedTuple):
+    """A message: the bytes that are a stream's `own`, then those that all streams share."""
+
+    own: bytes
+    shared: bytes = b""
 
 
 @dataclass(frozen=True, eq=False, slots=True)
@@ -56,32 +63,25 @@ class LargeUpdates:
 
 
 class Outbox:
-    """The messages of one stream, in order. Only `take` waits. `ending` says why it has ended."""
+    """The messages that wait for one stream, in order. `ending` says why it has ended."""
 
     def __init__(self, unread: Held, large: LargeUpdates) -> None:
         self._unread = unread
         self._large = large
-        self._waiting: deque[bytes | tuple[LargeUpdate, Iterator[bytes]]] = deque()
+        self._waiting: deque[bytes | tuple[LargeUpdate, Iterator[Part]]] = deque()
         self._bytes = 0
         self._delay_bytes = 0  # of large updates since nothing waited: as much may pile up behind
-        self._wake = trio.Event()
-        self._wake.set()  # it is unset only while `take` waits
         self.ending: RemoteFault | None = None
-
-    @property
-    def is_idle(self) -> bool:
-        """Whether the stream is open, and all its messages are written."""
-        return not self._wake.is_set()
 
     def offer(self, payload: bytes) -> None:
         """Queue a message; if too much waits, the stream ends."""
         if self._has_taken(len(payload)):
             self._waiting.append(payload)
 
-    def offer_large(self, update: LargeUpdate, payloads: Iterator[bytes]) -> None:
+    def offer_large(self, update: LargeUpdate, parts: Iterator[Part]) -> None:
         """Queue the messages of a large update, each of which is made when it is due."""
         if self._has_taken(0):
-            self._waiting.append((update, payloads))
+            self._waiting.append((update, parts))
             self._delay_bytes += update.size
             self._large.hold(update, self)
 
@@ -89,26 +89,22 @@ class Outbox:
         """End the stream for this reason; what has not been written yet is dropped."""
         self.ending = self.ending or fault
         self.clear()
-        self._wake.set()
 
     def clear(self) -> None:
         """Drop all that waits."""
         while self._waiting:
             self._drop_first()
 
-    async def take(self) -> bytes | None:
-        """The next message; None if the stream has ended."""
-        while self.ending is None:
-            if not self._waiting:
-                self._delay_bytes, self._wake = 0, trio.Event()
-                await self._wake.wait()
-            elif isinstance(first := self._waiting[0], bytes):
+    def take(self) -> Part | None:
+        """The next message, if one waits."""
+        while self._waiting:
+            if isinstance(first := self._waiting[0], bytes):
                 self._drop_first()
-                return first
-            elif (payload := next(first[1], None)) is not None:
-                return payload
-            else:
-                self._drop_first()
+                return Part(first)
+            if (part := next(first[1], None)) is not None:
+                return part
+            self._drop_first()
+        self._delay_bytes = 0
         return None
 
     def _has_taken(self, size: int) -> bool:
@@ -121,7 +117,6 @@ class Outbox:
             self.end(TooSlow())
             return False
         self._bytes += size
-        self._wake.set()
         return True
 
     def _drop_first(self) -> None:

@@ -1,4 +1,4 @@
-"""Serving the API on a TCP port: anycorn's HTTP and WebSocket protocols, under our own bounds.
+"""Serving the API on a TCP port: anycorn's HTTP protocol, under our own bounds.
 
     url = await nursery.start(serve_api, node, "127.0.0.1", 0)    # "http://127.0.0.1:54321"
 
@@ -31,16 +31,17 @@ from starlette.types import ASGIApp
 from outcry.answers.node import Refused
 from outcry.node.api.allowance import client_key
 from outcry.node.api.application import build_application
-from outcry.node.api.connection import CONNECTION_KEY, UNREAD_BYTES_MAX, Connection
+from outcry.node.api.connection import AHEAD_BYTES_MAX, CONNECTION_KEY, Connection
 from outcry.node.api.listening import EXHAUSTED, Arrival, Listener, open_listeners
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.origins import SHARING
-from outcry.node.api.pipeline.shortcut import SERVER_KEY
+from outcry.node.api.outbox import UNREAD_BYTES_MAX
 from outcry.node.api.posts import Posts, Shortcut
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.refusals import headers_of, refusal_of
 from outcry.node.api.route import JSON
 from outcry.node.api.shares import Held, Shares, SharesStatistics
+from outcry.node.api.sockets.upgrade import SERVER_KEY
 from outcry.node.api.starting import no_node_yet
 from outcry.node.api.turns import Turns
 from outcry.node.config import ApiSection
@@ -59,10 +60,8 @@ TURNED_AWAY_TIMEOUT_S: Final = 0.5  # then they are closed, whether it was read 
 TURNED_AWAY_READS_MAX: Final = 2  # of what they sent; likewise
 EXHAUSTED_PAUSE_S: Final = 0.1  # without a free file descriptor newcomers wait in the kernel
 HEADERS_BYTES_MAX: Final = 16_384  # larger: 431
-MESSAGE_BYTES_MAX: Final = 262_144  # larger WebSocket messages: closed with 1009
-PING_INTERVAL_S: Final = 20.0  # so a live WebSocket always says something
 REQUESTS_PER_CONNECTION_MAX: Final = 100_000  # then it is closed after the answer
-APP_EVENTS_MAX: Final = 2  # chunks or messages waiting for the application; more wait unread
+APP_EVENTS_MAX: Final = 2  # chunks waiting for the application; more wait unread
 LAST_WORDS_S: Final = 0.5  # for those who came before the node did, if they have not asked yet
 STOP_GRACE_S: Final = 1.0  # requests that run when the server stops get this long
 
@@ -122,9 +121,7 @@ def _configuration() -> Config:
     config.h11_max_incomplete_size = HEADERS_BYTES_MAX
     config.keep_alive_max_requests = REQUESTS_PER_CONNECTION_MAX
     config.max_app_queue_size = APP_EVENTS_MAX
-    config.websocket_max_message_size = MESSAGE_BYTES_MAX
-    config.websocket_ping_interval = PING_INTERVAL_S
-    config.websocket_permessage_deflate = False  # a small frame must not become a large message
+    config.websocket_max_message_size = AHEAD_BYTES_MAX  # held until the socket is taken
     return config
 
 
@@ -183,7 +180,7 @@ class Server:
         )
 
     async def serve(self, listeners: list[Listener]) -> None:
-        """Serve until cancelled; then streams hear of it, and requests get a little time."""
+        """Serve until cancelled; then requests get a little time."""
         async with trio.open_nursery() as nursery:
             nursery.start_soon(self._hold_connections)
             nursery.start_soon(flush_repeated, self._logs)

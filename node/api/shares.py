@@ -108,6 +108,11 @@ class Held:
         self._amount -= amount
         self._shares.give_back(self._client, amount)
 
+    def release(self) -> None:
+        """Give everything back."""
+        if self._amount:
+            self.less(self._amount)
+
     def __enter__(self) -> Self:
         return self
 
@@ -117,5 +122,4 @@ class Held:
         _error: BaseException | None,
         _trace: TracebackType | None,
     ) -> None:
-        if self._amount:
-            self.less(self._amount)
+        self.release()

@@ -10,6 +10,7 @@ however many connections each has.
 """
 
 from collections import deque
+from itertools import islice
 
 import trio
 
@@ -17,7 +18,8 @@ import trio
 class Turns:
     """A round-robin queue of waiting clients; the client at the front is next."""
 
-    def __init__(self) -> None:
+    def __init__(self, per_round: int = 1) -> None:
+        self._per_round = per_round  # different clients
         self._waiting: dict[str, deque[trio.Event]] = {}
         self._some = trio.Event()
         self._is_free = False
@@ -40,9 +42,9 @@ class Turns:
                 self._some = trio.Event()
                 self._is_free = True  # the next one need not wait, and has this round
                 await self._some.wait()
-            client, turns = next(iter(self._waiting.items()))
-            del self._waiting[client]
-            turns.popleft().set()
-            if turns:
-                self._waiting[client] = turns  # behind the others
+            for client in list(islice(self._waiting, self._per_round)):
+                turns = self._waiting.pop(client)
+                turns.popleft().set()
+                if turns:
+                    self._waiting[client] = turns  # behind the others
             await trio.lowlevel.checkpoint()

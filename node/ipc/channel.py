@@ -17,7 +17,6 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
-from types import SimpleNamespace
 from typing import Any, TypeVar, cast
 
 import trio
@@ -49,17 +48,26 @@ class _Reply:
     value: Any = None
 
 
+class _Proxy:
+    """An object of the other process; it can be the key of a dict."""
+
+
 def _methods(interface: object) -> Iterator[Callable[..., Any]]:
     found = inspect.getmembers(interface, inspect.isfunction)
     return (method for name, method in found if not name.startswith("_"))
 
 
+def _stop_node() -> None:
+    raise ProcessStuck("one process of this node no longer reads what the other sends")
+
+
 class Channel:
     """One process' end of a socket pair. Calls under way are bounded by those who make them."""
 
-    def __init__(self, end: socket.socket) -> None:
+    def __init__(self, end: socket.socket, on_stuck: Callable[[], None] = _stop_node) -> None:
         end.setblocking(False)
         self._socket = end
+        self._on_stuck = on_stuck
         self._handlers: dict[str, Callable[..., Any]] = {}
         self._numbers = itertools.count()
         self._awaited: dict[int, _Reply] = {}
@@ -82,8 +90,10 @@ class Channel:
 
     def proxy(self, interface: Callable[..., T]) -> T:
         """The object that the other process serves under a protocol class."""
-        methods = {method.__name__: self._sender(method) for method in _methods(interface)}
-        return cast(T, SimpleNamespace(**methods))
+        proxy = _Proxy()
+        for method in _methods(interface):
+            setattr(proxy, method.__name__, self._sender(method))
+        return cast(T, proxy)
 
     def _sender(self, method: Callable[..., Any]) -> Callable[..., Any]:
         if inspect.iscoroutinefunction(method):
@@ -103,11 +113,13 @@ class Channel:
     def _notify(self, name: str, /, *args: object, **keywords: object) -> None:
         """Call a method in the other process without waiting for a reply.
 
-        Errors: `ProcessStuck` after `OVERDUE_NOTICES_MAX` in a row on a congested channel.
+        After `OVERDUE_NOTICES_MAX` in a row on a congested channel it calls `on_stuck` instead,
+        which by default raises `ProcessStuck`.
         """
         self._overdue = self._overdue + 1 if self._is_congested else 0
         if self._overdue > OVERDUE_NOTICES_MAX:
-            raise ProcessStuck("one process of this node no longer reads what the other sends")
+            self._on_stuck()
+            return
         self._send(_NOTICE, 0, (name, args, keywords))
 
     async def _call(self, name: str, /, *args: object, **keywords: object) -> Any:

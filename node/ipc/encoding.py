@@ -1,4 +1,4 @@
-"""Encodes what a node's two processes tell each other.
+"""Encodes what a node's processes tell each other.
 
 It is pickle: both run the same code, and only they hold the socket. What peers and clients send
 crosses as bytes, or as objects that the node's own decoders have made.
@@ -9,27 +9,33 @@ import pickle
 import traceback
 from collections.abc import Callable
 from dataclasses import fields
+from functools import cache
 from operator import attrgetter
 from typing import Any
 
-from outcry.consensus import Block
-from outcry.consensus.sequencer import Circle
-from outcry.exchange import Admitted
 from outcry.primitives.faults import Fault
-from outcry.primitives.sealing import Opening
 
-# By itself, a dataclass with slots looks up its fields for each object.
-_ARGUMENTS: dict[type, Callable[[Any], Any]] = {
-    kind: attrgetter(*(item.name for item in fields(kind)))
-    for kind in (Admitted, Block, Circle, Opening)
-}
+
+@cache
+def _arguments() -> dict[type, Callable[[Any], Any]]:
+    """Getters for frequent dataclasses, which would look up their fields for each object."""
+    # A stream worker sends no dataclasses, and starts without these packages.
+    from outcry.consensus import Block
+    from outcry.consensus.sequencer import Circle
+    from outcry.exchange import Admitted
+    from outcry.primitives.sealing import Opening
+
+    return {
+        kind: attrgetter(*(item.name for item in fields(kind)))
+        for kind in (Admitted, Block, Circle, Opening)
+    }
 
 
 class _Pickler(pickle.Pickler):
     def reducer_override(self, item: Any) -> Any:
         kind = type(item)
-        if kind in _ARGUMENTS:
-            return kind, _ARGUMENTS[kind](item)
+        if hasattr(kind, "__dataclass_fields__") and (getter := _arguments().get(kind)):
+            return kind, getter(item)
         if isinstance(item, Fault):
             return _fault, (kind, item.args), vars(item)
         if isinstance(item, Exception) and not isinstance(item, ExceptionGroup):

@@ -4,7 +4,7 @@ import os
 import struct
 import sys
 import threading
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
 from itertools import count
@@ -103,11 +103,14 @@ class Child:
 
 @asynccontextmanager
 async def open_child(
-    module: str, *arguments: str, answer_bytes_max: int = ANSWER_BYTES_MAX
+    module: str,
+    *arguments: str,
+    answer_bytes_max: int = ANSWER_BYTES_MAX,
+    pass_fds: Sequence[int] = (),
 ) -> AsyncIterator[Child]:
     """Run a module. If it fails, the body ends with a group of `FAILURES`."""
     command = module_command(module, *arguments)
-    async with started_child(command) as pipes, trio.open_nursery() as nursery:
+    async with started_child(command, pass_fds) as pipes, trio.open_nursery() as nursery:
         child = Child(pipes, answer_bytes_max)
         nursery.start_soon(child._write)
         nursery.start_soon(child._read)

@@ -21,10 +21,12 @@ def worker_environment() -> dict[str, str]:
 
 
 @asynccontextmanager
-async def started_child(command: Sequence[str]) -> AsyncIterator[trio.abc.Stream]:
+async def started_child(
+    command: Sequence[str], pass_fds: Sequence[int] = ()
+) -> AsyncIterator[trio.abc.Stream]:
     """The pipes of a process that gets neither passphrases nor the terminal's signals.
 
-    It is killed at the end. Errors: OSError.
+    It inherits the file descriptors `pass_fds`, and is killed at the end. Errors: OSError.
     """
     process = await trio.lowlevel.open_process(
         command,
@@ -32,6 +34,7 @@ async def started_child(command: Sequence[str]) -> AsyncIterator[trio.abc.Stream
         stdout=subprocess.PIPE,
         env=worker_environment(),
         start_new_session=True,
+        pass_fds=pass_fds,
     )
     pipes = cast(trio.abc.Stream, process.stdio)
     try:

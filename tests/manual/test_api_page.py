@@ -12,7 +12,7 @@ from outcry.answers.orders import OpenOrderView
 from outcry.cli import main
 from outcry.node.api import topics
 from outcry.node.api.application import ROUTES
-from outcry.node.api.stream import CLOSE_CODES
+from outcry.node.api.sockets.writer import CLOSE_CODES
 from outcry.node.config import ApiSection
 from tests.manual.pages import PAGES, paragraphs
 from tests.test_tidy import ROOT

@@ -14,7 +14,8 @@ from outcry.chat.rooms import CLOCK_SKEW_MS_MAX as CHAT_SKEW_MS_MAX
 from outcry.features.staking.service.scores import BLOCKS_MAX
 from outcry.node.api import faults as api
 from outcry.node.api.middleware import BODY_TIMEOUT_S
-from outcry.node.api.stream import FAULTS_MAX, IDLE_TIMEOUT_S, STREAMS_MAX, SUBSCRIPTIONS_MAX
+from outcry.node.api.sockets.websocket import IDLE_TIMEOUT_S
+from outcry.node.api.stream import FAULTS_MAX, SUBSCRIPTIONS_MAX
 from outcry.node.faults import BodyLate, QuotaExceeded, RequestStale
 from outcry.node.files.uploads import (
     BYTES_PER_SECOND_MIN,
@@ -57,7 +58,6 @@ KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
         (api.TooManySubscriptions, f"at most {SUBSCRIPTIONS_MAX} subscriptions"),
         (api.StreamIdle, f"for {IDLE_TIMEOUT_S:g} seconds"),
         (api.TooManyFaults, f"refused {FAULTS_MAX} messages"),
-        (api.TooManyStreams, f"its maximum of {STREAMS_MAX} streams"),
         (p2p.FrameTooLarge, f"at most {FRAME_BYTES_MAX // MIB} MiB between validators"),
         (p2p.FrameCrowded, f"more than {FRAME_MESSAGES_MAX:,} messages"),
         (p2p.StreamsExceeded, f"more than {LIMITS.streams_per_peer_max} open streams"),

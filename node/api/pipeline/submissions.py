@@ -15,6 +15,7 @@ from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.pipeline.batching import Answers, Batcher
 from outcry.node.api.route import Services
 from outcry.node.api.routes.envelopes import PackedSubmission, explained, results_of
+from outcry.node.api.shares import Held
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import OutcomesMessage, ReceiptsMessage, RequestId
 from outcry.node.execution.feed import BlockUpdate
@@ -42,11 +43,13 @@ class Submissions:
         services: Services,
         batcher: Batcher,
         client: str,
+        share: Held,
         say: Callable[[msgspec.Struct], None],
     ) -> None:
         self._services = services
         self._batcher = batcher
         self._client = client
+        self._share = share  # of the envelopes that all streams follow
         self._in_flight = 0
         self._full = trio.lowlevel.ParkingLot()
         self._is_closed = False
@@ -75,12 +78,22 @@ class Submissions:
         """Let go of the stream. What is in flight is still admitted, without an answer."""
         self._is_closed = True
         self.say = lambda _: None
+        self.followed.clear()
+        self._share.release()
+
+    def unfollow(self, name: bytes) -> None:
+        """Push no outcome of this envelope."""
+        if name in self.followed:
+            del self.followed[name]
+            self._share.less(1)
 
     def _follow(self, wires: list[bytes]) -> None:
         for wire in wires:
-            self.followed[envelope_id(wire, self._services.node.network)] = None
+            name = envelope_id(wire, self._services.node.network)
+            if name not in self.followed and self._share.more():
+                self.followed[name] = None
             if len(self.followed) > FOLLOWED_ITEMS_MAX:
-                del self.followed[next(iter(self.followed))]
+                self.unfollow(next(iter(self.followed)))
 
     def _reply(self, request: BinarySubmit, answers: Answers) -> None:
         node, wires = self._services.node, request.envelopes
@@ -89,7 +102,7 @@ class Submissions:
         self._full.unpark()
         for wire, answer in zip(wires, answers, strict=True):
             if isinstance(answer, RemoteFault):
-                self.followed.pop(envelope_id(wire, node.network), None)
+                self.unfollow(envelope_id(wire, node.network))
         self.say(ReceiptsMessage(request.id, results_of(node, wires, answers).results))
 
 
@@ -106,7 +119,7 @@ def push_outcomes(node: NodeInterface, block: BlockUpdate, streams: Iterable[Sub
     for stream in following:
         names = stream.followed.keys() & statuses.keys()
         for name in names:
-            del stream.followed[name]
+            stream.unfollow(name)
         if names:
             found = [explained(node, statuses[name]) for name in names]
             stream.say(OutcomesMessage(sorted(found, key=lambda status: status.position or 0)))

@@ -84,8 +84,7 @@ async def test_an_order_whose_receipt_is_lost_is_not_signed_again(node, monkeypa
     reply = Submissions._reply
 
     def end_stream(self, request, answers):
-        outbox = self.say.__self__.outbox
-        outbox.end(NotReady("stopping"))
+        self.say.__self__.end(NotReady("stopping"))
         reply(self, request, answers)
 
     async def echo(*_, **__):

@@ -7,13 +7,15 @@ import trio
 from outcry.answers.markets import TradesData
 from outcry.client import Viewer
 from outcry.node.api import outbox
-from outcry.node.api.hub import PART_BYTES_MAX, Change, Snapshot, Subscription, Updates
+from outcry.node.api.hub import PART_BYTES_MAX, Change, head_of, updates_of
 from outcry.node.api.outbox import OUTGOING_BYTES_MAX, LargeUpdates, Outbox
 from outcry.node.api.shares import Shares
+from outcry.node.api.sockets.subscription import Covered, Subscription
 from outcry.node.api.topics import Topic
 from tests.node.api.api_client import WAIT_S, connected
 from tests.node.api.api_world import MARKET, Trader, buy, sell
 from tests.node.api.routes.test_api_waiting_orders import http
+from tests.node.api.sockets.hosts import HOSTS, use_host
 from tests.node.api.test_api_stream import Book, serving
 
 PAIRS = 600  # of envelopes with 64 orders each
@@ -30,7 +32,9 @@ async def read_block(client):
 
 
 @pytest.mark.long
-async def test_a_block_beyond_all_bounds_reaches_those_who_read(tmp_path):
+@pytest.mark.parametrize("host", HOSTS)
+async def test_a_block_beyond_all_bounds_reaches_those_who_read(tmp_path, monkeypatch, host):
+    use_host(monkeypatch, host)
     alice, bob, numbers = Trader(1), Trader(2), list(range(1, 64 * PAIRS + 1))
     async with serving(tmp_path) as world, connected(world) as client:
         await world.fund(alice, bob)
@@ -63,7 +67,7 @@ async def test_a_block_beyond_all_bounds_reaches_those_who_read(tmp_path):
 
 def updates(height, size):
     """A change of about `size` bytes."""
-    return Updates(
+    return updates_of(
         Change(TOPIC, height, TradesData(["x" * 997] * (size // 1_000)), listed="trades")
     )
 
@@ -74,26 +78,21 @@ class Reader:
     def __init__(self, large):
         self.unread = Shares("unread bytes", 64 << 20)
         self.outbox = Outbox(self.unread.hold("client"), large)
-        self.subscription = Subscription(TOPIC, self.outbox)
-        self.subscription.begin(Snapshot(0, None), None)
+        self.subscription = Subscription(head_of(TOPIC), self.outbox, "numbers")
+        self.subscription.begin(b'{"sequence":0}', Covered(0))
 
-    async def read(self):
+    def read(self):
         """All that waits."""
-        found = []
-        with trio.CancelScope() as scope:
-            scope.cancel()  # `take` meets it only if it has to wait
-            while True:
-                found.append(msgspec.json.decode(await self.outbox.take()))
-        return found
+        return [msgspec.json.decode(b"".join(part)) for part in iter(self.outbox.take, None)]
 
 
-async def test_a_stream_holds_no_copy_of_a_large_update_and_may_fall_behind_by_its_size():
+def test_a_stream_holds_no_copy_of_a_large_update_and_may_fall_behind_by_its_size():
     reader = Reader(LargeUpdates())
     reader.subscription.take(updates(1, 2 * OUTGOING_BYTES_MAX))
     assert reader.unread.of("client") < 1_000
     for height in range(2, 2 + 2 * OUTGOING_BYTES_MAX // 20_000):
         reader.subscription.take(updates(height, 20_000))
-    found = await reader.read()
+    found = reader.read()
     assert [told["sequence"] for told in found] == list(range(len(found)))
     assert (found[-1]["height"], reader.unread.of("client")) == (height, 0)
     for later in range(height + 1, 2 * height):
@@ -101,7 +100,7 @@ async def test_a_stream_holds_no_copy_of_a_large_update_and_may_fall_behind_by_i
     assert reader.outbox.ending.code == "E483", "it had caught up: the usual bound holds again"
 
 
-async def test_of_too_many_large_updates_only_who_is_furthest_behind_is_cut_off(monkeypatch):
+def test_of_too_many_large_updates_only_who_is_furthest_behind_is_cut_off(monkeypatch):
     monkeypatch.setattr(outbox, "LARGE_BYTES_MAX", 250_000)
     large = LargeUpdates()
     slow, prompt = Reader(large), Reader(large)
@@ -110,7 +109,7 @@ async def test_of_too_many_large_updates_only_who_is_furthest_behind_is_cut_off(
         change = updates(height, size)
         for reader in (prompt, slow):
             reader.subscription.take(change)
-        await prompt.read()
+        prompt.read()
         endings.append(slow.outbox.ending is not None)
     assert endings == [False, False, False, True]
     assert (prompt.outbox.ending, slow.unread.of("client")) == (None, 0)
@@ -118,7 +117,8 @@ async def test_of_too_many_large_updates_only_who_is_furthest_behind_is_cut_off(
 
 def test_items_of_very_different_sizes_are_split_within_the_bound():
     items = [*[""] * 5_000, *["x" * 50_000] * 9]
-    parts = Updates(Change(TOPIC, 1, TradesData(items), listed="trades")).parts
-    assert max(len(part["numbers"]) for part in parts) <= PART_BYTES_MAX
-    told = [msgspec.json.decode(part["numbers"])["trades"] for part in parts]
+    tails = updates_of(Change(TOPIC, 1, TradesData(items), listed="trades")).tails("numbers")
+    parts = [msgspec.json.decode(head_of(TOPIC) + b"1" + tail)["data"] for tail in tails]
+    assert max(len(msgspec.json.encode(part)) for part in parts) <= PART_BYTES_MAX
+    told = [part["trades"] for part in parts]
     assert [item for some in told for item in some] == items

@@ -6,7 +6,7 @@ from hypothesis import strategies as st
 from outcry.node.api.faults import ShareUsed
 from outcry.node.api.server import CONNECTIONS_MAX
 from outcry.node.api.shares import Shares
-from outcry.node.api.stream import STREAMS_MAX
+from outcry.node.api.stream import CLIENT_STREAMS_MAX
 from outcry.node.faults import NotReady
 
 
@@ -33,7 +33,7 @@ def test_five_clients_leave_room_for_the_next_one():
 
 def test_an_office_and_a_market_maker_have_room_beside_each_other():
     needs = {"office": (50 * 6, 50 * 2), "maker": (40, 20)}  # connections, and streams among them
-    for most, number in ((CONNECTIONS_MAX, 0), (STREAMS_MAX, 1)):
+    for most, number in ((CONNECTIONS_MAX, 0), (2 * CLIENT_STREAMS_MAX, 1)):
         shares = Shares("places", most)
         assert all(shares.take(client, need[number]) for client, need in needs.items())
 

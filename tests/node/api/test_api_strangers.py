@@ -14,7 +14,6 @@ import trio
 from outcry.node.api import application as applications
 from outcry.node.api import connection as connections
 from outcry.node.api import server as servers
-from outcry.node.api import stream as streams
 from outcry.node.api.connection import Connection
 from outcry.node.api.server import serve_api
 from outcry.node.api.shares import Shares
@@ -126,9 +125,8 @@ async def test_bodies_that_never_end_take_only_their_clients_share(tmp_path, mon
             assert b"E401" in await until(stream, b"}}")  # it was read, and makes no sense
 
 
-async def test_streams_of_one_client_leave_room_for_others(tmp_path, monkeypatch):
-    monkeypatch.setattr(streams, "STREAMS_MAX", 4)
-    async with serving(tmp_path, **BEHIND) as world, AsyncExitStack() as stack:
+async def test_streams_of_one_client_leave_room_for_others(tmp_path):
+    async with serving(tmp_path, streams=4, **BEHIND) as world, AsyncExitStack() as stack:
 
         async def opened(client):
             stream = await stack.enter_async_context(dialled(world))
@@ -174,24 +172,7 @@ async def test_who_sends_much_before_a_stream_begins_gets_none(connect):
         received = 0
         while received <= connections.AHEAD_BYTES_MAX:
             received += len(await connection.receive())
-        with pytest.raises(anyio.BrokenResourceError):
-            await connection.send(b"HTTP/1.1 101 \r\nupgrade: WebSocket\r\n\r\n")
-
-
-async def test_nothing_is_read_of_a_client_while_its_message_is_answered(connect):
-    client, connection = await connect()
-    heard = []
-
-    async def receive():
-        heard.append(await connection.receive())
-
-    async with client, trio.open_nursery() as nursery:
-        with connection.busy():
-            nursery.start_soon(receive)
-            await client.send_all(b"more")
-            await trio.testing.wait_all_tasks_blocked(0.05)
-            assert heard == []
-    assert heard == [b"more"]
+        assert connection.detach() is None
 
 
 async def test_nothing_is_read_of_a_client_whose_connection_is_about_to_end(connect):

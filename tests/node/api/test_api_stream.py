@@ -13,10 +13,12 @@ from outcry.exchange.types.actions import CancelAll, Lifetime
 from outcry.node.api import outbox
 from outcry.node.api import stream as streams
 from outcry.node.api.server import serve_api
+from outcry.node.api.sockets import websocket
 from outcry.node.execution.feed import FEED_ITEMS_MAX, ChatUpdate
 from outcry.node.telemetry.status import Settled
 from tests.node.api.api_client import WAIT_S, Client, connected
 from tests.node.api.api_world import MARKET, Trader, buy, open_world, sell, withdraw
+from tests.node.api.sockets.hosts import HOSTS, use_host
 
 
 @asynccontextmanager
@@ -28,8 +30,9 @@ async def serving(directory, **api):
         nursery.cancel_scope.cancel()
 
 
-@pytest.fixture
-async def world(tmp_path):
+@pytest.fixture(params=HOSTS)
+async def world(tmp_path, monkeypatch, request):
+    use_host(monkeypatch, request.param)
     async with serving(tmp_path) as world:
         world.alice, world.bob = Trader(1), Trader(2)
         await world.fund(world.alice, world.bob)
@@ -318,6 +321,8 @@ GARBAGE = [
     '{"op": "subscribe", "channel": "book", "market": "../../etc"}',
     '{"op": "subscribe", "channel": "book", "market": "BTC-USD", "room": "BTC-USD"}',
     '{"op": "subscribe", "channel": "candles", "market": "BTC-USD", "interval": "2m"}',
+    '{"op": "subscribe", "channel": "candles", "market": "BTC-USD", "interval": "100ms"}',
+    '{"op": "subscribe", "channel": "book", "market": "BTC-USD", "interval": "1m"}',
     '{"op": "subscribe", "channel": "account", "account": "0x12"}',
     '{"op": "subscribe", "channel": "chat", "room": "NOPE"}',
     '{"op": "subscribe", "channel": "blocks", "more": 1}',
@@ -390,9 +395,8 @@ async def test_subscriptions_of_a_stream_are_bounded(world, monkeypatch):
         assert told["error"]["code"] == "E481"
 
 
-async def test_streams_of_a_node_are_bounded(tmp_path, monkeypatch):
-    monkeypatch.setattr(streams, "STREAMS_MAX", 0)
-    async with serving(tmp_path) as world:
+async def test_streams_of_a_node_are_bounded(tmp_path):
+    async with serving(tmp_path, streams=0) as world:
         with pytest.raises(ConnectionRejected) as caught:
             async with connected(world):
                 raise AssertionError("a stream was taken")
@@ -401,7 +405,7 @@ async def test_streams_of_a_node_are_bounded(tmp_path, monkeypatch):
 
 
 async def test_a_stream_that_wants_nothing_is_closed(world, monkeypatch):
-    monkeypatch.setattr(streams, "IDLE_TIMEOUT_S", 0.2)
+    monkeypatch.setattr(websocket, "IDLE_TIMEOUT_S", 0.2)
     async with connected(world) as silent, connected(world) as listening:
         await listening.subscribe("blocks")
         code, reason = await silent.closed()

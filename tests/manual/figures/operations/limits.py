@@ -12,7 +12,6 @@ from outcry.features.proven.service.duties import signatures
 from outcry.node.api import (
     allowance,
     connection,
-    hub,
     middleware,
     outbox,
     recent,
@@ -22,8 +21,9 @@ from outcry.node.api import (
 )
 from outcry.node.api.allowance import _V6_PREFIX_BITS
 from outcry.node.api.channels import watched
+from outcry.node.api.sockets import pool, subscription, websocket
 from outcry.node.chat.service import CHECK_PAUSES
-from outcry.node.config import P2pSection
+from outcry.node.config import ApiSection, P2pSection
 from outcry.node.orders.intake import GOSSIP_THREADS_MAX
 from outcry.node.sync.server import REQUESTS_PER_SECOND, STRANGERS_THREADS_MAX
 from outcry.node.telemetry.memory import LOOK_S_MAX
@@ -61,7 +61,7 @@ FIGURES = [
     f"the marketplace | {shop.FILES_MAX} | {shop.FILES_PER_CLIENT_MAX} |",
     f"of listings | {shop.SEARCHES_MAX} | {shop.SEARCHES_PER_CLIENT_MAX} |",
     f"if more than {_mib(outbox.OUTGOING_BYTES_MAX)} of messages wait",
-    f"An update above {hub.COPIED_BYTES_MAX // _KIB} KiB",
+    f"An update above {subscription.COPIED_BYTES_MAX // _KIB} KiB",
     f"holds {_mib(outbox.LARGE_BYTES_MAX)} of such updates",
     f"each {NUMBERS_PER_CALL_MAX} rollup blocks, in {CLAIMED_THREADS_MAX} threads",
     # Connections
@@ -106,15 +106,25 @@ FIGURES = [
         f"{server.CONNECTIONS_MAX:,}, and at most half of the files that the process can open |",
     ),
     _room_mib("bytes of requests being received or handled", middleware.BODIES_BYTES_MAX),
-    _room("WebSocket streams", stream.STREAMS_MAX),
-    _room_mib("answers and updates that wait to be read", connection.UNREAD_BYTES_MAX),
+    f"| WebSocket streams | {ApiSection().streams:,} | {stream.CLIENT_STREAMS_MAX} |",
+    f"| subscriptions | {stream.SUBSCRIPTIONS_PER_STREAM} for each allowed stream, and at least "
+    f"{stream.ALL_SUBSCRIPTIONS_MIN:,} |",
+    _room("envelopes that streams follow", stream.ALL_FOLLOWED_ITEMS_MAX),
+    f"up to {stream.LOCAL_SUBSCRIBERS_MAX} streams with subscriptions",
+    f"up to {stream.FALLBACK_SUBSCRIBERS_MAX} subscribers",
+    f"all but {stream.OTHER_FILES_MAX:,}",
+    f"has {pool.SPREAD_STREAMS_MIN} streams",
+    f"does not answer for {pool.MISSED_BEATS_MAX * pool.HEARTBEAT_S:g} s",
+    f"after {pool.IDLE_BEATS_MAX * pool.HEARTBEAT_S:g} s without streams",
+    f"within {pool.MOVE_S_MAX:g} s",
+    _room_mib("answers and updates that wait to be read", outbox.UNREAD_BYTES_MAX),
     f"| downloads of files | {sending.LONG_ANSWERS_MAX} | {sending.LONG_ANSWERS_PER_CLIENT_MAX} |",
     f"| exports of blocks being made | {sending.EXPORTS_MAX} | {sending.EXPORTS_PER_CLIENT_MAX} |",
     f"| {connection.IDLE_TIMEOUT_S:.0f} s, or {server.HEADERS_BYTES_MAX // _KIB} KiB of headers |",
     f"| does not complete its body | {middleware.BODY_TIMEOUT_S:.0f} s |",
     f"| continues to send after the answer | {connection.UNREAD_BODY_TIMEOUT_S:.0f} s |",
     f"| does not read | {connection.SEND_TIMEOUT_S:.0f} s for each write |",
-    f"| has a stream without subscriptions or messages | {stream.IDLE_TIMEOUT_S / 60:.0f} min |",
+    f"| has a stream without subscriptions or messages | {websocket.IDLE_TIMEOUT_S / 60:.0f} min |",
     f"| {recent.KEPT_S_MIN:g} s, or {recent.PAUSE_TIMES_MIN} times as long as it took "
     f"| under {_PARTS[recent.PAUSE_TIMES_MIN]} |",
     f"| {watched.LOOK_INTERVAL_S:g} s, or {watched.PAUSE_TIMES_MIN} times as long as it took "

@@ -30,6 +30,7 @@ _least_ms, _most_ms = range_of(config.TimingSection, "idle_interval_ms")
 assert Timing().patience(1) == 1.5 * Timing().patience(0)
 
 FIGURES = [
+    f"run at once, up to {config.API_WORKERS_MAX}",
     f"Up to {config.ANNOUNCED_ITEMS_MAX} addresses at which",
     f"Up to {config.ANNOUNCED_ITEMS_MAX} addresses of",
     f"up to {PROVERS_MAX}, that prove blocks",

@@ -27,7 +27,7 @@ from outcry.node.api.allowance import (
     PROOFS_PER_SECOND_MAX,
 )
 from outcry.node.api.channels.blocks import SNAPSHOT_BLOCKS
-from outcry.node.api.channels.book import GROUPED_INTERVAL_S, STREAM_LEVELS
+from outcry.node.api.channels.book import GROUPED_INTERVAL_S, STREAM_LEVELS, THROTTLED_INTERVAL_S
 from outcry.node.api.channels.candles import SNAPSHOT_CANDLES
 from outcry.node.api.channels.chat import SNAPSHOT_MESSAGES
 from outcry.node.api.channels.trades import SNAPSHOT_TRADES
@@ -38,12 +38,12 @@ from outcry.node.api.recent import KEPT_S_MIN
 from outcry.node.api.routes.chat import POSTS_ITEMS_MAX
 from outcry.node.api.routes.envelopes import ENVELOPES_ITEMS_MAX
 from outcry.node.api.routes.markets import BOOK_LEVELS, BOOK_LEVELS_MAX
-from outcry.node.api.server import MESSAGE_BYTES_MAX
+from outcry.node.api.sockets.reader import MESSAGE_BYTES_MAX
+from outcry.node.api.sockets.websocket import IDLE_TIMEOUT_S
 from outcry.node.api.stream import (
+    CLIENT_STREAMS_MAX,
     FAULTS_MAX,
-    IDLE_TIMEOUT_S,
     MESSAGES_PER_SECOND_MAX,
-    STREAMS_MAX,
     SUBSCRIPTIONS_MAX,
 )
 from outcry.node.api.topics import ID_CHARS_MAX, SUBMIT_ITEMS_MAX
@@ -78,6 +78,7 @@ FIGURES = [
     f"up to {SUBMIT_ITEMS_MAX} signed envelopes",
     f"up to {ID_CHARS_MAX} characters",
     f"the best {STREAM_LEVELS} levels of each side",
+    f"at most {1 / THROTTLED_INTERVAL_S:g} updates a second",
     f"the best {STREAM_LEVELS} merged levels, at most {1 / GROUPED_INTERVAL_S:g} times a second",
     f"the newest {SNAPSHOT_TRADES} trades",
     f"the newest {SNAPSHOT_LIQUIDATIONS} liquidations",
@@ -116,5 +117,5 @@ FIGURES = [
     f"| processor time for books and liquidity pools | {DEPTH_MS_PER_SECOND_MAX} ms a second |",
     f"| messages a second on one WebSocket | {MESSAGES_PER_SECOND_MAX} |",
     f"| subscriptions on one WebSocket | {SUBSCRIPTIONS_MAX} |",
-    f"| WebSockets | {STREAMS_MAX // 2}, if no other client has any |",
+    f"| WebSockets | {CLIENT_STREAMS_MAX} |",
 ]
