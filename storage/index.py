@@ -26,16 +26,16 @@ from outcry.storage._database import (
     Writer,
     WriterReads,
 )
-from outcry.storage._declared import DeclaredTables
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT, PRUNABLE
-from outcry.storage._pruning import prune
-from outcry.storage._recording import unrecorded, write_records
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage._versions import Progress, establish, silent, version_of
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
 from outcry.storage.changes import Changes
 from outcry.storage.faults import IndexContradiction, IndexDamaged, IndexInUse, IndexMismatch
+from outcry.storage.history._declared import DeclaredTables
+from outcry.storage.history._pruning import prune
+from outcry.storage.history._recording import unrecorded, write_records
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
 from outcry.storage.rows import BlockRow, ChainRecord, ChatRow
@@ -239,7 +239,7 @@ class Index(IndexView):
         """Remove what was over before height `below`, step by step; what each step freed.
 
         `restartable_at` is the height of a snapshot from which the owner can start again: it and
-        all that is newer stay, whatever `below` says. `storage._pruning` says what stays besides.
+        all that is newer stay, whatever `below` says. `storage.history._pruning` says what stays besides.
         """
         below, tables = min(below, restartable_at), self._declared.tables
         return in_steps(self._writer, lambda connection: prune(connection, below, tables))

@@ -10,9 +10,9 @@ from typing import Any, Final
 from outcry.storage._reading import INTEGER_MAX, Row, cursor, integer, rows_at_most
 from outcry.storage._reading import QUERY_ROWS_MAX as QUERY_ROWS_MAX
 from outcry.storage.candles import DAY_MS
-from outcry.storage.queries._candle_queries import CandleQueries
+from outcry.storage.history._candle_queries import CandleQueries
+from outcry.storage.history._table_queries import TableQueries
 from outcry.storage.queries._chat_queries import ChatQueries
-from outcry.storage.queries._table_queries import TableQueries
 from outcry.storage.rows import (
     BlockRow,
     FlowRow,

@@ -5,7 +5,8 @@ import pytest
 
 from outcry.features.perpetuals.service import tables
 from outcry.features.perpetuals.service.tables import InstalmentRow, LiquidationRow, MarginEntryRow
-from outcry.storage import MARGIN_TOKEN, QueryInvalid, _pruning
+from outcry.storage import MARGIN_TOKEN, QueryInvalid
+from outcry.storage.history import _pruning
 from tests.storage.chain_writer import account
 
 HEIGHTS = range(1, 7)

@@ -7,9 +7,10 @@ import apsw
 import pytest
 
 from outcry.node.tables import feature_tables
-from outcry.storage import Index, IndexView, QueryInvalid, Table, Update, _declared, _pruning
+from outcry.storage import Index, IndexView, QueryInvalid, Table, Update
 from outcry.storage._bulk import execute_rows
 from outcry.storage.faults import TableMismatch
+from outcry.storage.history import _declared, _pruning
 
 
 class TipRow(NamedTuple):

@@ -12,7 +12,8 @@ from outcry.features.proven.types.actions import CancelProven
 from outcry.features.states.types.slots import Target
 from outcry.node.risk.past import Reading
 from outcry.node.tables import feature_tables
-from outcry.storage import BlockRow, ChainRecord, Index, _pruning
+from outcry.storage import BlockRow, ChainRecord, Index
+from outcry.storage.history import _pruning
 from tests.all_features.readers import Recorder
 from tests.exchange.world import NETWORK, restored
 from tests.features.proven.rules.world import ALICE, BOB, TERMS, ProvenWorld

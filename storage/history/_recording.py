@@ -9,10 +9,10 @@ from typing import Any, Final, TypeAlias
 import apsw
 
 from outcry.storage._bulk import execute_rows
-from outcry.storage._declared import DeclaredTables
 from outcry.storage.blockstore import write_blocks
 from outcry.storage.candles import UPSERT, candles_of
 from outcry.storage.faults import IndexContradiction
+from outcry.storage.history._declared import DeclaredTables
 from outcry.storage.rows import (
     BlockRow,
     ChainRecord,

@@ -1,0 +1,1 @@
+"""The history of orders, trades and accounts."""
