@@ -38,6 +38,7 @@ from outcry.node.files.mirror import mirror_of
 from outcry.node.files.pruning import Pruning
 from outcry.node.files.uploads import Files
 from outcry.node.genesis.document import agreement
+from outcry.node.history.service import IndexerService
 from outcry.node.keys import NodeKeys
 from outcry.node.listener import Listener
 from outcry.node.orders.groups import Groups
@@ -60,6 +61,7 @@ from outcry.node.validators.rotation import Rotation
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.storage import Index, SnapshotFolder
+from outcry.storage.faults import HistoryBehind
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.node.settlement.anchor import Anchor
@@ -136,6 +138,7 @@ class Node:
         self.local_snapshots = LocalSnapshots(local_folder(folder), self.ledger.work)
         self.ledger.before = self._take_snapshots
         self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
+        self._indexing = IndexerService(index, self.network)
         self._mirror = mirror_of(config.storage.ipfs, index, folder, self.network)
         self.deny_list = deny_list
         self.files = Files(
@@ -246,6 +249,7 @@ class Node:
         nursery.start_soon(self.snapshots.run)
         nursery.start_soon(self.local_snapshots.run)
         nursery.start_soon(self.snapshots.collect_signatures)
+        nursery.start_soon(self._indexing.run)
         nursery.start_soon(self.pruning.run)
         nursery.start_soon(self.deny_list.run)
         nursery.start_soon(self._waker.run)
@@ -313,8 +317,12 @@ class Node:
 
     async def envelope(self, name: bytes) -> EnvelopeStatus | None:
         """How far an envelope has come, None for one that this node has not seen."""
-        recorded = await recorded_status(self.index, self.settled, name)
-        status = recorded or await self.agreement.held(name)
+        try:
+            recorded = await recorded_status(self.index, self.settled, name)
+            status = recorded or await self.agreement.held(name)
+        except HistoryBehind:
+            if (status := await self.agreement.held(name)) is None:
+                raise
         if status is not None:
             self._waker.envelope_found(name)
         elif self.ledger.due_ms is not None:  # else the network never rests
@@ -338,6 +346,7 @@ class Node:
             "ledger": self.ledger,
             "chat": self.chat_node,
             "feed": self.feed,
+            "indexer": self._indexing,
             "pruning": self.pruning,
             "mirror": self._mirror,
             "files": self.files,

@@ -14,7 +14,6 @@ _ROWS: Final = {
     "pins": "pins WHERE name IS NOT NULL",
     "holds": _HELD,
     "chat": "chat",
-    "candles": "candles",
 }
 _BLOCKS: Final = f"""
 SELECT cid, data FROM blocks WHERE cid IN (SELECT cid FROM {_HELD} UNION SELECT cid FROM chat)
@@ -22,14 +21,26 @@ SELECT cid, data FROM blocks WHERE cid IN (SELECT cid FROM {_HELD} UNION SELECT 
 
 
 def carry_over(source: apsw.Connection, target: apsw.Connection) -> Iterator[Freed]:
-    """Replace the pins, chat messages and candles of `target` with those of `source`."""
+    """Replace the pins and chat messages of `target` with those of `source`."""
     target.execute("DELETE FROM pins WHERE id != ?", (LOOSE,))
-    target.execute("DELETE FROM holds; DELETE FROM chat; DELETE FROM candles")
+    target.execute("DELETE FROM holds; DELETE FROM chat")
     row: Any
     for table, rows in _ROWS.items():
-        for row in source.execute(f"SELECT * FROM {rows}"):
-            target.execute(f"INSERT INTO {table} VALUES({', '.join('?' * len(row))})", row)
-            yield Freed()
+        yield from _copy(source, rows, target, table)
     for row in source.execute(_BLOCKS):
         write_blocks(target, [row])
+        yield Freed()
+
+
+def carry_candles(source: apsw.Connection, target: apsw.Connection) -> Iterator[Freed]:
+    """Replace the candles of the history `target` with those of `source`."""
+    target.execute("DELETE FROM candles")
+    yield from _copy(source, "candles", target, "candles")
+
+
+def _copy(
+    source: apsw.Connection, rows: str, target: apsw.Connection, table: str
+) -> Iterator[Freed]:
+    for row in source.execute(f"SELECT * FROM {rows}"):
+        target.execute(f"INSERT INTO {table} VALUES({', '.join('?' * len(row))})", row)
         yield Freed()

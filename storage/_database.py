@@ -29,6 +29,8 @@ BUSY_MS_MAX = 5_000  # waiting for a lock of this file longer: StorageUnusable
 LOG_KEPT_BYTES_MAX = 16_777_216  # a longer write-ahead log is written back into the file
 READER_WAIT_MS_MAX = 2_000  # waiting for a free reader longer: QueriesBusy
 PAGE_BYTES = 4_096
+FILE_BYTES_MAX = (2**32 - 2) * PAGE_BYTES  # the most that SQLite can address
+SQLITE_SUFFIXES = ("-wal", "-shm", "")  # of the files of a database
 _DEADLINE_STEPS = 2_000  # instructions between two looks at the clock
 
 Damaged = Callable[[Path, str], LocalFault]
@@ -170,6 +172,16 @@ class Writer:
             verdict = connection.execute("PRAGMA integrity_check(1)").get
         if verdict != "ok":
             raise self.damaged(self.path, str(verdict))
+
+    def shrink(self) -> None:
+        """Give the file's free pages back to the disk, which needs room for a copy of the rest."""
+        with self.reading() as connection:
+            connection.pragma("temp_store", "FILE")  # the copy may not fit into memory
+            try:
+                connection.execute("VACUUM")
+            finally:
+                connection.pragma("temp_store", "MEMORY")
+            connection.pragma("wal_checkpoint(TRUNCATE)")
 
     def times(self) -> CommitTimes:
         """Durable commits since the file was opened."""

@@ -1,4 +1,4 @@
-"""The SQL for references that keep a block: pins hold blocks, heights and chat name them.
+"""The SQL for references that keep a block: pins hold blocks, and chat names them.
 
 Every block is kept by somebody, or some pin without a name holds it and `storage.pins` will remove
 it. So code that writes a block says in the same transaction who wants it, and code that releases
@@ -58,8 +58,7 @@ CREATE TRIGGER pin_went AFTER DELETE ON pins BEGIN {_WENT} END;
 """
 
 _IS_KEPT: Final = """
-SELECT EXISTS(SELECT 1 FROM holds WHERE cid = ?1) OR EXISTS(SELECT 1 FROM heights WHERE block = ?1)
-    OR EXISTS(SELECT 1 FROM heights WHERE batch = ?1) OR EXISTS(SELECT 1 FROM chat WHERE cid = ?1)
+SELECT EXISTS(SELECT 1 FROM holds WHERE cid = ?1) OR EXISTS(SELECT 1 FROM chat WHERE cid = ?1)
 """
 
 
@@ -93,5 +92,5 @@ def check_room(connection: apsw.Connection, bytes_max: int) -> None:
 
 
 def is_kept(connection: apsw.Connection, cid: bytes) -> bool:
-    """Whether a pin holds the block, or a height or a chat message names it."""
+    """Whether a pin holds the block, or a chat message names it."""
     return bool(connection.execute(_IS_KEPT, (cid,)).get)

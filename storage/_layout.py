@@ -1,15 +1,20 @@
-"""The core's tables in the index. `storage._versions` says how to change them.
+"""The tables of `index.db`. `storage._versions` says how to change them."""
 
-Features declare their own tables; see `storage.tables`.
-"""
-
-from typing import Final
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any, Final
 
 import apsw
 
+from outcry.storage._chain import EARLIER_IDS_TABLE
 from outcry.storage._holds import PIN_TABLES, PIN_TOTALS
+from outcry.storage._splitting import split
 from outcry.storage._versions import RELEASE_TABLE, Layout, Migration, name_release
 from outcry.storage.blockstore import BLOCK_TABLES
+from outcry.storage.medium import Medium
+from outcry.storage.segments.files import SEGMENT_TABLES
+from outcry.storage.tables import Table
 
 _GIVEN_TABLE: Final = """
 CREATE TABLE given(
@@ -34,18 +39,14 @@ CREATE TABLE own_withdrawals(
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX withdrawals_by_size ON withdrawals(account, token, units, rollup, leaf);
 """
-_ACTIVITY_INDEXES: Final = """
-CREATE INDEX orders_waiting ON orders(account, position) WHERE status = 'waiting';
-CREATE INDEX private_trades_of_owner_in_market ON private_trades(owner, market, position);
-CREATE INDEX private_trades_of_taker_in_market ON private_trades(taker, market, position);
-"""
 _TABLES: Final = (
     BLOCK_TABLES
     + PIN_TABLES
     + PIN_TOTALS
     + RELEASE_TABLE
     + _GIVEN_TABLE
-    + _DETAILS_TABLES
+    + SEGMENT_TABLES
+    + EARLIER_IDS_TABLE
     + """
 CREATE TABLE network(id BLOB NOT NULL) STRICT;
 CREATE TABLE marks(name TEXT PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
@@ -55,66 +56,6 @@ CREATE TABLE heights(
     time_ms INTEGER NOT NULL, root BLOB NOT NULL
 ) STRICT;
 CREATE INDEX heights_of_batch ON heights(batch);
-
-CREATE TABLE orders(
-    position INTEGER PRIMARY KEY, market INTEGER NOT NULL, id INTEGER NOT NULL,
-    account BLOB NOT NULL, side INTEGER NOT NULL, price INTEGER NOT NULL, size INTEGER NOT NULL,
-    filled INTEGER NOT NULL, status TEXT NOT NULL, client_id TEXT NOT NULL,
-    source BLOB NOT NULL, height INTEGER NOT NULL, ended INTEGER NOT NULL,
-    UNIQUE(market, id), CHECK(filled BETWEEN 0 AND size)
-) STRICT;
-CREATE INDEX orders_of_account ON orders(account, position);
-CREATE INDEX orders_open ON orders(account, position) WHERE status = 'open';
-
-CREATE TABLE trades(
-    market INTEGER NOT NULL, number INTEGER NOT NULL, time_ms INTEGER NOT NULL,
-    height INTEGER NOT NULL, price INTEGER NOT NULL, size INTEGER NOT NULL, side INTEGER NOT NULL,
-    maker_account BLOB NOT NULL, taker_account BLOB NOT NULL,
-    maker_order INTEGER NOT NULL, taker_order INTEGER NOT NULL,
-    maker_fee INTEGER NOT NULL, taker_fee INTEGER NOT NULL,
-    PRIMARY KEY(market, number)
-) STRICT, WITHOUT ROWID;
-CREATE INDEX trades_of_maker ON trades(maker_account, market, number);
-CREATE INDEX trades_of_taker ON trades(taker_account, market, number);
-
-CREATE TABLE private_trades(
-    position INTEGER PRIMARY KEY, offer INTEGER NOT NULL, market INTEGER NOT NULL,
-    time_ms INTEGER NOT NULL, height INTEGER NOT NULL, price INTEGER NOT NULL,
-    size INTEGER NOT NULL, side INTEGER NOT NULL, owner BLOB NOT NULL, taker BLOB NOT NULL
-) STRICT;
-CREATE INDEX private_trades_of_owner ON private_trades(owner, position);
-CREATE INDEX private_trades_of_taker ON private_trades(taker, position);
-
-CREATE TABLE candles(
-    market INTEGER NOT NULL, interval_ms INTEGER NOT NULL, start_ms INTEGER NOT NULL,
-    open INTEGER NOT NULL, high INTEGER NOT NULL, low INTEGER NOT NULL, close INTEGER NOT NULL,
-    volume INTEGER NOT NULL, notional INTEGER NOT NULL, trades INTEGER NOT NULL,
-    PRIMARY KEY(market, interval_ms, start_ms)
-) STRICT, WITHOUT ROWID;
-
-CREATE TABLE opening_balances(
-    day_ms INTEGER NOT NULL, account BLOB NOT NULL, token INTEGER NOT NULL,
-    units INTEGER NOT NULL, PRIMARY KEY(day_ms, account, token)
-) STRICT, WITHOUT ROWID;
-CREATE TABLE flows(
-    day_ms INTEGER NOT NULL, account BLOB NOT NULL, token INTEGER NOT NULL,
-    net INTEGER NOT NULL, peak INTEGER NOT NULL, height INTEGER NOT NULL,
-    PRIMARY KEY(day_ms, account, token)
-) STRICT, WITHOUT ROWID;
-
-CREATE TABLE transactions(
-    source BLOB PRIMARY KEY, height INTEGER NOT NULL, position INTEGER NOT NULL,
-    status TEXT NOT NULL, code TEXT NOT NULL, ended INTEGER NOT NULL
-) STRICT, WITHOUT ROWID;
-CREATE INDEX transactions_at ON transactions(height, position);
-CREATE TABLE repeated(
-    height INTEGER NOT NULL, position INTEGER NOT NULL, source BLOB NOT NULL,
-    PRIMARY KEY(height, position)
-) STRICT, WITHOUT ROWID;
-CREATE TABLE rejections(
-    source BLOB NOT NULL, action INTEGER NOT NULL, code TEXT NOT NULL, client_id TEXT NOT NULL,
-    PRIMARY KEY(source, action)
-) STRICT, WITHOUT ROWID;
 
 CREATE TABLE keys(
     position INTEGER PRIMARY KEY, account BLOB NOT NULL, key BLOB NOT NULL,
@@ -152,7 +93,6 @@ CREATE TABLE chat(
 CREATE INDEX chat_of_room ON chat(room, position);
 """
     + _CLAIM_TABLES
-    + _ACTIVITY_INDEXES
 )
 
 
@@ -175,17 +115,13 @@ def _index_claims(connection: apsw.Connection) -> None:
     )
 
 
-def _index_activity(connection: apsw.Connection) -> None:
-    """Waiting orders and the fills in a market are found in a history of any length."""
-    connection.execute(_ACTIVITY_INDEXES)
-
-
 def _total_pins(connection: apsw.Connection) -> None:
     """A file is stored as quickly among any number of others."""
     connection.execute(PIN_TOTALS)
 
 
 PRUNABLE: Final = 19  # the oldest layout that has all core tables that pruning uses
+_SPLIT: Final = Migration("0.4.0", None)  # `bound` says how
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -196,18 +132,27 @@ LAYOUT: Final = Layout(
         Migration("0.2.0", _note_details),
         Migration("0.2.0", None),
         Migration("0.3.0", _index_claims),
-        Migration("0.3.0", _index_activity),
+        Migration("0.3.0", None),
         Migration("0.3.0", None),
         Migration("0.3.0", _total_pins),
         Migration("0.3.0", None),
         Migration("0.3.0", None),
         Migration("0.3.0", None),
         Migration("0.3.0", None),
+        _SPLIT,
     ),
     readable=11,
-    declared={
-        "orders_of_account_in_market": (
-            "CREATE INDEX orders_of_account_in_market ON orders(account, market, position)"
-        ),
-    },
 )
+
+
+def bound(layout: Layout, path: Path, tables: Sequence[Table[Any]], medium: Medium) -> Layout:
+    """Return the layout for the index at `path`, with the migration that writes further files."""
+
+    def split_files(connection: apsw.Connection) -> None:
+        """Blocks move into segments, and the history into a database of its own."""
+        split(connection, path, tables, medium)
+
+    step = replace(_SPLIT, change=split_files)
+    return replace(
+        layout, migrations=tuple(step if one is _SPLIT else one for one in layout.migrations)
+    )

@@ -6,6 +6,8 @@ from outcry.storage._database import Readers
 from outcry.storage.faults import QueryInvalid
 
 QUERY_ROWS_MAX: Final = 1_000  # a larger limit: QueryInvalid
+QUERY_MS_MAX: Final = 2_000  # a query that takes longer: QueryTooSlow
+QUERY_READERS: Final = 4  # queries that run at once; more wait
 INTEGER_MAX: Final = 2**63 - 1
 
 Row = TypeVar("Row", bound=NamedTuple)

@@ -31,7 +31,7 @@ class Migration:
 
     release    the oldest Outcry that opens what comes out
     change     makes the step; the first line of its docstring says what is different then.
-               None if the step only added tables that are now declared
+               None if the step only added tables or indexes that are now declared, or gone
     """
 
     release: str

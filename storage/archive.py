@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import BinaryIO, Final, Self
 
 from outcry.primitives.codec import Oversized
-from outcry.primitives.ipfs import dagcbor, varint
+from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import CID_BYTES, is_cid, matches, split_cid
 from outcry.primitives.ipfs.dagcbor import Link, NotDagCbor
 from outcry.primitives.runtime.closing import Closing
@@ -28,6 +28,7 @@ from outcry.storage.blockstore import BLOCK_BYTES_MAX, Blockstore
 from outcry.storage.faults import ArchiveInvalid, BlockMissing, QueryInvalid
 from outcry.storage.ipfs.dag import WALK_BLOCKS_MAX, put_all, walk
 from outcry.storage.queries import QUERY_ROWS_MAX
+from outcry.storage.segments import entries
 from outcry.storage.view import IndexView
 
 ARCHIVE_HEIGHTS_MAX: Final = 100_000  # more in one export: QueryInvalid
@@ -91,11 +92,10 @@ def write_archive(
     file: BinaryIO, root: bytes, blocks: Iterable[tuple[bytes, bytes]]
 ) -> tuple[int, int]:
     """Write (cid, bytes) pairs as a CARv1 file; returns how many blocks and bytes."""
-    header = dagcbor.encode({"roots": [Link(root)], "version": 1})
-    size = file.write(varint.encode(len(header)) + header)
+    size = file.write(entries.header(root))
     count = 0
     for cid, data in blocks:
-        size += file.write(varint.encode(len(cid) + len(data)) + cid + data)
+        size += file.write(entries.section(cid, data))
         count += 1
     return count, size
 

@@ -19,6 +19,7 @@ from outcry.storage import _holds
 from outcry.storage._database import Writer
 from outcry.storage._steps import Freed
 from outcry.storage.faults import BlockDamaged, BlockMismatch, BlockOversized
+from outcry.storage.segments.files import Segments
 
 BLOCK_BYTES_MAX: Final = 8_388_608  # larger: BlockOversized; a batch of 256 large envelopes fits
 PUT_BLOCKS_MAX: Final = 4_096  # more at once: put in several transactions of this many
@@ -28,6 +29,10 @@ BLOCK_TABLES: Final = """
 CREATE TABLE blocks(cid BLOB NOT NULL UNIQUE, data BLOB NOT NULL) STRICT;
 CREATE TABLE totals(name TEXT PRIMARY KEY, value INTEGER NOT NULL) STRICT, WITHOUT ROWID;
 INSERT INTO totals VALUES('blocks', 0), ('bytes', 0);
+"""
+CIDS_AFTER: Final = """
+SELECT cid FROM blocks WHERE cid > ?1 UNION SELECT block FROM heights WHERE block > ?1
+UNION SELECT batch FROM heights WHERE batch > ?1 ORDER BY 1 LIMIT ?2
 """
 
 
@@ -74,7 +79,7 @@ class Blockstore(Protocol):
         """Whether `get` would find it."""
 
     def delete(self, cids: Iterable[bytes]) -> None:
-        """Forget these, even if they are still referenced; unknown ones are passed over."""
+        """Forget these, even if they are pinned. The chain's and unknown ones are skipped."""
 
     def iterate(self) -> Iterator[bytes]:
         """The CIDs of all blocks in ascending order; those put meanwhile may be missing."""
@@ -91,9 +96,10 @@ class Reading(Protocol):
 
 
 class StoredBlocks:
-    """The reading half of `SqliteBlockstore`."""
+    """The reading half of `SqliteBlockstore`. It finds the chain's blocks in `segments`."""
 
-    def __init__(self, readers: Reading) -> None:
+    def __init__(self, readers: Reading, segments: Segments | None = None) -> None:
+        self._segments = segments
         self._readers = readers
         self._puts = 0
         self._gets = 0
@@ -111,19 +117,25 @@ class StoredBlocks:
         found = {}
         with self._readers.reading() as connection:
             for cid in cids:
-                data = connection.execute("SELECT data FROM blocks WHERE cid = ?", (cid,)).get
-                if data is not None:
-                    found[cid] = bytes(data)
+                if (data := self._read(connection, cid)) is not None:
+                    found[cid] = data
         self._gets += len(cids)
         self._misses += len(cids) - len(found)
-        for cid, data in found.items():
-            if not matches(cid, data):
-                raise BlockDamaged(cid)
         return found
+
+    def _read(self, connection: apsw.Connection, cid: bytes) -> bytes | None:
+        data: bytes | None = connection.execute("SELECT data FROM blocks WHERE cid = ?", (cid,)).get
+        if data is None:
+            return self._segments.get(connection, cid) if self._segments else None
+        if not matches(cid, data):
+            raise BlockDamaged(cid)
+        return data
 
     def has(self, cid: bytes) -> bool:
         """See `Blockstore.has`."""
         with self._readers.reading() as connection:
+            if self._segments and self._segments.has(connection, cid):
+                return True
             return connection.execute("SELECT 1 FROM blocks WHERE cid = ?", (cid,)).get is not None
 
     def iterate(self) -> Iterator[bytes]:
@@ -131,9 +143,7 @@ class StoredBlocks:
         last = b""
         while True:
             with self._readers.reading() as connection:
-                page: list[Any] = connection.execute(
-                    "SELECT cid FROM blocks WHERE cid > ? ORDER BY cid LIMIT ?", (last, _PAGE_ROWS)
-                ).fetchall()
+                page: list[Any] = connection.execute(CIDS_AFTER, (last, _PAGE_ROWS)).fetchall()
             if not page:
                 return
             for (cid,) in page:
@@ -146,7 +156,11 @@ class StoredBlocks:
             rows: list[Any] = connection.execute("SELECT name, value FROM totals").fetchall()
         totals: dict[str, int] = dict(rows)
         return BlockstoreStatistics(
-            totals["blocks"], totals["bytes"], self._puts, self._gets, self._misses
+            totals["blocks"] + totals.get("segment_blocks", 0),
+            totals["bytes"] + totals.get("segment_block_bytes", 0),
+            self._puts,
+            self._gets,
+            self._misses,
         )
 
 
@@ -163,8 +177,9 @@ class SqliteBlockstore(StoredBlocks):
         readers: Reading,
         pinned_bytes_max: int = _holds.PINNED_BYTES_MAX,
         pin: int = _holds.LOOSE,
+        segments: Segments | None = None,
     ) -> None:
-        super().__init__(readers)
+        super().__init__(readers, segments)
         self._writer = writer
         self._pinned_bytes_max = pinned_bytes_max
         self._pin = pin
@@ -181,6 +196,9 @@ class SqliteBlockstore(StoredBlocks):
             with self._writer.transaction() as connection:
                 write_blocks(connection, part)
                 _holds.hold(connection, self._pin, part, self._pinned_bytes_max)
+                if self._segments:
+                    for cid, data in part:
+                        self._segments.mend(connection, cid, data)
         self._puts += len(blocks)
 
     def delete(self, cids: Iterable[bytes]) -> None:

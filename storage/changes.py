@@ -18,7 +18,7 @@ import apsw
 from outcry.primitives.ipfs.cid import CID_BYTES
 from outcry.storage._database import Writer
 from outcry.storage._steps import Freed, in_steps
-from outcry.storage.blockstore import Reading
+from outcry.storage.blockstore import CIDS_AFTER, Reading
 
 _KEEPER: Final = "changes.keeper"  # the mark that says who is followed
 _PAGE_ROWS: Final = 1_000  # listed between two looks at the clock
@@ -37,14 +37,22 @@ CREATE TRIGGER IF NOT EXISTS block_went AFTER DELETE ON blocks
 DELETE FROM changes;
 DELETE FROM groups;
 """
+_FOLLOW_HEIGHTS: Final = """
+CREATE TRIGGER IF NOT EXISTS height_came AFTER INSERT ON heights
+    BEGIN INSERT INTO changes(cid) VALUES(new.batch), (new.block); END;
+CREATE TRIGGER IF NOT EXISTS height_went AFTER DELETE ON heights
+    BEGIN INSERT INTO changes(cid) VALUES(old.block), (old.batch); END;
+"""
 _END: Final = """
+DROP TRIGGER IF EXISTS height_came;
+DROP TRIGGER IF EXISTS height_went;
 DROP TRIGGER IF EXISTS block_came;
 DROP TRIGGER IF EXISTS block_mended;
 DROP TRIGGER IF EXISTS block_went;
 DROP TABLE IF EXISTS changes;
 DROP TABLE IF EXISTS groups;
 """
-_BLOCKS: Final = "SELECT value FROM totals WHERE name = 'blocks'"
+_BLOCKS: Final = "SELECT sum(value) FROM totals WHERE name IN ('blocks', 'segment_blocks')"
 # Positions have hardly any gaps, and counting would read the whole list.
 _LENGTH: Final = """
 SELECT coalesce((SELECT max(position) FROM changes) - (SELECT min(position) FROM changes) + 1, 0)
@@ -132,6 +140,12 @@ class Changes:
                 _note(connection, [known[root][at : at + CID_BYTES] for at in starts])
 
 
+def follow_heights(connection: apsw.Connection) -> None:
+    """Let a change log from before the segments note their blocks, too."""
+    if connection.table_exists("main", "changes"):
+        connection.execute(_FOLLOW_HEIGHTS)
+
+
 def _note(connection: apsw.Connection, cids: Sequence[bytes]) -> None:
     connection.executemany("INSERT INTO changes(cid) VALUES(?)", ((cid,) for cid in cids))
 
@@ -141,12 +155,10 @@ def _follow(connection: apsw.Connection, keeper: str) -> Iterator[Freed]:
     if mark == keeper.encode():
         return
     connection.execute("DELETE FROM marks WHERE name = ?", (_KEEPER,))
-    connection.execute(_BEGIN)
+    connection.execute(_BEGIN + _FOLLOW_HEIGHTS)
     last = b""
     while True:
-        page: list[Any] = connection.execute(
-            "SELECT cid FROM blocks WHERE cid > ? ORDER BY cid LIMIT ?", (last, _PAGE_ROWS)
-        ).fetchall()
+        page: list[Any] = connection.execute(CIDS_AFTER, (last, _PAGE_ROWS)).fetchall()
         if not page:
             break
         last = page[-1][0]

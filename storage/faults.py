@@ -272,6 +272,25 @@ class PagesDamaged(StorageFault, code="E639"):
         )
 
 
+class SegmentDamaged(StorageFault, code="E603"):
+    """The rows of a block in a segment file are damaged or missing."""
+
+    def __init__(self, path: Path, height: int) -> None:
+        super().__init__(
+            f"{path} is damaged at height {height}; check the disk, and run outcry storage verify"
+        )
+
+
+class HistoryMismatch(StorageFault, code="E604"):
+    """The history's database does not continue with the node's stored blocks."""
+
+    def __init__(self, what: str) -> None:
+        super().__init__(
+            f"the history does not fit this node's blocks ({what}); restore it from a backup, or "
+            "stop the node, move index.db* away, and start the node again"
+        )
+
+
 class IndexContradiction(StorageFault, code="E624"):
     """New data contradicts the node's database `index.db`."""
 
@@ -442,3 +461,12 @@ class SnapshotMalformed(RemoteFault, code="E655"):
     """A snapshot of the network's state is damaged or mixed with another."""
 
     advice = "no action is needed"
+
+
+class HistoryBehind(QueriesBusy, code="E605"):
+    """The node's history lacks the newest blocks for the moment. Trading is not affected."""
+
+    def __init__(self, why: str) -> None:
+        RemoteFault.__init__(
+            self, f"this node's history is not up to date ({why}); ask again, or ask another node"
+        )

@@ -1,76 +1,84 @@
-"""The index: blocks, what they did, and what traders ask about, in one SQLite database.
+"""The index: blocks, what they did, and what traders ask about.
 
     index = Index.open(path, network)
     index.record_block(ChainRecord(BlockRow(height, cid, batch, time_ms, root), blocks=...))
     index.trades(market, limit=100)
 
-A committed block is recorded whole: after any crash the newest recorded height is there with all
-its rows, and nothing of the next one is. If the machine loses power, the blocks of about the last
-second are absent: the node executes them again, from its journal or its peers. The index is a copy
-of what blocks say; who loses it builds it again from peers.
+It consists of three parts, whose names begin alike:
+
+    index.db-segments/    the log: blocks, batches and their rows; see `storage.segments`
+    index.db              the log's offsets, rollup blocks, withdrawals, keys, pins and chat
+    index.db-history      orders, trades and the tables of features; see `storage.history`
+
+A block is recorded whole and durably, with one flush of its segment. The index is a copy of what
+blocks say; who loses it builds it again from peers.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import ExitStack
-from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any, Final, Self
 
 from outcry.primitives.runtime.locking import Lock
-from outcry.storage._carrying import carry_over
+from outcry.storage._carrying import carry_candles, carry_over
+from outcry.storage._chain import prune_heights, unrecorded, write_records
 from outcry.storage._database import (
+    FILE_BYTES_MAX,
     LOG_KEPT_BYTES_MAX,
-    PAGE_BYTES,
     CommitTimes,
     Readers,
     Writer,
     WriterReads,
 )
 from outcry.storage._holds import PINNED_BYTES_MAX
-from outcry.storage._layout import LAYOUT, PRUNABLE
+from outcry.storage._layout import LAYOUT, PRUNABLE, bound
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage._versions import Progress, establish, silent, version_of
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
 from outcry.storage.changes import Changes
 from outcry.storage.faults import IndexContradiction, IndexDamaged, IndexInUse, IndexMismatch
 from outcry.storage.history._declared import DeclaredTables
-from outcry.storage.history._pruning import prune
-from outcry.storage.history._recording import unrecorded, write_records
+from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.history.queries import HistoryQueries
+from outcry.storage.history.store import History
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
-from outcry.storage.rows import BlockRow, ChainRecord, ChatRow
+from outcry.storage.rows import ChainRecord, ChatRow
+from outcry.storage.segments.entries import Entry, RecordCodec
 from outcry.storage.tables import Table
 from outcry.storage.view import IndexView, open_readers
 
-INDEX_BYTES_MAX: Final = (2**32 - 2) * PAGE_BYTES  # the most that SQLite can address
-UNFLUSHED_MS_MAX: Final = 1_000  # of block time that a loss of power may take away, and
-UNFLUSHED_BLOCKS_MAX: Final = 32  # so many blocks; validators have their envelopes for longer
+INDEX_BYTES_MAX: Final = FILE_BYTES_MAX
 PENDING_BYTES_MAX: Final = LOG_KEPT_BYTES_MAX  # of new pages wait in the log before the file grows
 CACHE_KB: Final = 16_384  # of pages that the writer keeps in memory
 
 
-class Index(IndexView):
-    """The database of one node: one writer at a time, readers that never wait for it."""
+class Index(IndexView, HistoryQueries):
+    """The storage of one node: one writer at a time, readers that never wait for it."""
 
     def __init__(
         self,
         writer: Writer,
         lock: Lock,
-        readers: Readers,
-        block_readers: Readers,
+        readers: tuple[Readers, Readers],
+        network: bytes,
+        tables: Sequence[Table[Any]],
         pinned_bytes_max: int,
-        declared: DeclaredTables,
+        medium: Medium,
     ) -> None:
         """Use `Index.open`."""
-        super().__init__(readers, block_readers, pinned_bytes_max)
-        self.path = writer.path
+        super().__init__(writer.path, *readers, pinned_bytes_max, medium)
         self._writer = writer
         self._lock = lock
-        self._declared = declared
-        self._flushed: BlockRow | None = None
-        self.blocks: SqliteBlockstore = SqliteBlockstore(writer, block_readers, pinned_bytes_max)
-        self.pins: Pins = Pins(writer, block_readers, pinned_bytes_max)
-        self.changes = Changes(writer, block_readers)
+        self._codec = RecordCodec(tables)
+        store = writer, self._block_readers, pinned_bytes_max
+        self.blocks: SqliteBlockstore = SqliteBlockstore(*store, segments=self._segments)
+        self.pins: Pins = Pins(*store, self._segments)
+        self.changes = Changes(writer, self._block_readers)
+        if self._segments is not None:
+            self._recover()
+        self.history = History(self, network, partial(HistoryDatabase, self.path, tables, medium))
 
     @classmethod
     def open(
@@ -92,30 +100,25 @@ class Index(IndexView):
         Errors: `IndexInUse`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
             `SchemaUnreleased`, `MigrationRefused`, `TableMismatch`, `DiskFull`, `StorageUnusable`.
         """
-        declared = DeclaredTables(tables)
-        layout = replace(LAYOUT, declared={**LAYOUT.declared, **declared.schema})
-        lock = medium.lock(path, IndexInUse)
-        writer: Writer | None = None
-        try:
+        DeclaredTables(tables)  # a mistake in them shows now, although the history opens later
+        with ExitStack() as undo:
+            lock = medium.lock(path, IndexInUse)
+            undo.callback(lock.release)
             alone = not medium.has_shared_memory
             writer = Writer(path, IndexDamaged, bytes_max, alone=alone, medium=medium)
+            undo.callback(writer.abandon)
+            layout = bound(LAYOUT, path, tables, medium)
             establish(writer, layout, lambda: _newest(writer, network), progress)
             _bind_network(writer, network)
             with writer.reading() as connection:
                 connection.pragma("cache_size", -CACHE_KB)
                 connection.pragma("temp_store", "MEMORY")  # for the undo logs of bulk statements
-            readers: Readers
-            block_readers: Readers
-            if alone:
-                readers = block_readers = WriterReads(writer)
-            else:
-                readers, block_readers = open_readers(path)
-        except BaseException:
-            if writer is not None:
-                writer.abandon()
-            lock.release()
-            raise
-        return cls(writer, lock, readers, block_readers, pinned_bytes_max, declared)
+            readers = (WriterReads(writer), WriterReads(writer)) if alone else open_readers(path)
+            for pool in readers:
+                undo.callback(pool.close)
+            opened = cls(writer, lock, readers, network, tables, pinned_bytes_max, medium)
+            undo.pop_all()
+        return opened
 
     @classmethod
     def open_for_pruning(cls, path: Path, network: bytes, tables: Sequence[Table[Any]]) -> Self:
@@ -132,15 +135,17 @@ class Index(IndexView):
             undo.callback(writer.abandon)
             with writer.reading() as connection:
                 if (version_of(connection, path, LAYOUT, IndexDamaged) or 0) < PRUNABLE:
-                    establish(writer, LAYOUT, lambda: _newest(writer, network))
+                    establish(
+                        writer, bound(LAYOUT, path, tables, FILES), lambda: _newest(writer, network)
+                    )
                 connection.pragma("cache_size", -CACHE_KB)
                 connection.wal_checkpoint()
                 connection.wal_autocheckpoint(1)
-                stored = [table for table in tables if connection.table_exists("main", table.name)]
             _bind_network(writer, network)
+            readers = WriterReads(writer), WriterReads(writer)
+            opened = cls(writer, lock, readers, network, tables, PINNED_BYTES_MAX, FILES)
             undo.pop_all()
-        readers = WriterReads(writer)
-        return cls(writer, lock, readers, readers, PINNED_BYTES_MAX, DeclaredTables(stored))
+        return opened
 
     def record_block(self, record: ChainRecord) -> bool:
         """Keep a committed block and all that it did, durably; False if it was there already.
@@ -150,35 +155,42 @@ class Index(IndexView):
             `StorageUnusable`: nothing of it is kept.
         """
         verify_blocks(record.blocks)
-        with self._writer.transaction() as connection:
-            if not unrecorded(connection, [record]):
+        return self.record_executed([record])
+
+    def record_executed(self, records: Sequence[ChainRecord]) -> bool:
+        """Keep blocks that this node has just executed, with one flush for all of them.
+
+        As `record_block`, but their CIDs are believed.
+        Errors: `IndexContradiction`, `DiskFull`, `StorageUnusable`.
+        """
+        with self._writer.reading() as connection:  # no other thread writes meanwhile
+            if not (new := unrecorded(connection, records)):
                 return False
-            write_records(connection, [record], self._declared)
-        self._flushed = record.block
+            entries = [self._codec.encode(record) for record in new]
+            if not self.segments.has_room(connection):
+                with self._writer.transaction():
+                    self.segments.begin(connection, new[0].block.height, entries[0])
+            self.history.expect(new)
+            self._append(new, entries)
+            for record in new:
+                self.history.recent.add(record)
         return True
 
-    def record_executed(self, records: Sequence[ChainRecord]) -> None:
-        """Keep blocks that this node has just executed, in one transaction.
+    def _append(self, records: Sequence[ChainRecord], entries: Sequence[Entry]) -> None:
+        with self._writer.transaction(is_flushed=False) as connection:
+            write_records(connection, records)
+            self.segments.append(connection, entries)
 
-        As `record_block`, but it waits for the disk only if a loss of power would take away more
-        than the newest blocks with their orders: see `UNFLUSHED_MS_MAX`. Their CIDs are believed.
-        Errors: `IndexContradiction`, `DiskFull`, `StorageUnusable`: nothing of them is kept.
+    def _recover(self) -> None:
+        """Record the blocks that only the newest segment has, after a crash or a power cut.
+
+        They are written once more, because their flush may be what has failed.
         """
-        is_flushed = self._has_to_last(records)
-        with self._writer.transaction(is_flushed=is_flushed) as connection:
-            write_records(connection, unrecorded(connection, records), self._declared)
-        if is_flushed:
-            self._flushed = records[-1].block
-
-    def _has_to_last(self, records: Sequence[ChainRecord]) -> bool:
-        """Whether somebody builds on these for good, or much was not flushed before."""
-        flushed, newest = self._flushed, records[-1].block
-        return (
-            flushed is None
-            or newest.time_ms - flushed.time_ms >= UNFLUSHED_MS_MAX
-            or newest.height - flushed.height >= UNFLUSHED_BLOCKS_MAX
-            or any(record.rollups or record.marks for record in records)
-        )
+        with self._writer.reading() as connection:
+            found = self.segments.unlocated(connection)
+        if found:
+            records = [self._codec.decode(rows) for rows, _ in found]
+            self._append(records, [entry for _, entry in found])
 
     def sign_rollup(self, number: int, absent: int, signature: bytes) -> None:
         """Keep the signature of a rollup block by all its signers but the `absent` ones, a mask.
@@ -213,8 +225,8 @@ class Index(IndexView):
     ) -> None:
         """Keep new messages with their blocks, show waiting ones, and forget dropped ones.
 
-        All or nothing, and durable with the next block of the chain: other nodes have what a loss
-        of power takes away. A dropped message's block is deleted too, unless it is pinned.
+        All or nothing, but not flushed: other nodes have what a loss of power takes away.
+        A dropped message's block is deleted too, unless it is pinned.
         Errors: `BlockMismatch`, `BlockOversized`, `DiskFull`, `StorageUnusable`.
         """
         verify_blocks(blocks)
@@ -239,10 +251,26 @@ class Index(IndexView):
         """Remove what was over before height `below`, step by step; what each step freed.
 
         `restartable_at` is the height of a snapshot from which the owner can start again: it and
-        all that is newer stay, whatever `below` says. `storage.history._pruning` says what stays besides.
+        all that is newer stay, whatever `below` says. See `storage.history`.
         """
-        below, tables = min(below, restartable_at), self._declared.tables
-        return in_steps(self._writer, lambda connection: prune(connection, below, tables))
+        below = min(below, restartable_at)
+        if self._segments is not None:
+            yield from self.history.prune("short", below)
+            yield from self.history.prune("long", below)
+        yield from self.prune_blocks(below)
+
+    def prune_blocks(self, below: int) -> Iterator[Freed]:
+        """Remove the blocks before height `below`, step by step, and keep their history.
+
+        Errors: those of `History.secure`, because no block is removed before it is indexed.
+        """
+        if self._segments is not None:
+            self.history.secure(below - 1)
+        yield from in_steps(
+            self._writer, partial(prune_heights, segments=self._segments, below=below)
+        )
+        if self._segments is not None:
+            yield from in_steps(self._writer, self._segments.remove_unused)
 
     def carry_over(self, old: "Index") -> None:
         """Copy the pins, chat messages and candles of `old` into this new index.
@@ -253,6 +281,9 @@ class Index(IndexView):
         with old._writer.reading() as source:
             for _ in in_steps(self._writer, lambda target: carry_over(source, target)):
                 pass
+        with old.history.current().writer.reading() as source:
+            for _ in self.history.in_steps(lambda target: carry_candles(source, target)):
+                pass
 
     def shrink(self) -> None:
         """Give the file's free space back to the disk; takes a while, and writers wait.
@@ -260,13 +291,10 @@ class Index(IndexView):
         Meanwhile the disk must have room for all that is kept once more.
         Errors: `DiskFull`, `StorageUnusable`; then nothing has changed.
         """
-        with self._writer.reading() as connection:
-            connection.pragma("temp_store", "FILE")  # the copy may not fit into memory
-            try:
-                connection.execute("VACUUM")
-            finally:
-                connection.pragma("temp_store", "MEMORY")
-            connection.pragma("wal_checkpoint(TRUNCATE)")
+        self._writer.shrink()
+        if self._segments is not None:
+            with self.history.writing() as database:
+                database.writer.shrink()
 
     def check(self) -> None:
         """Read the whole file; takes a while, and writers wait.
@@ -274,12 +302,14 @@ class Index(IndexView):
         Errors: `IndexDamaged`.
         """
         self._writer.check()
+        self.history.database.writer.check()
 
     def _times(self) -> CommitTimes:
         return self._writer.times()
 
     def close(self) -> None:
         """Close the file after the reads that still run."""
+        self.history.close()
         super().close()
         self._writer.close()
         self._lock.release()

@@ -22,8 +22,25 @@ PREPARED_ITEMS_MAX = 256  # statements of a connection; older ones are prepared 
 InUse = Callable[[Path, str], LocalFault]
 
 
+class File(Protocol):
+    """An open file. Errors of every method: OSError, or those of SQLite."""
+
+    def read(self, offset: int, size: int) -> bytes:
+        """Return so many bytes, or those up to the end."""
+
+    def write(self, offset: int, data: bytes) -> None: ...
+
+    def size(self) -> int: ...
+
+    def truncate(self, size: int) -> None: ...
+
+    def sync(self) -> None: ...
+
+    def close(self) -> None: ...
+
+
 class Medium(Protocol):
-    """The file system operations that databases need."""
+    """The file system operations that databases and segments need."""
 
     @property
     def has_shared_memory(self) -> bool:
@@ -36,6 +53,12 @@ class Medium(Protocol):
 
         Errors: those of SQLite, `StorageUnusable`.
         """
+
+    def open_file(self, path: Path, *, is_writable: bool) -> File:
+        """Open a file. A writable one is created if necessary, with its folder. Errors: OSError."""
+
+    def remove(self, path: Path) -> None:
+        """Delete a file durably, if it exists. Errors: OSError."""
 
     def sync_directory(self, path: Path) -> None:
         """Make new and removed names in the directory `path` durable."""
@@ -56,11 +79,47 @@ class Files:
         _flush_log(path)
         return apsw.Connection(str(path), statementcachesize=PREPARED_ITEMS_MAX)
 
+    def open_file(self, path: Path, *, is_writable: bool) -> File:
+        flags = os.O_RDWR | os.O_CREAT if is_writable else os.O_RDONLY
+        if is_writable and not path.exists():
+            path.parent.mkdir(exist_ok=True)
+        return _OpenFile(os.open(path, flags, 0o644))
+
+    def remove(self, path: Path) -> None:
+        with suppress(FileNotFoundError):
+            path.unlink()
+            sync_directory(path.parent)
+
     def sync_directory(self, path: Path) -> None:
         sync_directory(path)
 
     def lock(self, path: Path, in_use: InUse) -> Lock:
         return FileLock(path, in_use)
+
+
+class _OpenFile:
+    def __init__(self, descriptor: int) -> None:
+        self._descriptor = descriptor
+
+    def read(self, offset: int, size: int) -> bytes:
+        return os.pread(self._descriptor, size, offset)
+
+    def write(self, offset: int, data: bytes) -> None:
+        written = 0
+        while written < len(data):
+            written += os.pwrite(self._descriptor, data[written:], offset + written)
+
+    def size(self) -> int:
+        return os.fstat(self._descriptor).st_size
+
+    def truncate(self, size: int) -> None:
+        os.ftruncate(self._descriptor, size)
+
+    def sync(self) -> None:
+        os.fsync(self._descriptor)
+
+    def close(self) -> None:
+        os.close(self._descriptor)
 
 
 def _flush_log(path: Path) -> None:

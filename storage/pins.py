@@ -7,8 +7,8 @@
     for freed in index.pins.collect():         # short transactions: others go on writing
         ...
 
-A block may be held by several pins, and goes with the last of them. A height that is recorded
-and a chat message keep theirs as well, without a pin. Dying in the middle of anything here
+A block may be held by several pins, and goes with the last of them. A chat message keeps its
+block without a pin, and the chain is in segments. Dying in the middle of anything here
 leaves blocks that the next `collect` removes, never a name for half a graph.
 
 A block that is being written is held by a draft, because nothing leads to it before the root is
@@ -22,16 +22,16 @@ from typing import Any, Final
 
 import apsw
 
-from outcry.primitives.ipfs.cid import matches
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.text.human_text import is_harmless
 from outcry.storage import _holds
 from outcry.storage._database import Writer
 from outcry.storage._holds import FOUND, LOOSE, NAMELESS, REACHED, WRITTEN
 from outcry.storage._steps import Freed, in_steps
-from outcry.storage.blockstore import Reading, SqliteBlockstore, release_block
-from outcry.storage.faults import BlockDamaged, BlockMissing, PinUnknown, QueryInvalid
+from outcry.storage.blockstore import Reading, SqliteBlockstore, release_block, write_blocks
+from outcry.storage.faults import BlockMissing, PinUnknown, QueryInvalid
 from outcry.storage.ipfs.dag import links
+from outcry.storage.segments.files import Segments
 
 PIN_NAME_CHARACTERS_MAX: Final = 200  # a longer name, or none: QueryInvalid
 PINS_ITEMS_MAX: Final = 1_000_000  # more names: QueryInvalid
@@ -116,10 +116,13 @@ class KnownPins:
 class Pins(KnownPins):
     """The pins of one index. Threads may share it; one process has an index open for writing."""
 
-    def __init__(self, writer: Writer, readers: Reading, bytes_max: int) -> None:
+    def __init__(
+        self, writer: Writer, readers: Reading, bytes_max: int, segments: Segments | None
+    ) -> None:
         """All pins together hold at most `bytes_max`, loose blocks included."""
         super().__init__(readers, bytes_max)
         self._writer = writer
+        self._segments = segments
         self._drafts: set[int] = set()
         """Pins without a name that are being written. After a restart there are none."""
 
@@ -141,7 +144,9 @@ class Pins(KnownPins):
             connection.execute("INSERT INTO pins VALUES(NULL, NULL, NULL, 0, 0)")
             pin = connection.last_insert_rowid()
             self._drafts.add(pin)
-        return Draft(self._writer, self._readers, self._bytes_max, pin, self._drafts)
+        return Draft(
+            self._writer, self._readers, self._bytes_max, pin, self._drafts, self._segments
+        )
 
     def pin(self, name: str, root: bytes) -> Pin:
         """Keep all that `root` leads to; it is here already. A name that has another root moves.
@@ -184,6 +189,8 @@ class Pins(KnownPins):
 
         Blocks that come meanwhile may stay for the next time.
         """
+        if self._segments is None:  # the table has the chain too, and nothing marks its blocks
+            return iter(())
         return in_steps(self._writer, self._collect)
 
     def _collect(self, connection: apsw.Connection) -> Iterator[Freed]:
@@ -204,10 +211,16 @@ class Draft(Closing, SqliteBlockstore):
     """
 
     def __init__(
-        self, writer: Writer, readers: Reading, bytes_max: int, pin: int, drafts: set[int]
+        self,
+        writer: Writer,
+        readers: Reading,
+        bytes_max: int,
+        pin: int,
+        drafts: set[int],
+        segments: Segments | None,
     ) -> None:
         """Use `Pins.draft`."""
-        super().__init__(writer, readers, bytes_max, pin)
+        super().__init__(writer, readers, bytes_max, pin, segments)
         self._drafts = drafts
 
     def close(self) -> None:
@@ -273,11 +286,11 @@ class Draft(Closing, SqliteBlockstore):
 
         Errors: `BlockMissing`, `BlockDamaged`, `DagInvalid`, `PinsFull`.
         """
-        data = connection.execute("SELECT data FROM blocks WHERE cid = ?", (cid,)).get
+        data = self._read(connection, cid)
         if data is None:
             raise BlockMissing(cid)
-        if not matches(cid, data):
-            raise BlockDamaged(cid)
+        if self._segments and self._segments.has(connection, cid):
+            write_blocks(connection, [(cid, data)])  # the pin outlives the segment
         is_counted = connection.execute(
             "SELECT bytes IS NOT NULL FROM holds WHERE pin = ? AND cid = ?", (self._pin, cid)
         ).get

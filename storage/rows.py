@@ -3,9 +3,9 @@
 Accounts are 20 bytes, CIDs 36, hashes and transaction ids 32. Integers are below 2^63.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from typing import Final, Literal, NamedTuple, Self
+from typing import Any, Final, Literal, NamedTuple, Self
 
 from outcry.storage._reading import Row
 
@@ -307,7 +307,7 @@ class ChatRow(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ChainRecord:
-    """Everything that one committed block adds to the index, in one transaction.
+    """Everything that one committed block adds to the index, whole or not at all.
 
     Each trade and each of `filled` also adds to what its orders have traded, and to that of those
     for which they were placed, after `orders` were inserted and before `closed` is applied.
@@ -346,3 +346,11 @@ class ChainRecord:
     def rows_of(self, kind: type[Row]) -> list[Row]:
         """Return the `feature_rows` of one type, in order."""
         return [row for row in self.feature_rows if isinstance(row, kind)]
+
+
+def all_rows(records: Iterable[ChainRecord], field: str) -> list[Any]:
+    """Return the rows that the records have in one field, in order."""
+    found: list[Any] = []
+    for record in records:
+        found += getattr(record, field)
+    return found

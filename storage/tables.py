@@ -26,7 +26,7 @@ _COLUMN_TYPES: Final = {int, str, bytes, int | None, str | None, bytes | None}
 Retention = Literal["short", "long", "forever"]
 """How long rows matter: "short" for orders and the like, "long" for records of money.
 
-The index prunes both kinds together with their blocks, and never prunes a table that is "forever".
+A node that is short of space prunes "long" rows last, and never prunes a table that is "forever".
 """
 
 
@@ -86,11 +86,23 @@ class Table(Generic[Row]):
         return {name: kind for name, kind in types.items() if name not in self.computed}
 
     def add_index(
-        self, name: str, *columns: str, where: str = "", is_unique: bool = False
+        self,
+        name: str,
+        *columns: str,
+        where: str = "",
+        is_unique: bool = False,
+        is_deferred: bool = False,
     ) -> "TableIndex[Row]":
-        """Declare an index over `columns`, of the rows that meet the SQL condition `where`."""
+        """Declare an index over `columns`, of the rows that meet the SQL condition `where`.
+
+        Let it be deferred if the table grows with each trade, and the index begins with an account
+        or an id: an ordinary index would write a page for each row. A deferred index serves `page`
+        and `distinct` only. It ends with `position`, and uses no column that changes.
+        """
         self._require_columns(*columns)
-        self.indexes.append(TableIndex(self, name, columns, where, is_unique))
+        if is_deferred and (is_unique or not columns[-1] == self.key == POSITION):
+            raise TypeError(f"{name} is deferred, so it ends with {POSITION}, and is not unique")
+        self.indexes.append(TableIndex(self, name, columns, where, is_unique, is_deferred))
         return self.indexes[-1]
 
     def _require_columns(self, *names: str) -> None:
@@ -107,3 +119,4 @@ class TableIndex(Generic[Row]):
     columns: tuple[str, ...]
     where: str
     is_unique: bool
+    is_deferred: bool

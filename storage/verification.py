@@ -11,19 +11,16 @@ from typing import Any, Final, Literal
 
 from outcry.primitives.ipfs.cid import matches
 from outcry.storage._database import Readers
-from outcry.storage.faults import DagInvalid
+from outcry.storage.blockstore import StoredBlocks
+from outcry.storage.faults import BlockDamaged, DagInvalid
 from outcry.storage.ipfs.dag import links
 
 _PAGE_BLOCKS: Final = 32  # read at once
 _PAGE_ROWS: Final = 1_000  # read at once
 
-_CHAIN: Final = """
-SELECT now.height, now.block, now.batch, before.block, before.batch
-FROM heights AS now LEFT JOIN heights AS before ON before.height = now.height - 1
-WHERE now.block = ?1 OR now.batch = ?1
-"""
+_HEIGHT: Final = "SELECT height FROM heights WHERE block = ?1 OR batch = ?1"
 _NAMED: Final = """
-SELECT {key}, {height}, {cid}, EXISTS(SELECT 1 FROM blocks WHERE blocks.cid = {table}.{cid})
+SELECT {key}, {cid}, EXISTS(SELECT 1 FROM blocks WHERE blocks.cid = {table}.{cid})
 FROM {table} WHERE {where} AND {key} > ? ORDER BY {key} LIMIT ?
 """
 
@@ -44,7 +41,9 @@ class Finding:
     height: int | None
 
 
-def verify(readers: Readers, progress: Callable[[int], None]) -> Iterator[Finding]:
+def verify(
+    readers: Readers, blocks: StoredBlocks, progress: Callable[[int], None]
+) -> Iterator[Finding]:
     """All that is wrong; `progress` hears how many blocks were read.
 
     Errors: `IndexDamaged` when the file itself cannot be read any further.
@@ -53,25 +52,43 @@ def verify(readers: Readers, progress: Callable[[int], None]) -> Iterator[Findin
     place = read = 0
     while page := _rows(readers, select, place, _PAGE_BLOCKS):
         for _, cid, data in page:
-            yield from _look_at(readers, cid, data)
-        place, read = page[-1][0], read + len(page)
+            if not _rows(readers, _HEIGHT, cid):
+                read += 1
+                if not matches(cid, data):
+                    yield Finding("damaged", cid, None)
+        place = page[-1][0]
         progress(read)
-    for cid in ("block", "batch"):
-        yield from _missing(readers, "heights", "height", cid, height="height")
+    yield from _check_chain(readers, blocks, lambda count: progress(read + count))
     yield from _missing(readers, "chat", "position", "cid")
     for (pin,) in _rows(readers, "SELECT id FROM pins WHERE name IS NOT NULL"):
         yield from _missing(readers, "holds", "cid", "cid", where=f"pin = {pin}")
 
 
-def _look_at(readers: Readers, cid: bytes, data: bytes) -> Iterator[Finding]:
-    rows = _rows(readers, _CHAIN, cid)
-    if not matches(cid, data):
-        yield Finding("damaged", cid, rows[0][0] if rows else None)
-        return
-    for height, block, _, block_before, batch_before in rows:
-        wanted = {block_before} if cid == block else {block, batch_before}
-        if not wanted - {None} <= _links(cid, data):
-            yield Finding("unlinked", cid, height)
+def _check_chain(
+    readers: Readers, blocks: StoredBlocks, progress: Callable[[int], None]
+) -> Iterator[Finding]:
+    select = """SELECT now.height, now.block, now.batch, before.block, before.batch
+        FROM heights AS now LEFT JOIN heights AS before ON before.height = now.height - 1
+        WHERE now.height > ? ORDER BY now.height LIMIT ?"""
+    height, read = -1, 0
+    while page := _rows(readers, select, height, _PAGE_BLOCKS):
+        for height, block, batch, block_before, batch_before in page:
+            for cid, wanted in (block, {block_before}), (batch, {block, batch_before}):
+                wrong = _defect(blocks, cid, wanted - {None})
+                if wrong and _rows(readers, _HEIGHT, cid):  # else it was pruned just now
+                    yield Finding(wrong, cid, height)
+                read += 1
+        progress(read)
+
+
+def _defect(blocks: StoredBlocks, cid: bytes, wanted_links: set[bytes]) -> Wrong | None:
+    try:
+        data = blocks.get(cid)
+    except BlockDamaged:
+        return "damaged"
+    if data is None:
+        return "missing"
+    return None if wanted_links <= _links(cid, data) else "unlinked"
 
 
 def _links(cid: bytes, data: bytes) -> set[bytes]:
@@ -82,15 +99,15 @@ def _links(cid: bytes, data: bytes) -> set[bytes]:
 
 
 def _missing(
-    readers: Readers, table: str, key: str, cid: str, *, height: str = "NULL", where: str = "TRUE"
+    readers: Readers, table: str, key: str, cid: str, *, where: str = "TRUE"
 ) -> Iterator[Finding]:
     """What the rows of a table name in their column `cid`, and is not there."""
-    select = _NAMED.format(table=table, key=key, cid=cid, height=height, where=where)
+    select = _NAMED.format(table=table, key=key, cid=cid, where=where)
     place: int | bytes = -1  # below any blob, too
     while page := _rows(readers, select, place, _PAGE_ROWS):
-        for _, at, named, is_here in page:
+        for _, named, is_here in page:
             if not is_here:
-                yield Finding("missing", named, at)
+                yield Finding("missing", named, None)
         place = page[-1][0]
 
 

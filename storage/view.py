@@ -4,23 +4,37 @@ with IndexView.open(path, network) as view:
     view.statistics()
 """
 
+from bisect import bisect_left
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing
 from dataclasses import dataclass
+from itertools import accumulate
 from pathlib import Path
-from typing import Final, Self
+from typing import Any, Final, Self
 
 from outcry.primitives.runtime.closing import Closing
+from outcry.storage._chain import ORIGIN_MARK
 from outcry.storage._database import CommitTimes, ReaderPool, Readers
 from outcry.storage._holds import PINNED_BYTES_MAX
 from outcry.storage._layout import LAYOUT
+from outcry.storage._reading import (
+    QUERY_MS_MAX,
+    QUERY_READERS,
+    QUERY_ROWS_MAX,
+    integer,
+    rows_at_most,
+)
 from outcry.storage._versions import check_readable
 from outcry.storage.blockstore import BlockstoreStatistics, StoredBlocks
-from outcry.storage.faults import IndexDamaged, IndexMismatch, IndexMissing
+from outcry.storage.faults import IndexDamaged, IndexMismatch, IndexMissing, SchemaOutdated
+from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import KnownPins, PinStatistics
-from outcry.storage.queries import QUERY_MS_MAX, Queries
+from outcry.storage.queries import Queries
+from outcry.storage.rows import TransactionRow
+from outcry.storage.segments.entries import StoredRows
+from outcry.storage.segments.files import Segments
 from outcry.storage.verification import Finding, verify
 
-QUERY_READERS: Final = 4  # queries that run at once; more wait
 BLOCK_READERS: Final = 2  # reads of blocks that run at once; queries never take these
 BLOCK_READ_MS_MAX: Final = 30_000  # a block that takes longer to read: QueryTooSlow
 
@@ -54,13 +68,24 @@ class IndexStatistics:
 
 
 class IndexView(Closing, Queries):
-    """A read-only view of an index. Threads may share it."""
+    """A read-only view of an index without its history. Threads may share it."""
 
-    def __init__(self, readers: Readers, block_readers: Readers, pinned_bytes_max: int) -> None:
+    def __init__(
+        self,
+        path: Path,
+        readers: Readers,
+        block_readers: Readers,
+        pinned_bytes_max: int,
+        medium: Medium = FILES,
+    ) -> None:
         """Use `IndexView.open`."""
         super().__init__(readers)
         self._block_readers = block_readers
-        self.blocks = StoredBlocks(block_readers)
+        self.path = path
+        with readers.reading() as connection:
+            is_split = connection.execute("SELECT 1 FROM sqlite_schema WHERE name = 'segments'").get
+        self._segments = Segments(path, medium) if is_split else None
+        self.blocks = StoredBlocks(block_readers, self._segments)
         self.pins = KnownPins(block_readers, pinned_bytes_max)
 
     @classmethod
@@ -72,12 +97,13 @@ class IndexView(Closing, Queries):
         """
         if not path.exists():
             raise IndexMissing(path)
-        opened = cls(*open_readers(path), pinned_bytes_max)
-        try:
+        with ExitStack() as undo:
+            readers, block_readers = (
+                undo.enter_context(closing(one)) for one in open_readers(path)
+            )
+            opened = cls(path, readers, block_readers, pinned_bytes_max)
             opened._check(path, network)
-        except BaseException:
-            opened.close()
-            raise
+            undo.pop_all()
         return opened
 
     def _check(self, path: Path, network: bytes) -> None:
@@ -86,6 +112,58 @@ class IndexView(Closing, Queries):
             found = connection.execute("SELECT id FROM network").get
         if found != network:
             raise IndexMismatch(path, found or b"")
+
+    @property
+    def segments(self) -> Segments:
+        """The files with the chain. Errors: `SchemaOutdated` if the index has none yet."""
+        if self._segments is None:
+            raise SchemaOutdated(self.path)
+        return self._segments
+
+    def stored_rows(self, first: int, bytes_max: int) -> list[StoredRows]:
+        """Return the rows of the blocks from height `first` on, until they exceed `bytes_max`.
+
+        Errors: `SegmentDamaged`.
+        """
+        with self._block_readers.reading() as connection:
+            locations = self.segments.locations(connection, first, first + QUERY_ROWS_MAX - 1)
+        sizes = list(accumulate(one.block_at - one.rows_at for one in locations))
+        return list(self.segments.rows(locations[: bisect_left(sizes, bytes_max) + 1]))
+
+    def has_all_rows(self) -> bool:
+        """Whether the segments have every row that this index ever recorded."""
+        oldest = self.oldest()
+        return oldest is None or self.mark(ORIGIN_MARK) == oldest.block
+
+    def recorded_transactions(self, first: int, last: int) -> list[TransactionRow]:
+        """Return the transactions of heights `first` to `last`, as their own block left them.
+
+        Errors: `QueryInvalid` for more than `QUERY_ROWS_MAX` heights, `SegmentDamaged`.
+        """
+        rows_at_most(max(1, integer(last) - integer(first) + 1))
+        self._queries += 1
+        with self._readers.reading() as connection:
+            locations = self.segments.locations(connection, first, last)
+        return [
+            row
+            for stored in self.segments.rows(locations)
+            for row in map(TransactionRow._make, stored.values("transactions"))
+            if row.height == stored.block.height
+        ]
+
+    def sequenced(self, first: int, last: int) -> list[tuple[int, bytes]]:
+        """(height, id) of all transactions in the blocks from `first` to `last`, in sequence.
+
+        Errors: those of `recorded_transactions`.
+        """
+        recorded = [(row.height, row.source) for row in self.recorded_transactions(first, last)]
+        with self._readers.reading() as connection:
+            earlier: list[Any] = connection.execute(
+                """SELECT height, source FROM earlier_ids WHERE height BETWEEN ? AND ?
+                ORDER BY height, position""",
+                (first, last),
+            ).fetchall()
+        return earlier + recorded
 
     def statistics(self) -> IndexStatistics:
         """What the index holds at this instant."""
@@ -120,7 +198,7 @@ class IndexView(Closing, Queries):
         `progress` hears how many blocks were read.
         Errors: `IndexDamaged` when the file itself cannot be read any further.
         """
-        return verify(self._block_readers, progress)
+        return verify(self._block_readers, self.blocks, progress)
 
     def _times(self) -> CommitTimes:
         """None of its own: it commits nothing."""

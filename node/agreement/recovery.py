@@ -84,11 +84,7 @@ def split_executed(
     index: IndexView, network: bytes, wires: Iterable[bytes]
 ) -> tuple[list[bytes], list[bytes]]:
     """Those envelopes that wait to be executed, and the ids of those that storage has."""
-    waiting, executed = [], []
-    for wire in wires:
-        name = envelope_id(wire, network)
-        if index.transaction(name) is None:
-            waiting.append(wire)
-        else:
-            executed.append(name)
-    return waiting, executed
+    waiting, newest = {envelope_id(wire, network): wire for wire in wires}, index.newest()
+    recorded = sequenced_up_to(index, newest.height) if waiting and newest else ()
+    executed = [name for _, name in recorded if waiting.pop(name, None) is not None]
+    return [*waiting.values()], executed

@@ -21,7 +21,6 @@ from dataclasses import dataclass, replace
 import structlog
 
 from outcry.consensus import Block, Finalized, ReplicaPosition, decode_block, final_order
-from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange import (
     Admitted,
     BlockInput,
@@ -179,7 +178,7 @@ class Execution:
             batches = stored_wires(index, rows[0].height, len(rows), batches=True)
             for row, wire, data in zip(rows, wires, batches, strict=True):
                 block = decode_block(wire, self._network)
-                outcomes = index.transactions_at(row.height, BATCH_ITEMS_MAX)
+                outcomes = index.recorded_transactions(row.height, row.height)
                 self._replay_one(row, block, data, {one.source for one in outcomes if not one.code})
                 on_block(block)
                 count += 1

@@ -1,7 +1,9 @@
 """Concurrent calls to a child process. Its answers are bytes of limited length."""
 
 import os
+import socket
 import struct
+import subprocess
 import sys
 import threading
 from collections.abc import AsyncIterator, Callable, Sequence
@@ -14,7 +16,7 @@ import msgspec
 import trio
 
 from outcry.primitives import codec
-from outcry.primitives.runtime.children import module_command, started_child
+from outcry.primitives.runtime.children import module_command, started_child, worker_environment
 
 ANSWER_BYTES_MAX: Final = 1 << 20  # longer: the child is replaced
 REASON_CHARACTERS_MAX: Final = 300  # of a failure are shown
@@ -116,6 +118,37 @@ async def open_child(
         nursery.start_soon(child._read)
         yield child
         nursery.cancel_scope.cancel()
+
+
+class BlockingChild:
+    """A process that runs a module's `serve`, for one thread at a time. Errors: `FAILURES`."""
+
+    def __init__(self, module: str, *arguments: str) -> None:
+        self._socket, theirs = socket.socketpair()
+        with theirs:
+            self._process = subprocess.Popen(
+                module_command(module, *arguments),
+                stdin=theirs.fileno(),
+                stdout=theirs.fileno(),
+                env=worker_environment(),
+                start_new_session=True,
+            )
+
+    def call(self, *arguments: object, timeout_s: float) -> bytes:
+        """Return what the child's handler returns. After a failure, `kill` the child."""
+        self._socket.settimeout(timeout_s)
+        self._socket.sendall(framed((0, arguments)))
+        with self._socket.makefile("rb") as answers:
+            length = int.from_bytes(answers.read(_LENGTH.size))
+            if not (body := answers.read(min(length, ANSWER_BYTES_MAX))):
+                raise WorkerFailed("its process has ended")
+        return codec.decode(tuple[int, bytes], body, bytes_max=ANSWER_BYTES_MAX)[1]
+
+    def kill(self) -> None:
+        """End the process, and with it a call of another thread."""
+        self._process.kill()
+        self._process.wait()
+        self._socket.close()
 
 
 def serve(handler: Callable[..., bytes], *, in_threads: bool = True) -> None:

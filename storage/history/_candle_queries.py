@@ -1,9 +1,8 @@
 """Reading candles, and what follows from them."""
 
 from itertools import islice
-from typing import Any
 
-from outcry.storage._reading import INTEGER_MAX, QUERY_ROWS_MAX, Reading, integer, rows_at_most
+from outcry.storage._reading import INTEGER_MAX, QUERY_ROWS_MAX, integer, rows_at_most
 from outcry.storage.candles import (
     DAY_MS,
     INTERVALS_MS,
@@ -16,10 +15,11 @@ from outcry.storage.candles import (
     stored_for,
 )
 from outcry.storage.faults import QueryInvalid
+from outcry.storage.history._reading import HistoryReading
 from outcry.storage.rows import CandleRow
 
 
-class CandleQueries(Reading):
+class CandleQueries(HistoryReading):
     """The queries for candles, and for the prices and daily figures that follow from them."""
 
     def candles(
@@ -44,7 +44,7 @@ class CandleQueries(Reading):
         spans without trades are absent."""
         length = _length(interval)
         stored = stored_for(length)
-        found = self._many(
+        found = self._rows(
             CandleRow,
             """SELECT start_ms, open, high, low, close, volume, notional, trades FROM candles
             WHERE market = ? AND interval_ms = ? AND start_ms < ? ORDER BY start_ms DESC LIMIT ?""",
@@ -72,34 +72,29 @@ class CandleQueries(Reading):
         """(beginning in ms, last price) of each day with trades in a span, the one at `from_ms`
         first. Cheaper by far than their candles.
         """
-        self._queries += 1
-        with self._readers.reading() as connection:
-            rows: list[Any] = connection.execute(
-                f"""SELECT max(start_ms) / {DAY_MS} * {DAY_MS}, close FROM candles
-                WHERE market = ? AND interval_ms = ? AND start_ms >= ? AND start_ms < ?
-                GROUP BY start_ms / {DAY_MS} ORDER BY 1""",
-                (
-                    integer(market),
-                    STORED_MS[-1],
-                    integer(from_ms),
-                    integer(from_ms + rows_at_most(days) * DAY_MS),
-                ),
-            ).fetchall()  # beside a max() SQLite answers with the row that it stands in
-        return rows
+        return self._select(
+            f"""SELECT max(start_ms) / {DAY_MS} * {DAY_MS}, close FROM candles
+            WHERE market = ? AND interval_ms = ? AND start_ms >= ? AND start_ms < ?
+            GROUP BY start_ms / {DAY_MS} ORDER BY 1""",
+            integer(market),
+            STORED_MS[-1],
+            integer(from_ms),
+            integer(from_ms + rows_at_most(days) * DAY_MS),
+        )  # beside a max() SQLite answers with the row that it stands in
 
     def price_before(self, market: int, time_ms: int) -> int | None:
         """The last price before `time_ms`, a multiple of four hours; None before any trade."""
-        self._queries += 1
-        with self._readers.reading() as connection:
-            found: int | None = connection.execute(
-                """SELECT close FROM candles WHERE market = ? AND interval_ms = ? AND start_ms < ?
-                ORDER BY start_ms DESC LIMIT 1""",
-                (integer(market), STORED_MS[-1], integer(time_ms)),
-            ).get
-        return found
+        found = self._select(
+            """SELECT close FROM candles WHERE market = ? AND interval_ms = ? AND start_ms < ?
+            ORDER BY start_ms DESC LIMIT 1""",
+            integer(market),
+            STORED_MS[-1],
+            integer(time_ms),
+        )
+        return int(found[0][0]) if found else None
 
     def _stored_candles(self, market: int, span: Span, limit: int) -> list[CandleRow]:
-        return self._many(
+        return self._rows(
             CandleRow,
             """SELECT start_ms, open, high, low, close, volume, notional, trades FROM candles
             WHERE market = ? AND interval_ms = ? AND start_ms >= ? AND start_ms < ?

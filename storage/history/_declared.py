@@ -1,5 +1,6 @@
 """Creates and writes declared tables in SQLite; see `storage.tables`."""
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from operator import attrgetter
 from typing import Any, Final, NamedTuple, get_args
@@ -7,6 +8,7 @@ from typing import Any, Final, NamedTuple, get_args
 import apsw
 
 from outcry.storage._bulk import execute_rows
+from outcry.storage.history._runs import DeferredIndex
 from outcry.storage.tables import POSITION, Table, TableIndex, Update
 
 _SQL_TYPES: Final[dict[object, str]] = {int: "INTEGER", str: "TEXT", bytes: "BLOB"}
@@ -25,26 +27,29 @@ class DeclaredTables:
 
     def __init__(self, tables: Sequence[Table[Any]]) -> None:
         self.tables = tables
-        self.schema: dict[str, str] = {}
-        for name, sql in _schema(tables):
-            if name in self.schema:
-                raise TypeError(f"two tables or indexes are called {name}; rename one of them")
-            self.schema[name] = sql
+        indexes = [index for table in tables for index in table.indexes]
+        names = [table.name for table in tables] + [index.name for index in indexes]
+        if twice := [name for name, count in Counter(names).items() if count > 1]:
+            raise TypeError(f"two tables or indexes are called {twice[0]}; rename one of them")
+        self.schema = dict(_schema(tables))
+        self.deferred = [deferred(index) for index in indexes if index.is_deferred]
         self._writes = [_insert(table) for table in tables]
         self._writes += [_update(update) for table in tables for update in table.updates]
-        self._row_types = {write.row for write in self._writes}
 
     def write(self, connection: apsw.Connection, rows: Iterable[NamedTuple]) -> None:
         """Insert each row into the table of its type, then run the updates that the rows cause."""
         by_type: dict[type, list[NamedTuple]] = {}
         for row in rows:
             by_type.setdefault(type(row), []).append(row)
-        if unknown := by_type.keys() - self._row_types:
-            raise TypeError(f"no table takes a {unknown.pop().__name__}; list its table in TABLES")
         for kind, fields, sql in self._writes:
             if kind in by_type:
                 values = map(attrgetter(*fields), by_type[kind])
                 execute_rows(connection, sql, list(values if len(fields) > 1 else zip(values)))
+
+
+def deferred(index: TableIndex[Any]) -> DeferredIndex:
+    """Return the description of a table index that `is_deferred`."""
+    return DeferredIndex(index.name, index.table.name, index.columns[:-1], index.where or "true")
 
 
 def _schema(tables: Iterable[Table[Any]]) -> Iterator[tuple[str, str]]:
@@ -52,12 +57,15 @@ def _schema(tables: Iterable[Table[Any]]) -> Iterator[tuple[str, str]]:
         columns = ", ".join(_column(table, name) for name in table.columns)
         yield table.name, f"CREATE TABLE {table.name}(\n    {columns}\n) STRICT"
         for index in table.indexes:
-            yield index.name, _create_index(index)
+            if not index.is_deferred:
+                yield index.name, _create_index(index)
 
 
 def _column(table: Table[Any], name: str) -> str:
     if name.upper() in apsw.keywords:
         raise TypeError(f"the column {table.name}.{name} is a keyword of SQL; rename the field")
+    if name == table.key == POSITION:
+        return f"{name} INTEGER PRIMARY KEY AUTOINCREMENT"
     kind = table.columns[name]
     if optional := get_args(kind):
         return f"{name} {_SQL_TYPES[optional[0]]}"

@@ -1,156 +1,112 @@
-"""Removing old history from the index, as work for `storage._steps`.
+"""Removing old rows from the history, as work for `storage._steps`.
 
-What stays at any age: open orders, what ended lately although it began long ago, the last trade of
-each market, candles, keys, rooms, rollup blocks, withdrawals, chat and marks. Declared tables say
-themselves which of their rows stay.
+Open orders, what ended lately although it began long ago, the last trade of each market and candles
+stay at any age. Declared tables say themselves which of their rows stay.
 """
 
-from collections.abc import Iterable, Iterator
-from typing import Any, Final
+from collections.abc import Iterator
+from typing import Any, Final, NamedTuple, Self, get_args
 
 import apsw
 
 from outcry.storage._steps import Freed
-from outcry.storage.blockstore import release_block
 from outcry.storage.candles import DAY_MS
-from outcry.storage.tables import Table
+from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.rows import BlockRow
+from outcry.storage.tables import Retention
 
 ACCOUNT_DAYS_KEPT: Final = 400  # of balances and flows before that: risk measures take a year
-_PAGE_ROWS: Final = 256  # scanned between two reads
+_PAGE_ROWS: Final = 1_024  # are deleted by one statement
+
+_HAS_ENDED: Final = "ended > 0 AND ended < :below"
+_CORE_TABLES: Final = (
+    ("transactions", "short", _HAS_ENDED),
+    (
+        "rejections",
+        "short",
+        "source NOT IN (SELECT source FROM transactions WHERE height < :below)",
+    ),
+    ("orders", "short", _HAS_ENDED),
+    (
+        "trades",
+        "long",
+        "number < (SELECT max(number) FROM trades AS t WHERE market = trades.market)",
+    ),
+    ("private_trades", "long", ""),
+)  # each with its `retention` and `final_if`, as in `storage.tables.Table`
 
 
-def prune(connection: apsw.Connection, below: int, tables: Iterable[Table[Any]]) -> Iterator[Freed]:
-    """Remove what was over before height `below`. Nothing newer is touched."""
-    yield from _prune_transactions(connection, below)
-    yield from _prune_orders(connection, below)
-    yield from _prune_trades(connection, below)
-    for table in tables:
-        if table.retention != "forever":
-            yield from _prune_declared(connection, table, below)
-    yield from _prune_days(connection, below)
-    yield from _prune_heights(connection, below)
+class Horizon(NamedTuple):
+    """The height and the block time from which no row is missing; both are 0 if none is."""
+
+    height: int = 0
+    time_ms: int = 0
+
+    @classmethod
+    def after(cls, oldest: BlockRow) -> Self:
+        """Return that of a history that begins with this block, which may be a snapshot's."""
+        return cls(oldest.height + 1, oldest.time_ms + 1) if oldest.height > 1 else cls()
 
 
-def _prune_transactions(connection: apsw.Connection, below: int) -> Iterator[Freed]:
-    select = """SELECT height, position, source, ended FROM transactions
-        WHERE (height, position) > (?, ?) AND height < ? ORDER BY height, position LIMIT ?"""
-    place = (-1, -1)
-    while page := _rows(connection, select, *place, below, _PAGE_ROWS):
-        place = page[-1][:2]
-        for *_, source, ended in page:
-            if 0 < ended < below:
-                yield _delete(connection, "rejections WHERE source = ?", source)
-                yield _delete(connection, "transactions WHERE source = ?", source)
-        yield Freed()
-    yield from _delete_first(connection, "repeated", "height, position", below)
+def horizon(connection: apsw.Connection, retention: Retention) -> Horizon:
+    """Return the horizon of one kind of rows."""
+    select = "SELECT height, time_ms FROM horizons WHERE retention = ?"
+    row: Any = connection.execute(select, (retention,)).fetchone()
+    return Horizon(*row or ())
 
 
-def _prune_orders(connection: apsw.Connection, below: int) -> Iterator[Freed]:
-    """Positions ascend with heights: the first order that is young ends the search."""
-    select = """SELECT market, id, position, height, ended FROM orders
-        WHERE position > ? ORDER BY position LIMIT ?"""
-    position = 0
-    while page := _rows(connection, select, position, _PAGE_ROWS):
-        for market, order, position, height, ended in page:
-            if height >= below:
-                return
-            if 0 < ended < below:
-                details = "order_details WHERE market = ? AND id = ?"
-                yield (
-                    _delete(connection, "orders WHERE position = ?", position)
-                    + _delete(connection, details, market, order)
-                )
-        yield Freed()
+def set_horizons(connection: apsw.Connection, first: Horizon) -> None:
+    """Note where a new history begins."""
+    for retention in get_args(Retention):
+        connection.execute("INSERT INTO horizons VALUES(?, ?, ?)", (retention, *first))
 
 
-def _prune_trades(connection: apsw.Connection, below: int) -> Iterator[Freed]:
-    market = -1
-    while True:
-        market = connection.execute(
-            "SELECT min(market) FROM trades WHERE market > ?", (market,)
-        ).get
-        if market is None:
-            break
-        newest = connection.execute(
-            "SELECT max(number) FROM trades WHERE market = ?", (market,)
-        ).get
-        yield from _delete_trades(connection, market, newest, below)
-    select = "SELECT position, height FROM private_trades ORDER BY position LIMIT ?"
-    while page := _rows(connection, select, _PAGE_ROWS):
-        for position, height in page:
-            if height >= below:
-                return
-            yield (
-                _delete(connection, "private_trades WHERE position = ?", position)
-                + _delete(connection, "private_fees WHERE position = ?", position)
-            )
-
-
-def _delete_trades(
-    connection: apsw.Connection, market: int, newest: int, below: int
+def prune(
+    connection: apsw.Connection, database: HistoryDatabase, retention: Retention, below: int
 ) -> Iterator[Freed]:
-    """The old ones of a market before its newest."""
-    select = """SELECT number, height FROM trades
-        WHERE market = ? AND number < ? ORDER BY number LIMIT ?"""
-    while page := _rows(connection, select, market, newest, _PAGE_ROWS):
-        for number, height in page:
-            if height >= below:
-                return
-            yield _delete(connection, "trades WHERE market = ? AND number = ?", market, number)
+    """Remove the rows of one kind that were final before height `below`."""
+    assert retention != "forever"
+    select = "SELECT time_ms FROM times WHERE height >= ? ORDER BY height LIMIT 1"
+    if (time_ms := connection.execute(select, (below,)).get) is None:
+        select = "SELECT time_ms + 1 FROM times ORDER BY height DESC LIMIT 1"
+        time_ms = connection.execute(select).get or 0
+    if below > max(1, horizon(connection, retention).height):
+        update = "UPDATE horizons SET height = ?, time_ms = ? WHERE retention = ?"
+        connection.execute(update, (below, time_ms, retention))
+    declared = [(one.name, one.retention, one.final_if) for one in database.declared.tables]
+    for table, kind, final_if in (*_CORE_TABLES, *declared):
+        if kind == retention:
+            yield from _prune_table(connection, database, table, final_if or "true", below)
+    if retention == "long":
+        first_ms = time_ms - ACCOUNT_DAYS_KEPT * DAY_MS
+        for table in ("opening_balances", "flows"):
+            yield from _delete_first(connection, table, "day_ms, account, token", first_ms)
+        yield from (Freed() for _ in _delete_first(connection, "times", "height", below - 1))
 
 
-def _prune_declared(connection: apsw.Connection, table: Table[Any], below: int) -> Iterator[Freed]:
+def _prune_table(
+    connection: apsw.Connection, database: HistoryDatabase, table: str, final_if: str, below: int
+) -> Iterator[Freed]:
     """Delete old rows that are final. Positions ascend with heights, so old rows come first."""
-    select = (
-        f"SELECT position, height FROM {table.name} WHERE position > ? ORDER BY position LIMIT ?"
-    )
-    delete = f"""DELETE FROM {table.name} WHERE position BETWEEN :first AND :last
-        AND height < :below AND ({table.final_if or "true"})"""
-    last = 0
-    while page := _rows(connection, select, last, _PAGE_ROWS):
-        if all(height >= below for _, height in page):
-            return
-        first, last = page[0][0], page[-1][0]
-        connection.execute(delete, {"first": first, "last": last, "below": below})
+    select = f"""SELECT max(position) FROM (
+        SELECT position, height FROM {table} WHERE position >= ? ORDER BY position LIMIT ?
+    ) AS page WHERE height < ?"""
+    is_doomed, first = f"height < :below AND ({final_if})", 0
+    while (last := connection.execute(select, (first, _PAGE_ROWS, below)).get) is not None:
+        values = {"first": first, "last": last, "below": below}
+        for runs in database.runs_of(table):
+            runs.prune(connection, is_doomed, values)
+        delete = f"DELETE FROM {table} WHERE position BETWEEN :first AND :last AND {is_doomed}"
+        connection.execute(delete, values)
         yield Freed(rows=connection.changes())
-
-
-def _prune_days(connection: apsw.Connection, below: int) -> Iterator[Freed]:
-    begun_ms = connection.execute(
-        "SELECT time_ms FROM heights WHERE height >= ? ORDER BY height LIMIT 1", (below,)
-    ).get
-    first_ms = (begun_ms or 0) - ACCOUNT_DAYS_KEPT * DAY_MS
-    for table in ("opening_balances", "flows"):
-        yield from _delete_first(connection, table, "day_ms, account, token", first_ms)
-
-
-def _prune_heights(connection: apsw.Connection, below: int) -> Iterator[Freed]:
-    select = """SELECT height, block, batch FROM heights
-        WHERE height > ? AND height < ? ORDER BY height LIMIT ?"""
-    height = -1
-    while page := _rows(connection, select, height, below, _PAGE_ROWS):
-        for height, block, batch in page:
-            yield (
-                _delete(connection, "heights WHERE height = ?", height)
-                + release_block(connection, block)
-                + release_block(connection, batch)
-            )
+        first = last + 1
 
 
 def _delete_first(connection: apsw.Connection, table: str, key: str, below: int) -> Iterator[Freed]:
-    """The rows whose key begins with less than `below`, page by page."""
+    """Delete the rows whose key begins with less than `below`, page by page."""
     old = f"SELECT {key} FROM {table} WHERE {key.split(',')[0]} < ? ORDER BY {key} LIMIT ?"
     while True:
-        freed = _delete(connection, f"{table} WHERE ({key}) IN ({old})", below, _PAGE_ROWS)
-        if not freed.rows:
+        connection.execute(f"DELETE FROM {table} WHERE ({key}) IN ({old})", (below, _PAGE_ROWS))
+        if not connection.changes():
             return
-        yield freed
-
-
-def _rows(connection: apsw.Connection, sql: str, *values: int) -> list[Any]:
-    return connection.execute(sql, values).fetchall()
-
-
-def _delete(connection: apsw.Connection, where: str, *values: int | bytes) -> Freed:
-    connection.execute(f"DELETE FROM {where}", values)
-    return Freed(rows=connection.changes())
+        yield Freed(rows=connection.changes())

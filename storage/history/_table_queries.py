@@ -3,20 +3,22 @@
 from collections.abc import Sequence
 from typing import Any
 
-from outcry.storage._reading import Reading, Row, cursor, integer, rows_at_most
+from outcry.storage._reading import Row, cursor, integer, rows_at_most
+from outcry.storage.history._declared import deferred
+from outcry.storage.history._reading import HistoryReading
 from outcry.storage.tables import TableIndex
 
 Prefix = Sequence[int | str | bytes]
 """The values that rows have in the first columns of a table index."""
 
 
-class TableQueries(Reading):
+class TableQueries(HistoryReading):
     """The queries for the tables that features declare."""
 
     def find(self, by: TableIndex[Row], prefix: Prefix) -> Row | None:
         """Return a row that has this prefix, or None."""
         sql = _select(by, *_equal(by.columns[: len(prefix)]))
-        return self._one(by.table.row, f"{sql} LIMIT 1", *_checked(prefix))
+        return next(iter(self._rows(by.table.row, f"{sql} LIMIT 1", *_checked(prefix))), None)
 
     def page(
         self,
@@ -31,13 +33,19 @@ class TableQueries(Reading):
 
         `prefix` has the values of all other columns. Rows above `height_max` are left out.
         """
+        if by.is_deferred:
+            where = "true" if height_max is None else "height <= :last"
+            search = deferred(by), _checked(prefix), _fields(by), (rows_at_most(limit), before)
+            return list(
+                map(by.table.row._make, self._search(*search, where, last=cursor(height_max)))
+            )
         *first, last = by.columns
         conditions, values = [*_equal(first), f"{last} < ?"], [*_checked(prefix), cursor(before)]
         if height_max is not None:
             conditions.append("height <= ?")
             values.append(integer(height_max))
         sql = f"{_select(by, *conditions)} ORDER BY {last} DESC LIMIT ?"
-        return self._many(by.table.row, sql, *values, rows_at_most(limit))
+        return self._rows(by.table.row, sql, *values, rows_at_most(limit))
 
     def rows_after(self, by: TableIndex[Row], after: Prefix, limit: int) -> list[Row]:
         """Return rows in ascending order of the table index's columns and the table's key.
@@ -47,26 +55,22 @@ class TableQueries(Reading):
         order = ", ".join(dict.fromkeys([*by.columns, by.table.key]))
         sql = _select(by, f"({order}) > ({', '.join('?' * len(after))})")
         sql += f" ORDER BY {order} LIMIT ?"
-        return self._many(by.table.row, sql, *after, rows_at_most(limit))
+        return self._rows(by.table.row, sql, *after, rows_at_most(limit))
 
     def distinct(self, by: TableIndex[Any], prefix: Prefix) -> set[int]:
         """Return the ids, such as those of markets, in the column that follows the prefix."""
+        if by.is_deferred:
+            return self._distinct_keys(deferred(by), _checked(prefix))
         rows = _source(by, *_equal(by.columns[: len(prefix)]))
         return self._distinct(by.columns[len(prefix)], rows, *_checked(prefix))
 
-    def _distinct(self, column: str, rows: str, *values: Any) -> set[int]:
-        # Each step seeks the next value in an index, where DISTINCT would read every row.
-        sql = f"""WITH RECURSIVE found(id) AS (
-            VALUES(-1) UNION ALL SELECT (SELECT min({column}) FROM {rows} AND {column} > found.id)
-            FROM found WHERE id IS NOT NULL) SELECT id FROM found WHERE id >= 0"""
-        with self._readers.reading() as connection:
-            found: list[Any] = connection.execute(sql, values).fetchall()
-        return {value for (value,) in found}
-
 
 def _select(by: TableIndex[Any], *conditions: str) -> str:
-    fields = [by.table.computed.get(name, name) for name in by.table.row._fields]
-    return f"SELECT {', '.join(fields)} FROM {_source(by, *conditions)}"
+    return f"SELECT {_fields(by)} FROM {_source(by, *conditions)}"
+
+
+def _fields(by: TableIndex[Any]) -> str:
+    return ", ".join(by.table.computed.get(name, name) for name in by.table.row._fields)
 
 
 def _source(by: TableIndex[Any], *conditions: str) -> str:

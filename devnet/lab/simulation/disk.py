@@ -111,6 +111,15 @@ class Disk:
         """
         return apsw.Connection(f"/{self._number}{path}", vfs=_VFS_NAME)
 
+    def open_file(self, path: Path, *, is_writable: bool) -> "_PlainFile":
+        if not is_writable and not self.exists(path) and not self.is_cut:
+            raise FileNotFoundError(path)
+        return _PlainFile(self.open(str(path), [_CREATE, 0]))
+
+    def remove(self, path: Path) -> None:
+        if self.exists(path):
+            self.delete(str(path), sync=True)
+
     def sync_directory(self, _path: Path) -> None:
         """Make names durable: there is one directory."""
         self.operation()
@@ -427,6 +436,23 @@ class _Handle:
 
     def xClose(self) -> None:  # noqa: N802
         return None
+
+
+class _PlainFile:
+    """An open file that is no database; see `storage.medium.File`."""
+
+    def __init__(self, handle: _Handle) -> None:
+        self._handle = handle
+        self.size, self.truncate, self.close = handle.xFileSize, handle.xTruncate, handle.xClose
+
+    def read(self, offset: int, size: int) -> bytes:
+        return self._handle.xRead(size, offset)
+
+    def write(self, offset: int, data: bytes) -> None:
+        self._handle.xWrite(data, offset)
+
+    def sync(self) -> None:
+        self._handle.xSync(0)
 
 
 class _DiskVFS(apsw.VFS):

@@ -55,12 +55,14 @@ class LiquidationRow(NamedTuple):
 
 
 ENTRIES: Final = Table("margin_entries", MarginEntryRow, retention="long")
-ENTRIES_OF_ACCOUNT: Final = ENTRIES.add_index("margin_entries_of_account", "account", "position")
+ENTRIES_OF_ACCOUNT: Final = ENTRIES.add_index(
+    "margin_entries_of_account", "account", "position", is_deferred=True
+)
 ENTRIES_IN_MARKET: Final = ENTRIES.add_index(
-    "margin_entries_in_market", "account", "market", "position"
+    "margin_entries_in_market", "account", "market", "position", is_deferred=True
 )
 POSITION_CHANGES: Final = ENTRIES.add_index(
-    "margin_entries_traded", "account", "market", "position", where="size != 0"
+    "margin_entries_traded", "account", "market", "position", where="size != 0", is_deferred=True
 )
 
 INSTALMENTS: Final = Table("instalments", InstalmentRow, retention="long")

@@ -122,7 +122,7 @@ ORDERS: Final = Table(
 )
 ORDERS_BY_RANK: Final = ORDERS.add_index("proven_orders_by_rank", "account", "rank", is_unique=True)
 ORDERS_OF_OWNER: Final = {
-    "all": ORDERS.add_index("proven_orders_of_owner", "owner", "position"),
+    "all": ORDERS.add_index("proven_orders_of_owner", "owner", "position", is_deferred=True),
     "open": ORDERS.add_index("proven_orders_open", "owner", "position", where="ended = 0"),
 }
 
@@ -136,13 +136,15 @@ ENTRIES: Final = Table(
 )
 ENTRIES.add_index("proven_entries_of_block", "block")  # for the updates after a revert
 ENTRIES_OF_OWNER: Final = {
-    None: ENTRIES.add_index("proven_entries_of_owner", "owner", "position"),
+    None: ENTRIES.add_index("proven_entries_of_owner", "owner", "position", is_deferred=True),
     "void": ENTRIES.add_index("proven_entries_void", "owner", "position", where="voided != 0"),
     "movements": ENTRIES.add_index("proven_movements", "owner", "position", where="lots = 0"),
-    "fills": ENTRIES.add_index("proven_fills", "owner", "position", where="lots != 0"),
+    "fills": ENTRIES.add_index(
+        "proven_fills", "owner", "position", where="lots != 0", is_deferred=True
+    ),
 }
 FILLS_OF_ORDER: Final = ENTRIES.add_index(
-    "proven_fills_of_order", "account", "rank", "position", where="lots != 0"
+    "proven_fills_of_order", "account", "rank", "position", where="lots != 0", is_deferred=True
 )
 TRADES_OF_MARKET: Final = ENTRIES.add_index("proven_trades", "market", "trade", where="trade != 0")
 

@@ -36,6 +36,8 @@ from outcry.primitives.runtime.durable import sync_directory
 from outcry.primitives.runtime.locking import FileLock
 from outcry.storage import Index, SnapshotFolder
 from outcry.storage.faults import IndexInUse, StorageUnusable, disk_fault
+from outcry.storage.history.database import HISTORY_SUFFIX
+from outcry.storage.segments.files import SEGMENTS_SUFFIX
 
 STALLED_S: Final = 30  # a node that executes no block for so long asks whether peers have the next
 STALLS_BELIEVED: Final = 10  # after so many in a row, claims to have the blocks no longer count
@@ -134,8 +136,8 @@ class Resync:
 
     def _empty_index(self) -> Index:
         path = self._staging / self._config.index_path.name
-        for suffix in _SQLITE_SUFFIXES:
-            Path(f"{path}{suffix}").unlink(missing_ok=True)
+        for part in self._staging.glob(f"{path.name}*"):
+            (shutil.rmtree if part.is_dir() else os.unlink)(part)
         return Index.open(path, self._genesis.network_id(), tables=feature_tables())
 
 
@@ -173,7 +175,12 @@ def _copy_local_data(ready: Path, index: Path, network: bytes) -> None:
 def _swap(ready: Path, index: Path) -> None:
     """Set the old index and snapshots aside, and move the new ones in, as far as that is left."""
     data, old = index.parent, ready / "old"
-    for name in (SNAPSHOTS_NAME, index.name):
+    for name in (
+        SNAPSHOTS_NAME,
+        index.name + SEGMENTS_SUFFIX,
+        index.name + HISTORY_SUFFIX,
+        index.name,
+    ):
         if (ready / name).exists():
             for path in (data / f"{name}{suffix}" for suffix in _SQLITE_SUFFIXES):
                 if path.exists():

@@ -1,0 +1,79 @@
+"""The indexer, which follows the segments and writes their rows into the history.
+
+Its progress is stored with the rows, and it keeps nothing between two steps. So it can be killed
+at any time, and another process can take the next step. Its transactions are not flushed, because
+it repeats those that a power cut undoes.
+"""
+
+from typing import Any, Final, Protocol
+
+import apsw
+
+from outcry.storage.faults import HistoryMismatch
+from outcry.storage.history._pruning import Horizon, set_horizons
+from outcry.storage.history._recording import write_records
+from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.segments.entries import RecordCodec
+from outcry.storage.view import IndexView
+
+STEP_BYTES: Final = 500_000  # of rows are indexed in one transaction, and the rest of one block
+NO_HEIGHT: Final = -1  # of a history without blocks
+
+
+class Indexing(Protocol):
+    """The steps of an indexer, in this process or another one."""
+
+    def index(self) -> int:
+        """Index the next blocks; return the newest height that the history has."""
+
+    def compact(self) -> bool:
+        """Merge indexes for a moment; return False if there is nothing to do."""
+
+
+class Indexer:
+    """Indexes the blocks of `chain`, which belongs to `network`, into `database`."""
+
+    def __init__(self, chain: IndexView, network: bytes, database: HistoryDatabase) -> None:
+        self._chain = chain
+        self._network = network
+        self._database = database
+        self._codec = RecordCodec(database.declared.tables)
+
+    def index(self) -> int:
+        """See `Indexing`. Errors: `HistoryMismatch`, `SegmentDamaged`, those of the databases."""
+        with self._database.writer.transaction(is_flushed=False) as connection:
+            if (height := self._progress(connection)) is None:
+                return NO_HEIGHT
+            records = list(map(self._codec.decode, self._chain.stored_rows(height + 1, STEP_BYTES)))
+            if not records:
+                return height
+            write_records(connection, records, self._database.declared)
+            self._database.index_new_rows(connection)
+            newest = records[-1].block
+            connection.execute("UPDATE progress SET height = ?, block = ?", newest[:2])
+            return newest.height
+
+    def compact(self) -> bool:
+        """See `Indexing`."""
+        return self._database.compact()
+
+    def _progress(self, connection: apsw.Connection) -> int | None:
+        """Return the height after which to continue, or None if the chain has no block yet."""
+        if (oldest := self._chain.oldest()) is None:
+            return None
+        found: Any = connection.execute("SELECT network, height, block FROM progress").fetchone()
+        if found is None:
+            if not self._chain.has_all_rows():
+                raise HistoryMismatch("it is empty, and the stored blocks cannot rebuild it")
+            values = self._network, oldest.height - 1, b""
+            connection.execute("INSERT INTO progress VALUES(?, ?, ?)", values)
+            set_horizons(connection, Horizon.after(oldest))
+            return oldest.height - 1
+        network, height, block = found
+        if network != self._network:
+            raise HistoryMismatch(f"it belongs to network {network.hex()[:16]}")
+        if height + 1 < oldest.height:
+            raise HistoryMismatch(f"it ends at height {height}, and they begin at {oldest.height}")
+        if (own := self._chain.block(height)) is not None and own.block != block:
+            raise HistoryMismatch(f"it has another block at height {height}")
+        return int(height)

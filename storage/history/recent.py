@@ -1,0 +1,66 @@
+"""The outcomes of the newest transactions, in memory.
+
+Clients ask for them after each order. They get them without waiting for the indexer, and also
+while the history's database is away.
+"""
+
+from collections import deque
+from collections.abc import Sequence
+from threading import Lock
+from typing import Final
+
+from outcry.storage.rows import ChainRecord, RejectionRow, TransactionRow
+
+RECENT_ROWS_MAX: Final = 30_000  # of transactions and rejections; older ones come from the history
+
+
+class RecentOutcomes:
+    """Recent outcomes. The history has those of all other transactions once it is at `height`."""
+
+    def __init__(self, height: int) -> None:
+        self.height = height
+        self._lock = Lock()
+        self._blocks: deque[Sequence[TransactionRow]] = deque()
+        self._transactions: dict[bytes, TransactionRow] = {}
+        self._rejections: dict[bytes, list[RejectionRow]] = {}
+        self._rows = 0
+
+    def get(self, source: bytes) -> tuple[TransactionRow, list[RejectionRow]] | None:
+        """Return a recent transaction with its refused actions, or None."""
+        with self._lock:
+            row = self._transactions.get(source)
+            return None if row is None else (row, [*self._rejections.get(source, ())])
+
+    def add(self, record: ChainRecord) -> None:
+        """Take the outcomes in the next recorded block."""
+        known, height = self._transactions, record.block.height
+        with self._lock:
+            if new := [row for row in record.transactions if row.source not in known]:
+                self._blocks.append(new)
+                known.update({row.source: row for row in new})
+                self._rows += len(new)
+            for source, status, ended, code in record.statuses:
+                if source in known:
+                    known[source] = known[source]._replace(status=status, ended=ended, code=code)
+                else:
+                    self.height = height
+            for rejection in record.rejections:
+                if rejection.source in known:
+                    self._rejections.setdefault(rejection.source, []).append(rejection)
+                    self._rows += 1
+                else:
+                    self.height = height
+            while self._rows > RECENT_ROWS_MAX:
+                self._forget_oldest(height)
+
+    def forget(self, below: int, height: int) -> None:
+        """Forget the blocks before height `below`. The newest recorded one has `height`."""
+        with self._lock:
+            while self._blocks and self._blocks[0][-1].height < below:
+                self._forget_oldest(height)
+
+    def _forget_oldest(self, height: int) -> None:
+        rows = self._blocks.popleft()
+        ends = [self._transactions.pop(row.source, row).ended or height for row in rows]
+        self.height = max(self.height, *ends)
+        self._rows -= len(rows) + sum(len(self._rejections.pop(row.source, ())) for row in rows)

@@ -1,0 +1,1 @@
+"""The log of executed blocks: CAR files that are only appended to, and deleted whole."""

@@ -1,0 +1,265 @@
+"""The segment files of an index, and their offset table in `index.db`.
+
+Every method takes a connection to that database, and those that write need a transaction. An entry
+is flushed before the transaction that locates it commits. So that commit need not wait for the
+disk: `unlocated` finds the entries that a power cut has removed from the table.
+"""
+
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager, suppress
+from itertools import accumulate, count, groupby
+from operator import attrgetter
+from pathlib import Path
+from typing import Any, Final, NamedTuple
+
+import apsw
+
+from outcry.primitives.ipfs import varint
+from outcry.primitives.ipfs.cid import CID_BYTES
+from outcry.storage._bulk import execute_rows
+from outcry.storage._database import named_faults
+from outcry.storage._steps import Freed
+from outcry.storage.faults import BlockDamaged, SegmentDamaged, StorageUnusable, disk_fault
+from outcry.storage.medium import File, Medium
+from outcry.storage.segments.entries import (
+    Entry,
+    EntryDamaged,
+    StoredRows,
+    header,
+    read_entry,
+    read_rows,
+    read_section,
+    section,
+)
+
+SEGMENT_BYTES: Final = 32 << 20  # a segment that has this size is closed, and the next one begins
+SEGMENTS_SUFFIX: Final = "-segments"  # of the folder, after the name of the index
+
+SEGMENT_TABLES: Final = """
+CREATE TABLE segments(first INTEGER PRIMARY KEY, header BLOB NOT NULL) STRICT;
+CREATE TABLE locations(
+    height INTEGER PRIMARY KEY, segment INTEGER NOT NULL, rows_at INTEGER NOT NULL,
+    block_at INTEGER NOT NULL, batch_at INTEGER NOT NULL, end_at INTEGER NOT NULL,
+    bytes INTEGER NOT NULL
+) STRICT;
+INSERT INTO totals VALUES('segment_blocks', 0), ('segment_block_bytes', 0), ('segment_bytes', 0);
+"""
+_SECTION: Final = """
+SELECT segment, block_at, batch_at FROM heights JOIN locations USING(height)
+    WHERE block = ?1 AND block_at < batch_at
+UNION ALL SELECT segment, batch_at, end_at FROM heights JOIN locations USING(height)
+    WHERE batch = ?1 AND batch_at < end_at
+LIMIT 1
+"""
+_TAIL: Final = """
+SELECT first, coalesce(height + 1, first), coalesce(end_at, length(header)), header FROM segments
+LEFT JOIN locations ON segment = first AND height = (SELECT max(height) FROM locations)
+ORDER BY first DESC LIMIT 1
+"""
+_ADD_TO_TOTALS: Final = """
+UPDATE totals SET value = value + column2
+FROM (VALUES('segment_blocks', ?), ('segment_block_bytes', ?), ('segment_bytes', ?))
+WHERE name = column1
+"""
+
+
+class Location(NamedTuple):
+    """The offsets of a height's sections in the segment that begins with the height `segment`.
+
+    `bytes` is the size of its block and its batch.
+    """
+
+    height: int
+    segment: int
+    rows_at: int
+    block_at: int
+    batch_at: int
+    end_at: int
+    bytes: int
+
+    @property
+    def blocks(self) -> int:
+        """How many of its block and its batch the entry has."""
+        return (self.block_at < self.batch_at) + (self.batch_at < self.end_at)
+
+
+class _Tail(NamedTuple):
+    """The newest segment, and the height and offset of its next entry."""
+
+    segment: int
+    height: int
+    offset: int
+    header: bytes
+
+
+class Segments:
+    """The segments of the index at `path`. No file stays open, and threads may share this.
+
+    Errors of every method: `DiskFull`, `StorageUnusable`.
+    """
+
+    def __init__(self, path: Path, medium: Medium) -> None:
+        self.folder = Path(f"{path}{SEGMENTS_SUFFIX}")
+        self._medium = medium
+
+    def path(self, segment: int) -> Path:
+        """Return the file of the segment that begins with this height."""
+        return self.folder / f"{segment:012}.car"
+
+    def has(self, connection: apsw.Connection, cid: bytes) -> bool:
+        """Whether this is the block or the batch of a stored height."""
+        return bool(connection.execute(_SECTION, (cid,)).fetchall())
+
+    def get(self, connection: apsw.Connection, cid: bytes) -> bytes | None:
+        """Return the block or the batch of a stored height. Errors: `BlockDamaged`."""
+        if (place := connection.execute(_SECTION, (cid,)).get) is None:
+            return None
+        segment, start, end = place
+        with suppress(EntryDamaged):
+            found, data, _ = read_section(next(self._read(segment, [(start, end)])))
+            if found == cid:
+                return data
+        if self.has(connection, cid):  # else it was pruned just now
+            raise BlockDamaged(cid)
+        return None
+
+    def locations(self, connection: apsw.Connection, first: int, last: int) -> list[Location]:
+        """Return where the stored heights from `first` to `last` are."""
+        select = "SELECT * FROM locations WHERE height BETWEEN ? AND ? ORDER BY height"
+        return list(map(Location._make, connection.execute(select, (first, last))))
+
+    def rows(self, locations: Sequence[Location]) -> Iterator[StoredRows]:
+        """Read the rows of these heights. Errors: `SegmentDamaged`, also for a pruned one."""
+        for segment, group in groupby(locations, attrgetter("segment")):
+            spans = {one.height: (one.rows_at, one.block_at) for one in group}
+            for height, data in zip(spans, self._read(segment, [*spans.values()]), strict=True):
+                try:
+                    yield read_rows(data, 0, height)[0]
+                except EntryDamaged:
+                    raise SegmentDamaged(self.path(segment), height) from None
+
+    def has_room(self, connection: apsw.Connection) -> bool:
+        """Whether the newest segment takes further entries. Otherwise `begin` another one."""
+        tail = _tail(connection)
+        return tail is not None and tail.height > tail.segment and tail.offset < SEGMENT_BYTES
+
+    def begin(self, connection: apsw.Connection, height: int, first: Entry) -> None:
+        """Start a segment for this entry. Flush the transaction before appending to it."""
+        tail = _tail(connection)
+        if tail is not None and tail.height == tail.segment:  # a first block that never came
+            self._remove(connection, tail.segment)
+        root, _, _ = read_section(first.rows)
+        connection.execute("INSERT INTO segments VALUES(?, ?)", (height, header(root)))
+
+    def append(self, connection: apsw.Connection, entries: Sequence[Entry]) -> None:
+        """Write the entries of the next heights to the newest segment, and flush it."""
+        tail = _tail(connection)
+        assert tail is not None
+        end, locations = tail.offset, []
+        for height, entry in enumerate(entries, tail.height):
+            rows_at, block_at, batch_at, end = accumulate(map(len, entry), initial=end)
+            size = sum(varint.decode(part, 0)[0] - CID_BYTES for part in entry[1:] if part)
+            locations.append(Location(height, tail.segment, rows_at, block_at, batch_at, end, size))
+        execute_rows(connection, "INSERT OR FAIL INTO locations {rows}", locations)
+        _count(connection, locations, 1)
+        is_new = tail.height == tail.segment
+        with self._writing(tail.segment, is_new=is_new) as file:
+            if is_new:
+                file.write(0, tail.header)
+            file.write(tail.offset, b"".join(part for entry in entries for part in entry))
+            if file.size() > end:  # what an interrupted write has left
+                file.truncate(end)
+
+    def unlocated(self, connection: apsw.Connection) -> list[tuple[StoredRows, Entry]]:
+        """Return the whole entries that follow the newest height of the offset table."""
+        tail, found = _tail(connection), list[tuple[StoredRows, Entry]]()
+        if tail is None:
+            return found
+        data, at = next(self._read(tail.segment, [(tail.offset, None)])), 0
+        with suppress(EntryDamaged):
+            for height in count(tail.height):
+                found.append(read_entry(data, at, height))
+                at += sum(map(len, found[-1][1]))
+        return found
+
+    def mend(self, connection: apsw.Connection, cid: bytes, data: bytes) -> None:
+        """Write a verified block again if a segment has it, and it is damaged there."""
+        try:
+            self.get(connection, cid)
+        except BlockDamaged:
+            segment, start, _ = connection.execute(_SECTION, (cid,)).get
+            select = "SELECT header FROM segments WHERE first = ?"
+            with self._writing(segment, is_new=True) as file:
+                file.write(0, connection.execute(select, (segment,)).get)
+                file.write(start, section(cid, data))
+
+    def forget(self, connection: apsw.Connection, below: int) -> Freed:
+        """Remove the heights before `below` from the offset table."""
+        rows = connection.execute("DELETE FROM locations WHERE height < ? RETURNING *", (below,))
+        return _count(connection, list(map(Location._make, rows)), -1)
+
+    def remove_unused(self, connection: apsw.Connection) -> Iterator[Freed]:
+        """Delete the files whose heights were all forgotten in a flushed transaction."""
+        select = """SELECT min(first) FROM segments WHERE first < coalesce(
+            (SELECT segment FROM locations ORDER BY height LIMIT 1), first + 1)"""
+        while (segment := connection.execute(select).get) is not None:
+            self._remove(connection, segment)
+            yield Freed()
+
+    def size(self, connection: apsw.Connection) -> int:
+        """Return the bytes of all segments, apart from their headers."""
+        found: int = connection.execute(
+            """SELECT value + coalesce((SELECT rows_at FROM locations ORDER BY height LIMIT 1), 0)
+            FROM totals WHERE name = 'segment_bytes'"""
+        ).get
+        return found
+
+    def _remove(self, connection: apsw.Connection, segment: int) -> None:
+        with _named_faults(self.path(segment)):
+            self._medium.remove(self.path(segment))
+        connection.execute("DELETE FROM segments WHERE first = ?", (segment,))
+
+    def _read(self, segment: int, spans: Sequence[tuple[int, int | None]]) -> Iterator[bytes]:
+        """Read spans of a file, as far as it has them. One without an end takes the rest."""
+        with _named_faults(self.path(segment)):
+            try:
+                file = self._medium.open_file(self.path(segment), is_writable=False)
+            except FileNotFoundError:
+                yield from (b"" for _ in spans)
+                return
+            with closing(file):
+                for start, end in spans:
+                    yield file.read(start, max(0, (file.size() if end is None else end) - start))
+
+    @contextmanager
+    def _writing(self, segment: int, *, is_new: bool) -> Iterator[File]:
+        """Open or create a file, and flush it afterwards, with its name if it `is_new`."""
+        path = self.path(segment)
+        with _named_faults(path), closing(self._medium.open_file(path, is_writable=True)) as file:
+            yield file
+            file.sync()
+            if is_new:
+                self._medium.sync_directory(self.folder)
+                self._medium.sync_directory(self.folder.parent)
+
+
+def _tail(connection: apsw.Connection) -> _Tail | None:
+    row: Any = connection.execute(_TAIL).get
+    return None if row is None else _Tail(*row)
+
+
+def _count(connection: apsw.Connection, locations: Sequence[Location], sign: int) -> Freed:
+    """Add entries to the totals, or subtract them; return the number and size of their blocks."""
+    blocks, size = sum(one.blocks for one in locations), sum(one.bytes for one in locations)
+    stored = sum(one.end_at - one.rows_at for one in locations)
+    connection.execute(_ADD_TO_TOTALS, (sign * blocks, sign * size, sign * stored))
+    return Freed(blocks=blocks, bytes=size)
+
+
+@contextmanager
+def _named_faults(path: Path) -> Iterator[None]:
+    try:
+        with named_faults(path, StorageUnusable):  # a medium may be a VFS of SQLite
+            yield
+    except OSError as error:
+        raise disk_fault(path, error) from error
