@@ -237,6 +237,7 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     ] = EMBEDDED
     file_gb_per_account: Annotated[int, msgspec.Meta(ge=0, le=100)] = 1
     deny_list: str = "operator.deny"
+    history: str = ""  # the URL of a PostgreSQL database; SQLite if empty
 
     @property
     def pinned_bytes(self) -> int:
