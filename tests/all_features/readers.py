@@ -70,6 +70,7 @@ class Recorder:
         if waiting:
             self._index.record_executed(waiting)
             require(self._index.newest() == waiting[-1].block, "the index lacks the newest block")
+            self._index.history.current()
 
 
 @contextmanager

@@ -64,9 +64,8 @@ def list_the_garbage_first() -> AbstractContextManager[None]:
     return patched((Pins, "_collect", collect_listed))
 
 
-def forget_who_names_batches() -> AbstractContextManager[None]:
-    named = _holds._IS_KEPT.replace("WHERE batch = ?1", "WHERE batch = ?1 AND FALSE")
-    return patched((_holds, "_IS_KEPT", named))
+def leave_pinned_blocks_in_segments() -> AbstractContextManager[None]:
+    return patched((pins, "write_blocks", lambda _connection, _blocks: None))
 
 
 MUTANTS = [
@@ -87,10 +86,10 @@ MUTANTS = [
         "kept-exactly",
     ),
     Mutant(
-        "batches-not-asked-for",
-        "A block that was pinned, too, goes with its pin although the chain needs it.",
+        "pinned-block-not-copied",
+        "A block of the chain goes with its segment although a pin needs it.",
         "own",
-        forget_who_names_batches,
+        leave_pinned_blocks_in_segments,
         Kept(),
         "kept-exactly",
     ),

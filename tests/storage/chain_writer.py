@@ -1,6 +1,7 @@
 """Records blocks into the index at the path given until it is killed; prints each height."""
 
 import sys
+from hashlib import sha256
 from pathlib import Path
 
 from outcry import storage
@@ -17,7 +18,7 @@ def account(number: int) -> bytes:
 
 
 def source(height: int, position: int) -> bytes:
-    return height.to_bytes(16, "big") + position.to_bytes(16, "big")
+    return sha256(b"%d/%d" % (height, position)).digest()
 
 
 def record_of(height: int) -> storage.ChainRecord:

@@ -42,7 +42,7 @@ def below(root: bytes) -> set[bytes]:
     return {root}.union(*(below(BLOCKS[at][0]) for at in LINKS[number]))
 
 
-def size(cids: set[bytes]) -> int:
+def size(cids: Iterable[bytes]) -> int:
     return sum(len(DATA[cid]) for cid in cids)
 
 
@@ -55,7 +55,7 @@ class Keeping:
         self._index = Index.open(path, NETWORK)
         self._pins: dict[str, bytes] = {}
         self._drafts: list[tuple[Draft, set[bytes]]] = []
-        self._heights: dict[int, set[bytes]] = {}
+        self._heights: dict[int, list[bytes]] = {}
         self._chat: set[bytes] = set()
         self._collection: Iterator[Freed] = iter(())
 
@@ -63,11 +63,17 @@ class Keeping:
         return self._random.choice(BLOCKS)
 
     def _wanted(self) -> set[bytes]:
+        return set(self._copies())
+
+    def _copies(self) -> list[bytes]:
+        """Segments have the blocks of each height, and the table has each of the others once."""
+        return [*self._held(), *(cid for named in self._heights.values() for cid in named)]
+
+    def _held(self) -> set[bytes]:
         return set().union(
             self._chat,
             *map(below, self._pins.values()),
             *(written for _, written in self._drafts),
-            *self._heights.values(),
         )
 
     def put(self) -> None:
@@ -121,7 +127,7 @@ class Keeping:
         height = max(self._heights, default=0) + 1
         row = BlockRow(height, block[0], batch[0], height, bytes(32))
         self._index.record_block(ChainRecord(row, blocks=[block, batch]))
-        self._heights[height] = {block[0], batch[0]}
+        self._heights[height] = [block[0], batch[0]]
 
     def prune(self) -> None:
         if self._heights:
@@ -151,7 +157,7 @@ class Keeping:
         wanted, after = self._wanted(), self._index.blocks.statistics()
         assert set(self._index.blocks.iterate()) == wanted, "what nobody wants is kept"
         left, went = (after.blocks, after.bytes), (freed.blocks, freed.bytes)
-        assert left == (len(wanted), size(wanted)), "the totals are wrong"
+        assert left == (len(self._copies()), size(self._copies())), "the totals are wrong"
         assert went == (before.blocks - left[0], before.bytes - left[1]), "the report is wrong"
         found = self._index.pins.statistics()
         named = sum(size(below(root)) for root in self._pins.values())

@@ -24,12 +24,15 @@ def record(height, **rows):
 
 
 def test_hundreds_of_orders_take_as_many_statements_as_one(index):
-    statements = []
-    index._writer._connection.exec_trace = lambda *_: statements.append(1) or True
-    index.record_block(record(1, orders=[order(1)]))
-    of_one = len(statements)
-    index.record_block(record(2, orders=[order(number) for number in range(2, 500)]))
-    assert len(statements) == 2 * of_one
+    statements, counts = [], []
+    for writer in index._writer, index.history.database.writer:
+        writer._connection.exec_trace = lambda *_: statements.append(1) or True
+    for height, numbers in enumerate([[1], [2], range(3, 500)], 1):
+        statements.clear()
+        index.record_block(record(height, orders=[*map(order, numbers)]))
+        index.history.index()
+        counts.append(len(statements))
+    assert counts[1] == counts[2]
 
 
 @pytest.mark.parametrize("together", [1, 2, 3, 5])
@@ -44,6 +47,7 @@ def test_orders_end_alike_however_their_blocks_are_grouped(index, together):
     ]
     for start in range(0, len(records), together):
         index.record_executed(records[start : start + together])
+        index.history.index()
     found = [index.order(0, number) for number in (1, 2, 3)]
     assert [(row.status, row.ended_ms, row.size, row.placed_for) for row in found] == [
         ("waiting", 0, 10, 0),

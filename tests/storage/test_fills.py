@@ -2,10 +2,9 @@
 
 from dataclasses import replace
 
-import apsw
-
 from outcry.node.api.routes.fills import FillReader
 from outcry.storage import TradeRow
+from tests.storage.history.plans import plan_of
 
 MAKER, TAKER = b"m" * 20, b"t" * 20
 
@@ -17,26 +16,20 @@ def test_many_markets_do_not_multiply_the_rows_that_are_read(index, record_of, m
         terms = record.trades[0].time_ms, height, 100, 1, 1, MAKER, TAKER, 1, 2
         trades = [TradeRow(market, 1 + number, *terms) for number in range(each)]
         index.record_block(replace(record, trades=trades))
-    rows, many = [], index._many
+    rows, many = [], index._fetch
 
     def counting(*query):
         rows.extend(found := many(*query))
         return found
 
-    monkeypatch.setattr(index, "_many", counting)
+    monkeypatch.setattr(index, "_fetch", counting)
     fills = FillReader(index, ["BTC-USD"] * 30, markets, limit).read([MAKER], None)
     newest = [(height, number) for height in (19, 18) for number in range(each, 0, -1)]
     assert [(fill.height, fill.number) for fill in fills] == newest[:limit]
     assert len(rows) < 4 * limit
 
 
-def test_private_trades_in_one_market_are_found_by_an_index(index, tmp_path, monkeypatch):
-    asked = []
-    monkeypatch.setattr(index, "_many", lambda _kind, sql, *values: asked.append((sql, values)))
-    index.private_trades(MAKER, 10, market=1)
-    [(sql, values)] = asked
-    connection = apsw.Connection(str(tmp_path / "index.db"), flags=apsw.SQLITE_OPEN_READONLY)
-    plan = str(connection.execute(f"EXPLAIN QUERY PLAN {sql}", values).fetchall())
-    connection.close()
+def test_private_trades_in_one_market_are_found_by_an_index(index):
+    plan = str(plan_of(index, lambda: index.private_trades(MAKER, 10, market=1)))
     assert "owner=? AND market=?" in plan
     assert "taker=? AND market=?" in plan

@@ -110,9 +110,8 @@ def test_a_second_block_at_a_height_is_refused(index, record_of):
 
 def test_nothing_of_a_refused_record_remains(index, record_of):
     index.record_block(record_of(0))
-    overfilled = record_of(1).trades[0]._replace(number=999, size=100)
     with pytest.raises(IndexContradiction):
-        index.record_block(replace(record_of(1), trades=[*record_of(1).trades, overfilled]))
+        index.record_block(replace(record_of(1), rollups=record_of(0).rollups))
     with pytest.raises(BlockMismatch):
         index.record_block(replace(record_of(1), blocks=[(cid_of(b"a"), b"b")]))
     assert index.newest() == record_of(0).block
@@ -251,9 +250,9 @@ def test_fills_and_ends_of_orders_add_up_over_blocks(index):
 def test_more_fills_than_an_order_has_lots_are_refused(index, record_of):
     record = record_of(0)
     small = [row._replace(size=1) for row in record.orders]
+    index.record_block(replace(record, orders=small))
     with pytest.raises(IndexContradiction):
-        index.record_block(replace(record, orders=small))
-    assert index.newest() is None
+        index.trades(0, 1)
 
 
 def test_a_transaction_keeps_what_it_did_first(index, record_of):
@@ -434,7 +433,7 @@ def test_statistics_tell_height_size_and_commits(index, record_of):
     index.record_block(record_of(0))
     after = index.statistics()
     assert after.height == 0
-    assert after.commits == before.commits + 1
+    assert after.commits == before.commits + 2, "a new segment, and its block"
     assert after.bytes >= 4_096
     assert after.commit_ms_max >= after.commit_ms_mean > 0
 

@@ -1,6 +1,7 @@
 """The history of margin, funding and liquidations: in pages, through indexes, and not for ever."""
 
-import apsw
+from unittest.mock import patch
+
 import pytest
 
 from outcry.features.perpetuals.service import tables
@@ -8,6 +9,7 @@ from outcry.features.perpetuals.service.tables import InstalmentRow, Liquidation
 from outcry.storage import MARGIN_TOKEN, QueryInvalid
 from outcry.storage.history import _pruning
 from tests.storage.chain_writer import account
+from tests.storage.history.plans import assert_searches, plan_of
 
 HEIGHTS = range(1, 7)
 ALICE, BOB = account(1), account(2)
@@ -78,16 +80,11 @@ def test_a_page_is_bounded(filled, read):
 
 
 @each_list
-def test_a_page_is_found_by_an_index_alone(filled, read, tmp_path, monkeypatch):
-    asked = []
-    monkeypatch.setattr(filled, "_many", lambda _kind, sql, *values: asked.append((sql, values)))
-    read(filled, 10)
-    [(sql, values)] = asked
-    connection = apsw.Connection(str(tmp_path / "index.db"), flags=apsw.SQLITE_OPEN_READONLY)
-    [(*_, plan)] = connection.execute(f"EXPLAIN QUERY PLAN {sql}", values).fetchall()
-    connection.close()
-    assert "USING INDEX" in plan
-    assert plan.count("?") == sql.count("?") - 1, "every condition but the limit narrows it"
+def test_a_page_is_found_by_an_index_alone(filled, read):
+    with patch.object(filled, "page", wraps=filled.page) as page:
+        plan = plan_of(filled, lambda: read(filled, 10))
+    by = page.call_args.args[0]
+    assert_searches(plan, by.name, len(by.columns))
 
 
 @each_list

@@ -2,12 +2,16 @@
 
 from contextlib import closing
 from itertools import count
+from unittest.mock import patch
 
 import pytest
 
 from outcry import storage
-from outcry.storage import DAY_MS, Index, queries
+from outcry.storage import DAY_MS, Index
+from outcry.storage.history import _runs, queries, recent
+from outcry.storage.history._layout import DEFERRED
 from outcry.storage.medium import Files
+from outcry.storage.queries import Queries
 from tests.storage.chain_writer import NETWORK, account, rollup_of, source
 
 AGE = 30  # heights, one a day
@@ -84,13 +88,17 @@ WITHOUT_CASES = {
 
 
 class Counting(Files):
-    """Files with one connection, whose steps can be counted."""
+    """Files with one connection each, whose steps can be counted."""
 
     has_shared_memory = False
 
+    def __init__(self):
+        self.steps = count()
+
     def connect(self, path):
-        self.connection = super().connect(path)
-        return self.connection
+        connection = super().connect(path)
+        connection.set_progress_handler(lambda: next(self.steps) < 0, 1)
+        return connection
 
 
 def record_of(height):
@@ -144,31 +152,42 @@ def grow(index, heights):
     )
 
 
-def steps_of_cases(index, connection):
+def steps_of_cases(index, medium):
+    """The steps with one run in each deferred index; each further run adds one seek."""
     found = []
+    with index.history.current().writer.transaction() as connection:
+        for deferred in DEFERRED:
+            rows = connection.execute(f"SELECT count(*) FROM {deferred.table}").get
+            with patch.object(_runs, "RUN_ROWS", rows):
+                assert _runs.Runs(deferred).extend(connection)
     for name, arguments, options in CASES:
-        steps = count()
-        connection.set_progress_handler(lambda steps=steps: next(steps) < 0, 1)
+        medium.steps = count()
         assert getattr(index, name)(*arguments, **options), (name, arguments)
-        found.append(next(steps))
-    connection.set_progress_handler(None)
+        found.append(next(medium.steps))
     return found
+
+
+def steps_at(age, folder):
+    medium = Counting()
+    with closing(Index.open(folder / f"{age}.db", NETWORK, medium=medium)) as index:
+        grow(index, range(1, age))
+        return steps_of_cases(index, medium)
 
 
 def test_no_query_takes_more_steps_at_ten_times_the_age(tmp_path, monkeypatch):
     monkeypatch.setattr(queries, "QUERY_ROWS_MAX", AGE // 2)  # the window of `recent_orders`
-    medium = Counting()
-    with closing(Index.open(tmp_path / "index.db", NETWORK, medium=medium)) as index:
-        grow(index, range(1, AGE))
-        young = steps_of_cases(index, medium.connection)
-        grow(index, range(AGE, 10 * AGE))
-        old = steps_of_cases(index, medium.connection)
+    monkeypatch.setattr(recent, "RECENT_ROWS_MAX", 0)
+    young, old = steps_at(AGE, tmp_path), steps_at(10 * AGE, tmp_path)
     compared = zip(CASES, young, old, strict=True)
     assert [(case, few, many) for case, few, many in compared if many > 1.1 * few] == []
 
 
 def test_every_query_has_a_case():
-    public = {name for name in dir(queries.Queries) if not name.startswith("_")}
+    public = {
+        name
+        for name in (*dir(Queries), *dir(queries.HistoryQueries), "sequenced")
+        if not name.startswith("_")
+    }
     assert public - WITHOUT_CASES == {name for name, _, _ in CASES}
 
 

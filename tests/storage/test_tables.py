@@ -1,13 +1,11 @@
 """Declared tables are created, written, read and pruned from their declarations alone."""
 
-from contextlib import closing
 from typing import NamedTuple
 
-import apsw
 import pytest
 
 from outcry.node.tables import feature_tables
-from outcry.storage import Index, IndexView, QueryInvalid, Table, Update
+from outcry.storage import Index, QueryInvalid, Table, Update
 from outcry.storage._bulk import execute_rows
 from outcry.storage.faults import TableMismatch
 from outcry.storage.history import _declared, _pruning
@@ -49,22 +47,22 @@ def heights(index, by, **options):
     return [row.height for row in index.page(by, (b"a",), 100, **options)]
 
 
-def test_a_new_table_appears_in_an_existing_file_once(opened, record_of, tip, tmp_path, network):
-    (table, by), heard = declare(), []
+def test_a_new_table_appears_in_an_existing_file(opened, record_of, tip):
+    table, by = declare()
     with opened() as index:
         index.record_block(record_of(1))
+        index.history.index()
     for height in 2, 3:
-        with opened(table, progress=heard.append) as index:
+        with opened(table) as index:
             index.record_block(tip(height))
-    assert [one.what for one in heard].count("New tables and indexes are added.") == 1
-    with IndexView.open(tmp_path / "i.db", network) as view:
-        assert (view.oldest().height, heights(view, by)) == (1, [3, 2])
+            assert (index.oldest().height, heights(index, by)) == (1, [*range(height, 1, -1)])
 
 
 def test_a_new_table_index_finds_earlier_rows(opened, tip):
     table, by = declare()
     with opened(table) as index:
         index.record_executed([tip(height) for height in (1, 2, 3)])
+        index.history.index()
     by_token = table.add_index("tips_by_token", "account", "token", where="token != 2")
     by_time = table.add_index("tips_by_time", "time_ms")
     with opened(table) as index:
@@ -81,6 +79,7 @@ def test_a_program_without_the_table_keeps_it_and_refuses_its_rows(opened, tip):
     table, by = declare()
     with opened(table) as index:
         index.record_executed([tip(1), tip(2)])
+        index.history.index()
     with opened() as index:
         with pytest.raises(TypeError, match="no table takes a TipRow"):
             index.record_block(tip(3))
@@ -91,9 +90,11 @@ def test_a_program_without_the_table_keeps_it_and_refuses_its_rows(opened, tip):
 
 @pytest.mark.parametrize("name", ["tips", "orders"])
 def test_another_table_of_the_same_name_is_refused(opened, name):
-    opened(declare()[0]).close()
-    with pytest.raises(TableMismatch, match=f"{name} in .* a new name"):
-        opened(Table(name, row_type(units=int), retention="forever"))
+    with opened(declare()[0]) as index:
+        index.history.index()
+    other = Table(name, row_type(units=int), retention="forever")
+    with opened(other) as index, pytest.raises(TableMismatch, match=f"{name} in .* a new name"):
+        index.history.index()
 
 
 @pytest.mark.parametrize(
@@ -131,6 +132,7 @@ def test_the_last_replacement_of_a_row_keeps_its_position(opened, record_of, tip
         (lambda: declare(key="height"), "key must be position"),
         (lambda: declare(replace_by=("account",)), "needs final_if"),
         (lambda: declare()[0].add_index("i", "owner"), "need the fields: owner"),
+        (lambda: declare()[0].add_index("i", "account", is_deferred=True), "ends with position"),
         (lambda: [declare()[0], declare()[0]], "rename one of them"),
     ],
 )
@@ -140,10 +142,9 @@ def test_a_mistake_in_a_declaration_names_its_remedy(opened, tables, remedy):
 
 
 @pytest.mark.parametrize("count", [1, 8, 512])
-@pytest.mark.usefixtures("index")
-def test_no_update_of_a_feature_scans_a_table(tmp_path, count):
+def test_no_update_of_a_feature_scans_a_table(index, count):
     names = {table.name for table in feature_tables()}
-    with closing(apsw.Connection(str(tmp_path / "index.db"))) as connection:
+    with index.history.database.writer.reading() as connection:
         for update in (update for table in feature_tables() for update in table.updates):
             _, fields, sql = _declared._update(update)
             plan = execute_rows(connection, f"EXPLAIN QUERY PLAN {sql}", [fields] * count)

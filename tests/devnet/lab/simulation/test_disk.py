@@ -11,7 +11,6 @@ from hypothesis import strategies as st
 from outcry.devnet.lab.simulation.disk import SYNC_MS, Disk, Fate
 from outcry.storage import DiskFull, Index, Journal
 from outcry.storage.faults import StorageUnusable
-from outcry.storage.index import UNFLUSHED_BLOCKS_MAX, UNFLUSHED_MS_MAX
 from outcry.storage.rows import BlockRow, ChainRecord
 
 JOURNAL, INDEX = Path("/journal.db"), Path("/index.db")
@@ -103,10 +102,9 @@ def test_a_block_is_recorded_whole_or_not_at_all(seed, operations):
 @given(
     seed=st.integers(0, 10**6),
     operations=st.integers(1, 900),
-    block_ms=st.sampled_from([1, 40, 300, 2_000]),
 )
 @pytest.mark.long
-def test_a_power_cut_takes_away_only_the_newest_executed_blocks(seed, operations, block_ms):
+def test_a_power_cut_takes_away_no_recorded_block(seed, operations):
     disk = Disk(random.Random(seed))
     index = Index.open(INDEX, NETWORK, medium=disk)
     disk.cut_after(operations)
@@ -114,7 +112,7 @@ def test_a_power_cut_takes_away_only_the_newest_executed_blocks(seed, operations
     try:
         for height in range(1, 3 * WRITES_MAX):
             name = height.to_bytes(32, "big")
-            row = BlockRow(height, b"b" + name, b"c" + name, height * block_ms, name)
+            row = BlockRow(height, b"b" + name, b"c" + name, height, name)
             index.record_executed([ChainRecord(row, marks=[("last", name)] * (height == 50))])
             recorded = height
     except StorageUnusable:
@@ -125,8 +123,7 @@ def test_a_power_cut_takes_away_only_the_newest_executed_blocks(seed, operations
     again = Index.open(INDEX, NETWORK, medium=disk)
     newest = again.newest()
     height = newest.height if newest else 0
-    assert recorded - min(UNFLUSHED_BLOCKS_MAX, -(-UNFLUSHED_MS_MAX // block_ms)) < height
-    assert height <= recorded + 1
+    assert recorded <= height <= recorded + 1
     assert recorded < 50 or again.mark("last"), "what others build on is durable at once"
     again.check()
     again.close()

@@ -1,8 +1,8 @@
 """The index of the proven ledger: after a snapshot, when it is pruned, and for earlier values."""
 
 from contextlib import closing
+from functools import partial
 
-import apsw
 import pytest
 
 from outcry.exchange.types.actions import Side
@@ -17,6 +17,7 @@ from outcry.storage.history import _pruning
 from tests.all_features.readers import Recorder
 from tests.exchange.world import NETWORK, restored
 from tests.features.proven.rules.world import ALICE, BOB, TERMS, ProvenWorld
+from tests.storage.history.plans import assert_searches, plan_of
 
 
 class RecordedWorld(ProvenWorld):
@@ -142,18 +143,13 @@ def test_earlier_holdings_are_what_the_ledger_had_but_for_void_trades(world):
     assert found(HOLDINGS[0](world.exchange, owner)) == [*earlier, earlier[-1]]
 
 
-def test_no_page_scans_or_sorts_a_table(tmp_path, monkeypatch):
-    asked = []
+def test_no_page_scans_or_sorts_a_table(tmp_path):
     with closing(Index.open(tmp_path / "index.db", NETWORK, tables=feature_tables())) as index:
-        monkeypatch.setattr(index, "_many", lambda _kind, sql, *values: asked.append((sql, values)))
-        index.page(tables.TRADES_OF_MARKET, ("BASE-QUOTE",), 9)
-        index.page(tables.FILLS_OF_ORDER, (ALICE, 1), 9)
-        for status in "open", "all":
-            index.page(tables.ORDERS_OF_OWNER[status], (b"",), 9)
-        for only in None, "fills", "movements", "void":
-            index.page(tables.ENTRIES_OF_OWNER[only], (b"",), 9)
-    with closing(apsw.Connection(str(tmp_path / "index.db"))) as connection:
-        for sql, values in asked:
-            plan = [row[-1] for row in connection.execute(f"EXPLAIN QUERY PLAN {sql}", values)]
-            steps = [(step.split()[0], step.count("?")) for step in plan]
-            assert steps == [("SEARCH", sql.count("?") - 1), ("CORRELATED", 0), ("SEARCH", 1)]
+        for by in (
+            tables.TRADES_OF_MARKET,
+            tables.FILLS_OF_ORDER,
+            *tables.ORDERS_OF_OWNER.values(),
+            *tables.ENTRIES_OF_OWNER.values(),
+        ):
+            plan = plan_of(index, partial(index.page, by, [1] * len(by.columns[1:]), 9))
+            assert_searches(plan, by.name, len(by.columns))

@@ -1,0 +1,56 @@
+"""The indexer gets a process when its node is busy, and the node outlives that process."""
+
+import signal
+
+import psutil
+import pytest
+import trio
+
+from outcry.node.history import service
+from outcry.node.tables import feature_tables
+from outcry.storage import Index
+from tests.storage.chain_writer import NETWORK, record_of
+
+
+def workers():
+    children = [one for one in psutil.Process().children() if one.status() != psutil.STATUS_ZOMBIE]
+    return [one for one in children if "outcry.node.history.worker" in one.cmdline()]
+
+
+@pytest.mark.process
+@pytest.mark.parametrize(
+    "fate", [pytest.param(signal.SIGKILL, marks=pytest.mark.essential), signal.SIGSTOP]
+)
+async def test_every_fill_is_found_while_the_process_fails_and_is_replaced(
+    tmp_path, monkeypatch, fate
+):
+    for name, value in {"BUSY_ROWS": 1, "RESTART_PAUSE_S": 0, "STEP_S_MAX": 5}.items():
+        monkeypatch.setattr(service, name, value)
+    monkeypatch.setattr(service, "QUERY_WAIT_S_MAX", 60)
+    records = map(record_of, range(1, 10**6))
+
+    async def trade():
+        index.record_block(record := next(records))
+        assert await trio.to_thread.run_sync(index.trades, 0, 1) == record.trades[-1:]
+
+    async def next_worker():
+        while not indexer.statistics().processes:
+            await trade()
+            await trio.sleep(0.2)
+        await trade()
+        [worker] = workers()
+        return worker
+
+    with (
+        Index.open(tmp_path / "index.db", NETWORK, tables=feature_tables()) as index,
+        trio.fail_after(90),
+    ):
+        indexer = service.IndexerService(index, NETWORK)
+        async with trio.open_nursery() as nursery:
+            nursery.start_soon(indexer.run)
+            first = await next_worker()
+            first.send_signal(fate)
+            await trade()
+            assert await next_worker() != first
+            nursery.cancel_scope.cancel()
+    assert (workers(), indexer.statistics().failures) == ([], 0)

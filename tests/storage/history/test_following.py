@@ -1,0 +1,68 @@
+"""The history follows the segments, and no query misses a recorded block."""
+
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from outcry.storage import ArchiveReader, Index, RejectionRow, TransactionStatus
+from outcry.storage.faults import HistoryBehind, HistoryMismatch
+from outcry.storage.history import recent
+from outcry.storage.segments import entries, files
+
+
+def test_recording_does_not_wait_for_the_history_but_a_query_does(index, record_of):
+    index.history.wait_s_max = 0.01
+    with index.history.writing():
+        index.record_block(record := record_of(1))
+        assert index.transaction(record.transactions[0].source) == record.transactions[0]
+        assert index.rejections(record.rejections[0].source, 9) == record.rejections
+        with pytest.raises(HistoryBehind):
+            index.trades(0, 100)
+    index.history.wait_s_max = float("inf")
+    assert index.trades(0, 100) == record.trades[::-1]
+
+
+@pytest.mark.parametrize("remembered", [0, 30, 50, 1_000])
+def test_outcomes_are_the_same_from_memory_and_from_the_history(
+    index, record_of, monkeypatch, remembered
+):
+    monkeypatch.setattr(recent, "RECENT_ROWS_MAX", remembered)
+    first, *others = record_of(1).transactions
+    waiting, name = first._replace(status="sequenced", ended=0), first.source
+    index.record_block(replace(record_of(1), transactions=[waiting, *others]))
+    index.record_block(record_of(2))
+    assert index.transaction(name) == waiting
+    late, ended = RejectionRow(name, 0, "E105", ""), TransactionStatus(name, "executed", 3)
+    index.record_block(replace(record_of(3), statuses=[ended], rejections=[late]))
+    assert index.transaction(name) == first._replace(ended=3)
+    assert index.rejections(name, 9) == [late, *record_of(1).rejections]
+    again = first._replace(height=4, status="rejected", code="E104", ended=4)
+    index.record_block(replace(record_of(4), transactions=[again]))
+    assert index.transaction(name) == first._replace(ended=3)
+
+
+def test_a_lost_history_is_rebuilt_only_from_complete_segments(tmp_path, network, record_of):
+    path = tmp_path / "index.db"
+    with Index.open(path, network) as index:
+        index.record_executed([record_of(height) for height in (1, 2, 3)])
+        trades = index.trades(0, 100)
+    Path(f"{path}-history").unlink()
+    with Index.open(path, network) as index:
+        assert index.trades(0, 100) == trades
+        list(index.prune_blocks(2))
+    Path(f"{path}-history").unlink()
+    with Index.open(path, network) as index, pytest.raises(HistoryMismatch):
+        index.trades(0, 100)
+
+
+def test_segments_are_car_files_that_go_whole_once_indexed(index, record_of, monkeypatch):
+    monkeypatch.setattr(files, "SEGMENT_BYTES", 10_000)
+    monkeypatch.setattr(entries, "PIECE_BYTES_MAX", 1_000)
+    for height in range(1, 7):
+        index.record_block(record_of(height))
+    with ArchiveReader.open(index.segments.path(3)) as archive:
+        assert set(archive) > {*record_of(3).blocks, *record_of(4).blocks}
+    list(index.prune_blocks(4))
+    assert sorted(index.segments.folder.iterdir()) == [*map(index.segments.path, (3, 5))]
+    assert len(index.trades(0, 100)) == 60
