@@ -74,6 +74,7 @@ SHOWN: Final[Mapping[str, Shown]] = {
     "gas": Shown(),
     "signer": Shown(frozenset({"signed", "refused", "lost", "wait_ms_total"})),
     "index": Shown(frozenset({"queries", "commits", "puts", "gets", "misses"})),
+    "indexer": Shown(frozenset({"failures"})),
     "pruning": Shown(frozenset({"rows", "blocks", "bytes"})),
     "mirror": Shown(frozenset({"copied", "bytes", "released", "put_off", "failures"})),
     "files": Shown(frozenset({"kept", "removed"})),
