@@ -1,20 +1,15 @@
 """The tables of `index.db`. `storage._versions` says how to change them."""
 
-from collections.abc import Sequence
 from dataclasses import replace
-from pathlib import Path
-from typing import Any, Final
+from typing import Final
 
 import apsw
 
 from outcry.storage._chain import EARLIER_IDS_TABLE
 from outcry.storage._holds import PIN_TABLES, PIN_TOTALS
-from outcry.storage._splitting import split
 from outcry.storage._versions import RELEASE_TABLE, Layout, Migration, name_release
 from outcry.storage.blockstore import BLOCK_TABLES
-from outcry.storage.medium import Medium
 from outcry.storage.segments.files import SEGMENT_TABLES
-from outcry.storage.tables import Table
 
 _GIVEN_TABLE: Final = """
 CREATE TABLE given(
@@ -121,7 +116,7 @@ def _total_pins(connection: apsw.Connection) -> None:
 
 
 PRUNABLE: Final = 19  # the oldest layout that has all core tables that pruning uses
-_SPLIT: Final = Migration("0.4.0", None)  # `bound` says how
+SPLIT: Final = Migration("0.4.0", None)  # `storage._splitting` makes this step
 LAYOUT: Final = Layout(
     application=0x4F544931,  # "OTI1"
     tables=_TABLES,
@@ -139,20 +134,8 @@ LAYOUT: Final = Layout(
         Migration("0.3.0", None),
         Migration("0.3.0", None),
         Migration("0.3.0", None),
-        _SPLIT,
+        SPLIT,
     ),
     readable=11,
 )
-
-
-def bound(layout: Layout, path: Path, tables: Sequence[Table[Any]], medium: Medium) -> Layout:
-    """Return the layout for the index at `path`, with the migration that writes further files."""
-
-    def split_files(connection: apsw.Connection) -> None:
-        """Blocks move into segments, and the history into a database of its own."""
-        split(connection, path, tables, medium)
-
-    step = replace(_SPLIT, change=split_files)
-    return replace(
-        layout, migrations=tuple(step if one is _SPLIT else one for one in layout.migrations)
-    )
+PRUNABLE_LAYOUT: Final = replace(LAYOUT, migrations=LAYOUT.migrations[: PRUNABLE - LAYOUT.first])

@@ -242,6 +242,17 @@ class DiskFull(StorageFault, code="E622"):
         )
 
 
+class MigrationLacksSpace(StorageFault, code="E651"):
+    """The disk is too small to convert `index.db`, which is left as it was."""
+
+    def __init__(self, path: Path, needed_bytes: int, free_bytes: int) -> None:
+        super().__init__(
+            f"converting {path} needs {-(-needed_bytes // 10**6):,} MB of free disk space, and "
+            f"{free_bytes // 10**6:,} MB are free; free more, or remove old history with outcry "
+            "storage prune --keep, then start again"
+        )
+
+
 class StorageUnusable(StorageFault, code="E623"):
     """The operating system refused to read or write a file.
 

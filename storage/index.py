@@ -32,7 +32,8 @@ from outcry.storage._database import (
     WriterReads,
 )
 from outcry.storage._holds import PINNED_BYTES_MAX
-from outcry.storage._layout import LAYOUT, PRUNABLE, bound
+from outcry.storage._layout import LAYOUT, PRUNABLE, PRUNABLE_LAYOUT
+from outcry.storage._splitting import IndexMigration
 from outcry.storage._steps import Freed, in_steps
 from outcry.storage._versions import Progress, establish, silent, version_of
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
@@ -46,6 +47,7 @@ from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
 from outcry.storage.rows import ChainRecord, ChatRow
 from outcry.storage.segments.entries import Entry, RecordCodec
+from outcry.storage.segments.orphans import set_aside
 from outcry.storage.tables import Table
 from outcry.storage.view import IndexView, open_readers
 
@@ -78,6 +80,7 @@ class Index(IndexView, HistoryQueries):
         self.changes = Changes(writer, self._block_readers)
         if self._segments is not None:
             self._recover()
+            self._recover_later_segments(medium)
         self.history = History(self, network, partial(HistoryDatabase, self.path, tables, medium))
 
     @classmethod
@@ -107,8 +110,8 @@ class Index(IndexView, HistoryQueries):
             alone = not medium.has_shared_memory
             writer = Writer(path, IndexDamaged, bytes_max, alone=alone, medium=medium)
             undo.callback(writer.abandon)
-            layout = bound(LAYOUT, path, tables, medium)
-            establish(writer, layout, lambda: _newest(writer, network), progress)
+            migration = IndexMigration(writer, tables, medium, progress)
+            migration.run(LAYOUT, partial(_newest, writer, network))
             _bind_network(writer, network)
             with writer.reading() as connection:
                 connection.pragma("cache_size", -CACHE_KB)
@@ -124,8 +127,8 @@ class Index(IndexView, HistoryQueries):
     def open_for_pruning(cls, path: Path, network: bytes, tables: Sequence[Table[Any]]) -> Self:
         """Open an index in the way that needs the least disk space, only to remove data from it.
 
-        The file is migrated only if pruning requires that. No other process can read it meanwhile,
-        and its log holds one transaction at a time.
+        The file is migrated only as far as pruning requires. No other process can read it
+        meanwhile, and its log holds one transaction at a time.
         Errors: those of `open`.
         """
         with ExitStack() as undo:
@@ -134,10 +137,13 @@ class Index(IndexView, HistoryQueries):
             writer = Writer(path, IndexDamaged, INDEX_BYTES_MAX, alone=True)
             undo.callback(writer.abandon)
             with writer.reading() as connection:
-                if (version_of(connection, path, LAYOUT, IndexDamaged) or 0) < PRUNABLE:
-                    establish(
-                        writer, bound(LAYOUT, path, tables, FILES), lambda: _newest(writer, network)
-                    )
+                migration = IndexMigration(writer, tables, FILES)
+                version = version_of(connection, path, LAYOUT, IndexDamaged)
+                if version in (None, LAYOUT.version):
+                    migration.run(LAYOUT, partial(_newest, writer, network))
+                migration.remove_unfinished()
+                if version is not None and version < PRUNABLE:
+                    establish(writer, PRUNABLE_LAYOUT, partial(_newest, writer, network))
                 connection.pragma("cache_size", -CACHE_KB)
                 connection.wal_checkpoint()
                 connection.wal_autocheckpoint(1)
@@ -191,6 +197,16 @@ class Index(IndexView, HistoryQueries):
         if found:
             records = [self._codec.decode(rows) for rows, _ in found]
             self._append(records, [entry for _, entry in found])
+
+    def _recover_later_segments(self, medium: Medium) -> None:
+        """Record the segments that a restored `index.db` lacks. Those after a gap are set aside."""
+        with self._writer.reading() as connection:
+            later = self.segments.later(connection)
+            while later and (first := self.segments.continuation(connection, later[0])):
+                with self._writer.transaction():
+                    self.segments.begin(connection, later.pop(0), first)
+                self._recover()
+        set_aside(self.path, list(map(self.segments.path, later)), medium)
 
     def sign_rollup(self, number: int, absent: int, signature: bytes) -> None:
         """Keep the signature of a rollup block by all its signers but the `absent` ones, a mask.

@@ -5,6 +5,7 @@ disk that fails on purpose. The default is `FILES`, the real one.
 """
 
 import os
+import shutil
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
@@ -60,6 +61,15 @@ class Medium(Protocol):
     def remove(self, path: Path) -> None:
         """Delete a file durably, if it exists. Errors: OSError."""
 
+    def move(self, source: Path, target: Path) -> None:
+        """Rename a file or folder durably, and create the target's folder. Errors: OSError."""
+
+    def names(self, folder: Path) -> list[str]:
+        """Return the names in a folder, or none if it does not exist. Errors: OSError."""
+
+    def free_bytes(self, folder: Path) -> int:
+        """Return by how much the files in a folder can grow. Errors: OSError."""
+
     def sync_directory(self, path: Path) -> None:
         """Make new and removed names in the directory `path` durable."""
 
@@ -89,6 +99,19 @@ class Files:
         with suppress(FileNotFoundError):
             path.unlink()
             sync_directory(path.parent)
+
+    def move(self, source: Path, target: Path) -> None:
+        target.parent.mkdir(exist_ok=True)
+        sync_directory(target.parent.parent)
+        source.rename(target)
+        sync_directory(target.parent)
+        sync_directory(source.parent)
+
+    def names(self, folder: Path) -> list[str]:
+        return sorted(path.name for path in folder.iterdir()) if folder.exists() else []
+
+    def free_bytes(self, folder: Path) -> int:
+        return shutil.disk_usage(folder).free
 
     def sync_directory(self, path: Path) -> None:
         sync_directory(path)

@@ -411,8 +411,8 @@ class ReplicaState:
         if block.parent != tip.cid or block.height != tip.height + 1:
             raise JournalContradiction(
                 f"stored block {block.height} does not follow block {tip.height}; "
-                "move index.db with its -wal and -shm files away, but never journal.db or the "
-                "keystore, then start the node again"
+                "move index.db* away, but never journal.db or the keystore, then start the node "
+                "again"
             )
         if block.handover is not None and block.epoch > self.committee.epoch:
             self.hand_over(block.handover, tip)

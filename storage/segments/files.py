@@ -5,6 +5,7 @@ is flushed before the transaction that locates it commits. So that commit need n
 disk: `unlocated` finds the entries that a power cut has removed from the table.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
 from itertools import accumulate, count, groupby
@@ -182,6 +183,23 @@ class Segments:
                 at += sum(map(len, found[-1][1]))
         return found
 
+    def later(self, connection: apsw.Connection) -> list[int]:
+        """Return the segments in the folder that begin after the newest one of the offset table."""
+        tail = _tail(connection)
+        with file_faults(self.folder):
+            names = self._medium.names(self.folder)
+        found = (int(Path(name).stem) for name in names if re.fullmatch(r"\d{12}\.car", name))
+        return sorted(segment for segment in found if tail is None or segment > tail.segment)
+
+    def continuation(self, connection: apsw.Connection, segment: int) -> Entry | None:
+        """Return the first entry of a `later` segment, if it is whole and has the next height."""
+        tail = _tail(connection)
+        if tail is not None and tail.height == segment:
+            data = next(self._read(segment, [(len(tail.header), None)]))
+            with suppress(EntryDamaged):
+                return read_entry(data, 0, segment)[1]
+        return None
+
     def mend(self, connection: apsw.Connection, cid: bytes, data: bytes) -> None:
         """Write a verified block again if a segment has it, and it is damaged there."""
         try:
@@ -215,13 +233,13 @@ class Segments:
         return found
 
     def _remove(self, connection: apsw.Connection, segment: int) -> None:
-        with _named_faults(self.path(segment)):
+        with file_faults(self.path(segment)):
             self._medium.remove(self.path(segment))
         connection.execute("DELETE FROM segments WHERE first = ?", (segment,))
 
     def _read(self, segment: int, spans: Sequence[tuple[int, int | None]]) -> Iterator[bytes]:
         """Read spans of a file, as far as it has them. One without an end takes the rest."""
-        with _named_faults(self.path(segment)):
+        with file_faults(self.path(segment)):
             try:
                 file = self._medium.open_file(self.path(segment), is_writable=False)
             except FileNotFoundError:
@@ -235,7 +253,7 @@ class Segments:
     def _writing(self, segment: int, *, is_new: bool) -> Iterator[File]:
         """Open or create a file, and flush it afterwards, with its name if it `is_new`."""
         path = self.path(segment)
-        with _named_faults(path), closing(self._medium.open_file(path, is_writable=True)) as file:
+        with file_faults(path), closing(self._medium.open_file(path, is_writable=True)) as file:
             yield file
             file.sync()
             if is_new:
@@ -257,7 +275,8 @@ def _count(connection: apsw.Connection, locations: Sequence[Location], sign: int
 
 
 @contextmanager
-def _named_faults(path: Path) -> Iterator[None]:
+def file_faults(path: Path) -> Iterator[None]:
+    """Turn the errors of a medium into `DiskFull` or `StorageUnusable`."""
     try:
         with named_faults(path, StorageUnusable):  # a medium may be a VFS of SQLite
             yield

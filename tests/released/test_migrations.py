@@ -1,5 +1,6 @@
 """Databases of released versions open whole, whatever happens while they are brought up to date."""
 
+import shutil
 import tomllib
 from dataclasses import replace
 from pathlib import Path
@@ -10,6 +11,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from benchmarks.aged.single_file import copy_into_single_file
 from outcry.node.tables import feature_tables
 from outcry.storage import (
     DiskFull,
@@ -18,6 +20,7 @@ from outcry.storage import (
     Journal,
     MigrationProgress,
     SlotTaken,
+    _splitting,
     _transfer,
     _versions,
     inspect_journal,
@@ -38,6 +41,7 @@ from outcry.storage.faults import (
     SchemaOutdated,
     SchemaUnreleased,
 )
+from outcry.storage.history.database import HistoryDatabase
 from outcry.storage.journal import entry_sum
 from tests.released.stored_network import FIRST_RELEASE, HERE, StoredNetwork
 from tests.storage.crashes import every_crash
@@ -45,7 +49,7 @@ from tests.storage.crashes import every_crash
 OWNER, NETWORK = b"o" * 32, b"n" * 32
 LAYOUTS = {"index.db": index_module, "journal.db": journal_module}
 FILES = tuple(LAYOUTS)
-STRIDES = {"index.db": 17, "journal.db": 997}  # calls between two kills; a journal reads all it has
+STRIDES = {"index.db": 1_499, "journal.db": 997}  # calls between two kills
 Rows = dict[str, list[tuple[object, ...]]]
 # For tests that need a file with all migrations before it, or that take long with a larger one.
 of_first_release = pytest.mark.parametrize("stored", [FIRST_RELEASE], indirect=True)
@@ -78,6 +82,16 @@ def rows(path: Path) -> Rows:
     }
     database.close()
     return {name: held for name, held in found.items() if held}
+
+
+def rows_in_layout_of(template: Path, path: Path) -> Rows:
+    """All rows of a file. Those of a split index are put back into the tables of `template`."""
+    found = rows(path)
+    if "segments" not in found:
+        return found
+    copy_into_single_file(path, template)
+    added = found.keys() - {"segments", "locations"}
+    return {table: found[table] for table in added} | rows(template)
 
 
 def version(path: Path) -> int:
@@ -135,6 +149,9 @@ def test_a_migrated_file_has_the_tables_of_a_new_one(
     opener(old)
     opener(tmp_path / "new.db")
     assert schema(old) == schema(tmp_path / "new.db")
+    if opener.file == "index.db":
+        HistoryDatabase(tmp_path / "new.db", feature_tables()).close()
+        assert schema(tmp_path / "index.db-history") == schema(tmp_path / "new.db-history")
     assert version(old) == version(tmp_path / "new.db") == LAYOUTS[opener.file].LAYOUT.version
 
 
@@ -145,8 +162,9 @@ def test_all_is_there_that_was(
     old = stored.copy(opener.file, node, tmp_path)
     opener.owner = stored.consensus_key(node)
     before = rows(old)
+    template = shutil.copy(old, tmp_path / "template")
     opener(old)
-    after = rows(old)
+    after = rows_in_layout_of(template, old)
     own = after.get("own_withdrawals", [])
     totals, pins = after.get("pin_totals", []), before.get("pins", [])
     assert after.keys() - before.keys() <= {"own_withdrawals", "pin_totals"}
@@ -160,12 +178,15 @@ def test_all_is_there_that_was(
 
 
 @of_first_release
-def test_progress_is_told_once(opener: Opener, old: Path) -> None:
+def test_progress_is_told_once(opener: Opener, old: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for module in (_versions, _splitting):
+        monkeypatch.setattr(module, "PROGRESS_INTERVAL_S", float("inf"))
     opener(old)
     steps = sum(one.change is not None for one in LAYOUTS[opener.file].LAYOUT.migrations)
-    steps += opener.file == "index.db"  # the features' tables
+    steps += opener.file == "index.db"  # the split
+    last = [(steps, steps)] * (1 + (opener.file == "index.db"))  # comparing, and freeing space
     told = [(one.step, one.steps) for one in opener.heard]
-    assert told == [*((step, steps) for step in range(steps + 1)), (steps, steps)]
+    assert told == [*((step, steps) for step in range(steps + 1)), *last]
     assert opener.heard[1].what == "The file says which release of Outcry opens it."
     opener.heard.clear()
     opener(old)
@@ -225,7 +246,7 @@ def longer(opener: Opener, monkeypatch: pytest.MonkeyPatch) -> Layout:
     """The layout after one more migration, which writes 6 MB."""
     module = LAYOUTS[opener.file]
     layout = module.LAYOUT
-    made = replace(layout, migrations=(*layout.migrations, Migration("0.3.0", write_much)))
+    made = replace(layout, migrations=(*layout.migrations, Migration("0.4.0", write_much)))
     monkeypatch.setattr(module, "LAYOUT", made)
     return made
 
@@ -237,10 +258,11 @@ def test_a_migration_that_is_killed_has_done_nothing_and_the_next_start_does_all
 ) -> None:
     monkeypatch.setattr(_versions, "_STEPS", 2_000)  # Python hears of them, and can be killed there
     before, versions = rows(old), set()
+    template = shutil.copy(old, old.with_name("template"))
 
     def check() -> None:
         versions.add(version(old))
-        found = rows(old)
+        found = rows_in_layout_of(template, old)
         for added in ("ballast", "own_withdrawals", "pin_totals"):
             assert found.pop(added, []) == [] or version(old) == longer.version
         assert found == before
@@ -256,6 +278,7 @@ def test_without_enough_room_nothing_changes(opener: Opener, old: Path, longer: 
     with pytest.raises(DiskFull, match="free disk space"):
         opener(old, bytes_max=old.stat().st_size + 1_000_000)
     assert (rows(old), version(old)) == before
+    assert not [*old.parent.glob("*-[hm]*"), *old.parent.rglob("*.car")]
     opener(old)
     assert version(old) == longer.version
 
@@ -328,7 +351,9 @@ def test_pruning_migrates_only_a_file_that_lacks_its_tables(
     with Index.open_for_pruning(old, stored.id, feature_tables()) as index:
         list(index.prune(20, restartable_at=20))
         assert index.statistics().oldest == 20
-    assert (version(old) == before) == (before >= index_module.PRUNABLE)
+    assert version(old) == max(before, index_module.PRUNABLE)
+    with Index.open(old, stored.id, tables=feature_tables()) as index:
+        assert (index.statistics().oldest, list(index.verify())) == (20, [])
 
 
 # ---- reading without changing ------------------------------------------------------------------

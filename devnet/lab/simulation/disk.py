@@ -13,6 +13,7 @@ sector or within one. Names of files are durable after a sync of their directory
 
 import itertools
 import random
+import sys
 import weakref
 from collections.abc import Mapping
 from dataclasses import astuple, dataclass
@@ -119,6 +120,22 @@ class Disk:
     def remove(self, path: Path) -> None:
         if self.exists(path):
             self.delete(str(path), sync=True)
+
+    def move(self, source: Path, target: Path) -> None:
+        self.operation()
+        for path in self._below(source):
+            self._files[str(target / path)] = self._files.pop(str(source / path))
+        self._durable_files = dict(self._files)
+
+    def names(self, folder: Path) -> list[str]:
+        return sorted({path.parts[0] for path in self._below(folder)})
+
+    def _below(self, root: Path) -> list[Path]:
+        paths = map(Path, self._files)
+        return [path.relative_to(root) for path in paths if path.is_relative_to(root)]
+
+    def free_bytes(self, _folder: Path) -> int:
+        return sys.maxsize if self.bytes_max is None else max(0, self.bytes_max - self._size())
 
     def sync_directory(self, _path: Path) -> None:
         """Make names durable: there is one directory."""

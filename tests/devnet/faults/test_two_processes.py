@@ -52,7 +52,7 @@ def test_votes_go_on_without_execution_and_a_node_ends_with_its_agreement(outcry
     data = cluster.layout.node("v3") / "data"
     shutil.rmtree(data / "snapshots", ignore_errors=True)
     for file in data.glob("index.db*"):
-        file.unlink()
+        file.rename(file.with_name(f"old.{file.name}"))
     wait_until(lambda: get(cluster, "v0", "status")["epoch"] > max(epoch, 2))
     cluster.start_node("v3")
     assert [event for event in events(cluster, "v3") if event["event"] == "joined"]

@@ -192,7 +192,7 @@ async def test_another_rollup_of_a_signed_number_stops_the_node(open_house):
     await house.rollups.step()
     house.index.close()
     for path in house.folder.glob("0.index.db*"):
-        path.unlink()
+        path.rename(path.with_name(f"old.{path.name}"))
     again = open_house()
     await again.start()
     again.record(5, rollup(1, 5))
@@ -210,7 +210,7 @@ async def test_after_a_joint_restart_a_reused_number_is_signed_and_nobody_is_acc
     (lost,) = house.sent
     house.index.close()
     for path in house.folder.glob("0.index.db*"):
-        path.unlink()
+        path.rename(path.with_name(f"old.{path.name}"))
     again = open_house()
     again.rollups.recalled.is_reused = lambda number: number == 1
     again.rollups.recalled.record("witness", [codec.decode(RollupSignature, lost, bytes_max=500)])
