@@ -121,6 +121,11 @@ class Driver:
         self._inbox.append(event)
         self._wake.set()
 
+    @property
+    def waits_for_execution(self) -> bool:
+        """Whether no event is handled, because too many final blocks are not executed yet."""
+        return bool(self.commits.statistics().tasks_waiting_send)
+
     def offer(self, event: consensus.Received) -> bool:
         """Hand over a message of a validator, before `step`; False when the inbox is full."""
         if len(self._inbox) >= INBOX_EVENTS_MAX:

@@ -54,6 +54,7 @@ CHAIN_MISSES_MAX = 3  # answers in a row that brought no block forward; then a n
 RETRY_PAUSE_MS = 250  # after a request that brought nothing
 BATCHES_AHEAD_ITEMS_MAX = 64  # batches fetched with the one that is wanted, for the next blocks
 PROOFS_PEERS_MAX = 2  # asked one after the other how sealed envelopes were opened
+FAR_BEHIND_HEIGHTS = 64  # with so many later blocks final, all peers are asked instead
 SHARES_PEERS_MAX = 8  # asked at once for shares; each also knows what others have sent it
 FETCHES_MAX = 16  # fetches of envelopes under way; further ones are asked for by the next block
 
@@ -143,6 +144,7 @@ class Sync:
         """While nothing becomes final, fetch blocks from nodes that are no validators, in turn.
 
         If validators were restored from backups, a gateway may have blocks that they all lack.
+        And a validator that answers with no blocks must not hide an archive from a new one.
         """
         for turn in itertools.count():
             height = self._replica.height
@@ -151,7 +153,7 @@ class Sync:
                 continue
             peers = self._network.peers()
             found = [peer.peer_id for peer in peers if peer.connected and peer.validator is None]
-            if found and self._members.is_member and self._replica.height == height:
+            if found and self._replica.height == height:
                 await self._catch_up(None, only=found[turn % len(found)])
 
     async def _catch_up(self, peer: int | None, only: str = "") -> None:
@@ -179,6 +181,8 @@ class Sync:
             self._counts["blocks"] += len(answer.blocks)
             driver.post(ChainArrived(tuple(answer.blocks), answer.high_qc, answer.more))
             await trio.sleep(CHAIN_PAUSE_MS / 1_000)
+            while driver.waits_for_execution:  # further answers would only fill its inbox
+                await trio.sleep(CHAIN_PAUSE_MS / 1_000)
             if replica.height > committed:
                 self._reached.clear()
                 if not answer.more:
@@ -290,9 +294,17 @@ class Sync:
         return self._batch_ahead(height).proofs_by_name(self._network_id)
 
     async def fetch_proofs(self, height: int) -> dict[bytes, bytes]:
-        """Ask the next peer that may have executed the batch; likewise."""
+        """Ask the next peer that may have executed the batch; likewise.
+
+        A node that is far behind asks all of them, because only an archive may still have it.
+        """
         request = codec.encode(BatchesWanted(height, BATCHES_AHEAD_ITEMS_MAX))
-        for target in self._targets([])[:PROOFS_PEERS_MAX]:
+        targets = self._targets([])
+        if self._replica.height >= height + FAR_BEHIND_HEIGHTS:
+            random.shuffle(targets)  # or a validator with wrong proofs would always come first
+        else:
+            del targets[PROOFS_PEERS_MAX:]
+        for target in targets:
             await self._ask_batches(target, request, height)
             if proofs := self.proofs_at_hand(height):
                 return proofs

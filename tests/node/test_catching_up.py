@@ -23,7 +23,7 @@ def answer_of(wires, above, count):
     return ChainAnswer(blocks, qc, more=following < len(wires) - 1)
 
 
-async def catch_up(world, *answers, first_ms=0, ms=requests.QUIET_MS_MAX):
+async def catch_up(world, *answers, first_ms=0, ms=requests.QUIET_MS_MAX, is_blocked=False):
     """Fetch blocks for `ms` from peers that each give `answer(height)`; the heights asked for.
 
     The request names the first peer, whose answers take `first_ms`.
@@ -40,7 +40,9 @@ async def catch_up(world, *answers, first_ms=0, ms=requests.QUIET_MS_MAX):
     network = SimpleNamespace(request=request, peers=lambda: peers)
     members = SimpleNamespace(is_member=True, peer_id=str)
     sync = requests.Sync(network, replica, members, None, NETWORK)
-    sync.driver = SimpleNamespace(post=lambda event: replica.handle(event, world.now))
+    sync.driver = SimpleNamespace(
+        post=lambda event: replica.handle(event, world.now), waits_for_execution=is_blocked
+    )
     sync.want_chain(FetchChain(0, replica.height))
     with trio.move_on_after(ms / 1_000):
         await sync.run()
@@ -114,3 +116,11 @@ async def test_a_slow_peer_goes_on_where_its_last_turn_ended(autojump_clock):  #
     answer = partial(answer_of, world.members[0].stored, count=2)
     await catch_up(world, answer, first_ms=4_000, ms=60_000)
     assert world.members[LATE].replica.height > 16
+
+
+@pytest.mark.long
+@pytest.mark.usefixtures("autojump_clock")
+async def test_no_further_blocks_are_fetched_while_the_agreement_waits_for_execution():
+    world = with_journal_ahead()
+    wires = world.members[0].stored
+    assert await catch_up(world, lambda above: answer_of(wires, above, 4), is_blocked=True) == [2]

@@ -6,7 +6,7 @@ import pytest
 
 from outcry.exchange import envelope_id
 from outcry.node.execution.batch import Batch
-from outcry.node.sync.requests import BATCHES_AHEAD_ITEMS_MAX, Sync
+from outcry.node.sync.requests import BATCHES_AHEAD_ITEMS_MAX, FAR_BEHIND_HEIGHTS, Sync
 from outcry.node.sync.wire import PROTOCOL_BATCHES, BatchesAnswer, BatchesWanted
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import cid_of
@@ -73,3 +73,21 @@ async def test_a_wrong_batch_is_not_believed_and_the_envelope_is_asked_for(wrong
         wire = envelope(height)
         name = envelope_id(wire, NETWORK)
         assert await sync.fetch_batch(height, {name}) == {name: wire}
+
+
+async def test_a_node_that_is_far_behind_gets_proofs_that_only_an_archive_has():
+    old = Batch(1, BLOCK, None, bytes(32), (), (), ((b"seed", b"proof"),)).encode(NETWORK)
+
+    async def request(peer, *_question, **_limits):
+        return codec.encode(BatchesAnswer([old] if peer == "archive" else []))
+
+    places = {"a": 0, "b": 1, "c": 2, "archive": None}
+    peers = [SimpleNamespace(connected=True, validator=places[one], peer_id=one) for one in places]
+    network, replica = (
+        SimpleNamespace(peers=lambda: peers, request=request),
+        SimpleNamespace(height=1),
+    )
+    sync = Sync(network, replica, None, None, NETWORK)
+    assert await sync.fetch_proofs(1) == {}
+    replica.height += FAR_BEHIND_HEIGHTS
+    assert await sync.fetch_proofs(1) == {b"seed": b"proof"}
