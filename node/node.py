@@ -50,6 +50,8 @@ from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.rollups import Rollups
+from outcry.node.sync.progress import report_catching_up
+from outcry.node.sync.repair import Repair
 from outcry.node.sync.snapshots.local import LocalSnapshots, local_folder
 from outcry.node.sync.snapshots.service import Snapshots
 from outcry.node.telemetry import vitals
@@ -139,6 +141,7 @@ class Node:
         self.ledger.before = self._take_snapshots
         self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
         self._indexing = IndexerService(index, self.network)
+        self._repair = Repair(index, network, folder, genesis)
         self._mirror = mirror_of(config.storage.ipfs, index, folder, self.network)
         self.deny_list = deny_list
         self.files = Files(
@@ -252,6 +255,8 @@ class Node:
         nursery.start_soon(self._indexing.run)
         nursery.start_soon(self.pruning.run)
         nursery.start_soon(self.deny_list.run)
+        nursery.start_soon(self._repair.run)
+        nursery.start_soon(report_catching_up, self.ledger, self.clock.now_ms())
         nursery.start_soon(self._waker.run)
         self.want_blocks()  # new links let it compare its clock
         for part in (self._mirror, self.observer, self.anchor, self.gas_account):
@@ -348,6 +353,7 @@ class Node:
             "feed": self.feed,
             "indexer": self._indexing,
             "pruning": self.pruning,
+            "repair": self._repair,
             "mirror": self._mirror,
             "files": self.files,
             "downloads": self.downloads,

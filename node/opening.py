@@ -10,6 +10,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing
 from functools import partial
 
+import structlog
 import trio
 
 from outcry.exchange.types.network import NetworkGenesis
@@ -28,6 +29,7 @@ from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys
 from outcry.node.node import Node
 from outcry.node.service import service_types
+from outcry.node.sync.repair import Repair
 from outcry.node.sync.snapshots.joining import Joining
 from outcry.node.sync.snapshots.progress import shown
 from outcry.node.sync.snapshots.resync import SNAPSHOTS_NAME, finish_resync
@@ -40,6 +42,8 @@ from outcry.storage import Index, SnapshotFolder
 
 EPOCHS_WITHOUT = 2  # a network that is younger, and under an hour old, has no snapshot yet
 GENESIS_PIN = "genesis"
+
+log = structlog.get_logger(__name__)
 
 
 def rotation_files(config: Config) -> RotationFiles:
@@ -58,11 +62,12 @@ async def open_node(
     rotation: Rotation | None = None,
     clock: Clock | None = None,
     process: AgreementProcess | None = None,
+    damaged_height: int | None = None,
 ) -> AsyncIterator[Node]:
     """Open storage and network for a node; closing waits for the last write.
 
     The agreement runs in `process`, or without one in this process. The node tells `rotation` of
-    every epoch that begins.
+    every epoch that begins. It first mends its segments at `damaged_height`.
     Errors: `GenesisInvalid`, `KernelMissing`, `KeysMismatch`, `DenyListInvalid`, and those of
         storage and p2p.
     """
@@ -93,7 +98,11 @@ async def open_node(
             keep_genesis(index, agreement(genesis).cid, genesis.block())
             folder = SnapshotFolder(data / SNAPSHOTS_NAME)
             transport.network.serve_blocks(reader_of(index.blocks, folder, deny_list))
-            state = await _first_state(transport, genesis, folder, index)
+            if damaged_height is not None:
+                async with _discarding_frames(transport):
+                    repair = Repair(index, transport.network, folder, genesis)
+                    await repair.mend_for_start(damaged_height)
+            state = await _first_state(config, transport, genesis, folder, index)
             node = Node(config, genesis, keys, index, transport, state, folder, deny_list, clock)
             node.rotation = rotation
             unknown = unknown_from(index, state.upgrades, node.ledger.known)
@@ -102,8 +111,21 @@ async def open_node(
             yield node
 
 
+@asynccontextmanager
+async def _discarding_frames(transport: Transport) -> AsyncIterator[None]:
+    """Keep the links to validators alive before the agreement runs."""
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(transport.discard_frames)
+        yield
+        nursery.cancel_scope.cancel()
+
+
 async def _first_state(
-    transport: Transport, genesis: NetworkGenesis, folder: SnapshotFolder, index: Index
+    config: Config,
+    transport: Transport,
+    genesis: NetworkGenesis,
+    folder: SnapshotFolder,
+    index: Index,
 ) -> State:
     """What a node goes on from: what it has, what others have, or the genesis.
 
@@ -111,13 +133,13 @@ async def _first_state(
     """
     is_new = await trio.to_thread.run_sync(index.newest) is None
     age_ms = time.time_ns() // 1_000_000 - genesis.time_ms
-    if is_new and age_ms > min(EPOCHS_WITHOUT * genesis.epoch_ms, SIGNED_INTERVAL_MS):
+    if is_new and config.storage.is_archive:
+        log.info("new_archive", meaning="all blocks since the genesis are fetched and executed")
+    elif is_new and age_ms > min(EPOCHS_WITHOUT * genesis.epoch_ms, SIGNED_INTERVAL_MS):
         await trio.to_thread.run_sync(remove_local_state, folder)
-        async with trio.open_nursery() as nursery:
-            nursery.start_soon(transport.discard_frames)
+        async with _discarding_frames(transport):
             with shown() as progress:
                 state = await Joining(transport.network, genesis, folder, index).run(progress)
-            nursery.cancel_scope.cancel()
         if state is not None:
             return state
     await trio.to_thread.run_sync(repair_position, folder, index, genesis.network_id())

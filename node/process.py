@@ -9,6 +9,7 @@ It does the same if a block fails to execute. Opening a node gives the state bef
 the newest snapshot and the stored blocks; nobody sees the state that the block has half changed.
 It also opens the node again if a step of the machine's clock requires it (`ClockStepped`), and
 to go on from a snapshot if peers have pruned what it lacks (`node.sync.snapshots.resync`).
+If it cannot do without a damaged part of a segment, it mends that first (`node.sync.repair`).
 """
 
 import gc
@@ -40,7 +41,7 @@ from outcry.node.telemetry.memory import give_memory_back
 from outcry.node.validators.rotation import Rotation, finish_rotation, rotate
 from outcry.primitives.keystore import WrongPassphrase
 from outcry.primitives.runtime.collector import collect_rarely
-from outcry.storage.faults import PagesDamaged
+from outcry.storage.faults import BlockDamaged, PagesDamaged, SegmentDamaged
 
 log = structlog.get_logger(__name__)
 
@@ -109,6 +110,7 @@ class _Process:
         self._network = b""
         self._failed_height = 0
         self._has_rebuilt = False
+        self._damaged_height: int | None = None
 
     async def run(self) -> None:
         """Until a signal comes. Errors: those of `run_node`, in groups."""
@@ -127,6 +129,12 @@ class _Process:
                     self._has_rebuilt = True
                     for damage in faults_in(damages):
                         log.error("pages_damaged", code=damage.code, reason=damage.sentence)
+                except* (BlockDamaged, SegmentDamaged) as sections:
+                    first = faults_in(sections)[0]
+                    if first.height in (None, self._damaged_height):
+                        raise  # it is in no segment, or the disk keeps failing
+                    self._damaged_height = first.height
+                    log.error("segment_damaged", code=first.code, reason=first.sentence)
                 except* ClockStepped as steps:
                     [step] = faults_in(steps)
                     log.warning("clock_stepped", code=step.code, reason=step.sentence)
@@ -158,7 +166,13 @@ class _Process:
             rotation = Rotation(rotation_files(config), owner, self._passphrase)
         async with (
             api.starting(config.api) as starting,
-            open_node(config, self._keys, rotation, process=self._child) as node,
+            open_node(
+                config,
+                self._keys,
+                rotation,
+                process=self._child,
+                damaged_height=self._damaged_height,
+            ) as node,
             trio.open_nursery() as inner,
         ):
             self._network = node.network

@@ -27,8 +27,9 @@ class StorageFault(LocalFault, code="E600"):
 class BlockDamaged(StorageFault, code="E601"):
     """The stored bytes of a block do not match its CID."""
 
-    def __init__(self, cid: bytes) -> None:
+    def __init__(self, cid: bytes, height: int | None = None) -> None:
         self.cid = cid
+        self.height = height  # of a block in a segment
         super().__init__(
             f"block {_name(cid)} is damaged on disk; check the disk, then run: outcry storage "
             "verify"
@@ -287,8 +288,29 @@ class SegmentDamaged(StorageFault, code="E603"):
     """The rows of a block in a segment file are damaged or missing."""
 
     def __init__(self, path: Path, height: int) -> None:
+        self.height = height
         super().__init__(
             f"{path} is damaged at height {height}; check the disk, and run outcry storage verify"
+        )
+
+
+class SegmentUnrepaired(StorageFault, code="E607"):
+    """No connected peer has the blocks that are damaged in a segment file."""
+
+    def __init__(self, height: int) -> None:
+        super().__init__(
+            f"height {height} is damaged on disk, and no peer has sent it; add an archive to [p2p] "
+            "bootstrap, or run outcry storage verify"
+        )
+
+
+class RowsLost(StorageFault, code="E608"):
+    """The history needs rows that were damaged, and the node cannot compute them again."""
+
+    def __init__(self, height: int, why: str) -> None:
+        super().__init__(
+            f"the rows of height {height} cannot be rebuilt ({why}); restore a backup, or stop the "
+            "node, move index.db* away, and start the node again"
         )
 
 

@@ -38,21 +38,28 @@ from outcry.storage._steps import Freed, in_steps
 from outcry.storage._versions import Progress, establish, silent, version_of
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
 from outcry.storage.changes import Changes
-from outcry.storage.faults import IndexContradiction, IndexDamaged, IndexInUse, IndexMismatch
+from outcry.storage.faults import (
+    IndexContradiction,
+    IndexDamaged,
+    IndexInUse,
+    IndexMismatch,
+    RowsLost,
+)
 from outcry.storage.history._declared import DeclaredTables
 from outcry.storage.history.database import HistoryDatabase
 from outcry.storage.history.queries import HistoryQueries
 from outcry.storage.history.store import History
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
-from outcry.storage.rows import ChainRecord, ChatRow
-from outcry.storage.segments.entries import Entry, RecordCodec
+from outcry.storage.rows import BlockRow, ChainRecord, ChatRow
+from outcry.storage.segments.entries import Entry, RecordCodec, padded_rows, partial_rows, read_rows
 from outcry.storage.segments.orphans import set_aside
 from outcry.storage.tables import Table
 from outcry.storage.view import IndexView, open_readers
 
 INDEX_BYTES_MAX: Final = FILE_BYTES_MAX
 PENDING_BYTES_MAX: Final = LOG_KEPT_BYTES_MAX  # of new pages wait in the log before the file grows
+MENDED_MARK: Final = "segments.mended"  # a height up to which the offset table is durable
 CACHE_KB: Final = 16_384  # of pages that the writer keeps in memory
 
 
@@ -207,6 +214,45 @@ class Index(IndexView, HistoryQueries):
                     self.segments.begin(connection, later.pop(0), first)
                 self._recover()
         set_aside(self.path, list(map(self.segments.path, later)), medium)
+
+    def mend_block(self, cid: bytes, data: bytes) -> None:
+        """Write a block or batch again if its segment is damaged. Errors: `BlockMismatch`."""
+        verify_blocks([(cid, data)])
+        with self._writer.reading() as connection:
+            self.segments.mend(connection, cid, data)
+
+    def mend_ids(self, row: BlockRow, ids: Sequence[bytes]) -> None:
+        """If the rows of a height are damaged, replace them by the `ids` of its transactions."""
+        with self._writer.reading() as connection:
+            for at in self.segments.locations(connection, row.height, row.height):
+                if (rows := self.segments.intact_rows(at, row)) is None:
+                    self._flush_offsets(row.height)
+                    rows = partial_rows(row, ids, at.block_at - at.rows_at)
+                if rows is not None:
+                    self.segments.mend_rows(at, rows)
+
+    def mend_rows(self, record: ChainRecord) -> bool:
+        """Write the rows of a block that was executed again; False if they were all there.
+
+        Errors: `RowsLost`.
+        """
+        height = record.block.height
+        with self._writer.reading() as connection:
+            for at in self.segments.locations(connection, height, height):
+                stored = self.segments.intact_rows(at, record.block)
+                if stored is None or read_rows(stored, 0, height)[0].is_partial:
+                    rows, _ = read_rows(self._codec.encode(record).rows, 0, height)
+                    if (padded := padded_rows(rows, at.block_at - at.rows_at)) is None:
+                        raise RowsLost(height, "another release has written them")
+                    self._flush_offsets(height)
+                    self.segments.mend_rows(at, padded)
+                    return True
+        return False
+
+    def _flush_offsets(self, height: int) -> None:
+        """Keep `_recover` from ever reading mended rows, which lack some of this database's."""
+        if int.from_bytes(self.mark(MENDED_MARK) or b"") < height and (newest := self.newest()):
+            self.record_marks([(MENDED_MARK, newest.height.to_bytes(8))])
 
     def sign_rollup(self, number: int, absent: int, signature: bytes) -> None:
         """Keep the signature of a rollup block by all its signers but the `absent` ones, a mask.

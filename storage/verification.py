@@ -1,20 +1,25 @@
 """Verifies everything that an index holds, and reports the defects.
 
 Every block is read against its CID, and every height's block and batch against those before them.
-Whatever a height, a chat message or a pin names has to be there. All reads are short: a node may go
-on writing.
+So are the rows in the segments. Whatever a height, a chat message or a pin names has to be there.
+A node may go on writing meanwhile.
 """
 
 from collections.abc import Callable, Iterator
+from contextlib import closing
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any, Final, Literal
 
 from outcry.primitives.ipfs.cid import matches
-from outcry.storage._database import Readers
+from outcry.storage._database import ReaderPool, Readers
 from outcry.storage.blockstore import StoredBlocks
-from outcry.storage.faults import BlockDamaged, DagInvalid
+from outcry.storage.faults import BlockDamaged, DagInvalid, IndexDamaged
 from outcry.storage.ipfs.dag import links
+from outcry.storage.rows import BlockRow
+from outcry.storage.segments.files import Damage, Segments
 
+FILE_CHECK_MS_MAX: Final = 7 * 86_400_000  # a longer check of a database: QueryTooSlow
 _PAGE_BLOCKS: Final = 32  # read at once
 _PAGE_ROWS: Final = 1_000  # read at once
 
@@ -24,7 +29,7 @@ SELECT {key}, {cid}, EXISTS(SELECT 1 FROM blocks WHERE blocks.cid = {table}.{cid
 FROM {table} WHERE {where} AND {key} > ? ORDER BY {key} LIMIT ?
 """
 
-Wrong = Literal["damaged", "missing", "unlinked"]
+Wrong = Literal["damaged", "missing", "unlinked", "without rows"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,8 +37,8 @@ class Finding:
     """A block that has failed verification.
 
     It is "damaged" when its bytes are not what its CID names, "missing" when it is not there, and
-    "unlinked" when it does not follow on the height before. `height` is None for a block that is
-    not the chain's.
+    "unlinked" when it does not follow on the height before. It is "without rows" when those in its
+    segment are damaged. `height` is None for a block that is not the chain's.
     """
 
     wrong: Wrong
@@ -42,7 +47,10 @@ class Finding:
 
 
 def verify(
-    readers: Readers, blocks: StoredBlocks, progress: Callable[[int], None]
+    readers: Readers,
+    blocks: StoredBlocks,
+    segments: Segments | None,
+    progress: Callable[[int], None],
 ) -> Iterator[Finding]:
     """All that is wrong; `progress` hears how many blocks were read.
 
@@ -58,23 +66,56 @@ def verify(
                     yield Finding("damaged", cid, None)
         place = page[-1][0]
         progress(read)
-    yield from _check_chain(readers, blocks, lambda count: progress(read + count))
+    yield from _check_chain(readers, blocks, segments, lambda count: progress(read + count))
     yield from _missing(readers, "chat", "position", "cid")
     for (pin,) in _rows(readers, "SELECT id FROM pins WHERE name IS NOT NULL"):
         yield from _missing(readers, "holds", "cid", "cid", where=f"pin = {pin}")
 
 
+def inspect(
+    readers: Readers, segments: Segments, first: int, last: int
+) -> tuple[list[Damage], int]:
+    """Read the entries of the heights `first` to `last`; return their damage and their size."""
+    with readers.reading() as connection:
+        locations = {at.height: at for at in segments.locations(connection, first, last)}
+    select = "SELECT * FROM heights WHERE height BETWEEN ? AND ? ORDER BY height"
+    found = [
+        damage
+        for row in map(BlockRow._make, _rows(readers, select, first, last))
+        if row.height in locations and (damage := segments.inspect(locations[row.height], row))
+        if _rows(readers, _HEIGHT, row.block)  # else it was pruned just now
+    ]
+    return found, sum(at.end_at - at.rows_at for at in locations.values())
+
+
+def check_file(path: Path) -> None:
+    """Read a whole SQLite database. Errors: `IndexDamaged`, with the first thing that is wrong."""
+    with closing(ReaderPool(path, IndexDamaged, 1, FILE_CHECK_MS_MAX)) as readers:
+        [(verdict,)] = _rows(readers, "PRAGMA integrity_check(1)")
+    if verdict != "ok":
+        raise IndexDamaged(path, verdict)
+
+
 def _check_chain(
-    readers: Readers, blocks: StoredBlocks, progress: Callable[[int], None]
+    readers: Readers,
+    blocks: StoredBlocks,
+    segments: Segments | None,
+    progress: Callable[[int], None],
 ) -> Iterator[Finding]:
     select = """SELECT now.height, now.block, now.batch, before.block, before.batch
         FROM heights AS now LEFT JOIN heights AS before ON before.height = now.height - 1
         WHERE now.height > ? ORDER BY now.height LIMIT ?"""
     height, read = -1, 0
     while page := _rows(readers, select, height, _PAGE_BLOCKS):
+        damages = inspect(readers, segments, page[0][0], page[-1][0])[0] if segments else []
+        damaged = {cid for damage in damages for cid in damage.cids}  # a pin may have a good copy
+        for row in (damage.row for damage in damages if damage.has_bad_rows):
+            yield Finding("without rows", row.block, row.height)
         for height, block, batch, block_before, batch_before in page:
             for cid, wanted in (block, {block_before}), (batch, {block, batch_before}):
-                wrong = _defect(blocks, cid, wanted - {None})
+                wrong: Wrong | None = (
+                    "damaged" if cid in damaged else _defect(blocks, cid, wanted - {None})
+                )
                 if wrong and _rows(readers, _HEIGHT, cid):  # else it was pruned just now
                     yield Finding(wrong, cid, height)
                 read += 1

@@ -26,14 +26,21 @@ from outcry.storage._reading import (
 )
 from outcry.storage._versions import check_readable
 from outcry.storage.blockstore import BlockstoreStatistics, StoredBlocks
-from outcry.storage.faults import IndexDamaged, IndexMismatch, IndexMissing, SchemaOutdated
+from outcry.storage.faults import (
+    IndexDamaged,
+    IndexMismatch,
+    IndexMissing,
+    SchemaOutdated,
+    SegmentDamaged,
+)
+from outcry.storage.history.database import HISTORY_SUFFIX
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import KnownPins, PinStatistics
 from outcry.storage.queries import Queries
 from outcry.storage.rows import TransactionRow
 from outcry.storage.segments.entries import StoredRows
-from outcry.storage.segments.files import Segments
-from outcry.storage.verification import Finding, verify
+from outcry.storage.segments.files import Damage, Segments
+from outcry.storage.verification import Finding, check_file, inspect, verify
 
 BLOCK_READERS: Final = 2  # reads of blocks that run at once; queries never take these
 BLOCK_READ_MS_MAX: Final = 30_000  # a block that takes longer to read: QueryTooSlow
@@ -82,6 +89,8 @@ class IndexView(Closing, Queries):
         super().__init__(readers)
         self._block_readers = block_readers
         self.path = path
+        self.rows_wanted_at: int | None = None
+        """The height at which `stored_rows` has met rows that were mended only in part."""
         with readers.reading() as connection:
             is_split = connection.execute("SELECT 1 FROM sqlite_schema WHERE name = 'segments'").get
         self._segments = Segments(path, medium) if is_split else None
@@ -128,7 +137,16 @@ class IndexView(Closing, Queries):
         with self._block_readers.reading() as connection:
             locations = self.segments.locations(connection, first, first + QUERY_ROWS_MAX - 1)
         sizes = list(accumulate(one.block_at - one.rows_at for one in locations))
-        return list(self.segments.rows(locations[: bisect_left(sizes, bytes_max) + 1]))
+        found = list(self.segments.rows(locations[: bisect_left(sizes, bytes_max) + 1]))
+        for rows, location in zip(found, locations, strict=False):
+            if rows.is_partial:
+                self.rows_wanted_at = location.height
+                raise SegmentDamaged(self.segments.path(location.segment), location.height)
+        return found
+
+    def inspect(self, first: int, count: int) -> tuple[list[Damage], int]:
+        """Read the entries of `count` heights from `first` on; return their damage and size."""
+        return inspect(self._block_readers, self.segments, first, first + count - 1)
 
     def has_all_rows(self) -> bool:
         """Whether the segments have every row that this index ever recorded."""
@@ -198,7 +216,12 @@ class IndexView(Closing, Queries):
         `progress` hears how many blocks were read.
         Errors: `IndexDamaged` when the file itself cannot be read any further.
         """
-        return verify(self._block_readers, self.blocks, progress)
+        return verify(self._block_readers, self.blocks, self._segments, progress)
+
+    def check_history(self) -> None:
+        """Read the history's whole file, if there is one. Errors: `IndexDamaged`."""
+        if (path := Path(f"{self.path}{HISTORY_SUFFIX}")).exists():
+            check_file(path)
 
     def _times(self) -> CommitTimes:
         """None of its own: it commits nothing."""

@@ -314,12 +314,15 @@ def import_from(
     that the node needs stay: use this to repair what outcry storage verify has found.
     """
     with progress("importing"), _index(config) as index:
-        from outcry.storage import import_archive
+        from outcry.node.history.rebuilding import mend_from_batches
+        from outcry.storage import ArchiveReader, import_archive
 
         with index.pins.draft() as draft:
             root = import_archive(source, draft)
             blocks = draft.statistics().puts
             pin = draft.keep(name, root) if name else None
+        with ArchiveReader.open(source) as archive:
+            mend_from_batches(index, _place(config)[2], (data for _, data in archive))
     if pin is not None:
         _print_pin(pin, as_json=as_json)
     elif as_json:
@@ -330,7 +333,7 @@ def import_from(
 
 @app.command("verify", epilog="Example: outcry storage verify --config alice/node.toml")
 def verify(config: ConfigOption, as_json: JsonOption = False) -> None:
-    """Check every stored block against its CID, and every link of the chain.
+    """Check every stored block and its rows, every link of the chain, and the history's file.
 
     The node may be running. If blocks are damaged or missing, the output says how to repair them.
     Exit code: 0 if all blocks are intact, 1 otherwise.
@@ -339,6 +342,8 @@ def verify(config: ConfigOption, as_json: JsonOption = False) -> None:
         total = view.statistics().blocks.blocks
         with counted("checking blocks", total) as done:
             findings = list(view.verify(done))
+        with progress("checking the history"):
+            view.check_history()
     if as_json:
         wrong = [
             {"cid": _text(item.cid), "wrong": item.wrong, "height": item.height}
@@ -361,6 +366,8 @@ def verify(config: ConfigOption, as_json: JsonOption = False) -> None:
 def _repair(findings: "list[Finding]", config: Path) -> Iterator[str]:
     """The commands that restore damaged and missing blocks."""
     heights = sorted({item.height for item in findings if item.height is not None})
+    if heights:
+        yield "a running node mends the chain by itself when it meets the damage; to do it now:"
     yield "next: stop the node, then fetch the blocks from another one, whose API is at NODE"
     for _, run in groupby(enumerate(heights), lambda pair: pair[1] - pair[0]):
         found = [height for _, height in run]

@@ -211,6 +211,18 @@ class Execution:
         given, openings = self._recorded(block, batch, verdicts)
         return self._apply(block, self._rehearsed(given) if batch.pauses else given, openings)
 
+    def record_again(self, block: Block, batch: Batch) -> ChainRecord:
+        """Execute the next block with its stored batch; return its record, without the position.
+
+        Errors: `BadOpening`, and those of `complete`.
+        """
+        verdicts = [judge(wire, self._domain) for wire in batch.envelopes]
+        given, openings = self._recorded(block, batch, verdicts)
+        self._previous = batch.previous
+        self.failed_height = block.height if batch.pauses else 0
+        arranged = Arranged(block, batch.envelopes, tuple(given.transactions), openings, None)
+        return self.complete(arranged, NO_PROOFS).record
+
     def _recorded(
         self, block: Block, batch: Batch, verdicts: Sequence[Admitted | Refused]
     ) -> tuple[BlockInput, Openings]:

@@ -78,6 +78,7 @@ SHOWN: Final[Mapping[str, Shown]] = {
     "pruning": Shown(frozenset({"rows", "blocks", "bytes"})),
     "mirror": Shown(frozenset({"copied", "bytes", "released", "put_off", "failures"})),
     "files": Shown(frozenset({"kept", "removed"})),
+    "repair": Shown(frozenset({"mended", "scrubbed_bytes"})),
     "downloads": Shown(frozenset({"opened", "fetched", "missed"})),
     "journal": Shown(frozenset({"writes", "entries", "slots_refused"})),
 }

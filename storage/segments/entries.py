@@ -7,9 +7,12 @@ An entry consists of these sections:
     block    as the chain has it, and
     batch    likewise
 
-Each section begins with its CID, so a torn or damaged one is always noticed.
+Each section begins with its CID, so a torn or damaged one is always noticed. Rows that replace
+damaged ones have the same size. They are padded with the field "", or with "?" if only the ids of
+the transactions are known.
 """
 
+from bisect import bisect_left
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, NamedTuple, get_args, get_type_hints
 
@@ -18,11 +21,13 @@ import msgspec
 from outcry.primitives.ipfs import dagcbor, varint
 from outcry.primitives.ipfs.cid import CID_BYTES, RAW, cid_of, matches
 from outcry.primitives.ipfs.dagcbor import Link
-from outcry.storage.rows import BlockRow, ChainRecord
+from outcry.storage.rows import BlockRow, ChainRecord, TransactionRow
 from outcry.storage.tables import Table
 
 PIECE_BYTES_MAX: Final = 1_000_000  # of rows in one section: IPFS tools refuse much larger blocks
 _LAST, _MORE = b"\0", b"\1"
+_PADDING, _UNKNOWN = "", "?"
+_BIN32: Final = b"\xc6"  # in msgpack, bytes whose length takes four bytes
 
 _MAKE_ROW: Final[Mapping[str, Callable[[list[Any]], Any]]] = {
     field: getattr(get_args(kind)[0], "_make", tuple)
@@ -50,6 +55,11 @@ class StoredRows(msgspec.Struct, array_like=True, frozen=True):
     has_block: bool
     has_batch: bool
     fields: dict[str, msgspec.Raw]
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether these replace damaged rows, and have only the ids of the transactions."""
+        return _UNKNOWN in self.fields
 
     def values(self, name: str) -> list[Any]:
         """Return the rows of a field or table, each as a list of its values."""
@@ -83,11 +93,7 @@ class RecordCodec:
             for cid in (record.block.block, record.block.batch)
         )
         wire = msgspec.msgpack.encode((record.block, bool(block), bool(batch), fields))
-        pieces = [
-            (_MORE if at + PIECE_BYTES_MAX < len(wire) else _LAST) + wire[at : at + PIECE_BYTES_MAX]
-            for at in range(0, len(wire), PIECE_BYTES_MAX)
-        ]
-        return Entry(b"".join(section(cid_of(one, RAW), one) for one in pieces), block, batch)
+        return Entry(_sections(wire), block, batch)
 
     def decode(self, rows: StoredRows) -> ChainRecord:
         """Return the record of a height, without its `blocks` and the rows of undeclared tables."""
@@ -97,6 +103,48 @@ class RecordCodec:
         }
         declared = [kind(*row) for kind, name in self._names.items() for row in rows.values(name)]
         return ChainRecord(rows.block, feature_rows=declared, **fields)
+
+
+def partial_rows(row: BlockRow, ids: Sequence[bytes], size: int) -> bytes | None:
+    """Return sections of `size` bytes with only the ids of a block, or None if they do not fit.
+
+    Each transaction has a code, so that a replay does not take it for accepted.
+    """
+    rows = [TransactionRow(name, row.height, at, "", _UNKNOWN, 0) for at, name in enumerate(ids)]
+    fields = {"transactions": msgspec.Raw(msgspec.msgpack.encode(rows))} if rows else {}
+    return padded_rows(
+        StoredRows(row, has_block=True, has_batch=True, fields=fields), size, _UNKNOWN
+    )
+
+
+def padded_rows(rows: StoredRows, size: int, field: str = _PADDING) -> bytes | None:
+    """Return sections of exactly `size` bytes with these rows, or None if they do not fit."""
+
+    def with_padding(count: int) -> bytes:
+        padding = msgspec.Raw(_BIN32 + count.to_bytes(4) + bytes(count))
+        fields = rows.fields | {field: padding}
+        return msgspec.msgpack.encode(msgspec.structs.replace(rows, fields=fields))
+
+    wire, wanted = msgspec.msgpack.encode(rows), bisect_left(range(size), size, key=_sections_size)
+    if len(wire) != wanted:
+        wire = with_padding(max(0, wanted - len(with_padding(0))))
+    return _sections(wire) if _sections_size(len(wire)) == size else None
+
+
+def _sections(wire: bytes) -> bytes:
+    pieces = (
+        (_MORE if at + PIECE_BYTES_MAX < len(wire) else _LAST) + wire[at : at + PIECE_BYTES_MAX]
+        for at in range(0, len(wire), PIECE_BYTES_MAX)
+    )
+    return b"".join(section(cid_of(piece, RAW), piece) for piece in pieces)
+
+
+def _sections_size(wire_bytes: int) -> int:
+    sizes = (
+        CID_BYTES + len(_LAST) + min(PIECE_BYTES_MAX, wire_bytes - at)
+        for at in range(0, wire_bytes, PIECE_BYTES_MAX)
+    )
+    return sum(len(varint.encode(size)) + size for size in sizes)
 
 
 def header(root: bytes) -> bytes:

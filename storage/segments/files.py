@@ -5,10 +5,11 @@ is flushed before the transaction that locates it commits. So that commit need n
 disk: `unlocated` finds the entries that a power cut has removed from the table.
 """
 
+import errno
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
-from itertools import accumulate, count, groupby
+from itertools import accumulate, count, groupby, pairwise
 from operator import attrgetter
 from pathlib import Path
 from typing import Any, Final, NamedTuple
@@ -22,6 +23,7 @@ from outcry.storage._database import named_faults
 from outcry.storage._steps import Freed
 from outcry.storage.faults import BlockDamaged, SegmentDamaged, StorageUnusable, disk_fault
 from outcry.storage.medium import File, Medium
+from outcry.storage.rows import BlockRow
 from outcry.storage.segments.entries import (
     Entry,
     EntryDamaged,
@@ -35,6 +37,7 @@ from outcry.storage.segments.entries import (
 
 SEGMENT_BYTES: Final = 32 << 20  # a segment that has this size is closed, and the next one begins
 SEGMENTS_SUFFIX: Final = "-segments"  # of the folder, after the name of the index
+NOTED_HEIGHTS_MAX: Final = 256  # with more, some damage is forgotten until it is read again
 
 SEGMENT_TABLES: Final = """
 CREATE TABLE segments(first INTEGER PRIMARY KEY, header BLOB NOT NULL) STRICT;
@@ -46,9 +49,9 @@ CREATE TABLE locations(
 INSERT INTO totals VALUES('segment_blocks', 0), ('segment_block_bytes', 0), ('segment_bytes', 0);
 """
 _SECTION: Final = """
-SELECT segment, block_at, batch_at FROM heights JOIN locations USING(height)
+SELECT height, segment, block_at, batch_at FROM heights JOIN locations USING(height)
     WHERE block = ?1 AND block_at < batch_at
-UNION ALL SELECT segment, batch_at, end_at FROM heights JOIN locations USING(height)
+UNION ALL SELECT height, segment, batch_at, end_at FROM heights JOIN locations USING(height)
     WHERE batch = ?1 AND batch_at < end_at
 LIMIT 1
 """
@@ -84,6 +87,18 @@ class Location(NamedTuple):
         return (self.block_at < self.batch_at) + (self.batch_at < self.end_at)
 
 
+class Damage(NamedTuple):
+    """What is damaged or missing of one height.
+
+    `cids` are those of its block and its batch. The rows of a segment's first height include the
+    file's header.
+    """
+
+    row: BlockRow
+    cids: tuple[bytes, ...]
+    has_bad_rows: bool
+
+
 class _Tail(NamedTuple):
     """The newest segment, and the height and offset of its next entry."""
 
@@ -102,6 +117,14 @@ class Segments:
     def __init__(self, path: Path, medium: Medium) -> None:
         self.folder = Path(f"{path}{SEGMENTS_SUFFIX}")
         self._medium = medium
+        self.damaged: set[int] = set()
+        """Heights at which reads have failed; whoever mends them removes them."""
+
+    def note_damage(self, height: int) -> None:
+        """Add a height to `damaged`."""
+        if len(self.damaged) >= NOTED_HEIGHTS_MAX:
+            self.damaged.pop()
+        self.damaged.add(height)
 
     def path(self, segment: int) -> Path:
         """Return the file of the segment that begins with this height."""
@@ -115,13 +138,14 @@ class Segments:
         """Return the block or the batch of a stored height. Errors: `BlockDamaged`."""
         if (place := connection.execute(_SECTION, (cid,)).get) is None:
             return None
-        segment, start, end = place
+        height, segment, start, end = place
         with suppress(EntryDamaged):
             found, data, _ = read_section(next(self._read(segment, [(start, end)])))
             if found == cid:
                 return data
         if self.has(connection, cid):  # else it was pruned just now
-            raise BlockDamaged(cid)
+            self.note_damage(height)
+            raise BlockDamaged(cid, height)
         return None
 
     def locations(self, connection: apsw.Connection, first: int, last: int) -> list[Location]:
@@ -137,6 +161,7 @@ class Segments:
                 try:
                     yield read_rows(data, 0, height)[0]
                 except EntryDamaged:
+                    self.note_damage(height)
                     raise SegmentDamaged(self.path(segment), height) from None
 
     def has_room(self, connection: apsw.Connection) -> bool:
@@ -200,16 +225,45 @@ class Segments:
                 return read_entry(data, 0, segment)[1]
         return None
 
+    def inspect(self, at: Location, row: BlockRow) -> Damage | None:
+        """Read all sections of a height, and return what is wrong with them."""
+        is_first = at.height == at.segment
+        offsets = 0 if is_first else at.rows_at, at.rows_at, at.block_at, at.batch_at, at.end_at
+        spans = list(pairwise(offsets))
+        file_header, rows, *blocks = self._read(at.segment, spans)
+        cids = tuple(
+            cid
+            for cid, data, (start, end) in zip(
+                (row.block, row.batch), blocks, spans[2:], strict=True
+            )
+            if start < end and not _is_block(data, cid)
+        )
+        has_bad_rows = not _are_rows(rows, row, file_header if is_first else None)
+        return Damage(row, cids, has_bad_rows) if cids or has_bad_rows else None
+
     def mend(self, connection: apsw.Connection, cid: bytes, data: bytes) -> None:
         """Write a verified block again if a segment has it, and it is damaged there."""
-        try:
-            self.get(connection, cid)
-        except BlockDamaged:
-            segment, start, _ = connection.execute(_SECTION, (cid,)).get
-            select = "SELECT header FROM segments WHERE first = ?"
-            with self._writing(segment, is_new=True) as file:
-                file.write(0, connection.execute(select, (segment,)).get)
-                file.write(start, section(cid, data))
+        if (place := connection.execute(_SECTION, (cid,)).get) is not None:
+            _, segment, start, end = place
+            if len(whole := section(cid, data)) == end - start:
+                self._overwrite(segment, start, whole)
+
+    def intact_rows(self, at: Location, row: BlockRow) -> bytes | None:
+        """Return the sections with the rows of a height, or None if they are damaged."""
+        [data] = self._read(at.segment, [(at.rows_at, at.block_at)])
+        return data if _are_rows(data, row, None) else None
+
+    def mend_rows(self, at: Location, rows: bytes) -> None:
+        """Write the rows of a height again, with the header if they are their segment's root."""
+        assert len(rows) == at.block_at - at.rows_at
+        self._overwrite(at.segment, at.rows_at, rows)
+        if at.height == at.segment:
+            self._overwrite(at.segment, 0, header(read_section(rows)[0]))
+
+    def _overwrite(self, segment: int, offset: int, data: bytes) -> None:
+        if list(self._read(segment, [(offset, offset + len(data))])) != [data]:
+            with self._writing(segment, is_new=not self._medium.exists(self.path(segment))) as file:
+                file.write(offset, data)
 
     def forget(self, connection: apsw.Connection, below: int) -> Freed:
         """Remove the heights before `below` from the offset table."""
@@ -247,7 +301,10 @@ class Segments:
                 return
             with closing(file):
                 for start, end in spans:
-                    yield file.read(start, max(0, (file.size() if end is None else end) - start))
+                    if end is None:
+                        yield file.read(start, max(0, file.size() - start))
+                    else:
+                        yield _read_span(file, start, end)
 
     @contextmanager
     def _writing(self, segment: int, *, is_new: bool) -> Iterator[File]:
@@ -259,6 +316,29 @@ class Segments:
             if is_new:
                 self._medium.sync_directory(self.folder)
                 self._medium.sync_directory(self.folder.parent)
+
+
+def _read_span(file: File, start: int, end: int) -> bytes:
+    """An unreadable sector counts as damage, because a disk replaces it when it is written."""
+    try:
+        return file.read(start, end - start)
+    except OSError as error:
+        if error.errno != errno.EIO:
+            raise
+        return b""
+
+
+def _is_block(data: bytes, cid: bytes) -> bool:
+    with suppress(EntryDamaged):
+        return read_section(data)[0] == cid
+    return False
+
+
+def _are_rows(data: bytes, row: BlockRow, file_header: bytes | None) -> bool:
+    with suppress(EntryDamaged):
+        is_root = file_header is None or file_header == header(read_section(data)[0])
+        return is_root and read_rows(data, 0, row.height)[0].block == row
+    return False
 
 
 def _tail(connection: apsw.Connection) -> _Tail | None:

@@ -1,5 +1,6 @@
 """Archives are CARv1 to the byte, of chains and of files, and nothing else is read back."""
 
+from dataclasses import replace
 from io import BytesIO
 
 import pytest
@@ -166,9 +167,8 @@ def test_a_range_that_is_pruned_meanwhile_is_not_exported_in_part(
 
 
 def test_an_export_with_a_missing_block_leaves_no_file(tmp_path, index, record_of):
-    for height in range(3):
-        index.record_block(record_of(height))
-    index.blocks.delete([record_of(1).block.batch])
+    for record in record_of(0), replace(record_of(1), blocks=[]), record_of(2):
+        index.record_block(record)
     with pytest.raises(BlockMissing):
         export_heights(index, tmp_path / "x.car", 0, 2)
     assert not list(tmp_path.glob("*x.car*"))

@@ -1,5 +1,6 @@
 """Everything that is not as it must be is found, and nothing else is told."""
 
+from contextlib import closing
 from dataclasses import replace
 
 import apsw
@@ -8,8 +9,9 @@ import pytest
 from outcry.primitives.ipfs import dagcbor
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.primitives.ipfs.dagcbor import Link
-from outcry.storage import BlockRow, ChainRecord, ChatRow, Finding, IndexView
+from outcry.storage import BlockRow, ChainRecord, ChatRow, Finding, IndexView, TransactionRow
 from outcry.storage.faults import IndexDamaged, IndexMismatch, IndexMissing, SchemaMismatch
+from outcry.storage.segments import entries
 
 
 def chain(heights):
@@ -22,6 +24,17 @@ def chain(heights):
         batch_before = cid_of(batch)
         row = BlockRow(height, before, batch_before, height, bytes(32))
         yield ChainRecord(row, blocks=[(before, block), (batch_before, batch)])
+
+
+def damage(index, height, *parts):
+    """Change a byte in the "rows", the "block" or the "batch" of a height."""
+    with closing(apsw.Connection(str(index.path))) as connection:
+        [at] = index.segments.locations(connection, height, height)
+    path = index.segments.path(at.segment)
+    data = bytearray(path.read_bytes())
+    for part in parts:
+        data[{"rows": at.block_at, "block": at.batch_at, "batch": at.end_at}[part] - 1] ^= 1
+    path.write_bytes(data)
 
 
 @pytest.fixture
@@ -57,22 +70,47 @@ def test_there_is_nothing_to_find_in_what_is_whole(index):
 
 def test_damage_is_found_with_its_height(index, records, change):
     row = records[6].block
-    for cid in (row.block, row.batch, cid_of(b"pinned", RAW)):
-        change("UPDATE blocks SET data = x'00' WHERE cid = ?", cid)
+    damage(index, 7, "rows", "block", "batch")
+    change("UPDATE blocks SET data = x'00' WHERE cid = ?", cid_of(b"pinned", RAW))
     assert list(index.verify()) == [
+        Finding("damaged", cid_of(b"pinned", RAW), None),
+        Finding("without rows", row.block, 7),
         Finding("damaged", row.block, 7),
         Finding("damaged", row.batch, 7),
-        Finding("damaged", cid_of(b"pinned", RAW), None),
     ]
     index.blocks.put_many(records[6].blocks)
+    index.mend_ids(row, [])
     assert len(list(index.verify())) == 1
 
 
-def test_what_is_missing_is_found_whoever_names_it(index, records):
-    row = records[6].block
+def test_mended_rows_fill_the_place_of_any_larger_ones(monkeypatch):
+    monkeypatch.setattr(entries, "PIECE_BYTES_MAX", 300)
+    [record], name = chain(1), bytes(32)
+    for size in range(700):
+        row = TransactionRow(name, 1, 0, "executed", "x" * size, 1)
+        lost = entries.RecordCodec().encode(replace(record, transactions=[row])).rows
+        rows, end = entries.read_rows(entries.partial_rows(record.block, [name], len(lost)), 0, 1)
+        assert (end, rows.is_partial) == (len(lost), True)
+
+
+@pytest.mark.usefixtures("records")
+def test_damage_in_the_file_of_the_history_is_found(tmp_path, index):
+    index.history.index()
+    index.check_history()
+    index.history.close()
+    path = tmp_path / "index.db-history"
+    path.write_bytes(path.read_bytes()[:-16_384] + bytes(16_384))
+    with pytest.raises(IndexDamaged, match="history"):
+        index.check_history()
+
+
+@pytest.mark.usefixtures("records")
+def test_what_is_missing_is_found_whoever_names_it(index):
+    row = list(chain(51))[-1].block
+    index.record_block(ChainRecord(row))
     gone = [row.block, row.batch, cid_of(b"hello", RAW), cid_of(b"pinned", RAW)]
     index.blocks.delete(gone)
-    heights = [7, 7, None, None]
+    heights = [51, 51, None, None]
     assert list(index.verify()) == [
         Finding("missing", cid, height) for cid, height in zip(gone, heights, strict=True)
     ]

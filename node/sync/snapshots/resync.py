@@ -104,13 +104,13 @@ class Resync:
         self._stalls += 1
         if not pruned or (pruned < having and self._stalls <= STALLS_BELIEVED):
             return False
-        if self._config.storage.keep == "all" and height:
+        if self._config.storage.is_archive:
             log.error(
                 "archive_cannot_catch_up",
                 height=height,
                 meaning="peers have pruned the next blocks, and an archive skips none",
-                next='add a node with keep = "all" to [p2p] bootstrap, or limit [storage] keep so '
-                "that this node takes a snapshot",
+                next='add a node with keep = "all" to [p2p] bootstrap, or let this node take a '
+                "snapshot as docs/operations/archives.md describes",
             )
             return False
         return True

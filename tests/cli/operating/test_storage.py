@@ -6,6 +6,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -14,6 +15,7 @@ import pytest
 
 from outcry.cli.doctor.disk_checks import check_history
 from outcry.node import load_config
+from outcry.node.execution.batch import Batch
 from outcry.node.files import retention
 from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import create_keys
@@ -29,11 +31,12 @@ from outcry.storage import (
     Freed,
     Index,
     SnapshotFolder,
+    TransactionRow,
     write_archive,
 )
 from tests.cli.operating.test_journal import Validator, genesis_of
 from tests.client.single_node import SingleNode
-from tests.storage.test_verification import chain
+from tests.storage.test_verification import chain, damage
 
 Outcry = Callable[..., Any]
 HEIGHTS = 8
@@ -259,18 +262,31 @@ def test_damage_is_found_and_repaired_as_it_says(
     storage: Outcry, node: Validator, outcry: Outcry
 ) -> None:
     assert f"all {2 * HEIGHTS} blocks are intact" in storage("verify").out
-    storage("export", "--heights", "3-5", "--to", "3.car")
-    records = list(chain(HEIGHTS))
-    lost = [records[2].block.block, records[4].block.batch]
-    with_index(node, lambda index: index.blocks.delete(lost))
+    network = load_genesis(node.config.with_name("genesis.json")).network_id()
+    before = list(chain(HEIGHTS))[-1].block
+    block = dagcbor.encode([9, Link(before.block)])
+    batch = Batch(9, cid_of(block), before.batch, bytes(32), (b"envelope",), (b"",))
+    own, theirs = (
+        [(cid_of(data), data) for data in (block, one.encode(network))]
+        for one in (batch, replace(batch, previous=cid_of(b"another")))
+    )
+    row = BlockRow(9, batch.block, batch.cid(network), 9, batch.root)
+    record = ChainRecord(
+        row, own, transactions=[TransactionRow(bytes(32), 9, 0, "executed", "", 9)]
+    )
+    with Path("9.car").open("wb") as file:
+        write_archive(file, row.block, theirs)
+    with_index(node, lambda index: index.record_block(record))
+    with_index(node, lambda index: damage(index, 9, "rows", "block", "batch"))
     told = storage("verify", "--json", code=1)
     assert [(item["wrong"], item["height"]) for item in told["findings"]] == [
-        ("missing", 3),
-        ("missing", 5),
+        ("without rows", 9),
+        ("damaged", 9),
+        ("damaged", 9),
     ]
     advice = storage("verify", code=1).out
-    assert "curl -o 3.car 'NODE/v1/export?from=3&to=3'" in advice
-    (command,) = [line for line in advice.splitlines() if "--from 3.car" in line]
+    assert "curl -o 9.car 'NODE/v1/export?from=9&to=9'" in advice
+    (command,) = [line for line in advice.splitlines() if "--from 9.car" in line]
     assert outcry(*command.split()[1:]).code == 0
     assert storage("verify", "--json")["ok"]
     storage("gc")

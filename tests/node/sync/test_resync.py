@@ -146,6 +146,9 @@ async def test_a_liar_cannot_send_a_node_back_to_an_older_snapshot(world):
 
 async def test_an_archive_skips_no_blocks(world):
     node = stuck_node(world, keep="all")
+    node.height = 0
+    assert not await attempt(world, node, peers(world), 0)
+    node.height = STUCK_AT
     assert not await attempt(world, node, peers(world))
     assert_unchanged(world, node)
 

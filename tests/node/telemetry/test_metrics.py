@@ -43,6 +43,7 @@ from outcry.node.settlement.gas_account import GasAccountStatistics
 from outcry.node.settlement.observer import ObserverStatistics
 from outcry.node.settlement.rollups import RollupsStatistics
 from outcry.node.signing.remote import RemoteStatistics
+from outcry.node.sync.repair import RepairStatistics
 from outcry.node.sync.requests import SyncStatistics
 from outcry.node.telemetry import vitals
 from outcry.node.telemetry.metrics import (
@@ -112,6 +113,7 @@ PARTS = {
     "pruning": (PruningStatistics,),
     "mirror": (MirrorStatistics,),
     "files": (FilesStatistics,),
+    "repair": (RepairStatistics,),
     "downloads": (DownloadsStatistics,),
     "keeping": (LeaseStorageStatistics,),
     "journal": (JournalStatistics,),

@@ -9,6 +9,7 @@ from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
 from outcry.node.files import space
 from outcry.node.files.pruning import DISK_CHECK_S, LOOSE_SHARE, PAUSE_S
 from outcry.node.files.uploads import DISK_SPARE_BYTES, RESERVE_SPARE_SHARE
+from outcry.node.sync import repair
 from outcry.node.sync.snapshots.history import ROLLUPS_ITEMS_MAX
 from outcry.node.sync.snapshots.local import SCHEDULE, STOP_MS_MAX
 from outcry.node.sync.snapshots.resync import STALLED_S
@@ -26,6 +27,10 @@ _LEASES = StorageRules()
 _KUBO = (ROOT / "scripts/setup-extras").read_text().partition("KUBO_VERSION=")[2].split()[0]
 
 FIGURES = [
+    f"at {repair.SCRUB_BYTES_PER_S // 10**6} MB a second",
+    f"a pause of {repair.SCRUB_PAUSE_S // 3_600} hours",
+    f"asks again every {repair.RETRY_PAUSE_S} seconds",
+    f"fails after {repair.START_WAIT_S_MAX} seconds",
     f"executed no block for {STALLED_S} seconds",
     f"all but the last {ROLLUPS_ITEMS_MAX:,} rollup blocks",
     f"{UNNAMED_MS_MAX // 60_000} minutes if no action",
