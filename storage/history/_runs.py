@@ -56,9 +56,9 @@ class Runs:
         self._columns = ", ".join([*self._keys, "entry"])
         self._own = f"run_of = '{index.name}'"
         self._covered = f"(SELECT coalesce(max(run_last), 0) FROM runs WHERE {self._own})"
-        self._entries = (
-            f"{', '.join(index.key)}, position FROM {index.table} NOT INDEXED WHERE ({index.where})"
-        )
+        has_key = " AND ".join(f"({part}) IS NOT NULL" for part in index.key)  # NULL equals nothing
+        self._entries = f"""{", ".join(index.key)}, position FROM {index.table} NOT INDEXED
+            WHERE ({index.where}) AND {has_key}"""
 
     def schema(self) -> Iterator[tuple[str, str]]:
         """Yield the CREATE statements, each after its name."""

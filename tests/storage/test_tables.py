@@ -8,7 +8,7 @@ from outcry.node.tables import feature_tables
 from outcry.storage import Index, QueryInvalid, Table, Update
 from outcry.storage._bulk import execute_rows
 from outcry.storage.faults import TableMismatch
-from outcry.storage.history import _declared, _pruning
+from outcry.storage.history import _declared, _pruning, _runs
 
 
 class TipRow(NamedTuple):
@@ -151,3 +151,12 @@ def test_no_update_of_a_feature_scans_a_table(index, count):
             steps = [step for *_, step in plan if names.intersection(step.split())]
             assert steps
             assert all(one.startswith("SEARCH") and "AUTOMATIC" not in one for one in steps), steps
+
+
+def test_a_row_without_a_key_does_not_stop_the_indexer(opened, record_of, tip, monkeypatch):
+    monkeypatch.setattr(_runs, "RUN_ROWS", 2)
+    table, _ = declare()
+    by_token = table.add_index("tips_by_token", "account", "token", "position")
+    with opened(table) as index:
+        index.record_executed([tip(1), record_of(2).with_rows([TipRow(2, 7, b"a", None)])])
+        assert index.distinct(by_token, (b"a",)) == {1}
