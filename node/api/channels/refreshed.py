@@ -14,6 +14,7 @@ from outcry.node.api.hub import Change, Publish, Snapshot
 from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 from outcry.primitives.faults import RemoteFault
+from outcry.storage import StorageFault
 
 log = structlog.get_logger(__name__)
 
@@ -60,7 +61,7 @@ class Refreshed(ABC):
             for topic in changed:
                 try:
                     height, data = await self.newest(topic)
-                except RemoteFault as fault:
+                except (RemoteFault, StorageFault) as fault:
                     log.warning("topic_unread", code=fault.code, **topic.fields())
                     self._changed.add(topic)
                     self._wake.set()

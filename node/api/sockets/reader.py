@@ -22,8 +22,14 @@ class Reader:
     def parse(self, data: bytes) -> Iterator[tuple[Opcode, Any]]:
         """The kind and content of each frame; a message is a `CONTINUATION` until it is whole.
 
-        Errors: `ParseFailed`, with the code for the close frame.
+        A frame that is refused is a `CLOSE`, with the code and the reason for the client.
         """
+        try:
+            yield from self._messages(data)
+        except ParseFailed as error:
+            yield Opcode.CLOSE, (error.code, str(error))
+
+    def _messages(self, data: bytes) -> Iterator[tuple[Opcode, Any]]:
         self._frames.receive_bytes(data)
         for frame in self._frames.received_frames():
             payload: Any = frame.payload

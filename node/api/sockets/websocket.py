@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 import trio
-from wsproto.frame_protocol import Opcode, ParseFailed
+from wsproto.frame_protocol import Opcode
 
 from outcry.node.api.faults import StreamIdle
 from outcry.node.api.outbox import LargeUpdates, Outbox
@@ -105,10 +105,7 @@ class WebSocket:
             if not self.writer.is_open:
                 dropped += len(data)
             else:
-                try:
-                    await self._take(data)
-                except ParseFailed as error:
-                    self.writer.close(error.code, str(error))
+                await self._take(data)
             data = await self._receive()
 
     async def _receive(self) -> bytes:
@@ -141,7 +138,7 @@ class WebSocket:
         return self._ping_s
 
     async def _take(self, data: bytes) -> None:
-        """Handle frames in order; binary messages in a row share a call. Errors: `ParseFailed`."""
+        """Handle frames in order; binary messages in a row share a call."""
         binary: list[bytes] = []
         for count, (kind, content) in enumerate(self.reader.parse(data), 1):
             if kind is Opcode.BINARY:
