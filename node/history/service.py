@@ -112,6 +112,8 @@ class IndexerService:
             rows, goal = history.rows, history.height + history.behind
             goal = max(goal, history.newest_height - IDLE_HEIGHTS_MAX)
             if history.height < goal:
+                newest = await _in_thread(self._index.newest)  # later ones are still being flushed
+                goal = min(goal, newest.height if newest else history.height)
                 await _in_thread(history.index)
             deadline = trio.current_time() + COMMIT_INTERVAL_S / 2
             while compacted_at != history.height and trio.current_time() < deadline:

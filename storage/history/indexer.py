@@ -44,9 +44,13 @@ class Indexer:
         with self._database.writer.transaction(is_flushed=False) as connection:
             if (height := self._progress(connection)) is None:
                 return NO_HEIGHT
-            records = list(map(self._codec.decode, self._chain.stored_rows(height + 1, STEP_BYTES)))
-            if not records:
-                return height
+        # Inside a transaction, a segment that cannot be read would end the history's writer, too.
+        records = list(map(self._codec.decode, self._chain.stored_rows(height + 1, STEP_BYTES)))
+        if not records:
+            return height
+        with self._database.writer.transaction(is_flushed=False) as connection:
+            if connection.execute("SELECT height FROM progress").get != height:
+                return height  # another process has taken this step
             write_records(connection, records, self._database.declared)
             self._database.index_new_rows(connection)
             newest = records[-1].block

@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from outcry.storage._reading import INTEGER_MAX, QUERY_ROWS_MAX, Row, cursor, integer, rows_at_most
 from outcry.storage.candles import DAY_MS
-from outcry.storage.faults import HistoryBehind
+from outcry.storage.faults import HistoryBehind, StorageFault
 from outcry.storage.history._candle_queries import CandleQueries
 from outcry.storage.history._layout import (
     ID_PREFIX_BYTES,
@@ -201,14 +201,17 @@ class HistoryQueries(CandleQueries, TableQueries):
 
         If it was sequenced again long afterwards, and refused then, the first outcome counts.
         """
+        recent = self._recent(source)
+        return self._first_transaction(source) if recent is None else recent[0]
+
+    def _recent(self, source: bytes) -> tuple[TransactionRow, list[RejectionRow]] | None:
+        """Return an outcome from memory, unless the history is known to have an earlier one."""
         recent = self.history.recent.get(source)
-        if recent is None:
-            return self._first_transaction(source)
-        if recent[0].code:
-            with suppress(HistoryBehind):
+        if recent is not None and recent[0].code:
+            with suppress(HistoryBehind, StorageFault):
                 if (first := self._first_transaction(source)) and first.height < recent[0].height:
-                    return first
-        return recent[0]
+                    return None
+        return recent
 
     def _first_transaction(self, source: bytes) -> TransactionRow | None:
         rows = self._of_source(TRANSACTIONS_BY_ID, _TRANSACTION_COLUMNS, source)
@@ -234,7 +237,7 @@ class HistoryQueries(CandleQueries, TableQueries):
 
     def rejections(self, source: bytes, limit: int) -> list[RejectionRow]:
         """The refused actions of a transaction, in order."""
-        if (recent := self.history.recent.get(source)) is not None:
+        if (recent := self._recent(source)) is not None:
             rows = recent[1][::-1]
         else:
             stored = self._of_source(REJECTIONS_BY_ID, ", ".join(RejectionRow._fields), source)

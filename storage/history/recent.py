@@ -40,10 +40,10 @@ class RecentOutcomes:
                 known.update({row.source: row for row in new})
                 self._rows += len(new)
             for source, status, ended, code in record.statuses:
-                if source in known:
-                    known[source] = known[source]._replace(status=status, ended=ended, code=code)
-                else:
+                if source not in known:
                     self.height = height
+                elif known[source].status == "sequenced":
+                    known[source] = known[source]._replace(status=status, ended=ended, code=code)
             for rejection in record.rejections:
                 if rejection.source in known:
                     self._rejections.setdefault(rejection.source, []).append(rejection)

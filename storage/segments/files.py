@@ -143,10 +143,10 @@ class Segments:
             found, data, _ = read_section(next(self._read(segment, [(start, end)])))
             if found == cid:
                 return data
-        if self.has(connection, cid):  # else it was pruned just now
+        if connection.execute(_SECTION, (cid,)).get == place:
             self.note_damage(height)
             raise BlockDamaged(cid, height)
-        return None
+        return self.get(connection, cid)  # pruned just now; a later height may have the same batch
 
     def locations(self, connection: apsw.Connection, first: int, last: int) -> list[Location]:
         """Return where the stored heights from `first` to `last` are."""

@@ -54,3 +54,21 @@ async def test_every_fill_is_found_while_the_process_fails_and_is_replaced(
             assert await next_worker() != first
             nursery.cancel_scope.cancel()
     assert (workers(), indexer.statistics().failures) == ([], 0)
+
+
+async def test_a_block_that_is_still_being_flushed_does_not_make_a_node_busy(tmp_path, monkeypatch):
+    outcomes = []
+
+    async def end_with(outcome):
+        outcomes.append(outcome)
+        scope.cancel()
+        await trio.sleep_forever()
+
+    monkeypatch.setattr(service, "next_tick", lambda _: end_with("pause"))
+    monkeypatch.setattr(service, "_Worker", lambda *_: None)
+    monkeypatch.setattr(service.IndexerService, "_employ", lambda *_: end_with("process"))
+    with Index.open(tmp_path / "index.db", NETWORK) as index, trio.CancelScope() as scope:
+        index.record_block(record_of(1))
+        index.history.expect([record_of(2)])
+        await service.IndexerService(index, NETWORK).run()
+    assert outcomes == ["pause"]

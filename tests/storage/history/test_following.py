@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from outcry.storage import ArchiveReader, Index, RejectionRow, TransactionStatus
-from outcry.storage.faults import HistoryBehind, HistoryMismatch
+from outcry.storage.faults import HistoryBehind, HistoryMismatch, StorageUnusable
 from outcry.storage.history import recent
 from outcry.storage.segments import entries, files
 
@@ -40,6 +40,49 @@ def test_outcomes_are_the_same_from_memory_and_from_the_history(
     again = first._replace(height=4, status="rejected", code="E104", ended=4)
     index.record_block(replace(record_of(4), transactions=[again]))
     assert index.transaction(name) == first._replace(ended=3)
+    assert index.rejections(name, 9) == [late, *record_of(1).rejections]
+    index.record_block(replace(record_of(5), transactions=[waiting._replace(height=5)]))
+    refusal = TransactionStatus(name, "rejected", 6, "E104")
+    index.record_block(replace(record_of(6), statuses=[refusal]))
+    assert index.transaction(name) == first._replace(ended=3)
+
+
+def test_a_recent_refusal_is_found_while_the_indexer_fails(index, record_of, monkeypatch):
+    monkeypatch.setattr(recent, "RECENT_ROWS_MAX", 1)
+    refused = record_of(2).transactions[0]._replace(status="rejected", code="E104")
+    index.record_block(record_of(1))
+    index.record_block(replace(record_of(2), transactions=[refused], rejections=[]))
+    index.segments.path(1).unlink()
+    assert index.transaction(refused.source) == refused
+    assert index.rejections(refused.source, 9) == []
+
+
+def test_the_indexer_goes_on_after_a_segment_could_not_be_read(index, record_of, tmp_path):
+    index.record_block(record_of(1))
+    path = index.segments.path(1)
+    aside = path.rename(tmp_path / "aside")
+    path.mkdir()
+    with pytest.raises(StorageUnusable):
+        index.history.index()
+    path.rmdir()
+    aside.rename(path)
+    assert index.trades(0, 100) == record_of(1).trades[::-1]
+
+
+def test_a_repeated_batch_is_found_while_its_oldest_copy_is_pruned(index, record_of, monkeypatch):
+    monkeypatch.setattr(files, "SEGMENT_BYTES", 1)
+    (cid, batch), second, read = record_of(1).blocks[0], record_of(2), index.segments._read
+    blocks = [(cid, batch), second.blocks[1]]
+    index.record_block(record_of(1))
+    index.record_block(replace(second, block=second.block._replace(batch=cid), blocks=blocks))
+
+    def read_after_pruning(*arguments):
+        monkeypatch.undo()
+        list(index.prune_blocks(2))
+        return read(*arguments)
+
+    monkeypatch.setattr(index.segments, "_read", read_after_pruning)
+    assert index.blocks.get(cid) == batch
 
 
 def test_a_lost_history_is_rebuilt_only_from_complete_segments(tmp_path, network, record_of):
