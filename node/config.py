@@ -34,6 +34,7 @@ pinned_gb = 64              # what pins may hold, and blocks that nobody keeps
 ipfs = "embedded"           # or the RPC of an IPFS daemon that keeps a copy: "http://127.0.0.1:5001"
 file_gb_per_account = 1     # of that, what each account may keep in files; 0: no files are taken
 deny_list = "operator.deny" # files, sellers and words that the node neither stores nor serves
+history = ""                # SQLite; or "postgresql://outcry@db.example.org/outcry"
 
 [signer]                    # only if the consensus key is on another machine
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
@@ -55,6 +56,9 @@ from outcry.node.faults import ConfigInvalid
 from outcry.primitives.runtime.hosts import IpNetwork
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_toml, read_text
+
+if TYPE_CHECKING:
+    from outcry.storage.history.postgresql.url import DatabaseUrl
 
 CONFIG_BYTES_MAX = 65_536  # larger files are refused with E430
 _PORT_MAX = 65_535
@@ -316,6 +320,18 @@ class Config(_Sections, frozen=True):
         """The database with all that is kept of the chain and for others."""
         return self.path(self.node.data) / "index.db"
 
+    @property
+    def history_url(self) -> "DatabaseUrl | None":
+        """The PostgreSQL database of the history, or None. Errors: `ConfigInvalid`."""
+        if not self.storage.history:
+            return None
+        from outcry.storage.history.postgresql.url import DatabaseUrl
+
+        try:
+            return DatabaseUrl.parse(self.storage.history, Path(self.directory))
+        except ValueError as error:
+            raise ConfigInvalid(f"history under [storage] {error}") from None
+
 
 def load_config(path: Path) -> Config:
     """The configuration in the TOML file at `path`. Errors: `ConfigInvalid`."""
@@ -338,6 +354,7 @@ def load_config(path: Path) -> Config:
     for listen in filter(None, (config.p2p.listen, config.api.listen, config.signer.address)):
         if int(listen.rpartition(":")[2]) > _PORT_MAX:
             raise ConfigInvalid(f"{path}: {listen} has no valid port")
+    _ = config.history_url  # a mistake in it shows now
     return config
 
 

@@ -86,6 +86,7 @@ async def open_node(
             genesis.network_id(),
             tables=feature_tables(),
             pinned_bytes_max=config.storage.pinned_bytes,
+            history_url=config.history_url,
             progress=progress,
         )
         index = await trio.to_thread.run_sync(opening)  # it may bring a large one up to date

@@ -42,7 +42,7 @@ from outcry.storage.faults import (
     StorageUnusable,
 )
 from outcry.storage.history._pruning import Horizon, set_horizons
-from outcry.storage.history.database import HISTORY_SUFFIX, HistoryDatabase
+from outcry.storage.history.database import HISTORY_SUFFIX, SqliteHistory
 from outcry.storage.medium import Medium
 from outcry.storage.rows import BlockRow, ChainRecord, TransactionRow
 from outcry.storage.segments.entries import Entry, RecordCodec
@@ -158,7 +158,7 @@ class IndexMigration:
             for table in self._tables
             if connection.table_exists("main", table.name)
         }
-        with HistoryDatabase(self._path, self._tables, self._medium) as history:
+        with SqliteHistory(self._path, self._tables, self._medium) as history:
             for table, select in selects.items():
                 self._copy_table(connection, history, table, select)
             _finish_history(connection, history)
@@ -182,7 +182,7 @@ class IndexMigration:
             self._medium.sync_directory(self._path.parent)
 
     def _copy_table(
-        self, source: apsw.Connection, history: HistoryDatabase, table: str, select: str
+        self, source: apsw.Connection, history: SqliteHistory, table: str, select: str
     ) -> None:
         total = _count(source, table if source.table_exists("main", table) else f"({select})")
         rows, copied = source.execute(select), 0
@@ -267,7 +267,7 @@ def _moving_bytes(connection: apsw.Connection) -> int:
     return _used_bytes(connection) - int(connection.execute(select).get)
 
 
-def _finish_history(source: apsw.Connection, history: HistoryDatabase) -> None:
+def _finish_history(source: apsw.Connection, history: SqliteHistory) -> None:
     """Note which heights the history covers, in a transaction that flushes all earlier ones."""
     oldest = source.execute("SELECT * FROM heights ORDER BY height LIMIT 1").get
     if oldest is not None:

@@ -27,17 +27,6 @@ INTERVALS_MS: Final = {
 STORED_MS: Final = (MINUTE_MS, 900_000, 14_400_000)  # each divides the next
 _INTEGER_MAX: Final = 2**63 - 1
 
-UPSERT: Final = f"""
-INSERT INTO candles {{rows}}
-ON CONFLICT(market, interval_ms, start_ms) DO UPDATE SET
-    high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close,
-    volume = CASE WHEN volume > {_INTEGER_MAX} - excluded.volume THEN {_INTEGER_MAX}
-                  ELSE volume + excluded.volume END,
-    notional = CASE WHEN notional > {_INTEGER_MAX} - excluded.notional THEN {_INTEGER_MAX}
-                    ELSE notional + excluded.notional END,
-    trades = trades + excluded.trades
-"""  # SQLite would turn an integer sum beyond 64 bits into a float
-
 
 class Span(NamedTuple):
     """Stored candles of one length that begin in [from_ms, to_ms)."""

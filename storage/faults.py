@@ -324,6 +324,17 @@ class HistoryMismatch(StorageFault, code="E604"):
         )
 
 
+class HistoryUnusable(StorageFault, code="E637"):
+    """The node cannot use the PostgreSQL database of its history. Trading is not affected."""
+
+    def __init__(self, database: str, why: str) -> None:
+        self.why = why
+        super().__init__(
+            f"cannot use the database {database} ({why}); check its server, and history under "
+            "[storage] in node.toml"
+        )
+
+
 class IndexContradiction(StorageFault, code="E624"):
     """New data contradicts the node's database `index.db`."""
 

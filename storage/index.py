@@ -46,8 +46,10 @@ from outcry.storage.faults import (
     RowsLost,
 )
 from outcry.storage.history._declared import DeclaredTables
-from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.history.database import SqliteHistory
+from outcry.storage.history.postgresql.url import DatabaseUrl
 from outcry.storage.history.queries import HistoryQueries
+from outcry.storage.history.remote import RemoteHistory
 from outcry.storage.history.store import History
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
@@ -75,6 +77,7 @@ class Index(IndexView, HistoryQueries):
         tables: Sequence[Table[Any]],
         pinned_bytes_max: int,
         medium: Medium,
+        history_url: DatabaseUrl | None,
     ) -> None:
         """Use `Index.open`."""
         super().__init__(writer.path, *readers, pinned_bytes_max, medium)
@@ -88,7 +91,11 @@ class Index(IndexView, HistoryQueries):
         if self._segments is not None:
             self._recover()
             self._recover_later_segments(medium)
-        self.history = History(self, network, partial(HistoryDatabase, self.path, tables, medium))
+        self.history = (
+            History(self, network, partial(SqliteHistory, self.path, tables, medium))
+            if history_url is None
+            else RemoteHistory(self, network, tables, history_url)
+        )
 
     @classmethod
     def open(
@@ -101,12 +108,13 @@ class Index(IndexView, HistoryQueries):
         pinned_bytes_max: int = PINNED_BYTES_MAX,
         medium: Medium = FILES,
         progress: Progress = silent,
+        history_url: DatabaseUrl | None = None,
     ) -> Self:
         """The index of `network` at `path`, made when there is none.
 
         One of an older release is brought up to date, which `progress` hears of. It also gets
         those of the features' `tables` that it lacks. Stored tables that are not among them stay
-        as they are.
+        as they are. With `history_url` the history is in PostgreSQL, which may be away.
         Errors: `IndexInUse`, `IndexMismatch`, `IndexDamaged`, `SchemaMismatch`,
             `SchemaUnreleased`, `MigrationRefused`, `TableMismatch`, `DiskFull`, `StorageUnusable`.
         """
@@ -126,12 +134,20 @@ class Index(IndexView, HistoryQueries):
             readers = (WriterReads(writer), WriterReads(writer)) if alone else open_readers(path)
             for pool in readers:
                 undo.callback(pool.close)
-            opened = cls(writer, lock, readers, network, tables, pinned_bytes_max, medium)
+            opened = cls(
+                writer, lock, readers, network, tables, pinned_bytes_max, medium, history_url
+            )
             undo.pop_all()
         return opened
 
     @classmethod
-    def open_for_pruning(cls, path: Path, network: bytes, tables: Sequence[Table[Any]]) -> Self:
+    def open_for_pruning(
+        cls,
+        path: Path,
+        network: bytes,
+        tables: Sequence[Table[Any]],
+        history_url: DatabaseUrl | None = None,
+    ) -> Self:
         """Open an index in the way that needs the least disk space, only to remove data from it.
 
         The file is migrated only as far as pruning requires. No other process can read it
@@ -156,7 +172,9 @@ class Index(IndexView, HistoryQueries):
                 connection.wal_autocheckpoint(1)
             _bind_network(writer, network)
             readers = WriterReads(writer), WriterReads(writer)
-            opened = cls(writer, lock, readers, network, tables, PINNED_BYTES_MAX, FILES)
+            opened = cls(
+                writer, lock, readers, network, tables, PINNED_BYTES_MAX, FILES, history_url
+            )
             undo.pop_all()
         return opened
 
@@ -343,7 +361,11 @@ class Index(IndexView, HistoryQueries):
         with old._writer.reading() as source:
             for _ in in_steps(self._writer, lambda target: carry_over(source, target)):
                 pass
-        with old.history.current().writer.reading() as source:
+        if old.history.url is not None:  # the candles stay there
+            self.history.current()  # creates the file that replaces an outdated one of `old`
+            return
+        old.history.current()
+        with old.history.file.writer.reading() as source:
             for _ in self.history.in_steps(lambda target: carry_candles(source, target)):
                 pass
 
@@ -354,7 +376,7 @@ class Index(IndexView, HistoryQueries):
         Errors: `DiskFull`, `StorageUnusable`; then nothing has changed.
         """
         self._writer.shrink()
-        if self._segments is not None:
+        if self._segments is not None and self.history.url is None:
             with self.history.writing() as database:
                 database.writer.shrink()
 
@@ -364,7 +386,8 @@ class Index(IndexView, HistoryQueries):
         Errors: `IndexDamaged`.
         """
         self._writer.check()
-        self.history.database.writer.check()
+        if self.history.url is None:
+            self.history.file.writer.check()
 
     def _times(self) -> CommitTimes:
         return self._writer.times()

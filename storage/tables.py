@@ -35,7 +35,8 @@ class Update:
     """An UPDATE statement that changes stored rows when blocks have rows of the type `cause`.
 
     `sql` finds the `fields` of those rows in a table called `incoming`. It runs after all inserts,
-    for any number of blocks at once, so its result must not depend on how rows are grouped.
+    for any number of blocks at once, so its result must not depend on how rows are grouped. It has
+    to CAST a field that may be None.
     """
 
     cause: type[NamedTuple]

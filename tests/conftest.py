@@ -42,6 +42,7 @@ pytest_plugins = [
     "tests.endpoint_limits",
     "tests.forking.plugin",
     "tests.node_logs",
+    "tests.postgresql",
     "tests.sampling.plugin",
     "tests.seeding.plugin",
 ]
@@ -56,6 +57,7 @@ EXTRAS = {
     "etcd": ROOT / ".extras" / "etcd" / "bin" / "etcd",
     "ethereumjs": ROOT / ".extras" / "ethereumjs" / "node_modules" / "@ethereumjs" / "vm",
     "kubo": ROOT / ".extras" / "kubo" / "bin" / "ipfs",
+    "postgresql": ROOT / ".extras" / "postgresql" / "bin" / "postgres",
     "promtool": PROMTOOL,
     "uniswap": ROOT / ".extras" / "uniswap" / "node_modules" / "@uniswap" / "v3-core",
     "venues": ROOT / ".extras" / "venues" / "node_modules",

@@ -82,6 +82,7 @@ def report(findings: "list[Finding]", *, as_json: bool) -> None:
 def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     # A second of imports: consensus, storage and the keys of libp2p.
     from outcry.cli.doctor import checks, directory_checks, disk_checks, vault_checks
+    from outcry.cli.doctor.database_checks import check_database
     from outcry.cli.doctor.findings import ok
     from outcry.cli.doctor.peer_checks import check_peers
     from outcry.cli.running import quiet_logs
@@ -116,6 +117,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         *(finding for check in doctor_checks for finding in check(config, genesis)),
         disk_checks.check_disk(config),
         *disk_checks.check_history(config, genesis),
+        *check_database(config, genesis),
         *checks.check_ports(config, is_running=in_use or running is not None),
         *check_peers(config, keys, running),
         *of_chain,

@@ -138,7 +138,9 @@ def prune(
     keep = _limit(settings.storage.keep if keep is None else keep)
     if not file.exists():
         raise IndexMissing(file)
-    with closing(Index.open_for_pruning(file, network, feature_tables())) as index:
+    with closing(
+        Index.open_for_pruning(file, network, feature_tables(), settings.history_url)
+    ) as index:
         with progress("reading"):
             start = oldest_intact_height(SnapshotFolder(file.parent / "snapshots"), index, network)
             freed = sum(index.pins.collect(), Freed())
@@ -401,7 +403,11 @@ def _index(path: Path) -> "Iterator[Index]":
     if not file.exists():
         raise IndexMissing(file)
     index = Index.open(
-        file, network, tables=feature_tables(), pinned_bytes_max=settings.storage.pinned_bytes
+        file,
+        network,
+        tables=feature_tables(),
+        history_url=settings.history_url,
+        pinned_bytes_max=settings.storage.pinned_bytes,
     )
     try:
         yield index

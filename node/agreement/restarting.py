@@ -162,6 +162,7 @@ def open_stopped(
             network,
             tables=feature_tables(),
             pinned_bytes_max=config.storage.pinned_bytes,
+            history_url=config.history_url,
         )
         stack.callback(index.close)
         journal = None

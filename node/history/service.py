@@ -6,7 +6,7 @@ work. No failure of the history stops the node: queries are refused, and the ind
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import astuple, dataclass
 from typing import Final, TypeVar
 
 import msgspec
@@ -56,7 +56,8 @@ class _Worker:
         self._is_stopped = False
 
     def start(self) -> None:
-        if self._call("start", START_S_MAX) is not None:
+        url = () if self._history.url is None else astuple(self._history.url)
+        if self._call("start", START_S_MAX, *url) is not None:
             self._history.worker = self
 
     def index(self) -> int:
@@ -71,9 +72,9 @@ class _Worker:
         self._child.kill()
         self._history.worker = None
 
-    def _call(self, step: str, timeout_s: float) -> int | None:
+    def _call(self, step: str, timeout_s: float, *arguments: object) -> int | None:
         try:
-            return _number(self._child.call(step, timeout_s=timeout_s))
+            return _number(self._child.call(step, *arguments, timeout_s=timeout_s))
         except FAILURES as error:
             if not self._is_stopped:
                 _log_failure(error)

@@ -1,26 +1,37 @@
 """The indexer's process: `python -m outcry.node.history.worker INDEX NETWORK`.
 
-It takes the steps that `node.history.service` asks for, and ends with its parent.
+It takes the steps that `node.history.service` asks for, and ends with its parent. The URL of a
+database comes with the first call, because other users can read a command line.
 """
 
 import sys
+from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 import msgspec
 
 from outcry.node.tables import feature_tables
 from outcry.primitives.runtime.calls import serve
 from outcry.storage import IndexView
-from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.history.database import SqliteHistory
 from outcry.storage.history.indexer import Indexer
+from outcry.storage.history.postgresql.url import DatabaseUrl
+from outcry.storage.history.remote import connect
 
 
 def main(path: Path, network: bytes) -> None:
     """Answer each call with the result of the step that it names."""
-    chain, database = IndexView.open(path, network), HistoryDatabase(path, feature_tables())
-    indexer = Indexer(chain, network, database)
-    steps = {"start": lambda: 0, "index": indexer.index, "compact": indexer.compact}
-    serve(lambda step: msgspec.msgpack.encode(int(steps[step]())), in_threads=False)
+
+    def start(*url: Any) -> int:
+        chain, tables = IndexView.open(path, network), feature_tables()
+        database = connect(path, tables, DatabaseUrl(*url)) if url else SqliteHistory(path, tables)
+        indexer = Indexer(chain, network, database)
+        steps.update(index=indexer.index, compact=indexer.compact)
+        return 0
+
+    steps: dict[str, Callable[..., int]] = {"start": start}
+    serve(lambda step, *more: msgspec.msgpack.encode(int(steps[step](*more))), in_threads=False)
 
 
 if __name__ == "__main__":

@@ -73,14 +73,17 @@ class CandleQueries(HistoryReading):
         first. Cheaper by far than their candles.
         """
         return self._select(
-            f"""SELECT max(start_ms) / {DAY_MS} * {DAY_MS}, close FROM candles
-            WHERE market = ? AND interval_ms = ? AND start_ms >= ? AND start_ms < ?
-            GROUP BY start_ms / {DAY_MS} ORDER BY 1""",
+            f"""SELECT start_ms / {DAY_MS} * {DAY_MS}, close FROM candles
+            WHERE market = ?1 AND interval_ms = ?2 AND start_ms IN (
+                SELECT max(start_ms) FROM candles
+                WHERE market = ?1 AND interval_ms = ?2 AND start_ms >= ?3 AND start_ms < ?4
+                GROUP BY start_ms / {DAY_MS}
+            ) ORDER BY start_ms""",
             integer(market),
             STORED_MS[-1],
             integer(from_ms),
             integer(from_ms + rows_at_most(days) * DAY_MS),
-        )  # beside a max() SQLite answers with the row that it stands in
+        )
 
     def price_before(self, market: int, time_ms: int) -> int | None:
         """The last price before `time_ms`, a multiple of four hours; None before any trade."""

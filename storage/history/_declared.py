@@ -1,4 +1,4 @@
-"""Creates and writes declared tables in SQLite; see `storage.tables`."""
+"""Creates and writes declared tables; see `storage.tables`."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
@@ -7,11 +7,15 @@ from typing import Any, Final, NamedTuple, get_args
 
 import apsw
 
-from outcry.storage._bulk import execute_rows
 from outcry.storage.history._runs import DeferredIndex
 from outcry.storage.tables import POSITION, Table, TableIndex, Update
 
 _SQL_TYPES: Final[dict[object, str]] = {int: "INTEGER", str: "TEXT", bytes: "BLOB"}
+_POSTGRESQL_KEYWORDS: Final = """analyse any array asymmetric authorization binary both cmax cmin
+collation concurrently ctid current_catalog current_role current_schema current_user false fetch
+freeze grant ilike lateral leading localtime localtimestamp only overlaps placing session_user
+similar some symmetric system_user tableoid tablesample trailing true user variadic verbose xmax
+xmin"""  # cannot name a column, although SQLite allows them
 
 
 class _Write(NamedTuple):
@@ -20,6 +24,7 @@ class _Write(NamedTuple):
     row: type
     fields: Sequence[str]
     sql: str
+    replace_by: Sequence[str] = ()
 
 
 class DeclaredTables:
@@ -36,15 +41,17 @@ class DeclaredTables:
         self._writes = [_insert(table) for table in tables]
         self._writes += [_update(update) for table in tables for update in table.updates]
 
-    def write(self, connection: apsw.Connection, rows: Iterable[NamedTuple]) -> None:
-        """Insert each row into the table of its type, then run the updates that the rows cause."""
+    def writes(self, rows: Iterable[NamedTuple]) -> Iterator[tuple[str, list[Any]]]:
+        """Yield the inserts for these rows and then the updates that they cause, with values."""
         by_type: dict[type, list[NamedTuple]] = {}
         for row in rows:
             by_type.setdefault(type(row), []).append(row)
-        for kind, fields, sql in self._writes:
-            if kind in by_type:
-                values = map(attrgetter(*fields), by_type[kind])
-                execute_rows(connection, sql, list(values if len(fields) > 1 else zip(values)))
+        for kind, fields, sql, replace_by in self._writes:
+            if own := by_type.get(kind):
+                if replace_by:  # the last row with a key takes the place of the first
+                    own = list({attrgetter(*replace_by)(row): row for row in own}.values())
+                values = map(attrgetter(*fields), own)
+                yield sql, list(values if len(fields) > 1 else zip(values))
 
 
 def deferred(index: TableIndex[Any]) -> DeferredIndex:
@@ -62,7 +69,7 @@ def _schema(tables: Iterable[Table[Any]]) -> Iterator[tuple[str, str]]:
 
 
 def _column(table: Table[Any], name: str) -> str:
-    if name.upper() in apsw.keywords:
+    if name.upper() in apsw.keywords or name in _POSTGRESQL_KEYWORDS.split():
         raise TypeError(f"the column {table.name}.{name} is a keyword of SQL; rename the field")
     if name == table.key == POSITION:
         return f"{name} INTEGER PRIMARY KEY AUTOINCREMENT"
@@ -86,7 +93,7 @@ def _insert(table: Table[Any]) -> _Write:
         changes = [f"{name} = excluded.{name}" for name in fields if name not in table.replace_by]
         action = f"UPDATE SET {', '.join(changes)}" if changes else "NOTHING"
         sql += f" ON CONFLICT({', '.join(table.replace_by)}) DO {action}"
-    return _Write(table.row, fields, sql)
+    return _Write(table.row, fields, sql, table.replace_by)
 
 
 def _update(update: Update) -> _Write:

@@ -11,7 +11,7 @@ import apsw
 
 from outcry.storage._steps import Freed
 from outcry.storage.candles import DAY_MS
-from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.history.database import SqliteHistory, Transaction
 from outcry.storage.rows import BlockRow
 from outcry.storage.tables import Retention
 
@@ -55,14 +55,14 @@ def horizon(connection: apsw.Connection, retention: Retention) -> Horizon:
     return Horizon(*row or ())
 
 
-def set_horizons(connection: apsw.Connection, first: Horizon) -> None:
+def set_horizons(connection: apsw.Connection | Transaction, first: Horizon) -> None:
     """Note where a new history begins."""
     for retention in get_args(Retention):
         connection.execute("INSERT INTO horizons VALUES(?, ?, ?)", (retention, *first))
 
 
 def prune(
-    connection: apsw.Connection, database: HistoryDatabase, retention: Retention, below: int
+    connection: apsw.Connection, database: SqliteHistory, retention: Retention, below: int
 ) -> Iterator[Freed]:
     """Remove the rows of one kind that were final before height `below`."""
     assert retention != "forever"
@@ -85,7 +85,7 @@ def prune(
 
 
 def _prune_table(
-    connection: apsw.Connection, database: HistoryDatabase, table: str, final_if: str, below: int
+    connection: apsw.Connection, database: SqliteHistory, table: str, final_if: str, below: int
 ) -> Iterator[Freed]:
     """Delete old rows that are final. Positions ascend with heights, so old rows come first."""
     select = f"""SELECT max(position) FROM (

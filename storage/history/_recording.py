@@ -6,12 +6,10 @@ The blocks of a transaction share their statements; the rows are the same howeve
 from collections.abc import Sequence
 from typing import Final, TypeAlias
 
-import apsw
-
-from outcry.storage._bulk import execute_rows
-from outcry.storage.candles import UPSERT, candles_of
+from outcry.storage.candles import candles_of
 from outcry.storage.history._declared import DeclaredTables
-from outcry.storage.rows import ChainRecord, OrderRow, PrivateTradeRow, TradeRow, all_rows
+from outcry.storage.history.database import Transaction
+from outcry.storage.rows import ChainRecord, FlowRow, OrderRow, PrivateTradeRow, TradeRow, all_rows
 
 _SIZE: Final = OrderRow._fields.index("size")
 _POSITION: Final = PrivateTradeRow._fields.index("position")
@@ -20,6 +18,14 @@ _Fill: TypeAlias = tuple[int, int, int]  # lots, price x size, and units of fee
 _State: TypeAlias = tuple[str, int, int]  # an order's status, and the height and time of its end
 _NO_FILL: Final = (0, 0, 0)
 _INTEGER_MAX: Final = 2**63 - 1
+
+
+def _sum(first: str, second: str) -> str:
+    """Return SQL for a sum that stops at the limits of 64 bits, and never overflows on its way."""
+    most, least = f"{_INTEGER_MAX} - greatest({first}, 0)", f"-{_INTEGER_MAX} - least({first}, 0)"
+    return f"{first} + greatest(least({second}, {most}), {least})"
+
+
 # OR FAIL saves a statement's undo log, a copy of each page: the whole transaction is undone anyway.
 _INSERT_ORDER: Final = """
 INSERT OR FAIL INTO orders(id, account, market, side, price, size, filled, client_id, source,
@@ -28,29 +34,36 @@ INSERT OR FAIL INTO orders(id, account, market, side, price, size, filled, clien
 ON CONFLICT(market, id) DO NOTHING
 """  # an order that waited, and is refused when its turn comes, is there already
 _ADD_FILL: Final = f"""traded = traded + column3,
-    notional = notional + min(column4, {_INTEGER_MAX} - notional),
-    fee = fee + min(column5, {_INTEGER_MAX} - fee)
-FROM ({{rows}}) WHERE market = column1 AND id = column2
+    notional = {_sum("notional", "column4")}, fee = {_sum("fee", "column5")}
+FROM ({{rows}}) AS incoming WHERE market = column1 AND id = column2
 """
 _UPDATE_ORDER: Final = f"""
-UPDATE OR FAIL orders SET filled = filled + column3, size = coalesce(column6, size),
-    status = coalesce(column7, status), ended = coalesce(column8, ended),
-    ended_ms = coalesce(column9, ended_ms), {_ADD_FILL}
+UPDATE OR FAIL orders SET filled = filled + column3,
+    size = coalesce(CAST(column6 AS BIGINT), size),
+    status = coalesce(column7, status), ended = coalesce(CAST(column8 AS BIGINT), ended),
+    ended_ms = coalesce(CAST(column9 AS BIGINT), ended_ms), {_ADD_FILL}
 """
 _ADD_SHARE: Final = f"""
-UPDATE orders SET filled = min(filled + column3, size), {_ADD_FILL}
+UPDATE orders SET filled = least(filled + column3, size), {_ADD_FILL}
 """  # bounded, because a row may know less of such an order than the exchange
 _PLACED_FOR: Final = """
-SELECT market, id, placed_for FROM ({rows}) CROSS JOIN orders
+SELECT market, id, placed_for FROM ({rows}) AS incoming CROSS JOIN orders
 WHERE market = column1 AND id = column2 AND placed_for != 0
 """
 _ADD_FLOW: Final = f"""
 INSERT INTO flows {{rows}}
 ON CONFLICT(day_ms, account, token) DO UPDATE SET
-    peak = max(peak, min(net + excluded.peak, {_INTEGER_MAX})),
-    net = max(min(net + excluded.net, {_INTEGER_MAX}), -{_INTEGER_MAX}),
-    height = excluded.height
-"""  # a sum beyond 64 bits is a float here, and no integer column would take it
+    peak = greatest(flows.peak, {_sum("flows.net", "excluded.peak")}),
+    net = {_sum("flows.net", "excluded.net")}, height = excluded.height
+"""
+_ADD_CANDLE: Final = f"""
+INSERT INTO candles {{rows}}
+ON CONFLICT(market, interval_ms, start_ms) DO UPDATE SET
+    high = greatest(candles.high, excluded.high), low = least(candles.low, excluded.low),
+    close = excluded.close, trades = candles.trades + excluded.trades,
+    volume = {_sum("candles.volume", "excluded.volume")},
+    notional = {_sum("candles.notional", "excluded.notional")}
+"""
 
 # The statements for fields of `ChainRecord` whose rows are written as they are.
 _WHOLE_ROWS: Final = {
@@ -58,14 +71,14 @@ _WHOLE_ROWS: Final = {
     "transactions": """INSERT OR FAIL INTO transactions(source, height, place, status, code, ended)
         {rows}""",
     "statuses": """UPDATE transactions SET status = column2, ended = column3, code = column4
-        FROM ({rows}) WHERE source = column1 AND status = 'sequenced'""",
+        FROM ({rows}) AS incoming WHERE source = column1 AND status = 'sequenced'""",
     "opening_balances": "INSERT INTO opening_balances {rows}",
-    "flows": _ADD_FLOW,
 }
 
 
 _FIELDS: Final = (
     *_WHOLE_ROWS,
+    "flows",
     *("orders", "filled", "closed", "resized", "private_trades", "rejections", "feature_rows"),
 )
 
@@ -76,60 +89,72 @@ def row_count(record: ChainRecord) -> int:
 
 
 def write_records(
-    connection: apsw.Connection, records: Sequence[ChainRecord], declared: DeclaredTables
+    transaction: Transaction, records: Sequence[ChainRecord], declared: DeclaredTables
 ) -> None:
     """Insert all rows of the next blocks."""
-    _write_times(connection, records)
-    _write_orders(connection, records)
-    _write_candles(connection, all_rows(records, "trades"))
-    _write_private_trades(connection, all_rows(records, "private_trades"))
-    _write_rejections(connection, records)
+    _write_times(transaction, records)
+    _write_orders(transaction, records)
+    _write_candles(transaction, all_rows(records, "trades"))
+    _write_private_trades(transaction, all_rows(records, "private_trades"))
+    _write_rejections(transaction, records)
     for field, sql in _WHOLE_ROWS.items():
-        execute_rows(connection, sql, all_rows(records, field))
-    declared.write(connection, all_rows(records, "feature_rows"))
+        transaction.execute_rows(sql, all_rows(records, field))
+    _write_flows(transaction, all_rows(records, "flows"))
+    for sql, rows in declared.writes(all_rows(records, "feature_rows")):
+        transaction.execute_rows(sql, rows)
 
 
-def _write_times(connection: apsw.Connection, records: Sequence[ChainRecord]) -> None:
+def _write_times(transaction: Transaction, records: Sequence[ChainRecord]) -> None:
     """Note the time of the last block in each second; the history outlives the blocks."""
     blocks = (record.block for record in records)
     last = {block.time_ms // 1_000: (block.height, block.time_ms) for block in blocks}
-    connection.execute(
+    transaction.execute(
         "DELETE FROM times WHERE height = (SELECT max(height) FROM times) AND time_ms / 1000 = ?",
         (min(last),),
     )
-    execute_rows(connection, "INSERT OR FAIL INTO times {rows}", [*last.values()])
+    transaction.execute_rows("INSERT OR FAIL INTO times {rows}", [*last.values()])
 
 
-def _write_candles(connection: apsw.Connection, trades: Sequence[TradeRow]) -> None:
+def _write_candles(transaction: Transaction, trades: Sequence[TradeRow]) -> None:
     candles = candles_of(trades).items()
     rows = [(market, interval, *candle) for (market, interval, _), candle in candles]
-    execute_rows(connection, UPSERT, rows)
+    transaction.execute_rows(_ADD_CANDLE, rows)
 
 
-def _write_private_trades(connection: apsw.Connection, rows: Sequence[PrivateTradeRow]) -> None:
-    execute_rows(
-        connection,
+def _write_flows(transaction: Transaction, rows: Sequence[FlowRow]) -> None:
+    sums: dict[object, FlowRow] = {}
+    for row in rows:
+        key = row.day_ms, row.account, row.token
+        earlier, sums[key] = sums.get(key), row
+        if earlier is not None:
+            net = max(min(earlier.net + row.net, _INTEGER_MAX), -_INTEGER_MAX)
+            peak = max(earlier.peak, min(earlier.net + row.peak, _INTEGER_MAX))
+            sums[key] = row._replace(net=net, peak=peak)
+    transaction.execute_rows(_ADD_FLOW, list(sums.values()))
+
+
+def _write_private_trades(transaction: Transaction, rows: Sequence[PrivateTradeRow]) -> None:
+    transaction.execute_rows(
         """INSERT INTO private_trades(offer, market, time_ms, height, price, size, side, owner,
             taker, owner_fee, taker_fee) {rows}""",
         [(*row[:_POSITION], row.owner_fee, row.taker_fee) for row in rows],
     )
 
 
-def _write_rejections(connection: apsw.Connection, records: Sequence[ChainRecord]) -> None:
-    execute_rows(
-        connection,
+def _write_rejections(transaction: Transaction, records: Sequence[ChainRecord]) -> None:
+    transaction.execute_rows(
         "INSERT OR FAIL INTO rejections(source, action, code, client_id, height) {rows}",
         [(*row, record.block.height) for record in records for row in record.rejections],
     )
 
 
-def _write_orders(connection: apsw.Connection, records: Sequence[ChainRecord]) -> None:
+def _write_orders(transaction: Transaction, records: Sequence[ChainRecord]) -> None:
     """Insert and update orders; one that these blocks also filled or closed enters as it ended,
     because a second visit to its row and indexes costs as much as the first."""
     orders, states = _orders(records)
     fills = _fills(records)
     sizes = {(row.market, row.order): row.size for row in all_rows(records, "resized")}
-    shares = _shares(connection, orders, fills)
+    shares = _shares(transaction, orders, fills)
     times = {record.block.height: record.block.time_ms for record in records}
     new = []
     changed = {*fills, *sizes, *states}
@@ -146,9 +171,9 @@ def _write_orders(connection: apsw.Connection, records: Sequence[ChainRecord]) -
         (*key, *fills.get(key, _NO_FILL), sizes.get(key), *states.get(key, (None, None, None)))
         for key in sorted(changed)
     ]
-    execute_rows(connection, _INSERT_ORDER, new)
-    execute_rows(connection, _UPDATE_ORDER, changes)
-    execute_rows(connection, _ADD_SHARE, [(*key, *fill) for key, fill in shares.items()])
+    transaction.execute_rows(_INSERT_ORDER, new)
+    transaction.execute_rows(_UPDATE_ORDER, changes)
+    transaction.execute_rows(_ADD_SHARE, [(*key, *fill) for key, fill in shares.items()])
 
 
 def _orders(records: Sequence[ChainRecord]) -> tuple[dict[_Key, OrderRow], dict[_Key, _State]]:
@@ -188,13 +213,13 @@ def _add(found: dict[_Key, _Fill], key: _Key, fill: _Fill) -> None:
 
 
 def _shares(
-    connection: apsw.Connection, orders: dict[_Key, OrderRow], fills: dict[_Key, _Fill]
+    transaction: Transaction, orders: dict[_Key, OrderRow], fills: dict[_Key, _Fill]
 ) -> dict[_Key, _Fill]:
     """What has been traded for orders outside the book, by those that were placed for them."""
     parents = {key: row.placed_for for key, row in orders.items() if row.placed_for}
     found: dict[_Key, _Fill] = {}
     while fills:
-        for market, order, parent in execute_rows(connection, _PLACED_FOR, list(fills)):
+        for market, order, parent in transaction.execute_rows(_PLACED_FOR, list(fills)):
             parents[market, order] = parent
         children, fills = fills, {}
         for key in children.keys() & parents.keys():

@@ -1,14 +1,20 @@
-"""The history's database: an SQLite file beside the index."""
+"""The history's database: its interface, and the default, an SQLite file beside the index.
 
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack
+All SQL for `HistoryDatabase` and `Transaction` is what SQLite and PostgreSQL have in common, with
+SQLite's parameters and its hints OR FAIL and INDEXED BY. No sum in it may exceed 64 bits.
+"""
+
+from abc import ABC, abstractmethod
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, Final
+from typing import Any, Final, Protocol, TypeAlias
 
 import apsw
 
 from outcry.primitives.runtime.closing import Closing
+from outcry.storage._bulk import execute_rows
 from outcry.storage._database import FILE_BYTES_MAX, ReaderPool, Readers, Writer, WriterReads
 from outcry.storage._reading import QUERY_MS_MAX, QUERY_READERS
 from outcry.storage._versions import establish
@@ -19,14 +25,87 @@ from outcry.storage.history._runs import DeferredIndex, Runs
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.tables import Table
 
+NO_HEIGHT: Final = -1  # of a history without blocks
 HISTORY_SUFFIX: Final = "-history"  # of the file, after the name of the index
 CACHE_KB: Final = 16_384  # of pages that the writer keeps in memory
 NEW_RUNS_MAX: Final = (
     16  # of one index in the transaction of new rows; the rest waits for `compact`
 )
 
+Values: TypeAlias = Sequence[Any] | Mapping[str, Any]
 
-class HistoryDatabase(Closing):
+
+class Transaction(Protocol):
+    """A transaction of the indexer. If it `is_read_only`, another node fills the database."""
+
+    is_read_only: bool
+
+    def execute(self, sql: str, values: Values = ()) -> list[Any]:
+        """Execute a statement, and return its rows."""
+
+    def execute_rows(self, sql: str, rows: Sequence[Sequence[Any]]) -> list[Any]:
+        """See `storage._bulk`. `sql` may use `least` and `greatest`, and changes no row twice."""
+
+
+class HistoryDatabase(Closing, ABC):
+    """What the indexer and the queries need of a database. Threads may share it."""
+
+    def __init__(self, tables: Sequence[Table[Any]]) -> None:
+        self.declared = DeclaredTables(tables)
+
+    @abstractmethod
+    def transaction(self) -> AbstractContextManager[Transaction]:
+        """Exclude all other writers. A power cut may undo the transaction until `flush`."""
+
+    @abstractmethod
+    def flush(self, height: int, /) -> None:
+        """Make the rows durable, which are indexed up to `height` at least."""
+
+    @abstractmethod
+    def select(self, sql: str, values: Values, height: int, /) -> list[Any]:
+        """Run a query that needs the rows up to `height`, which are indexed."""
+
+    @abstractmethod
+    def search(self, index: DeferredIndex, columns: str, where: str) -> str:
+        """Return SQL for the newest `:limit` rows below `:before`, with `:key0` and so on."""
+
+    @abstractmethod
+    def distinct(self, index: DeferredIndex, prefix: int) -> str:
+        """Return SQL for the ids that follow so many given parts of the key."""
+
+    def copy_earlier(self, _transaction: Transaction, /) -> bool:
+        """Copy the next rows of the node's earlier database, if any; return whether it has one."""
+        return False
+
+    def compact(self) -> bool:
+        """Maintain the indexes for a moment; return False if there is nothing to do."""
+        return False
+
+
+def distinct_ids(column: str, rows: str) -> str:
+    """Return SQL that seeks each id in an index, where DISTINCT would read all of the `rows`."""
+    return f"""WITH RECURSIVE found(id) AS (VALUES(CAST(-1 AS BIGINT))
+        UNION ALL SELECT (SELECT min({column}) FROM {rows} AND {column} > found.id)
+        FROM found WHERE id IS NOT NULL) SELECT id FROM found WHERE id >= 0"""
+
+
+class SqliteTransaction:
+    """The `Transaction` that an SQLite connection has begun."""
+
+    is_read_only = False
+
+    def __init__(self, connection: apsw.Connection) -> None:
+        self._connection = connection
+
+    def execute(self, sql: str, values: Values = ()) -> list[Any]:
+        return self._connection.execute(sql, values).fetchall()
+
+    def execute_rows(self, sql: str, rows: Sequence[Sequence[Any]]) -> list[Any]:
+        sql = sql.replace("least(", "min(").replace("greatest(", "max(")
+        return execute_rows(self._connection, sql, rows)
+
+
+class SqliteHistory(HistoryDatabase):
     """The history of the index at `index_path`, which is created if there is none.
 
     Errors: `IndexDamaged`, `SchemaMismatch`, `TableMismatch`, `DiskFull`, `StorageUnusable`.
@@ -36,7 +115,7 @@ class HistoryDatabase(Closing):
         self, index_path: Path, tables: Sequence[Table[Any]], medium: Medium = FILES
     ) -> None:
         path, alone = Path(f"{index_path}{HISTORY_SUFFIX}"), not medium.has_shared_memory
-        self.declared = DeclaredTables(tables)
+        super().__init__(tables)
         self._runs = {index: Runs(index) for index in (*DEFERRED, *self.declared.deferred)}
         schema = {name: sql for runs in self._runs.values() for name, sql in runs.schema()}
         layout = replace(LAYOUT, declared=self.declared.schema | schema)
@@ -54,9 +133,27 @@ class HistoryDatabase(Closing):
             )
             undo.pop_all()
 
-    def runs(self, index: DeferredIndex) -> Runs:
-        """Return the SQL for a deferred index."""
-        return self._runs[index]
+    @contextmanager
+    def transaction(self) -> Iterator[Transaction]:
+        with self.writer.transaction(is_flushed=False) as connection:
+            yield SqliteTransaction(connection)
+            self.index_new_rows(connection)
+
+    def flush(self, _height: int) -> None:
+        with self.writer.transaction() as connection:
+            # Only a transaction that changes a page is flushed, and all earlier ones with it.
+            connection.execute("UPDATE progress SET height = ~height")
+            connection.execute("UPDATE progress SET height = ~height")
+
+    def select(self, sql: str, values: Values, _height: int) -> list[Any]:
+        with self.readers.reading() as connection:
+            return connection.execute(sql, values).fetchall()
+
+    def search(self, index: DeferredIndex, columns: str, where: str) -> str:
+        return self._runs[index].search(columns, where)
+
+    def distinct(self, index: DeferredIndex, prefix: int) -> str:
+        return self._runs[index].distinct(prefix)
 
     def runs_of(self, table: str) -> Iterator[Runs]:
         """Yield the deferred indexes of a table."""

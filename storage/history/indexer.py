@@ -5,19 +5,16 @@ at any time, and another process can take the next step. Its transactions are no
 it repeats those that a power cut undoes.
 """
 
-from typing import Any, Final, Protocol
-
-import apsw
+from typing import Final, Protocol
 
 from outcry.storage.faults import HistoryMismatch
 from outcry.storage.history._pruning import Horizon, set_horizons
 from outcry.storage.history._recording import write_records
-from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.history.database import NO_HEIGHT, HistoryDatabase, Transaction
 from outcry.storage.segments.entries import RecordCodec
 from outcry.storage.view import IndexView
 
 STEP_BYTES: Final = 500_000  # of rows are indexed in one transaction, and the rest of one block
-NO_HEIGHT: Final = -1  # of a history without blocks
 
 
 class Indexing(Protocol):
@@ -41,42 +38,47 @@ class Indexer:
 
     def index(self) -> int:
         """See `Indexing`. Errors: `HistoryMismatch`, `SegmentDamaged`, those of the databases."""
-        with self._database.writer.transaction(is_flushed=False) as connection:
-            if (height := self._progress(connection)) is None:
+        with self._database.transaction() as transaction:
+            if (height := self._progress(transaction)) is None:
                 return NO_HEIGHT
+            if transaction.is_read_only:
+                return height
         # Inside a transaction, a segment that cannot be read would end the history's writer, too.
         records = list(map(self._codec.decode, self._chain.stored_rows(height + 1, STEP_BYTES)))
         if not records:
             return height
-        with self._database.writer.transaction(is_flushed=False) as connection:
-            if connection.execute("SELECT height FROM progress").get != height:
+        with self._database.transaction() as transaction:
+            if transaction.execute("SELECT height FROM progress") != [(height,)]:
                 return height  # another process has taken this step
-            write_records(connection, records, self._database.declared)
-            self._database.index_new_rows(connection)
+            write_records(transaction, records, self._database.declared)
             newest = records[-1].block
-            connection.execute("UPDATE progress SET height = ?, block = ?", newest[:2])
+            transaction.execute("UPDATE progress SET height = ?, block = ?", newest[:2])
             return newest.height
 
     def compact(self) -> bool:
         """See `Indexing`."""
         return self._database.compact()
 
-    def _progress(self, connection: apsw.Connection) -> int | None:
-        """Return the height after which to continue, or None if the chain has no block yet."""
+    def _progress(self, transaction: Transaction) -> int | None:
+        """Return the height after which to continue, or None if there is none yet."""
         if (oldest := self._chain.oldest()) is None:
             return None
-        found: Any = connection.execute("SELECT network, height, block FROM progress").fetchone()
-        if found is None:
+        found = transaction.execute("SELECT network, height, block FROM progress")
+        if not found:
+            if transaction.is_read_only or self._database.copy_earlier(transaction):
+                return None
             if not self._chain.has_all_rows():
                 raise HistoryMismatch("it is empty, and the stored blocks cannot rebuild it")
             values = self._network, oldest.height - 1, b""
-            connection.execute("INSERT INTO progress VALUES(?, ?, ?)", values)
-            set_horizons(connection, Horizon.after(oldest))
+            transaction.execute("INSERT INTO progress VALUES(?, ?, ?)", values)
+            set_horizons(transaction, Horizon.after(oldest))
             return oldest.height - 1
-        network, height, block = found
+        network, height, block = found[0]
         if network != self._network:
             raise HistoryMismatch(f"it belongs to network {network.hex()[:16]}")
-        if height + 1 < oldest.height:
+        # A node that joined from a snapshot lacks the rows of that block.
+        has_joined = block and oldest.height > 1 and self._chain.has_all_rows()
+        if height < oldest.height - (0 if has_joined else 1) and not transaction.is_read_only:
             raise HistoryMismatch(f"it ends at height {height}, and they begin at {oldest.height}")
         if (own := self._chain.block(height)) is not None and own.block != block:
             raise HistoryMismatch(f"it has another block at height {height}")

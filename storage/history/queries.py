@@ -111,7 +111,7 @@ class HistoryQueries(CandleQueries, TableQueries):
         in_market = "" if market is None else "AND market = ?4"
         one_side = f"""SELECT * FROM (SELECT {columns} FROM private_trades
             WHERE {{0}} = ?1 {in_market} AND height <= ?5
-            AND position < ?2 ORDER BY position DESC LIMIT ?3)"""
+            AND position < ?2 ORDER BY position DESC LIMIT ?3) AS page"""
         return self._rows(
             PrivateTradeRow,
             f"{one_side.format('owner')} UNION {one_side.format('taker')} "
@@ -140,8 +140,8 @@ class HistoryQueries(CandleQueries, TableQueries):
             kind,
             f"""WITH RECURSIVE days(start_ms, number) AS (
                 VALUES(?1, 1) UNION ALL SELECT start_ms + {DAY_MS}, number + 1 FROM days
-                WHERE number < ?2)
-            SELECT {table}.* FROM days CROSS JOIN {table} ON day_ms = start_ms AND account = ?3
+                WHERE number < ?2 AND start_ms <= {INTEGER_MAX - DAY_MS})
+            SELECT {table}.* FROM days CROSS JOIN {table} WHERE day_ms = start_ms AND account = ?3
             ORDER BY start_ms, token""",
             integer(from_ms),
             rows_at_most(days),

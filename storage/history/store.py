@@ -4,20 +4,21 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from threading import Lock
-from typing import Final
+from typing import Any, Final
 
 from outcry.storage._steps import STEP_PAUSE_MS, Freed, Work, in_steps
 from outcry.storage.faults import HistoryBehind, StorageUnusable
-from outcry.storage.history._pruning import Horizon, horizon, prune
+from outcry.storage.history._pruning import Horizon, prune
 from outcry.storage.history._recording import row_count
-from outcry.storage.history.database import HistoryDatabase
-from outcry.storage.history.indexer import NO_HEIGHT, Indexer, Indexing
+from outcry.storage.history.database import NO_HEIGHT, HistoryDatabase, SqliteHistory, Values
+from outcry.storage.history.indexer import Indexer, Indexing
+from outcry.storage.history.postgresql.url import DatabaseUrl
 from outcry.storage.history.recent import RecentOutcomes
 from outcry.storage.rows import ChainRecord
 from outcry.storage.tables import Retention
 from outcry.storage.view import IndexView
 
-_TURN_POLL_S: Final = 0.005  # a query looks this often whether another thread has done its work
+TURN_POLL_S: Final = 0.005  # a query looks this often whether another thread has done its work
 
 
 class History:
@@ -26,6 +27,7 @@ class History:
     height           the newest height that is known to be indexed
     newest_height    the newest height that the segments have, or are about to get
     rows             counts the rows that recorded blocks had for the history, since it was opened
+    url              that of its PostgreSQL database; None if it is an SQLite file
     worker           takes the indexer's steps if it is set; otherwise the calling thread does
     wait_s_max       a query that would wait longer for the indexer fails with `HistoryBehind`
     """
@@ -44,6 +46,7 @@ class History:
         self.recent = RecentOutcomes(self._changed_at)
         self.height = NO_HEIGHT
         self.rows = 0
+        self.url: DatabaseUrl | None = None
         self.worker: Indexing | None = None
         self.wait_s_max = float("inf")
 
@@ -56,6 +59,12 @@ class History:
             if self._database is None:
                 self._database = self._connect()
             return self._database
+
+    @property
+    def file(self) -> SqliteHistory:
+        """The database of a history without a `url`."""
+        assert isinstance(self.database, SqliteHistory)
+        return self.database
 
     @property
     def indexer(self) -> Indexer:
@@ -80,25 +89,36 @@ class History:
 
         Errors: `HistoryBehind`, and those of the indexer.
         """
+        self._wait_for(self._wanted(height))
+        return self.database
+
+    def select(self, sql: str, values: Values, height: int | None = None) -> list[Any]:
+        """Run a query on the `current` database."""
+        return self.current(height).select(sql, values, self.height)
+
+    def _wanted(self, height: int | None) -> int:
         wanted = self._changed_at if height is None else height
-        if self.height < wanted:
-            wanted = min(wanted, self._recorded_height())
+        return wanted if wanted <= self.height else min(wanted, self._recorded_height())
+
+    def _wait_for(self, wanted: int) -> None:
         deadline = time.monotonic() + self.wait_s_max
         while self.height < wanted:
             if time.monotonic() > deadline:
                 raise HistoryBehind(f"its indexer has not reached height {wanted} yet")
-            if self._turn.acquire(timeout=_TURN_POLL_S):
+            if self._turn.acquire(timeout=TURN_POLL_S):
                 try:
                     if self.height < wanted:
-                        self.height = (self.worker or self.indexer).index()
+                        self._step()
                 finally:
                     self._turn.release()
-        return self.database
+
+    def _step(self) -> None:
+        self.height = (self.worker or self.indexer).index()
 
     def index(self) -> None:
         """Index the next blocks. Errors: those of the indexer."""
         with self._turn:
-            self.height = (self.worker or self.indexer).index()
+            self._step()
 
     def compact(self) -> bool:
         """Merge indexes for a moment; return False if there is nothing to do."""
@@ -111,25 +131,25 @@ class History:
         Errors: those of `current`.
         """
         self.current(height)
-        with self.writing() as database, database.writer.transaction() as connection:
-            # Only a transaction that changes a page is flushed, and all earlier ones with it.
-            connection.execute("UPDATE progress SET height = ~height")
-            connection.execute("UPDATE progress SET height = ~height")
+        with self._turn:
+            self.database.flush(height)
 
     def horizon(self, retention: Retention) -> Horizon:
-        """Return from where on the history has all rows of this kind."""
-        with self.current().readers.reading() as connection:
-            return horizon(connection, retention)
+        """Return from where on the history has all rows of this kind. Waits for no new block."""
+        select = "SELECT height, time_ms FROM horizons WHERE retention = ?"
+        return Horizon(*next(iter(self.select(select, (retention,), 0)), ()))
 
     def prune(self, retention: Retention, below: int) -> Iterator[Freed]:
         """Remove the rows of one kind that were final before height `below`, step by step."""
-        database = self.current()
+        if self.url is not None:
+            return
+        self.current()
         self.recent.forget(below, self._recorded_height())
-        yield from self.in_steps(lambda connection: prune(connection, database, retention, below))
+        yield from self.in_steps(lambda connection: prune(connection, self.file, retention, below))
 
     def in_steps(self, work: Work) -> Iterator[Freed]:
         """Do long work on the database, in turns with the indexer; see `storage._steps`."""
-        steps = in_steps(self.database.writer, work)
+        steps = in_steps(self.file.writer, work)
         while True:
             with self._turn:
                 freed = next(steps, None)
@@ -139,10 +159,10 @@ class History:
             time.sleep(STEP_PAUSE_MS / 1_000)
 
     @contextmanager
-    def writing(self) -> Iterator[HistoryDatabase]:
+    def writing(self) -> Iterator[SqliteHistory]:
         """Keep the indexer from writing, also if it runs in another process."""
         with self._turn:
-            yield self.database
+            yield self.file
 
     def close(self) -> None:
         """Close the database. Blocks that it lacks are indexed when it is opened again."""

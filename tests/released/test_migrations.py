@@ -41,7 +41,7 @@ from outcry.storage.faults import (
     SchemaOutdated,
     SchemaUnreleased,
 )
-from outcry.storage.history.database import HistoryDatabase
+from outcry.storage.history.database import SqliteHistory
 from outcry.storage.journal import entry_sum
 from tests.released.stored_network import FIRST_RELEASE, HERE, StoredNetwork
 from tests.storage.crashes import every_crash
@@ -150,7 +150,7 @@ def test_a_migrated_file_has_the_tables_of_a_new_one(
     opener(tmp_path / "new.db")
     assert schema(old) == schema(tmp_path / "new.db")
     if opener.file == "index.db":
-        HistoryDatabase(tmp_path / "new.db", feature_tables()).close()
+        SqliteHistory(tmp_path / "new.db", feature_tables()).close()
         assert schema(tmp_path / "index.db-history") == schema(tmp_path / "new.db-history")
     assert version(old) == version(tmp_path / "new.db") == LAYOUTS[opener.file].LAYOUT.version
 

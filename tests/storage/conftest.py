@@ -40,8 +40,10 @@ def network() -> bytes:
 
 
 @pytest.fixture
-def index(tmp_path: Path, network: bytes) -> Iterator[Index]:
-    opened = Index.open(tmp_path / "index.db", network, tables=feature_tables())
+def index(tmp_path: Path, network: bytes, history_url) -> Iterator[Index]:
+    opened = Index.open(
+        tmp_path / "index.db", network, tables=feature_tables(), history_url=history_url
+    )
     yield opened
     opened.close()
 

@@ -3,8 +3,10 @@
 from dataclasses import replace
 
 from outcry.storage import DAY_MS, FlowRow, OpeningBalanceRow
+from tests.postgresql import on_both
 
 
+@on_both
 def test_flows_of_a_day_add_up_and_remember_their_peak(index, record_of):
     account, largest = b"a" * 20, 2**63 - 1
     flows = [(5, 5), (-7, 0), (4, 9), (largest, largest), (largest, largest), (-3, 0)]
@@ -25,6 +27,7 @@ def test_flows_of_a_day_add_up_and_remember_their_peak(index, record_of):
     assert index.flows(account, DAY_MS, 5) == []
 
 
+@on_both
 def test_balances_of_days_come_oldest_first(index, record_of):
     rows = [
         OpeningBalanceRow(day * DAY_MS, account, token, day + token)

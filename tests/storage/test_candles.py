@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import BlockRow, ChainRecord, Index, TradeRow
 from outcry.storage.candles import INTERVALS_MS, STORED_MS, last_day
+from tests.postgresql import DATABASES, new_history_url, on_both
 
 MINUTE_MS, DAY_MS = INTERVALS_MS["1m"], INTERVALS_MS["1d"]
 INTEGER_MAX = 2**63 - 1
@@ -72,10 +73,12 @@ def slow_candles(trades, length):
     return [summed(group, start) for start, group in groups.items()]
 
 
-@pytest.fixture(scope="module")
-def shared(tmp_path_factory):
+@pytest.fixture(scope="module", params=DATABASES)
+def shared(request, tmp_path_factory):
     """An index for all examples, and a number for the market of each."""
-    opened = Index.open(tmp_path_factory.mktemp("index") / "i.db", b"n" * 32)
+    opened = Index.open(
+        tmp_path_factory.mktemp("index") / "i.db", b"n" * 32, history_url=new_history_url(request)
+    )
     yield opened, count()
     opened.close()
 
@@ -133,6 +136,7 @@ def test_each_stored_length_divides_the_next():
     assert all(longer % length == 0 for length, longer in pairwise(STORED_MS))
 
 
+@on_both
 def test_a_volume_never_becomes_a_float(index):
     record(index, [trade_row(number, 5, 1, 2**62 + 2**61) for number in range(1, 4)])
     (candle,) = index.candles(0, "1m", 0, MINUTE_MS, 10)
@@ -140,6 +144,7 @@ def test_a_volume_never_becomes_a_float(index):
     assert isinstance(candle.volume, int)
 
 
+@on_both
 def test_each_market_has_candles_of_its_own(index):
     record(index, [trade_row(1, 5, 7, 1, market=2)])
     assert [candle.open for candle in index.candles(2, "1d", 0, DAY_MS, 1)] == [7]
@@ -147,6 +152,7 @@ def test_each_market_has_candles_of_its_own(index):
     assert index.last_day(3, 5) is None
 
 
+@on_both
 def test_the_end_of_time_is_no_fault(index):
     assert index.candles(0, "1d", INTEGER_MAX, INTEGER_MAX, 1_000) == []
 

@@ -4,11 +4,13 @@ from dataclasses import replace
 
 from outcry.node.api.routes.fills import FillReader
 from outcry.storage import TradeRow
+from tests.postgresql import on_both
 from tests.storage.history.plans import plan_of
 
 MAKER, TAKER = b"m" * 20, b"t" * 20
 
 
+@on_both
 def test_many_markets_do_not_multiply_the_rows_that_are_read(index, record_of, monkeypatch):
     markets, each, limit = 20, 150, 200
     for height in range(markets):

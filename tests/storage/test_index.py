@@ -33,6 +33,7 @@ from outcry.storage.faults import (
     IndexMismatch,
     StorageUnusable,
 )
+from tests.postgresql import on_both
 from tests.storage.chain_writer import rollup_of
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -165,6 +166,7 @@ def test_kill_9_at_any_point_leaves_whole_blocks(tmp_path, network, record_of):
         index.close()
 
 
+@on_both
 def test_trades_come_newest_first_in_pages(index, record_of):
     for height in range(3):
         index.record_block(record_of(height))
@@ -174,6 +176,7 @@ def test_trades_come_newest_first_in_pages(index, record_of):
     assert index.trades(1, 20) == []
 
 
+@on_both
 def test_trades_of_an_account_hold_both_sides(index, record_of):
     record = record_of(0)
     swapped = record.trades[1]._replace(
@@ -184,6 +187,7 @@ def test_trades_of_an_account_hold_both_sides(index, record_of):
     assert index.account_trades(bytes(20), 0, 10, before=500) == [record.trades[0]]
 
 
+@on_both
 def test_private_trades_of_an_account_hold_both_sides_in_pages(index, record_of):
     owner, taker = b"o" * 20, b"t" * 20
     rows = [PrivateTradeRow(at, 0, 5, 0, 100, 3, 1, owner, taker) for at in range(4)]
@@ -196,6 +200,7 @@ def test_private_trades_of_an_account_hold_both_sides_in_pages(index, record_of)
     assert index.trades(0, 100) == list(reversed(record_of(0).trades))
 
 
+@on_both
 def test_orders_are_found_by_market_and_status_in_pages(index, record_of):
     for height in range(4):
         index.record_block(record_of(height))
@@ -211,6 +216,7 @@ def test_orders_are_found_by_market_and_status_in_pages(index, record_of):
     assert index.orders(maker, 5, limit=10) == []
 
 
+@on_both
 def test_an_order_that_never_rests_is_closed_in_its_own_block(index, record_of):
     record = record_of(0)
     index.record_block(replace(record, closed=[*record.closed, OrderClosed(0, 20, "cancelled")]))
@@ -219,6 +225,7 @@ def test_an_order_that_never_rests_is_closed_in_its_own_block(index, record_of):
     assert (found.filled, found.status) == (2, "cancelled")
 
 
+@on_both
 def test_fills_and_ends_of_orders_add_up_over_blocks(index):
     def block(height, **rows):
         data = b"%d" % height
@@ -255,6 +262,7 @@ def test_more_fills_than_an_order_has_lots_are_refused(index, record_of):
         index.trades(0, 1)
 
 
+@on_both
 def test_a_transaction_keeps_what_it_did_first(index, record_of):
     index.record_block(record_of(0))
     repeated = record_of(0).transactions[0]._replace(height=1, status="rejected", code="E104")
@@ -265,6 +273,7 @@ def test_a_transaction_keeps_what_it_did_first(index, record_of):
     assert index.sequenced(0, 1) == [*first, (1, repeated.source)], "both places are remembered"
 
 
+@on_both
 def test_a_transaction_that_waited_gets_another_status_with_a_later_block(index, record_of):
     first = record_of(0)
     waiting, *others = first.transactions
@@ -345,11 +354,13 @@ def test_marks_can_be_kept_without_a_block(index):
 
 
 @pytest.mark.parametrize("limit", [0, -1, ROWS_MAX + 1])
+@on_both
 def test_a_limit_out_of_range_is_refused(index, limit):
     with pytest.raises(QueryInvalid):
         index.trades(0, limit)
 
 
+@on_both
 def test_numbers_and_intervals_out_of_range_are_refused(index):
     for ask in (
         lambda: index.trades(0, 1, before=2**63),
@@ -438,6 +449,7 @@ def test_statistics_tell_height_size_and_commits(index, record_of):
     assert after.commit_ms_max >= after.commit_ms_mean > 0
 
 
+@on_both
 def test_a_transaction_row_is_found_by_its_source(index, record_of):
     name = record_of(0).transactions[3].source
     index.record_block(record_of(0))

@@ -8,6 +8,7 @@ from outcry.features.perpetuals.service import tables
 from outcry.features.perpetuals.service.tables import InstalmentRow, LiquidationRow, MarginEntryRow
 from outcry.storage import MARGIN_TOKEN, QueryInvalid
 from outcry.storage.history import _pruning
+from tests.postgresql import on_both
 from tests.storage.chain_writer import account
 from tests.storage.history.plans import assert_searches, plan_of
 
@@ -33,6 +34,7 @@ def filled(index, record_of):
     return index
 
 
+@on_both
 def test_an_account_has_its_own_entries_as_they_were_recorded_newest_first(filled):
     found = [
         row._replace(position=0) for row in filled.page(tables.ENTRIES_OF_ACCOUNT, (ALICE,), 100)
@@ -40,11 +42,13 @@ def test_an_account_has_its_own_entries_as_they_were_recorded_newest_first(fille
     assert found == [row for height in HEIGHTS for row in entries(height)[:2]][::-1]
 
 
+@on_both
 def test_entries_of_one_market_leave_out_those_of_none(filled):
     assert {row.kind for row in filled.page(tables.ENTRIES_IN_MARKET, (ALICE, 3), 100)} == {"trade"}
     assert filled.page(tables.ENTRIES_IN_MARKET, (ALICE, 4), 100) == []
 
 
+@on_both
 def test_funding_and_liquidations_are_by_market(filled):
     assert [row.rate_ppm for row in filled.page(tables.INSTALMENTS_OF_MARKET, (4,), 100)] == [
         -4
@@ -68,6 +72,7 @@ each_list = pytest.mark.parametrize("read", LISTS.values(), ids=LISTS)
 
 
 @each_list
+@on_both
 def test_pages_follow_each_other_without_a_gap(filled, read):
     first = read(filled, 4)
     assert first + read(filled, 100, first[-1].position) == read(filled, 100)

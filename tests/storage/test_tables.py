@@ -9,6 +9,7 @@ from outcry.storage import Index, QueryInvalid, Table, Update
 from outcry.storage._bulk import execute_rows
 from outcry.storage.faults import TableMismatch
 from outcry.storage.history import _declared, _pruning, _runs
+from tests.postgresql import on_both
 
 
 class TipRow(NamedTuple):
@@ -34,8 +35,10 @@ def row_type(**fields):
 
 
 @pytest.fixture
-def opened(tmp_path, network):
-    return lambda *tables, **more: Index.open(tmp_path / "i.db", network, tables=tables, **more)
+def opened(tmp_path, network, history_url):
+    return lambda *tables, **more: Index.open(
+        tmp_path / "i.db", network, tables=tables, history_url=history_url, **more
+    )
 
 
 @pytest.fixture
@@ -47,6 +50,7 @@ def heights(index, by, **options):
     return [row.height for row in index.page(by, (b"a",), 100, **options)]
 
 
+@on_both
 def test_a_new_table_appears_in_an_existing_file(opened, record_of, tip):
     table, by = declare()
     with opened() as index:
@@ -58,6 +62,7 @@ def test_a_new_table_appears_in_an_existing_file(opened, record_of, tip):
             assert (index.oldest().height, heights(index, by)) == (1, [*range(height, 1, -1)])
 
 
+@on_both
 def test_a_new_table_index_finds_earlier_rows(opened, tip):
     table, by = declare()
     with opened(table) as index:
@@ -113,6 +118,7 @@ def test_only_old_rows_that_are_final_are_pruned(opened, tip, monkeypatch, reten
 
 
 @pytest.mark.parametrize("count", [1, 2, 600])
+@on_both
 def test_the_last_replacement_of_a_row_keeps_its_position(opened, record_of, tip, count):
     table, by = declare(retention="forever", replace_by=("account",))
     table.add_index("tips_by_account", "account", is_unique=True)

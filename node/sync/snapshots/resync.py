@@ -148,7 +148,7 @@ def finish_resync(config: Config, network: bytes) -> None:
     """
     for ready in config.path(config.node.data).glob(f"{_STAGING_NAME}.[0-9]*"):
         try:
-            _copy_local_data(ready, config.index_path, network)
+            _copy_local_data(ready, config, network)
             lock = FileLock(config.index_path, IndexInUse)
             try:
                 _swap(ready, config.index_path)
@@ -158,13 +158,14 @@ def finish_resync(config: Config, network: bytes) -> None:
             raise disk_fault(ready, error) from error
 
 
-def _copy_local_data(ready: Path, index: Path, network: bytes) -> None:
-    """Copy what only this node has from its `index` into the new one, unless that was done."""
+def _copy_local_data(ready: Path, config: Config, network: bytes) -> None:
+    """Copy what only this node has from its index into the new one, unless that was done."""
+    index = config.index_path
     if (ready / "old").exists() or not (ready / index.name).exists():
         return
     log.info("resync_copying", what="pins, files, chat and candles")
     with (
-        Index.open(index, network, tables=feature_tables()) as old,
+        Index.open(index, network, tables=feature_tables(), history_url=config.history_url) as old,
         Index.open(ready / index.name, network, tables=feature_tables()) as new,
     ):
         new.carry_over(old)

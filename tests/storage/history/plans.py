@@ -7,8 +7,8 @@ def plan_of(index, query):
     """The steps of the one statement that `query` runs."""
     with patch.object(index, "_fetch", wraps=index._fetch) as fetch:
         query()
-    [((database, sql, values), _)] = fetch.call_args_list
-    with database.readers.reading() as connection:
+    [((sql, values, *_), _)] = fetch.call_args_list
+    with index.history.file.readers.reading() as connection:
         return [row[-1] for row in connection.execute(f"EXPLAIN QUERY PLAN {sql}", values)]
 
 

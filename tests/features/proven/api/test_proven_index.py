@@ -17,6 +17,7 @@ from outcry.storage.history import _pruning
 from tests.all_features.readers import Recorder
 from tests.exchange.world import NETWORK, restored
 from tests.features.proven.rules.world import ALICE, BOB, TERMS, ProvenWorld
+from tests.postgresql import on_both
 from tests.storage.history.plans import assert_searches, plan_of
 
 
@@ -60,12 +61,14 @@ class RecordedWorld(ProvenWorld):
 
 
 @pytest.fixture
-def world(tmp_path):
+def world(tmp_path, history_url):
     world = RecordedWorld.opened()
-    with closing(Index.open(tmp_path / "index.db", NETWORK, tables=feature_tables())) as world.file:
+    path = tmp_path / "index.db"
+    with Index.open(path, NETWORK, tables=feature_tables(), history_url=history_url) as world.file:
         yield world
 
 
+@on_both
 def test_a_node_that_joins_knows_open_orders_and_the_states_of_their_fills(world):
     for ticks, finish in (12, world.settle), (11, world.commit):
         world.place(ALICE, Side.SELL, ticks)
@@ -80,6 +83,7 @@ def test_a_node_that_joins_knows_open_orders_and_the_states_of_their_fills(world
     assert [state for state, *_ in world.orders(ALICE)] == ["closed", "void", "final"]
 
 
+@on_both
 def test_a_second_revert_makes_earlier_fills_void_too(world):
     world.join()
     world.place(ALICE, Side.SELL)
@@ -108,6 +112,7 @@ def test_pruning_keeps_open_orders_and_all_that_is_not_final(world, monkeypatch)
     assert world.orders(ALICE) == [("open", 2, 3, 0)]
 
 
+@on_both
 def test_earlier_holdings_are_what_the_ledger_had_but_for_void_trades(world):
     def note():
         units = world.ledger.balances(ALICE).items()

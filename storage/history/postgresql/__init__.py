@@ -1,0 +1,1 @@
+"""The history in a PostgreSQL server. Only `url` can be imported without loading the driver."""
