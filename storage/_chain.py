@@ -37,6 +37,9 @@ _WHOLE_ROWS: Final = {
 _INSERT_ROOM: Final = """
 INSERT INTO rooms(room, height, time_ms, since_ms, owner, slow_ms, keep_hours, moderators) {rows}
 """  # a row's last field is known only when reading
+_INCOMPLETE: Final = """
+SELECT height FROM locations WHERE height < ? AND batch_at IN (block_at, end_at)
+"""  # their block or batch is in the table of blocks, if anywhere
 
 
 def unrecorded(connection: apsw.Connection, records: Iterable[ChainRecord]) -> list[ChainRecord]:
@@ -101,8 +104,9 @@ def prune_heights(
     page: list[Any]
     while page := connection.execute(delete, (below, _PAGE_HEIGHTS)).fetchall():
         freed, end = Freed(rows=len(page)), max(page)[0] + 1
-        if segments is None:
-            yield sum((release_block(connection, cid) for row in page for cid in row[1:]), freed)
-        else:
+        if segments is not None:
             connection.execute("DELETE FROM earlier_ids WHERE height < ?", (end,))
-            yield freed + segments.forget(connection, end)
+            lacking = {height for (height,) in connection.execute(_INCOMPLETE, (end,))}
+            page = [row for row in page if row[0] in lacking]
+            freed += segments.forget(connection, end)
+        yield sum((release_block(connection, cid) for row in page for cid in row[1:]), freed)

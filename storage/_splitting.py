@@ -80,10 +80,6 @@ _HISTORY_ROWS: Final = {
 _JOINED_TABLES: Final = ("order_details", "private_fees", "repeated")
 _TRANSACTIONS: Final = """SELECT * FROM (SELECT * FROM transactions
     UNION ALL SELECT source, height, position, 'sequenced', '', 0 FROM repeated)"""
-_COPIED_BLOCKS: Final = """
-SELECT height, iif(block_at < batch_at, block, NULL), iif(batch_at < end_at, batch, NULL)
-FROM heights JOIN locations USING(height) WHERE height > ? ORDER BY height LIMIT ?
-"""
 
 
 class IndexMigration:
@@ -228,11 +224,12 @@ class IndexMigration:
 
     def _delete_copied(self, connection: apsw.Connection) -> None:
         total, done, height = _count(connection, "heights"), 0, -1
+        select = "SELECT height, block, batch FROM heights WHERE height > ? ORDER BY height LIMIT ?"
         page: list[Any]
-        while page := connection.execute(_COPIED_BLOCKS, (height, _PAGE_HEIGHTS)).fetchall():
+        while page := connection.execute(select, (height, _PAGE_HEIGHTS)).fetchall():
             self._advance("blocks", done, total)
             with self._writer.transaction(is_flushed=False):
-                for cid in (cid for row in page for cid in row[1:] if cid is not None):
+                for cid in (cid for row in page for cid in row[1:]):
                     release_block(connection, cid)
             done, height = done + len(page), page[-1][0]
 
