@@ -1,19 +1,24 @@
-"""The space that orders need on a node's disk: `python -m benchmarks.disk [ORDERS [ROWS.json]]`.
+"""What orders cost a node's storage: `python -m benchmarks.disk [ORDERS [ROWS.json]]`.
 
 Blocks of the `mixed` flow are executed and recorded as in a node. Each order has its own envelope,
 as large as one sealed to five validators, and each block has the five report links that name its
 envelopes. Then all blocks but the newest are pruned, and as many orders are recorded again, to show
-whether the database uses the freed space.
+whether the freed space is used. Written bytes are those that the process passes to the system.
 """
 
 import os
 import sys
 import tempfile
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import closing, contextmanager
+from dataclasses import dataclass
 from itertools import islice
 from pathlib import Path
-from time import perf_counter
+from time import process_time
+from typing import NamedTuple
 
+import apsw
+import psutil
 from nacl.bindings import crypto_scalarmult_base
 
 from benchmarks.engine import BLOCK_MESSAGES, SEED, OurExchange
@@ -31,11 +36,15 @@ from outcry.node.tables import feature_tables
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.runtime.collector import quiet_collector
 from outcry.primitives.sealing import KEY_BYTES, Group, allocate
 from outcry.storage import ChainRecord, Index
+from outcry.storage.history.database import HISTORY_SUFFIX
 
 ORDERS = 200_000
 VALIDATORS = 5
+BLOCK_ENVELOPES = 40
+COMMIT_BLOCKS = 25  # share a commit of the indexer, as at 1,000 envelopes a second
 KEPT_HEIGHTS = 1
 EMPTY_BLOCKS = 5_000
 _MB = 1_000_000  # so a byte for each is a MB for a million
@@ -52,13 +61,14 @@ class Chain:
         self._keys = [SigningKey(bytes([place]) * 32) for place in range(VALIDATORS)]
         self._links = [(0, bytes(32))] * VALIDATORS
         self._certificate = genesis_certificate(1, cid_of(b"genesis"))
+        self.envelopes = 0
         self._previous: bytes | None = None
         self._envelope_bytes = len(self._sealed())
 
-    def records(self, orders: int) -> Iterator[ChainRecord]:
+    def records(self, orders: int, block_envelopes: int = BLOCK_MESSAGES) -> Iterator[ChainRecord]:
         """As many blocks as it takes to place `orders`."""
         while orders > 0:
-            part = list(islice(self._messages, BLOCK_MESSAGES))
+            part = list(islice(self._messages, block_envelopes))
             orders -= sum(message[2] != CANCEL for message in part)
             yield self.record(part)
 
@@ -72,6 +82,7 @@ class Chain:
         proofs = tuple(os.urandom(KEY_BYTES) for _ in part)
         batch = Batch(given.height, block.cid, self._previous, result.root, wires, proofs)
         record = chain_record(block, batch, _NETWORK, transactions, result, 0, None)
+        self.envelopes += len(part)
         self._previous = record.block.batch
         return record
 
@@ -105,55 +116,92 @@ class Chain:
         return seal_envelope(self._keys[0], _NETWORK, bytes(20), 0, 1, [CancelAll(None)], group)
 
 
+@dataclass
+class Cost:
+    """The processor time and the written bytes of one kind of work."""
+
+    seconds: float = 0.0
+    written_bytes: int = 0
+
+    @contextmanager
+    def counting(self) -> Iterator[None]:
+        process = psutil.Process()
+        written, begun = process.io_counters().write_chars, process_time()
+        yield
+        self.seconds += process_time() - begun
+        self.written_bytes += process.io_counters().write_chars - written
+
+    def rows(self, name: str, envelopes: int) -> Iterator[Row]:
+        yield _row(f"an envelope, {name}: time", 1e6 * self.seconds / envelopes, "µs")
+        yield _row(f"an envelope, {name}: written", self.written_bytes / envelopes, "bytes")
+
+
+class _Sizes(NamedTuple):
+    bytes: int
+    free_bytes: int
+    block_bytes: int
+
+
+def _sizes(index: Index) -> _Sizes:
+    """Measure all parts of an index, as if their write-ahead logs had been written back."""
+    size, free = sum(path.stat().st_size for path in index.segments.folder.glob("*")), 0
+    for suffix in ("", HISTORY_SUFFIX):
+        with closing(apsw.Connection(f"{index.path}{suffix}")) as database:
+            size += database.pragma("page_count") * database.pragma("page_size")
+            free += database.pragma("freelist_count") * database.pragma("page_size")
+    return _Sizes(size, free, index.blocks.statistics().bytes)
+
+
 def measure(orders: int = ORDERS, empty_blocks: int = EMPTY_BLOCKS) -> list[Row]:
-    """The rows, in MB for a million orders, and the speed of recording and pruning."""
-    with tempfile.TemporaryDirectory(prefix="outcry-disk-") as folder:
-        index = Index.open(Path(folder, "index.db"), _NETWORK, tables=feature_tables())
-        chain = Chain(2 * orders)
+    """The space for a million orders, and the costs of an envelope."""
+    chain, pruning = Chain(2 * orders), Cost()
+    with (
+        tempfile.TemporaryDirectory(prefix="outcry-disk-") as folder,
+        Index.open(Path(folder, "index.db"), _NETWORK, tables=feature_tables()) as index,
+        quiet_collector(),
+    ):
         _record(index, (chain.record([]) for _ in range(empty_blocks)))
-        empty = index.statistics()
-        record_s = _record(index, chain.records(orders))
-        full = index.statistics()
-        begun = perf_counter()
-        newest = full.height or 0
-        for _ in index.prune(newest - KEPT_HEIGHTS, restartable_at=newest):
-            pass
-        prune_s = perf_counter() - begun
-        pruned = index.statistics()
-        _record(index, chain.records(orders))
-        again = index.statistics()
-        index.close()
-    cost = (full.bytes - empty.bytes) / orders
-    reports = (full.blocks.bytes - empty.blocks.bytes) / orders
-    left = pruned.bytes - pruned.free_bytes
-    before, after = full.bytes / _MB, again.bytes / _MB
+        empty = _sizes(index)
+        recording, indexing = _record(index, chain.records(orders, BLOCK_ENVELOPES))
+        full, envelopes = _sizes(index), chain.envelopes
+        newest = index.history.newest_height
+        with pruning.counting():
+            list(index.prune(newest - KEPT_HEIGHTS, restartable_at=newest))
+            catch_up(index)
+        pruned = _sizes(index)
+        _record(index, chain.records(orders, BLOCK_ENVELOPES))
+        before, after = full.bytes / _MB, _sizes(index).bytes / _MB
+    reports = (full.block_bytes - empty.block_bytes) / orders
+    again = f"files after {orders:,} more orders"
     return [
         _row("a million blocks without orders", empty.bytes / empty_blocks, "MB"),
-        _row("a million orders", cost, "MB"),
+        _row("a million orders", (full.bytes - empty.bytes) / orders, "MB"),
         _row("a million orders: envelopes and reports", reports, "MB"),
-        _row(f"{orders:,} orders after pruning", left / _MB, "MB"),
-        Row(
-            f"file after {orders:,} more orders",
-            after,
-            "before pruning",
-            before,
-            after / before,
-            "MB",
-            [after],
-        ),
-        _row("recording", orders / record_s, "orders/s"),
-        _row("pruning", orders / prune_s, "orders/s"),
+        _row(f"{orders:,} orders after pruning", (pruned.bytes - pruned.free_bytes) / _MB, "MB"),
+        Row(again, after, "before pruning", before, after / before, "MB", [after]),
+        *recording.rows("order path", envelopes),
+        *indexing.rows("indexer with merges", envelopes),
+        *pruning.rows("pruning", envelopes),
     ]
 
 
-def _record(index: Index, records: Iterable[ChainRecord]) -> float:
-    """Seconds that the index took."""
-    seconds = 0.0
-    for record in records:
-        begun = perf_counter()
-        index.record_block(record)
-        seconds += perf_counter() - begun
-    return seconds
+def catch_up(index: Index) -> None:
+    """Do all the work that the indexer has left."""
+    index.history.current(index.history.newest_height)
+    while index.history.compact():
+        pass
+
+
+def _record(index: Index, records: Iterator[ChainRecord]) -> tuple[Cost, Cost]:
+    """Record and index blocks; return the costs of these two."""
+    recording, indexing = Cost(), Cost()
+    while group := list(islice(records, COMMIT_BLOCKS)):
+        with recording.counting():
+            for record in group:
+                index.record_executed([record])
+        with indexing.counting():
+            catch_up(index)
+    return recording, indexing
 
 
 def _row(name: str, value: float, unit: str) -> Row:
@@ -163,7 +211,7 @@ def _row(name: str, value: float, unit: str) -> Row:
 def main() -> None:
     """Measure, print, write."""
     rows = measure(*map(int, sys.argv[1:2]))
-    show(rows, title="Disk space of a node")
+    show(rows, title="Storage of a node")
     write(rows, *map(Path, sys.argv[2:3]))
 
 

@@ -2,7 +2,7 @@
 
 Blocks without orders, and with 5, 50 and 500, go through the `Ledger` of a node in a network of
 five validators with stakes, into an index on the disk. Each order has an open envelope of its own,
-and one stream listens to all blocks.
+and one stream listens to all blocks. The indexer works later; `benchmarks.disk` measures it.
 
 one by one    a block comes when the one before is done, as while a network trades
 behind        all blocks wait, as after a restart

@@ -14,7 +14,7 @@ from time import process_time
 
 from nacl.bindings import crypto_scalarmult_base
 
-from benchmarks.disk import Chain
+from benchmarks.disk import Chain, catch_up
 from benchmarks.engine import BLOCK_MESSAGES, SEED, OurExchange
 from benchmarks.rows import Row, report
 from benchmarks.support.workload import generate
@@ -134,6 +134,7 @@ class Orders:
                 index = Index.open(Path(folder, "index.db"), NETWORK, tables=feature_tables())
                 for record in records:
                     index.record_block(record)
+                catch_up(index)
                 index.close()
 
         return work

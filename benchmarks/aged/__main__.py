@@ -6,15 +6,17 @@ This tree and its peer each run on a copy of the same network.
 """
 
 import argparse
-import sqlite3
+import os
+import shutil
+import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
-from contextlib import closing
 from dataclasses import asdict, replace
 from pathlib import Path
 
 from benchmarks.aged.run import Result, run
+from benchmarks.aged.single_file import copy_into_single_file
 from benchmarks.rows import OUT_PATH, Row, show, write
 from benchmarks.support.logs import quiet_logs
 from benchmarks.support.releases import THIS, UnknownRevision, check_out
@@ -29,6 +31,12 @@ RELEASE = "1b100bd"
 NO_SNAPSHOTS = "no-local-snapshots"
 WITHOUT_SNAPSHOTS = sys.executable, "-P", str(Path(__file__).with_name("without_snapshots.py"))
 NETWORK = Plan(traders=0, epoch_ms=DAY_S * 1_000, rollup_interval_ms=60_000)
+_CREATE_INDEX = """
+import pathlib, sys
+from outcry.storage import Index
+
+Index.open(pathlib.Path(sys.argv[1]), bytes.fromhex(sys.argv[2])).close()
+"""
 
 
 def measure(validators: int, size: AgedSize, load: LoadPlan, peer: str) -> list[Row]:
@@ -56,7 +64,8 @@ def _figures(result: Result) -> Iterator[tuple[str, float, str]]:
     for cause, restart in (("a kill", result.after_kill), ("a stop", result.after_stop)):
         yield f"back after {cause}", restart.seconds, "s"
         yield f"replayed after {cause}", restart.blocks, "blocks"
-    yield "written to disk for an envelope", result.written_bytes / load.executed / 1_000, "KB"
+    for writer, written in result.written_bytes.items():
+        yield f"written for an envelope {writer}", written / load.executed / 1_000, "KB"
     yield "memory before the load", result.memory_mib[0], "MiB"
     yield "memory after the load", result.memory_mib[-1], "MiB"
     yield "peak memory", max(result.memory_mib), "MiB"
@@ -76,16 +85,22 @@ def _run_on_copy(
         install_aged(cluster.layout, plan, size, progress)
         nodes = [node.name for node in cluster.state.nodes]
         for node in nodes if name == RELEASE else ():
-            _undo_migrations(cluster.layout.node(node) / "data" / "index.db")
+            _undo_migrations(
+                cluster.layout.node(node) / "data" / "index.db", cluster.state.network, prefix
+            )
         cluster.prepare(plan)
         cluster.rewire(replace(cluster.wiring, commands=dict.fromkeys(nodes, prefix)))
         return run(cluster, load, progress)
 
 
-def _undo_migrations(index: Path) -> None:
-    """Remove what the `RELEASE` lacks from an index, so that it does not pay for writing that."""
-    with closing(sqlite3.connect(index)) as connection:
-        connection.execute("DROP INDEX IF EXISTS orders_of_account_in_market")
+def _undo_migrations(index: Path, network: str, prefix: Sequence[str]) -> None:
+    """Replace an index by one with the same contents that the `RELEASE` has created."""
+    single = index.with_name("single.db").resolve()
+    subprocess.run([*prefix, sys.executable, "-c", _CREATE_INDEX, single, network], check=True)
+    copy_into_single_file(index, single)
+    for part in list(index.parent.glob(f"{index.name}*")):
+        (shutil.rmtree if part.is_dir() else os.unlink)(part)
+    single.rename(index)
 
 
 def main() -> None:

@@ -37,7 +37,7 @@ class Result:
     """What a run has measured; all but the restarts is of the time under load."""
 
     load: LoadReport
-    written_bytes: int
+    written_bytes: dict[str, int]
     pruned_rows: int
     memory_mib: list[float]
     after_kill: Restart
@@ -54,7 +54,8 @@ def run(cluster: Cluster, plan: LoadPlan, progress: Progress) -> Result:
     report, memory = trio.run(_load, cluster, plan, progress)
     if not report.executed:
         raise RuntimeError(f"no order was executed; the refusals were {report.refused}")
-    written, pruned = _written_bytes(cluster) - written, _pruned_rows(cluster) - pruned
+    written = {writer: now - written[writer] for writer, now in _written_bytes(cluster).items()}
+    pruned = _pruned_rows(cluster) - pruned
     progress(f"restarting {MEASURED} after a kill")
     after_kill = _restart(cluster, lambda name: cluster.kill_at_once([name]))
     progress(f"restarting {MEASURED} after a stop")
@@ -104,12 +105,24 @@ def _wait_ready(cluster: Cluster, name: str, field: str, least: int) -> None:
     )
 
 
-def _written_bytes(cluster: Cluster) -> int:
-    """What the validator's processes have written; Linux adds ended children to their parent."""
+def _written_bytes(cluster: Cluster) -> dict[str, int]:
+    """What the validator's processes have written; Linux adds ended children to their parent.
+
+    The journal's share is known only if the agreement has a process of its own.
+    """
     while True:
         members = family(cluster.node(MEASURED).pid)
         with suppress(psutil.NoSuchProcess):  # a snapshot's child has ended meanwhile
-            return sum(int(member.io_counters().write_bytes) for member in members)
+            written = {member: int(member.io_counters().write_bytes) for member in members}
+            total = sum(written.values())
+            if (keeper := next(filter(_has_journal, members))) is members[0]:
+                return {"in all": total}
+            journal = written[keeper]
+            return {"in all": total, "by the journal": journal, "by the rest": total - journal}
+
+
+def _has_journal(process: psutil.Process) -> bool:
+    return any(file.path.endswith("/journal.db") for file in process.open_files())
 
 
 def _pruned_rows(cluster: Cluster) -> int:

@@ -11,6 +11,8 @@ import psutil
 import trio
 
 from outcry.primitives.runtime.footprint import descendants_bytes
+from outcry.storage.history.database import HISTORY_SUFFIX
+from outcry.storage.segments.files import SEGMENTS_SUFFIX
 
 CORES = len(os.sched_getaffinity(0))
 _PACKAGES = ("outcry.", "benchmarks.")
@@ -54,7 +56,14 @@ def memory_mb(pid: int | None) -> float:
     return float(process.memory_info().rss + descendants_bytes(process)) / (1 << 20)
 
 
-def stored_bytes(database: Path) -> int:
+def stored_bytes(index: Path) -> int:
+    """The bytes in use in an index, with its history and segments if its release has any."""
+    databases = index, *index.parent.glob(index.name + HISTORY_SUFFIX)
+    segments = index.parent.glob(f"{index.name}{SEGMENTS_SUFFIX}/*")
+    return sum(map(_used_bytes, databases)) + sum(path.stat().st_size for path in segments)
+
+
+def _used_bytes(database: Path) -> int:
     """The bytes in use in a database's pages. Its file grows in steps too large for a short run."""
     with closing(sqlite3.connect(f"{database.as_uri()}?mode=ro", uri=True)) as connection:
         return int(connection.execute("SELECT sum(pgsize - unused) FROM dbstat").fetchone()[0])

@@ -73,7 +73,11 @@ def generate(layout: Layout, data: Path, plan: Plan, size: AgedSize, progress: P
             progress("checking the state, and writing its snapshot")
             epoch.end(SnapshotFolder(data / SNAPSHOTS_NAME))
             epoch.exchange.audit()
+            progress("indexing the history")
             list(index.prune(funded_height + 1, restartable_at=epoch.exchange.height))
+            index.history.current(epoch.exchange.height)
+            while index.history.compact():
+                pass
     state.keep = f"{SEQUENCED_HEIGHTS_MAX} heights"
     layout.save(state)
 
