@@ -1,4 +1,4 @@
-"""Power cuts for real processes: their databases go back to what was last flushed.
+"""Power cuts for real processes: their databases and segments go back to what was last flushed.
 
 Other files are flushed before they get their names, and stay. Torn writes and lost names are left
 to the simulated disk.

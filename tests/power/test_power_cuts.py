@@ -2,23 +2,26 @@
 
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
-from outcry.consensus.sequencer import BATCH_ITEMS_MAX
-from outcry.node.orders.mempool import EXECUTED_HEIGHTS_MAX, EXECUTED_ITEMS_MAX
 from outcry.storage import Index, Journal
-from outcry.storage.index import UNFLUSHED_BLOCKS_MAX
 from tests.power.cuts import discard_unflushed, logging_writes, needs_linux
+from tests.storage.chain_writer import record_of
 
 RECORD_AND_DIE = """
 import os, pathlib, sys
-from outcry.storage import BlockRow, ChainRecord, Index
+from outcry.storage import Index
+from tests.storage.chain_writer import record_of
 
 index = Index.open(pathlib.Path(sys.argv[1]), bytes(32))
-for height in map(int, sys.argv[2:]):
-    name = height.to_bytes(32)
-    index.record_executed([ChainRecord(BlockRow(height, b"b" + name, b"c" + name, height, name))])
+for step in sys.argv[2:]:
+    if step == "die-in-flush":
+        os.fsync = lambda file: os._exit(0)
+    else:
+        index.record_executed([record_of(int(step))])
+        index.history.index()
 os._exit(0)
 """
 VOTE_AND_DIE = """
@@ -34,19 +37,24 @@ os._exit(0)
 
 
 @needs_linux
-@pytest.mark.parametrize(("is_restarted", "height"), [(False, 1), (True, 3)])
-def test_unflushed_blocks_are_lost_unless_a_restart_has_found_them(tmp_path, is_restarted, height):
-    """After a restart, the journal forgets the envelopes of all blocks that the index has."""
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("runs", "height"),
+    [(["1 2 3"], 3), (["1 2 die-in-flush 3"], 2), (["1 2 die-in-flush 3", ""], 3)],
+)
+def test_a_block_survives_once_it_is_recorded_or_a_restart_has_found_it(tmp_path, runs, height):
+    """From then on, the journal may forget its envelopes."""
     path = tmp_path / "index.db"
     command = [*logging_writes(tmp_path), sys.executable, "-c", RECORD_AND_DIE, path]
-    subprocess.run([*command, "1", "2", "3"], check=True)
-    if is_restarted:
-        subprocess.run(command, check=True)
+    for steps in runs:
+        subprocess.run([*command, *steps.split()], check=True, cwd=Path(__file__).parents[2])
+    assert (tmp_path / "index.db-history-wal.undo").exists()
     discard_unflushed(tmp_path)
-    index = Index.open(path, bytes(32))
-    newest = index.newest()
-    index.close()
-    assert newest.height == height
+    records = [record_of(one) for one in range(1, height + 1)]
+    with Index.open(path, bytes(32)) as index:
+        assert index.newest() == records[-1].block
+        assert index.trades(0, 1_000)[::-1] == [row for one in records for row in one.trades]
+        assert all(index.blocks.get(cid) == data for one in records for cid, data in one.blocks)
 
 
 @needs_linux
@@ -59,8 +67,3 @@ def test_a_journal_that_stops_flushing_loses_its_votes_from_then_on(tmp_path):
     votes = journal.read("vote")
     journal.close()
     assert votes == {b"1": b"flushed"}
-
-
-def test_the_journal_keeps_the_envelopes_of_all_unflushed_blocks():
-    assert UNFLUSHED_BLOCKS_MAX <= EXECUTED_HEIGHTS_MAX
-    assert UNFLUSHED_BLOCKS_MAX * BATCH_ITEMS_MAX <= EXECUTED_ITEMS_MAX

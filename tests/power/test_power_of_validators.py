@@ -37,7 +37,7 @@ class LosingPower(Cluster):
         self.discarded.append(discard_unflushed(self.layout.root))
 
     def _pause_if_unflushed(self):
-        """All flush at the same heights, so a cut just after one would discard nothing."""
+        """A cut just after all have flushed would discard nothing."""
         for name in NAMES:
             self.pause(name)
         if any(self.layout.root.rglob("index.db-wal.undo")):

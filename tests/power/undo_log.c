@@ -1,6 +1,6 @@
-/* Preloaded into a process, keeps an undo log of what SQLite has written and not flushed.
+/* Preloaded into a process, keeps an undo log of what it has written and not flushed.
  *
- * Before a database or its write-ahead log changes, the old bytes are appended to FILE.undo.
+ * Before a database, its log or a segment changes, the old bytes are appended to FILE.undo.
  * A flush deletes that. cuts.py applies it.
  */
 #define _GNU_SOURCE
@@ -29,7 +29,8 @@ static int find_log(int file, char path[PATH_MAX]) {
     ssize_t length = readlink(link, path, PATH_MAX - sizeof SUFFIX);
     if (length < 0) return 0;
     strcpy(path + length, SUFFIX);
-    return strstr(path, ".db" SUFFIX) || strstr(path, ".db-wal" SUFFIX);
+    return strstr(path, ".db" SUFFIX) || strstr(path, ".db-history" SUFFIX) ||
+           strstr(path, "-wal" SUFFIX) || strstr(path, ".db-segments/");
 }
 
 static void keep(int file, int64_t offset, int64_t length) {
