@@ -58,6 +58,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.client.faults import DeviceInUse as DeviceInUse
     from outcry.client.faults import FileUnproven as FileUnproven
     from outcry.client.faults import ForgedMessage as ForgedMessage
+    from outcry.client.faults import HistoryIncomplete as HistoryIncomplete
     from outcry.client.faults import InvalidKey as InvalidKey
     from outcry.client.faults import InvalidPhrase as InvalidPhrase
     from outcry.client.faults import KeysUnproven as KeysUnproven

@@ -34,6 +34,7 @@ RemoteFault
     InvalidPhrase       E180  not a recovery phrase
     AlreadyRunning      E570  another program of this wallet is doing the same work
     RecordUnusable      E571  a record beside the wallet cannot be read or written
+    HistoryIncomplete   E634  no node or archive has all of the requested history
 LocalFault
   WalletInvalid         E462  there is no wallet in that file
   WalletExists          E465  a wallet would be overwritten
@@ -471,3 +472,13 @@ class RecordUnusable(ClientFault, code="E571"):
     """The record of a payment or swap cannot be read or written, so nothing more is sent."""
 
     advice = "free some disk space, or restore the file and its permissions"
+
+
+class HistoryIncomplete(ClientFault, code="E634"):
+    """No given node, and no archive that one of them lists, has all of the requested history."""
+
+    def __init__(self, reasons: Sequence[str]) -> None:
+        super().__init__(
+            f"no node has the whole history of this period ({', '.join(reasons)}); name an archive "
+            "in --node, begin later with --from, or accept missing rows with --partial"
+        )

@@ -10,16 +10,17 @@ You can name several nodes: if one does not answer, the next one is asked.
 
 from __future__ import annotations
 
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Self
+from typing import TYPE_CHECKING, Any, Self, get_args
 
 from msgspec.structs import asdict
 
 from outcry.answers import orders
 from outcry.answers.accounts import AllowanceView, RiskView
 from outcry.answers.activity import AccountFills, AccountFillView
+from outcry.answers.history import HistoryKind, Horizons
 from outcry.answers.markets import (
     AllStatistics,
     BookView,
@@ -35,7 +36,7 @@ from outcry.client._features import ViewerFeatures
 from outcry.client._listening import Listener
 from outcry.client.amounts import Amount, Grid
 from outcry.client.envelopes.ids import envelope_id
-from outcry.client.faults import NodeUnreachable, RefusedByNode, Unanswered
+from outcry.client.faults import HistoryIncomplete, NodeUnreachable, RefusedByNode, Unanswered
 from outcry.client.genesis import find_token, verified_genesis
 from outcry.client.markets.known_markets import PERPETUALS_VERSION, KnownMarkets
 from outcry.client.markets.rates import RateView, market_rates
@@ -61,6 +62,7 @@ if TYPE_CHECKING:  # methods that need more than answers import it: see `client.
     from outcry.primitives.validator_set import ValidatorSet
 
 _NO_ROUTE = "E404"
+_NO_BLOCKS = "E642"
 ROWS_DEFAULT = 100
 DEPTH_DEFAULT = 100
 
@@ -132,16 +134,59 @@ class Viewer(Listener, ViewerFeatures):
         """Return the status of the connected node."""
         return await self._nodes.get("/v1/status", views.Status)
 
-    async def export(self, first: int, last: int) -> bytes:
-        """Export the blocks and batches from height `first` to `last` as a CARv1 archive.
+    async def horizons(self) -> Horizons:
+        """Return how far back the node has each kind of history, and the archives that it lists."""
+        from outcry.client.transport.archives import read_horizons
 
-        The archive can be up to 16 MiB. This method does not verify it, so you have to.
+        return await read_horizons(self._nodes)
+
+    @asynccontextmanager
+    async def complete_history(
+        self, kind: HistoryKind = "fills", *, start_ms: Time | None = None, partial: bool = False
+    ) -> AsyncIterator[Viewer]:
+        """Connect to one node that has all history since `start_ms`, or since genesis.
+
+        This is one of your nodes, or an archive that they list. Read all pages of a list from the
+        returned viewer, because cursors are local to a node. With `partial`, your first node is
+        used if none has everything.
+
+        Errors: `HistoryIncomplete`, also at the end of the block if rows were pruned meanwhile.
         """
-        parameters = {"from": first, "to": last}
+        from outcry.client.transport.archives import complete_node
+
+        if kind not in get_args(HistoryKind):
+            raise ValueError(f"kind must be one of {', '.join(get_args(HistoryKind))}")
+        start = 0 if start_ms is None else read_time(start_ms)
+
+        def covers(found: Horizons) -> bool:
+            return bool(getattr(found, kind).time_ms <= start)
+
+        async with complete_node(self._nodes, self.network, covers, partial=partial) as nodes:
+            viewer = Viewer(nodes, self.genesis)
+            await viewer.learn_markets(await viewer.status())
+            yield viewer
+
+    async def export(self, first: int, last: int) -> bytes:
+        """Export the blocks and batches from height `first` to `last` as a CARv1 file.
+
+        Blocks that the node has pruned come from an archive that it lists. The file can be up to
+        16 MiB. This method does not verify it, so you have to.
+
+        Errors: E642 if no node has all of these blocks.
+        """
+        from outcry.client.transport.archives import complete_node
+
+        def covers(found: Horizons) -> bool:
+            return found.blocks.height <= first
+
         try:
-            return (await self._nodes.ask("GET", "/v1/export", parameters=parameters)).body
-        except Unanswered as fault:
-            raise NodeUnreachable(", ".join(self._nodes.endpoints), fault.reason) from None
+            return await _export(self._nodes, first, last)
+        except RefusedByNode as fault:
+            if fault.code == _NO_BLOCKS:
+                with suppress(HistoryIncomplete):
+                    async with complete_node(self._nodes, self.network, covers) as nodes:
+                        return await _export(nodes, first, last)
+            raise
 
     async def get_file(
         self, cid: str, path: str | Path, *, key: bytes = b"", progress: Progress | None = None
@@ -470,6 +515,13 @@ class Viewer(Listener, ViewerFeatures):
 
     def _market(self, symbol: str) -> str:
         return f"/v1/markets/{self._known.find(symbol)[1].symbol}"
+
+
+async def _export(nodes: Nodes, first: int, last: int) -> bytes:
+    try:
+        return (await nodes.ask("GET", "/v1/export", parameters={"from": first, "to": last})).body
+    except Unanswered as fault:
+        raise NodeUnreachable(", ".join(nodes.endpoints), fault.reason) from None
 
 
 @asynccontextmanager

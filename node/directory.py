@@ -1,6 +1,7 @@
 """The addresses that a node publishes: `directory.toml`, beside node.toml.
 
 nodes = ["https://a.example.org", "https://b.example.org"]
+archives = ["https://archive.example.org"]  # nodes that keep all history
 faucet = "https://faucet.example.org"       # only on a network with test tokens
 
 [chain]
@@ -85,6 +86,7 @@ class Directory(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     faucet: Address = ""
     chain: ChainSection = msgspec.field(default_factory=ChainSection)
     other_chains: list[ListedChain] = []
+    archives: Addresses = []
 
 
 EMPTY: Final = Directory()
@@ -117,7 +119,11 @@ def is_public(address: str) -> bool:
 
 def _addresses(directory: Directory) -> dict[str, str]:
     """All addresses, by where they stand."""
-    lists = {"nodes": directory.nodes, "endpoints": directory.chain.endpoints}
+    lists = {
+        "nodes": directory.nodes,
+        "archives": directory.archives,
+        "endpoints": directory.chain.endpoints,
+    }
     single = {"faucet": directory.faucet, "explorer": directory.chain.explorer}
     for number, chain in enumerate(directory.other_chains, 1):
         lists[f"other chain {number}"] = chain.endpoints

@@ -63,7 +63,7 @@ from outcry.node.validators.rotation import Rotation
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 from outcry.storage import Index, SnapshotFolder
-from outcry.storage.faults import HistoryBehind
+from outcry.storage.faults import HISTORY_FAILURES
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.node.settlement.anchor import Anchor
@@ -325,7 +325,7 @@ class Node:
         try:
             recorded = await recorded_status(self.index, self.settled, name)
             status = recorded or await self.agreement.held(name)
-        except HistoryBehind:
+        except HISTORY_FAILURES:
             if (status := await self.agreement.held(name)) is None:
                 raise
         if status is not None:

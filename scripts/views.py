@@ -32,8 +32,9 @@ HEAD = "// Written by scripts/views.py from the Python types, which explain the 
 # `AMOUNTS` and `EXCEPTIONS` were checked against these. All integers of other modules are `Units`.
 CLASSIFIED = (
     "answers.account_events", "answers.accounts", "answers.activity", "answers.blocks",
-    "answers.chat", "answers.directory", "answers.markets", "answers.node", "answers.orders",
-    "answers.settlement", "features.loans.types.responses", "features.notes.types.event_views",
+    "answers.chat", "answers.directory", "answers.history", "answers.markets", "answers.node",
+    "answers.orders", "answers.settlement",
+    "features.loans.types.responses", "features.notes.types.event_views",
     "features.perpetuals.types.event_views", "features.perpetuals.types.responses",
     "features.staking.types.event_views", "features.staking.types.responses",
 )  # fmt: skip

@@ -508,9 +508,15 @@ class SnapshotMalformed(RemoteFault, code="E655"):
 
 
 class HistoryBehind(QueriesBusy, code="E605"):
-    """The node's history lacks the newest blocks for the moment. Trading is not affected."""
+    """The node's history lacks the newest blocks for the moment, which does not affect trading."""
+
+    advice = "ask again, or ask another node"
 
     def __init__(self, why: str) -> None:
         RemoteFault.__init__(
             self, f"this node's history is not up to date ({why}); ask again, or ask another node"
         )
+
+
+HISTORY_FAILURES = (StorageFault, QueriesBusy, QueryTooSlow)
+"""The errors of a query while the history is away, behind or damaged."""

@@ -14,6 +14,7 @@ from typing import Any
 
 import msgspec
 
+from outcry.answers.history import Horizons, HorizonView
 from outcry.client import Status
 from outcry.client.views import EvmView
 from outcry.exchange.types.network import NetworkGenesis
@@ -39,6 +40,7 @@ def still_node(answers: Answers, genesis: NetworkGenesis | None = None) -> Itera
         "/v1/genesis": document.render(known),
         "/v1/status": _status(known),
         "/v1/markets": NO_MARKETS,
+        "/v1/history": Horizons(7, *4 * [HorizonView(0, 0)], []),
         **answers,
     }
     node = StillNode("", known)

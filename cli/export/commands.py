@@ -3,7 +3,7 @@
 import csv
 import json
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from contextlib import AsyncExitStack, contextmanager
 from dataclasses import asdict, dataclass
 from datetime import UTC, datetime, tzinfo
@@ -86,12 +86,18 @@ def export(
         ),
     ] = False,
     evm: EvmOption = "",
+    partial: Annotated[
+        bool,
+        typer.Option(
+            "--partial", help="Export what the node has if no archive has the whole period."
+        ),
+    ] = False,
 ) -> None:
     """Export all trades, fees, deposits and withdrawals of an owner as CSV, newest first.
 
     All markets and all accounts of the owner are included. Deposits and withdrawals are read
     from the chain, and need --evm. Perpetual futures have lines for realised profits and losses,
-    funding and fees.
+    funding and fees. If the node has pruned the period, an archive that it lists is read.
     """
     from outcry.cli.running import run
 
@@ -101,12 +107,18 @@ def export(
 
     async def work() -> int:
         count = 0
-        async with AsyncExitStack() as stack:
-            viewer = await stack.enter_async_context(open_viewer(options.node))
-            accounts = await viewer.accounts_of((await find(viewer))[0])
+        # The file appears last, after the node has confirmed that it pruned nothing meanwhile.
+        async with AsyncExitStack() as files, AsyncExitStack() as stack:
+            given = await stack.enter_async_context(open_viewer(options.node))
+            accounts = await given.accounts_of((await find(given))[0])
+            viewer = await stack.enter_async_context(
+                given.complete_history(start_ms=instant(span.start_ms), partial=partial)
+            )
+            if viewer.endpoints[0] not in given.endpoints:
+                say(f"reading from the archive {viewer.endpoints[0]}")
             chain = chain_endpoints(evm) if evm else []
             history = await _history(stack, viewer, accounts, chain, options.wallet)
-            file = stack.enter_context(_opened(output))
+            file = files.enter_context(_opened(output))
             table = _Table(file, span.zone, decimal_comma=decimal_comma, as_json=options.as_json)
             async for entry in history.entries:
                 if entry.time_ms < span.start_ms:
@@ -114,7 +126,8 @@ def export(
                 if entry.time_ms < span.end_ms:
                     table.add(entry)
                     count += 1
-            await _warn_forgotten(viewer, history.markets, span)
+            if partial and (first_ms := (await viewer.horizons()).fills.time_ms) > span.start_ms:
+                say(f"warning: rows before {instant(first_ms)} may be missing")
         return count
 
     count = run(work)
@@ -176,11 +189,8 @@ async def _history(
     streams += [
         ledger.private_trades(viewer, address, account) for address, account in known.items()
     ]
-    markets = list(viewer.symbols())
     for histories in export_histories:
-        for history in histories(ledger.Owner(viewer, known, wallet)):
-            streams.append(history.entries)
-            markets += history.markets
+        streams += [history.entries for history in histories(ledger.Owner(viewer, known, wallet))]
     if evm and known:
         given = await viewer.account_withdrawals_to_others(next(iter(known)), later=True)
         places = [(item.rollup, item.index) for item in given]
@@ -188,18 +198,7 @@ async def _history(
             chain_moves(evm, viewer.genesis, list(known), places)
         )
         streams.append(ledger.chain_entries(viewer, moves, known))
-    return ledger.History(ledger.newest_first(streams), markets)
-
-
-async def _warn_forgotten(viewer: "Viewer", markets: Sequence[str], span: Span) -> None:
-    """Warn if the node's history begins later than the span."""
-    for market in markets:
-        since_ms = await ledger.forgotten_until(viewer, market)
-        if since_ms is not None and since_ms > span.start_ms:
-            say(
-                f"warning: this node has no trades of {market} before {instant(since_ms)}; for "
-                "older ones, use a node that keeps the whole history"
-            )
+    return ledger.History(ledger.newest_first(streams))
 
 
 @contextmanager

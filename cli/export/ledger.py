@@ -57,10 +57,9 @@ class Owner(NamedTuple):
 
 
 class History(NamedTuple):
-    """A source of rows, newest first. A node deletes them with the trades of its `markets`."""
+    """A source of rows, newest first."""
 
     entries: AsyncIterator[Entry]
-    markets: Sequence[str] = ()
 
 
 async def own_trades(
@@ -160,20 +159,3 @@ async def newest_first(streams: Sequence[AsyncIterator[Entry]]) -> AsyncIterator
             heappop(heads)
         else:
             heapreplace(heads, (-following.time_ms, place, following))
-
-
-async def forgotten_until(viewer: "Viewer", market: str) -> int | None:
-    """The time of the oldest trade of a market that the node still has, if it has deleted older
-    ones."""
-    newest = await viewer.trades(market, limit=1)
-    if not newest or await viewer.trades(market, limit=1, before=2):
-        return None
-    missing, kept = 1, newest[0]  # trades are numbered without gaps
-    while kept.number - missing > 1:
-        middle = (missing + kept.number) // 2
-        found = await viewer.trades(market, limit=1, before=middle + 1)
-        if found:
-            kept = found[0]
-        else:
-            missing = middle
-    return kept.time_ms

@@ -63,11 +63,16 @@ async def check_replaced_price(
 
 async def _best(trader: "Trader", market: str, side: str) -> int:
     """The best price now, in ticks; else the last trade's, else the other side's best, else 0."""
+    from outcry.client.faults import NodeUnreachable
+
     book = await trader.book(market, depth=1)
     wanted, others = (book.asks, book.bids) if side.lower() == "buy" else (book.bids, book.asks)
     if wanted:
         return wanted[0][0]
-    newest = await trader.trades(market, limit=1)
+    try:
+        newest = await trader.trades(market, limit=1)
+    except NodeUnreachable:  # an order does not depend on the node's history
+        newest = []
     if newest:
         return newest[0].price
     return others[0][0] if others else 0

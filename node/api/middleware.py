@@ -7,7 +7,9 @@ answered within a deadline; whatever goes wrong leaves as a refusal (`node.api.r
 import re
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from contextlib import nullcontext
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Final, cast
 
 import structlog
@@ -17,7 +19,8 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import Response, StreamingResponse
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from outcry.answers.node import Refused
+from outcry.answers.node import Refusal, Refused
+from outcry.exchange.types.faults import UnknownAccount, UnknownMarket
 from outcry.node.api.allowance import Standing, client_key, refused
 from outcry.node.api.connection import connection_of
 from outcry.node.api.faults import DeadlinePassed, Unexpected, UnsupportedMedia
@@ -39,9 +42,16 @@ from outcry.node.api.route import (
 )
 from outcry.node.api.shares import Held
 from outcry.node.faults import BadRequest, BodyLate, BodyTooLarge, MethodNotAllowed, NotFound
+from outcry.node.history.horizons import (
+    common_horizon,
+    horizon_headers,
+    reading_history,
+    with_horizon,
+)
 from outcry.node.telemetry.repetition import Repeated
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.text.wording import suggestion
+from outcry.storage.faults import QueryInvalid
 
 log = structlog.get_logger(__name__)
 
@@ -145,8 +155,30 @@ class Middleware:
     async def _answer(self, route: Route, call: Call[Any, Any], integers: Integers) -> Response:
         deadline_s = route.deadline_s or REQUEST_DEADLINE_S
         with trio.move_on_after(deadline_s):
-            return respond(await route.handler(call), integers)
+            if not route.history:
+                return respond(await route.handler(call), integers)
+            with nullcontext() if set(route.history) == {"blocks"} else reading_history():
+                return await self._answer_history(route, call, integers)
         raise DeadlinePassed(deadline_s)
+
+    async def _answer_history(
+        self, route: Route, call: Call[Any, Any], integers: Integers
+    ) -> Response:
+        """Answer a route that reads history, and say from where on this node has all of it."""
+        archives = self._services.directory.archives
+        read_horizon = partial(self._services.read, common_horizon, call.node.index, route.history)
+        try:
+            response = respond(await route.handler(call), integers)
+        except RemoteFault as fault:
+            if not _may_be_pruned(fault) or not (horizon := await read_horizon()).height:
+                raise
+            response = self.refuse(fault, with_horizon(refusal_of(fault), horizon, archives))
+        else:
+            if route.is_complete and route.is_complete(call.parameters):
+                return response
+            horizon = await read_horizon()
+        response.headers.update(horizon_headers(horizon, archives))
+        return response
 
     async def _read_body(self, request: Request, route: Route, held: Held) -> Any:
         """The body that `route` takes; its bytes are `held`. Errors: `BodyTooLarge`, `BodyLate`,
@@ -183,10 +215,10 @@ class Middleware:
         self._guarded += 1
         return Unexpected()
 
-    def refuse(self, fault: RemoteFault) -> Response:
-        """The answer to a request that was refused."""
+    def refuse(self, fault: RemoteFault, refusal: Refusal | None = None) -> Response:
+        """The answer to a request that was refused; `refusal` replaces the fault's own text."""
         self._by_code[fault.code] += 1
-        response = respond(Refused(in_decimals(self._services.node, refusal_of(fault))))
+        response = respond(Refused(in_decimals(self._services.node, refusal or refusal_of(fault))))
         response.status_code = status_of(fault)
         response.headers.update(headers_of(fault))
         return response
@@ -278,6 +310,12 @@ class Body:
                 dropped += len((await self.receive()).get("body", b""))
         if not self._is_whole:
             self._connection.end_soon()
+
+
+def _may_be_pruned(fault: RemoteFault) -> bool:
+    """Whether a node with a longer history might have answered."""
+    is_missing = status_of(fault) == NotFound.status or isinstance(fault, QueryInvalid)
+    return is_missing and not isinstance(fault, UnknownAccount | UnknownMarket)
 
 
 async def _no_bytes() -> AsyncIterator[bytes]:

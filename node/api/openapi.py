@@ -8,6 +8,7 @@ import msgspec
 from outcry.answers.node import Refused
 from outcry.node.api.integers import FORMS, PARAMETER
 from outcry.node.api.route import JSON, Media, Route
+from outcry.node.history.horizons import HEADERS
 
 _VERSION: Final = "3.1.0"
 _API_VERSION: Final = "1"
@@ -20,6 +21,9 @@ _ABOUT: Final = (
     "/metrics, without "
     "credentials."
 )
+_HORIZON: Final = {
+    name: {"description": text, "schema": {"type": "string"}} for name, text in HEADERS.items()
+}
 _INTEGERS: Final = {
     "name": PARAMETER,
     "in": "query",
@@ -120,6 +124,10 @@ def _operation(route: Route, shapes: _Shapes) -> dict[str, Any]:
             },
         },
     }
+    if route.history:
+        operation["x-history"] = list(route.history)
+        for response in operation["responses"].values():
+            response["headers"] = _HORIZON
     if isinstance(route.body, Media):
         operation["requestBody"] = {"required": True, "content": _bytes(route.body)}
     elif route.body is not None:

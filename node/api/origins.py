@@ -20,7 +20,7 @@ SHARING: Final = (
     (
         b"access-control-expose-headers",
         b"retry-after, x-ratelimit-limit, x-ratelimit-remaining, x-ratelimit-reset, "
-        b"content-disposition",
+        b"content-disposition, x-history-from-height, x-history-from-ms, x-history-archives",
     ),
 )
 _OPEN_PATHS: Final = ("/v1/", "/livez", "/readyz")

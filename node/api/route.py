@@ -7,7 +7,7 @@ Routes are data: the application is built from their table, and so is the OpenAP
 A handler gets a `Call` and returns its answer or raises a fault.
 """
 
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
@@ -19,6 +19,7 @@ import msgspec
 import trio
 from starlette.responses import Response
 
+from outcry.answers.history import HistoryKind
 from outcry.answers.queries import Nothing, Query
 from outcry.node.api.allowance import Allowance
 from outcry.node.api.integers import PARAMETER, Integers, form_named, written
@@ -106,6 +107,9 @@ class Route:
 
     `body` gives the shape of the body for each content type it may have, or is a `Media`; `answer`
     is a shape, a `Media`, or several shapes of which one is answered.
+
+    `history` names the kinds of history that it reads, whose horizon its responses then announce.
+    `is_complete` tells by the parameters that a successful answer lacks nothing at any horizon.
     """
 
     method: str
@@ -117,6 +121,8 @@ class Route:
     body: Mapping[str, Any] | Media | None = None
     body_bytes_max: int = 0
     deadline_s: float | None = None
+    history: Sequence[HistoryKind] = ()
+    is_complete: Callable[[Any], bool] | None = None
 
     @classmethod
     def of(
@@ -125,15 +131,36 @@ class Route:
         handler: Callable[[Call[Any, Nothing]], Awaitable[T]],
         *,
         deadline_s: float | None = None,
+        history: Sequence[HistoryKind] = (),
+        is_complete: Callable[[Any], bool] | None = None,
     ) -> "Route":
         """The route by which `handler` answers a feature's query."""
         shapes = query.response, query.parameters
-        return cls("GET", query.path, query.summary, handler, *shapes, deadline_s=deadline_s)
+        return cls(
+            "GET",
+            query.path,
+            query.summary,
+            handler,
+            *shapes,
+            deadline_s=deadline_s,
+            history=history,
+            is_complete=is_complete,
+        )
 
     @property
     def path_names(self) -> list[str]:
         """The names in braces."""
         return [part[1:-1] for part in self.path.split("/") if part.startswith("{")]
+
+
+def if_found(_parameters: object) -> bool:
+    """The `Route.is_complete` of a route that looks up one item."""
+    return True
+
+
+def if_open(parameters: Any) -> bool:
+    """The `Route.is_complete` of a list of orders: open ones are never pruned."""
+    return bool(parameters.status == "open")
 
 
 _encoder = msgspec.json.Encoder()

@@ -9,8 +9,15 @@ from outcry.node.execution.recording import EXECUTED
 from outcry.node.orders.mempool import Held, Mempool
 from outcry.node.telemetry.status import Settled
 from outcry.storage import Index
+from outcry.storage.faults import HISTORY_FAILURES, HistoryBehind
+from outcry.storage.rows import RejectionRow, TransactionRow
 
 REJECTIONS_SHOWN_ITEMS_MAX = 64  # refused actions of one envelope
+LOOKUP_THREADS_MAX = 8  # read the history at once; they are not those that blocks are written by
+LOOKUP_WAIT_S_MAX = 1.0  # for one of them; then E605
+
+_Outcome = tuple[TransactionRow, list[RejectionRow]]
+_threads: "trio.lowlevel.RunVar[trio.CapacityLimiter]" = trio.lowlevel.RunVar("lookup_threads")
 
 
 def held_status(mempool: Mempool, name: bytes) -> EnvelopeStatus | None:
@@ -22,11 +29,11 @@ def held_status(mempool: Mempool, name: bytes) -> EnvelopeStatus | None:
 
 
 async def recorded_status(index: Index, settled: Settled, name: bytes) -> EnvelopeStatus | None:
-    """The status of an envelope by the index; None if that lacks it."""
-    row = await trio.to_thread.run_sync(index.transaction, name)
-    if row is None:
+    """The status of an envelope by the index; None if that lacks it. Errors: `HISTORY_FAILURES`."""
+    if (outcome := await _outcome(index, name)) is None:
         return None
-    rejections = await trio.to_thread.run_sync(index.rejections, name, REJECTIONS_SHOWN_ITEMS_MAX)
+    row, rejections = outcome
+    first_codes = {item.action: item.code for item in reversed(rejections)}
     state = row.status
     if state == EXECUTED and row.ended <= settled.committed:
         state = "final" if row.ended <= settled.final else "committed"
@@ -36,8 +43,37 @@ async def recorded_status(index: Index, settled: Settled, name: bytes) -> Envelo
         row.height,
         row.position,
         row.code,
-        [(item.action, item.code) for item in rejections],
+        sorted(first_codes.items())[:REJECTIONS_SHOWN_ITEMS_MAX],
     )
+
+
+async def _outcome(index: Index, name: bytes) -> _Outcome | None:
+    """Find an outcome. A recent one is found whatever the state of the history is."""
+    recent = index.history.recent.get(name)
+    if recent is not None and not recent[0].code:  # a refused one may have an earlier outcome
+        await trio.lowlevel.checkpoint()
+        return recent
+    try:
+        with trio.move_on_after(LOOKUP_WAIT_S_MAX):
+            return await trio.to_thread.run_sync(_stored, index, name, limiter=_limiter())
+        raise HistoryBehind("too many requests wait for it")
+    except HISTORY_FAILURES:
+        if (recent := index.history.recent.get(name)) is None:
+            raise
+        return recent
+
+
+def _stored(index: Index, name: bytes) -> _Outcome | None:
+    row = index.transaction(name)
+    return None if row is None else (row, index.rejections(name, REJECTIONS_SHOWN_ITEMS_MAX))
+
+
+def _limiter() -> trio.CapacityLimiter:
+    try:
+        return _threads.get()
+    except LookupError:
+        _threads.set(trio.CapacityLimiter(LOOKUP_THREADS_MAX))
+        return _threads.get()
 
 
 def _last_valid(held: Held) -> int | None:

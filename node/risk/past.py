@@ -45,8 +45,7 @@ class Reading:
 
         The rows need a `time_ms`, and all but trades need a `position`.
         """
-        oldest = self.index.oldest()
-        first_ms = max(first_ms, oldest.time_ms + 1 if oldest and oldest.height > 1 else 0)
+        first_ms = max(first_ms, self.index.history.horizon("long").time_ms)
         found: list[Any] = page(PAGE_ROWS if self.rows > 0 else 1)
         more = found
         self.rows -= len(more)
@@ -147,8 +146,9 @@ class Past:
         flows = index.flows(self._holder.address, self._days[0], len(self._days))
         for flow in sorted(flows, key=lambda flow: flow.height):
             if moved.get((flow.day_ms, flow.token)) != (flow.net, flow.height):
-                blocks = index.heights(flow.height, flow.height, 1)
-                found[flow.day_ms] = blocks[0].time_ms if blocks else 0  # else it is too long ago
+                # If its block is pruned, the flow was no later than the oldest one.
+                block = index.block(flow.height) or index.oldest()
+                found[flow.day_ms] = block.time_ms if block else 0
         return found
 
 

@@ -9,12 +9,12 @@ from typing import Any
 from urllib.parse import parse_qs
 
 import pytest
-import trio
 from msgspec.structs import replace
 
 from outcry import features
-from outcry.cli.export.ledger import PAGE_ROWS, Entry, forgotten_until, newest_first
-from outcry.client import Viewer
+from outcry.answers.history import Horizons, HorizonView
+from outcry.cli.export.ledger import PAGE_ROWS, Entry, newest_first
+from outcry.primitives.ipfs.cid import cid_of, to_text
 from tests.client.conftest import make_genesis
 from tests.still_node import still_node
 
@@ -122,24 +122,60 @@ def test_a_file_for_decimal_commas_has_semicolons_between_columns(
     assert ";30000;0,0005;BTC;15;USD;0,000001;BTC;" in row
 
 
+def pruned(*archives: str) -> dict[str, Any]:
+    """A node that has trades 30 to 40."""
+    horizon = HorizonView(30, START_MS + 30 * STEP_MS)
+    return answers(40, first=30) | {"/v1/history": Horizons(7, *4 * [horizon], list(archives))}
+
+
 @pytest.mark.long
-def test_a_node_that_has_forgotten_trades_is_named_as_such(outcry: Outcry) -> None:
-    done, _ = exported(outcry, answers(400, first=300))
-    assert "warning: this node has no trades of BTC-USD before 2026-01-13T12:00:00" in done.err
-    recent, _ = exported(outcry, answers(400, first=300), "--from", "2026-01-14")
-    assert "warning" not in recent.err
-    complete, _ = exported(outcry, answers(400))
-    assert "warning" not in complete.err
+def test_a_short_export_needs_consent(outcry: Outcry) -> None:
+    done, _ = exported(outcry, pruned())
+    assert (done.code, done.out, "E634" in done.err) == (1, "", True)
+    partial, _ = exported(outcry, pruned(), "--partial", "--json")
+    assert "warning: rows before 2026-01-02T06:00:00" in partial.err
+    assert len(partial.out.splitlines()) == 11
+    recent, _ = exported(outcry, pruned(), "--from", "2026-01-02T06:00", "--json")
+    assert (recent.out, "warning" in recent.err) == (partial.out, False)
 
 
-@pytest.mark.parametrize("first", [2, 3, 17, 399, 400])
-def test_the_oldest_trade_that_is_left_is_found(first: int) -> None:
-    async def look(url: str) -> int | None:
-        async with Viewer.connect(url) as viewer:
-            return await forgotten_until(viewer, "BTC-USD")
+@pytest.mark.long
+def test_an_export_goes_to_the_archive_that_the_node_lists(outcry: Outcry) -> None:
+    with (
+        still_node(answers(40)) as archive,
+        still_node(pruned(archive.url), archive.genesis) as node,
+    ):
+        done = outcry("export", OWNER, "--json", "--node", node.url)
+    assert len(done.out.splitlines()) == 40
+    assert archive.url in done.err
 
-    with still_node(answers(400, first)) as node:
-        assert trio.run(look, node.url) == START_MS + first * STEP_MS
+
+@pytest.mark.long
+def test_no_file_appears_if_the_node_prunes_meanwhile(outcry: Outcry, tmp_path: Path) -> None:
+    horizons = [pruned()["/v1/history"], Horizons(7, *4 * [HorizonView(0, 0)], [])]
+    served = answers(3) | {"/v1/history": lambda _: horizons.pop()}
+    done, _ = exported(outcry, served, "--output", str(tmp_path / "all.csv"))
+    assert "E634" in done.err
+    assert not (tmp_path / "all.csv").exists()
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("oldest", "is_short"), [(1, False), (5, True)])
+def test_an_older_release_has_the_history_of_its_blocks(
+    outcry: Outcry, oldest: int, is_short: bool
+) -> None:
+    cid = to_text(cid_of(b""))
+    block = {
+        "height": oldest,
+        "cid": cid,
+        "batch": cid,
+        "time_ms": START_MS,
+        "root": "0x" + 64 * "0",
+    }
+    done, _ = exported(
+        outcry, answers(1) | {"/v1/history": None, "/v1/blocks": {"blocks": [block]}}
+    )
+    assert (done.code, "E634" in done.err) == (int(is_short), is_short)
 
 
 async def test_streams_are_merged_without_reading_ahead() -> None:

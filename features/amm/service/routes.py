@@ -113,5 +113,5 @@ ROUTES = [
     Route.of(queries.POOL, read_liquidity_pool),
     Route.of(queries.DEPTHS, list_depths),
     Route.of(queries.POSITIONS, read_liquidity),
-    Route.of(queries.HISTORY, list_liquidity_entries),
+    Route.of(queries.HISTORY, list_liquidity_entries, history=["fills"]),
 ]

@@ -16,7 +16,7 @@ from outcry.features.crosschain.types import queries, responses
 from outcry.features.crosschain.types.errors import UnknownLock
 from outcry.features.crosschain.types.locks import SwapLock
 from outcry.features.crosschain.types.messages import RECORD_BYTES_MAX
-from outcry.node.api.route import JSON, Call, Route
+from outcry.node.api.route import JSON, Call, Route, if_found
 from outcry.node.api.texts import hexed, unhexed
 from outcry.primitives import codec
 
@@ -144,11 +144,11 @@ async def relay_message(call: Call[Nothing, queries.RelayBody]) -> responses.Rel
 ROUTES = [
     Route.of(queries.SOLVERS, list_solvers),
     Route.of(queries.REQUESTS, list_solver_requests),
-    Route.of(queries.LOCK, read_lock),
+    Route.of(queries.LOCK, read_lock, history=["candles"], is_complete=if_found),
     Route.of(queries.LOCK_PROOF, prove_lock),
     Route.of(queries.ABSENCE_PROOF, prove_absence),
     Route.of(queries.PENDING, list_pending_locks),
-    Route.of(queries.HISTORY, list_lock_history),
+    Route.of(queries.HISTORY, list_lock_history, history=["candles"]),
     Route(
         "POST",
         queries.RELAY_PATH,

@@ -19,11 +19,10 @@ from outcry.features.funds.service.views import all_funds, treasury_view
 from outcry.features.funds.types.responses import FundAlert
 from outcry.features.notes.rules.feature import Notes
 from outcry.features.notes.service.progress import LogProgress
-from outcry.node.reading import read
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives.notes.entries import decode_entry
-from outcry.storage.faults import QueriesBusy, QueryTooSlow
+from outcry.storage.faults import HISTORY_FAILURES
 
 if TYPE_CHECKING:
     from outcry.node.node import Node
@@ -89,32 +88,36 @@ class FundMonitor(Service):
 
     async def run(self) -> None:
         while True:
-            with suppress(QueriesBusy, QueryTooSlow):
-                await self.refresh()
-                self._is_starting = False
+            await self.refresh()
+            self._is_starting = False
             async with self._reading:
                 await self._progress.save_if_due(self.history.record)
             await trio.sleep(REFRESH_S)
 
     async def refresh(self) -> None:
-        """Read what is new in the index and in the log. Errors: `QueriesBusy`, `QueryTooSlow`."""
+        """Read what is new in the log, and in the history unless that is unavailable."""
         node = self._node
         if not all_funds(node.exchange.context):
             return
         async with self._reading:
             if not self._has_resumed:
                 await self._resume()
-            history, expired = self.history, partial(node.index.rows_after, EXPIRED_BY_TIME)
-            yesterday = node.time_ms() - DAY_MS, 0
-            while rows := await read(expired, max(yesterday, history.last_expiry), READ_ITEMS_MAX):
-                for row in rows:
-                    history.expire(row)
+            history = self.history
+            with suppress(*HISTORY_FAILURES):
+                await self._read_expired()
             while wires := self._unread():
                 for wire in wires:
                     history.read(decode_entry(wire), node.exchange.accounts)
                 self._progress.advance(wires)
                 await trio.lowlevel.checkpoint()
             history.advance(node.time_ms())
+
+    async def _read_expired(self) -> None:
+        expired = partial(self._node.index.rows_after, EXPIRED_BY_TIME, limit=READ_ITEMS_MAX)
+        history, yesterday = self.history, (self._node.time_ms() - DAY_MS, 0)
+        while rows := await trio.to_thread.run_sync(expired, max(yesterday, history.last_expiry)):
+            for row in rows:
+                history.expire(row)
 
     async def _resume(self) -> None:
         if saved := await self._progress.load(self._node.exchange.context.the(Notes).log):

@@ -18,10 +18,10 @@ _MARGIN_KINDS = {  # the type of a line if money came, and if it went; all other
 @export_histories.add
 def margin_histories(owner: Owner) -> Iterator[History]:
     """The history of each account's margin."""
-    if markets := owner.viewer.perpetuals.symbols():
+    if owner.viewer.perpetuals.symbols():
         accounts = owner.accounts.items()
         entries = [_margin_entries(owner.viewer, address, account) for address, account in accounts]
-        yield History(newest_first(entries), markets)
+        yield History(newest_first(entries))
 
 
 async def _margin_entries(viewer: Viewer, address: bytes, account: str) -> AsyncIterator[Entry]:

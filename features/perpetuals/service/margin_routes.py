@@ -188,6 +188,6 @@ async def read_preview(call: Call[PreviewQuery, Nothing]) -> responses.PreviewVi
 
 ROUTES = [
     Route.of(queries.MARGINS, read_margins),
-    Route.of(queries.MARGIN_ENTRIES, list_margin_entries),
+    Route.of(queries.MARGIN_ENTRIES, list_margin_entries, history=["fills"]),
     Route.of(queries.PREVIEW, read_preview),
 ]

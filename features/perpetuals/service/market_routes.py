@@ -171,7 +171,7 @@ async def read_insurance(call: Call[Nothing, Nothing]) -> responses.InsuranceVie
 ROUTES = [
     Route.of(queries.PERPETUALS, list_perpetuals),
     Route.of(queries.PERPETUAL, read_perpetual),
-    Route.of(queries.INSTALMENTS, list_instalments),
-    Route.of(queries.LIQUIDATIONS, list_liquidations),
+    Route.of(queries.INSTALMENTS, list_instalments, history=["fills"]),
+    Route.of(queries.LIQUIDATIONS, list_liquidations, history=["fills"]),
     Route.of(queries.INSURANCE, read_insurance),
 ]

@@ -75,7 +75,7 @@ ROUTES = [
     Route.of(queries.PRICES, read_service_prices),
     Route.of(queries.SUBSCRIPTIONS, read_subscriptions),
     Route.of(queries.INCOME, read_validator_income),
-    Route.of(queries.PAYMENTS, list_service_payments),
+    Route.of(queries.PAYMENTS, list_service_payments, history=["fills"]),
     Route.of(queries.DOWNLOAD_CREDIT, read_download_credit),
     Route(
         "GET",

@@ -10,7 +10,7 @@ from outcry.features.proven.service import history, tables, views
 from outcry.features.proven.service.duties.routes import EXIT_KEY_ROUTE
 from outcry.features.proven.service.faults import UnknownProvenOrder
 from outcry.features.proven.types import queries, responses
-from outcry.node.api.route import Call, Route
+from outcry.node.api.route import Call, Route, if_open
 from outcry.node.api.texts import unhexed
 
 SHOWN_FILLS_MAX: Final = 1_000  # of one order; older ones are only in its owner's history
@@ -100,10 +100,10 @@ async def _read(call: Call[Any, Nothing], query: Callable[..., T], *arguments: o
 ROUTES = [
     Route.of(queries.STATUS, read_proven),
     Route.of(queries.BOOK, read_proven_book),
-    Route.of(queries.TRADES, list_proven_trades),
+    Route.of(queries.TRADES, list_proven_trades, history=["fills"]),
     Route.of(queries.ACCOUNTS, list_proven_accounts),
-    Route.of(queries.ORDERS, list_proven_orders),
-    Route.of(queries.ORDER, read_proven_order),
-    Route.of(queries.HISTORY, list_proven_entries),
+    Route.of(queries.ORDERS, list_proven_orders, history=["orders"], is_complete=if_open),
+    Route.of(queries.ORDER, read_proven_order, history=["orders", "fills"]),
+    Route.of(queries.HISTORY, list_proven_entries, history=["fills"]),
     EXIT_KEY_ROUTE,
 ]

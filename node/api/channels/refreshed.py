@@ -5,7 +5,7 @@ Blocks that come faster than it is read share one reading: what counts is the ne
 
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Iterable
-from typing import Any
+from typing import Any, Final
 
 import structlog
 import trio
@@ -15,6 +15,8 @@ from outcry.node.api.topics import Topic
 from outcry.node.execution.feed import BlockUpdate, Update
 from outcry.primitives.faults import RemoteFault
 from outcry.storage import StorageFault
+
+RETRY_PAUSE_S: Final = 1.0  # after a reading has failed
 
 log = structlog.get_logger(__name__)
 
@@ -65,6 +67,7 @@ class Refreshed(ABC):
                     log.warning("topic_unread", code=fault.code, **topic.fields())
                     self._changed.add(topic)
                     self._wake.set()
+                    await trio.sleep(RETRY_PAUSE_S)
                     continue
                 publish(Change(topic, height, data))
             await trio.sleep(self._interval_s)

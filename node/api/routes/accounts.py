@@ -25,10 +25,11 @@ from outcry.answers.orders import (
 from outcry.answers.parameters import AccountQuery, GivenHex20, GivenNumber, GivenSymbol, Limit
 from outcry.answers.queries import Nothing
 from outcry.answers.settlement import Claims
+from outcry.exchange import Exchange
 from outcry.exchange import OrderView as OpenOrder
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.genesis import Market
-from outcry.node.api.route import Call, Route
+from outcry.node.api.route import Call, Route, if_open
 from outcry.node.api.routes.account_state import (
     account_proof,
     account_view,
@@ -43,6 +44,7 @@ from outcry.node.api.routes.offers import offers, private_trade
 from outcry.node.api.texts import hexed, unhexed
 from outcry.node.settlement.claims import WITHDRAWALS_ITEMS_MAX, Page
 from outcry.storage import OrderRow, TradeRow
+from outcry.storage.faults import HISTORY_FAILURES
 
 ORDERS: Final = 100
 
@@ -104,15 +106,39 @@ async def list_orders(call: Call[OrdersQuery, Nothing]) -> Orders:
     """
     query, node = call.parameters, call.node
     market = None if query.market is None else market_id(node.exchange, query.market)
-    rows = await call.services.read(
-        partial(node.index.orders, limit=query.limit, before=query.before),
-        unhexed(query.address),
-        market,
-        None if query.status == "all" else query.status,
-    )
+    address, status = unhexed(query.address), None if query.status == "all" else query.status
+    page = partial(node.index.orders, limit=query.limit, before=query.before)
+    try:
+        rows = await call.services.read(page, address, market, status)
+    except HISTORY_FAILURES:
+        rows = _rows_from_books(node.exchange, address, market)
+        if status != "open" or query.before is not None or len(rows) > query.limit:
+            raise
     markets = node.exchange.markets
-    held = {order.order: order for order in node.exchange.open_orders(unhexed(query.address))}
+    held = {order.order: order for order in node.exchange.open_orders(address)}
     return Orders([order_view(row, markets[row.market], held.get(row.order)) for row in rows])
+
+
+def _rows_from_books(exchange: Exchange, address: bytes, market: int | None) -> list[OrderRow]:
+    """An account's open orders, newest first, with 0 for all that only the history knows."""
+    rows = (
+        OrderRow(
+            one.order,
+            address,
+            one.market,
+            one.side,
+            one.price,
+            one.size,
+            one.size - one.remaining,
+            "open",
+            one.client_id,
+            source=bytes(32),
+            height=0,
+        )
+        for one in exchange.open_orders(address)
+        if market in (None, one.market)
+    )
+    return sorted(rows, reverse=True)
 
 
 async def list_waiting_orders(call: Call[AccountQuery, Nothing]) -> WaitingOrders:
@@ -246,6 +272,8 @@ ACCOUNT_ROUTES = [
         list_orders,
         Orders,
         OrdersQuery,
+        history=["orders"],
+        is_complete=if_open,
     ),
     Route(
         "GET",
@@ -278,6 +306,7 @@ ACCOUNT_ROUTES = [
         list_private_trades,
         PrivateTrades,
         PrivateTradesQuery,
+        history=["fills"],
     ),
     Route(
         "GET",
@@ -286,6 +315,7 @@ ACCOUNT_ROUTES = [
         list_own_trades,
         OwnTrades,
         OwnTradesQuery,
+        history=["fills"],
     ),
     Route(
         "GET",

@@ -117,6 +117,7 @@ ACTIVITY_ROUTES = [
         list_fills,
         AccountFills,
         FillsQuery,
+        history=["fills"],
     ),
     Route(
         "GET",
@@ -125,5 +126,6 @@ ACTIVITY_ROUTES = [
         read_activity,
         Activity,
         AccountQuery,
+        history=["orders", "fills"],
     ),
 ]

@@ -14,7 +14,7 @@ from starlette.responses import Response
 from outcry.answers.blocks import BlockDetail, Blocks, BlockView, Outcome, TransactionView
 from outcry.answers.parameters import GivenCid, GivenNumber, Limit
 from outcry.answers.queries import Nothing
-from outcry.node.api.route import Call, Media, Route
+from outcry.node.api.route import Call, Media, Route, if_found
 from outcry.node.api.sending import LongAnswer
 from outcry.node.api.texts import cid_bytes, hexed
 from outcry.node.faults import BadRequest, NotFound
@@ -170,7 +170,15 @@ async def _chunks(file: BinaryIO) -> AsyncIterator[bytes]:
 
 
 BLOCK_ROUTES = [
-    Route("GET", "/v1/blocks", "Blocks, oldest first", list_blocks, Blocks, BlocksQuery),
+    Route(
+        "GET",
+        "/v1/blocks",
+        "Blocks, oldest first",
+        list_blocks,
+        Blocks,
+        BlocksQuery,
+        history=["blocks"],
+    ),
     Route(
         "GET",
         "/v1/blocks/{height}",
@@ -178,6 +186,7 @@ BLOCK_ROUTES = [
         read_block,
         BlockDetail,
         BlockQuery,
+        history=["blocks", "orders"],
     ),
     Route(
         "GET",
@@ -186,6 +195,8 @@ BLOCK_ROUTES = [
         read_raw,
         Media(RAW_MEDIA),
         RawQuery,
+        history=["blocks"],
+        is_complete=if_found,
     ),
     Route(
         "GET",
@@ -195,5 +206,7 @@ BLOCK_ROUTES = [
         Media(CAR_MEDIA),
         ExportQuery,
         deadline_s=EXPORT_DEADLINE_S,
+        history=["blocks"],
+        is_complete=if_found,
     ),
 ]

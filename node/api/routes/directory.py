@@ -1,10 +1,12 @@
 """Routes by which a client finds its way: other nodes, the EVM chain, the vault, and refusals."""
 
 from outcry.answers.directory import ChainView, CurrencyView, DirectoryView, Errors, VaultView
+from outcry.answers.history import Horizons
 from outcry.answers.queries import Nothing
 from outcry.node.api.meanings import meanings
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import hexed
+from outcry.node.history.horizons import horizon_of, reading_history
 from outcry.settlement import artifacts
 
 
@@ -24,6 +26,20 @@ async def read_directory(call: Call[Nothing, Nothing]) -> DirectoryView:
     )
 
 
+async def read_horizons(call: Call[Nothing, Nothing]) -> Horizons:
+    """Errors: `HistoryBehind`."""
+    read, index = call.services.read, call.node.index
+    with reading_history():
+        return Horizons(
+            height=await call.services.wait_recorded(call.node.exchange.height),
+            blocks=await read(horizon_of, index, "blocks"),
+            orders=await read(horizon_of, index, "orders"),
+            fills=await read(horizon_of, index, "fills"),
+            candles=await read(horizon_of, index, "candles"),
+            archives=[url.rstrip("/") for url in call.services.directory.archives],
+        )
+
+
 async def read_vault(call: Call[Nothing, Nothing]) -> VaultView:
     genesis = call.node.genesis
     vault = artifacts.load("Vault" if genesis.exchange.vault_version > 1 else artifacts.FIRST_VAULT)
@@ -41,6 +57,13 @@ DIRECTORY_ROUTES = [
         "Public addresses of other nodes and of the EVM chain",
         read_directory,
         DirectoryView,
+    ),
+    Route(
+        "GET",
+        "/v1/history",
+        "How far back this node's history goes, and archives that have the rest",
+        read_horizons,
+        Horizons,
     ),
     Route("GET", "/v1/vault", "The vault's address and ABI", read_vault, VaultView),
     Route("GET", "/v1/errors", "The meaning and the next step of each code", list_errors, Errors),

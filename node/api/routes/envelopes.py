@@ -52,7 +52,7 @@ from outcry.exchange.types.receipt import Receipt
 from outcry.node.api.node_interface import NodeInterface
 from outcry.node.api.reasons import in_decimals, reason_of
 from outcry.node.api.refusals import refusal_of
-from outcry.node.api.route import JSON, MSGPACK, Call, Route, Services
+from outcry.node.api.route import JSON, MSGPACK, Call, Route, Services, if_found
 from outcry.node.api.texts import hexed, unhexed
 from outcry.node.faults import BadRequest, NetworkBusy, NotFound, ShareWaits, WrongActions
 from outcry.primitives import codec
@@ -252,6 +252,8 @@ ENVELOPE_ROUTES = [
         read_envelope,
         EnvelopeStatus,
         EnvelopeQuery,
+        history=["orders"],
+        is_complete=if_found,
     ),
     Route(
         "POST",

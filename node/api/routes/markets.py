@@ -271,6 +271,7 @@ MARKET_ROUTES = [
         list_trades,
         Trades,
         TradesQuery,
+        history=["fills"],
     ),
     Route(
         "GET",
@@ -279,5 +280,6 @@ MARKET_ROUTES = [
         list_candles,
         Candles,
         CandlesQuery,
+        history=["candles"],
     ),
 ]

@@ -116,5 +116,6 @@ RISK_ROUTES = [
         read_risk,
         RiskView,
         RiskQuery,
+        history=["candles"],
     ),
 ]

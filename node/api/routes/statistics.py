@@ -102,6 +102,7 @@ STATISTICS_ROUTES = [
         "Statistics of all spot markets for the last 24 hours",
         list_statistics,
         AllStatistics,
+        history=["candles"],
     ),
     Route(
         "GET",
@@ -110,5 +111,6 @@ STATISTICS_ROUTES = [
         read_statistics,
         StatisticsView,
         StatisticsQuery,
+        history=["candles"],
     ),
 ]

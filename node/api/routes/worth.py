@@ -89,5 +89,6 @@ WORTH_ROUTES = [
         read_value,
         ValueHistory,
         ValueQuery,
+        history=["fills"],
     ),
 ]

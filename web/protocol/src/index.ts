@@ -3,6 +3,7 @@
 export * from "./actions.ts";
 export { formatUnits, Grid, parseUnits, type Reading, STEPS_MAX, type Units } from "./amounts.ts";
 export { Api } from "./api.ts";
+export { fillHorizon, historyNode } from "./archives.ts";
 export {
   authorization,
   authorizeMessage,

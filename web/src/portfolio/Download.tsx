@@ -7,7 +7,7 @@ import { Dialog } from "../ui/Dialog.tsx";
 import { download } from "../ui/download.ts";
 import { grouped, moment } from "../ui/format.ts";
 import type { Estate } from "./estate.ts";
-import { type Gathered, gather, type Progress, wayToChain } from "./gathering.ts";
+import { type Gathered, gather, Incomplete, type Progress, wayToChain } from "./gathering.ts";
 import { t } from "./texts.ts";
 
 export function Download({ estate }: { estate: Estate }) {
@@ -29,6 +29,8 @@ export function Download({ estate }: { estate: Estate }) {
 function Gathering({ estate }: { estate: Estate }) {
   const chain = wayToChain();
   const wantsChain = useSignal(true);
+  const isIncomplete = useSignal(false);
+  const allowsPartial = useSignal(false);
   const progress = useSignal<Progress>({ lines: 0, searched: 0 });
   const done = useSignal<Omit<Gathered, "file"> | null>(null);
   const { isBusy, problem, run } = useAttempt();
@@ -38,9 +40,12 @@ function Gathering({ estate }: { estate: Estate }) {
   const start = async () => {
     done.value = null;
     progress.value = { lines: 0, searched: 0 };
-    const { file, ...summary } = await gather(estate, source, (news) => {
+    const { file, ...summary } = await gather(estate, source, allowsPartial.value, (news) => {
       closing.signal.throwIfAborted();
       progress.value = { ...news };
+    }).catch((error) => {
+      isIncomplete.value ||= error instanceof Incomplete;
+      throw error;
     });
     download(`outcry-${estate.owner}.csv`, file);
     done.value = summary;
@@ -60,6 +65,17 @@ function Gathering({ estate }: { estate: Estate }) {
         </label>
       ) : (
         <p class="warning">{t("portfolio.download.noChain")}</p>
+      )}
+      {isIncomplete.value && (
+        <label class="row download-choice">
+          <input
+            type="checkbox"
+            checked={allowsPartial.value}
+            disabled={isBusy}
+            onChange={(event) => (allowsPartial.value = event.currentTarget.checked)}
+          />
+          {t("portfolio.download.partial")}
+        </label>
       )}
       <button type="button" class="primary" aria-disabled={isBusy} onClick={() => run(start)}>
         {t("portfolio.download.start")}

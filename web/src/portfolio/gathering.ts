@@ -1,10 +1,18 @@
 // The whole history of an owner as one file: all pages of a node, and the logs of the EVM chain.
 
-import { allClaims, type Blocks, hasLiquidityPools, type Status } from "@outcry/protocol";
+import {
+  type Api,
+  allClaims,
+  fillHorizon,
+  hasLiquidityPools,
+  historyNode,
+  type Status,
+} from "@outcry/protocol";
 import { Chain, moves, readOnly } from "@outcry/protocol/vault";
 import { wallet } from "../account/session.ts";
 import { api, directory, network } from "../app/connection.ts";
 import { readTerms } from "../proven/terms.ts";
+import { moment } from "../ui/format.ts";
 import { csvLines, HEAD, Unlisted } from "./csv.ts";
 import type { Estate } from "./estate.ts";
 import {
@@ -29,7 +37,7 @@ export interface Progress {
 export interface Gathered {
   file: Blob;
   lines: number;
-  /** If the node has deleted old blocks, the time of its oldest one. */
+  /** If the node has pruned old rows, the time from which none is missing. */
   sinceMs: number | null;
 }
 
@@ -44,17 +52,20 @@ export function wayToChain(): Chain | null {
 export async function gather(
   estate: Estate,
   chain: Chain | null,
+  allowsPartial: boolean,
   goOn: (progress: Progress) => void,
 ): Promise<Gathered> {
+  const source = await historyNode(api, network.id);
+  await completeSince(source, allowsPartial);
   const progress = { lines: 0, searched: 0 };
-  const lists = listsOf(api, network.markets, estate.accounts);
+  const lists = listsOf(source, network.markets, estate.accounts);
   if (hasLiquidityPools(await api.get<Status>("/v1/status"))) {
-    lists.push(...estate.accounts.map((account) => poolPaymentsOf(api, account)));
+    lists.push(...estate.accounts.map((account) => poolPaymentsOf(source, account)));
   }
   const proven = await readTerms();
-  if (proven) lists.push(provenEntriesOf(api, estate.owner, proven.markets));
+  if (proven) lists.push(provenEntriesOf(source, estate.owner, proven.markets));
   const searching = (searched: number) => goOn(Object.assign(progress, { searched }));
-  if (chain) lists.push(chainList(chain, estate, searching));
+  if (chain) lists.push(chainList(source, chain, estate, searching));
   const pieces: Blob[] = [];
   let piece = [HEAD];
   try {
@@ -69,18 +80,33 @@ export async function gather(
     if (error instanceof BrokenList) throw new Error(t("portfolio.download.broken"));
     throw error instanceof Unlisted ? new Error(t("portfolio.download.unlisted")) : error;
   }
-  const [oldest] = (await api.get<Blocks>("/v1/blocks", { from: 1, limit: 1 })).blocks;
+  const sinceMs = await completeSince(source, allowsPartial);
   goOn(progress);
   return {
     file: new Blob([...pieces, ...piece], { type: "text/csv" }),
     lines: progress.lines,
-    sinceMs: oldest && oldest.height > 1 ? oldest.time_ms : null,
+    sinceMs,
   };
 }
 
-async function* chainList(chain: Chain, estate: Estate, goOn: (part: number) => void): Happenings {
+/** No node has the whole history, and the user has not accepted a part of it. */
+export class Incomplete extends Error {}
+
+async function completeSince(source: Api, allowsPartial: boolean): Promise<number | null> {
+  const { fills } = await fillHorizon(source);
+  if (!fills.height) return null;
+  if (allowsPartial) return fills.time_ms;
+  throw new Incomplete(t("portfolio.download.incomplete", { since: moment(fills.time_ms) }));
+}
+
+async function* chainList(
+  source: Api,
+  chain: Chain,
+  estate: Estate,
+  goOn: (part: number) => void,
+): Happenings {
   const numbers = new Map(estate.accounts.map(({ address, subaccount }) => [address, subaccount]));
-  const { given } = await allClaims(api, estate.owner);
+  const { given } = await allClaims(source, estate.owner);
   for await (const move of moves(chain, network, { accounts: [...numbers.keys()], given }, goOn)) {
     yield { kind: "move", timeMs: move.timeMs, account: numbers.get(move.account) ?? null, move };
   }

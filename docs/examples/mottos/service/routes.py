@@ -29,4 +29,4 @@ async def list_mottos(call: Call[MottoHistoryQuery, Nothing]) -> MottoHistory:
     return MottoHistory([MottoChange(row.position, row.time_ms, row.text) for row in rows])
 
 
-ROUTES = [Route.of(MOTTO, read_motto), Route.of(HISTORY, list_mottos)]
+ROUTES = [Route.of(MOTTO, read_motto), Route.of(HISTORY, list_mottos, history=["orders"])]

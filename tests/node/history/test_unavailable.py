@@ -1,0 +1,63 @@
+"""While a node's history is unavailable, everything else goes on."""
+
+from pathlib import Path
+
+import httpx
+import pytest
+
+from outcry.client import Trader
+from outcry.storage.faults import HistoryBehind, IndexDamaged, StorageUnusable
+from outcry.storage.history.indexer import Indexer
+from outcry.storage.history.store import History
+from outcry.testing import local_node
+
+FAULTS = {
+    "behind": lambda: HistoryBehind("a test"),
+    "away": lambda: StorageUnusable(Path("secret"), "a test"),
+    "damaged": lambda: IndexDamaged(Path("secret"), "a test"),
+}
+MARKET = "XOM-USD"
+
+
+@pytest.fixture
+def node():
+    with local_node() as running:
+        yield running
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("state", FAULTS)
+async def test_trading_and_streams_go_on_without_the_history(node, state, monkeypatch):
+    def fail(*_):
+        raise FAULTS[state]()
+
+    async with (
+        Trader.connect(node.url, node.wallet(USD=1_000)) as buyer,
+        Trader.connect(node.url, node.wallet(XOM=100)) as seller,
+        httpx.AsyncClient(base_url=node.url, trust_env=False) as http,
+        buyer.stream("candles", market=MARKET, interval="1m") as candles,
+    ):
+        await buyer.authorize(), await seller.authorize()
+        await anext(candles)
+        with monkeypatch.context() as patch:
+            patch.setattr(History, "current", fail)
+            patch.setattr(Indexer, "index", fail)
+            async with (
+                buyer.stream("book", market=MARKET) as book,
+                buyer.stream("account", account=f"0x{buyer.address.hex()}") as events,
+            ):
+                await anext(book), await anext(events)
+                await buyer.confirm(await buyer.buy(MARKET, "20", "10"))
+                await seller.confirm(await seller.sell(MARKET, "10", "10"))
+                await anext(book), await anext(events)
+            (order,) = await buyer.orders()
+            assert order.size == 2 * order.filled
+            await buyer.confirm(await buyer.cancel(MARKET, order.order))
+            for path in ("/v1/history", f"/v1/markets/{MARKET}/trades"):
+                refused = await http.get(path)
+                assert (refused.status_code, refused.json()["error"]["code"]) == (503, "E605")
+                assert "secret" not in refused.text
+            for path in ("/v1/status", "/readyz", "/metrics", "/v1/markets", "/v1/blocks"):
+                assert (await http.get(path)).is_success, path
+        assert len(await buyer.trades(MARKET)) == 1
+        await anext(candles)

@@ -1,0 +1,59 @@
+// Finding one node that has all fills: the present one, or an archive that it lists.
+
+import { Api } from "./api.ts";
+import { nodeAddress } from "./endpoint.ts";
+import { isRefused, Refused } from "./refused.ts";
+import type { Blocks, Horizons, Status } from "./views.ts";
+import { pause } from "./waiting.ts";
+
+const ARCHIVES_MAX = 8; // further ones are not tried
+const CATCH_UP_MS = 2_000; // an archive that is still behind after this is not used
+const LOOPBACK = ["127.0.0.1", "[::1]", "localhost"];
+const PRIVATE_NAME = /(^[^.]*|\.(\d+|localhost|local|internal|lan|arpa))\.*$/;
+
+type FillHorizon = Pick<Horizons, "height" | "fills" | "archives">;
+
+/** From where on a node has all fills. Older releases prune them with their blocks. */
+export async function fillHorizon(api: Api): Promise<FillHorizon> {
+  try {
+    return await api.get<Horizons>("/v1/history");
+  } catch (error) {
+    if (!isRefused(error, "E404")) throw error;
+  }
+  const { height } = await api.get<Status>("/v1/status");
+  const [oldest] = (await api.get<Blocks>("/v1/blocks", { from: 1, to: height, limit: 1 })).blocks;
+  const fills = oldest && oldest.height > 1 ? oldest : { height: 0, time_ms: 0 };
+  return { height, fills, archives: [] };
+}
+
+/** A page cannot resolve names, so an archive needs HTTPS and a public name, or both are local. */
+export function mayFollow(archive: string, node: string): boolean {
+  if (nodeAddress(archive) === null) return false;
+  const { protocol, hostname } = new URL(archive.trim());
+  if (LOOPBACK.includes(hostname)) return LOOPBACK.includes(new URL(node).hostname);
+  return protocol === "https:" && !PRIVATE_NAME.test(hostname);
+}
+
+/** A single node, as cursors are local to it: one with all fills, or else the present one. */
+export async function historyNode(api: Api, networkId: string): Promise<Api> {
+  const { height, fills, archives } = await fillHorizon(api);
+  const { node } = api;
+  for (const url of fills.height ? archives.slice(0, ARCHIVES_MAX) : []) {
+    if (!mayFollow(url, node)) continue;
+    try {
+      const archive = await connected(url, networkId);
+      if ((await fillHorizon(archive)).height < height) await pause(CATCH_UP_MS);
+      const found = await fillHorizon(archive);
+      if (found.fills?.height === 0 && found.height >= height) return archive;
+    } catch (error) {
+      if (!(error instanceof Refused)) throw error;
+    }
+  }
+  return connected(node, networkId);
+}
+
+async function connected(url: string, networkId: string): Promise<Api> {
+  const api = new Api([url]);
+  await api.founding(networkId);
+  return api;
+}
