@@ -86,8 +86,12 @@ class Writer:
         *,
         alone: bool,
         medium: Medium = FILES,
+        is_shrinkable: bool = False,
     ) -> None:
-        """Open or create `path`; `alone` keeps every other connection out of the file."""
+        """Open or create `path`; `alone` keeps every other connection out of the file.
+
+        A new file that `is_shrinkable` can return its free pages with `PRAGMA incremental_vacuum`.
+        """
         self.path = path
         self.damaged = damaged
         self._lock = RLock()
@@ -100,18 +104,20 @@ class Writer:
         with named_faults(path, damaged):
             self._connection = medium.connect(path)
             try:
-                self._configure(bytes_max, alone=alone)
+                self._configure(bytes_max, alone=alone, is_shrinkable=is_shrinkable)
                 if created:
                     medium.sync_directory(path.parent)
             except BaseException:
                 self.abandon()
                 raise
 
-    def _configure(self, bytes_max: int, *, alone: bool) -> None:
+    def _configure(self, bytes_max: int, *, alone: bool, is_shrinkable: bool) -> None:
         connection = self._connection
         connection.set_busy_timeout(BUSY_MS_MAX)
         if alone:
             connection.pragma("locking_mode", "EXCLUSIVE")
+        if is_shrinkable and not connection.pragma("page_count"):
+            connection.pragma("auto_vacuum", "INCREMENTAL")
         connection.pragma("journal_mode", "WAL")
         connection.pragma("synchronous", "FULL")
         connection.pragma("cell_size_check", "ON")
@@ -181,7 +187,7 @@ class Writer:
                 connection.execute("VACUUM")
             finally:
                 connection.pragma("temp_store", "MEMORY")
-            connection.pragma("wal_checkpoint(TRUNCATE)")
+            connection.pragma("wal_checkpoint", "TRUNCATE")
 
     def times(self) -> CommitTimes:
         """Durable commits since the file was opened."""

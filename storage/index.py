@@ -50,6 +50,7 @@ from outcry.storage.history.database import SqliteHistory
 from outcry.storage.history.postgresql.url import DatabaseUrl
 from outcry.storage.history.queries import HistoryQueries
 from outcry.storage.history.remote import RemoteHistory
+from outcry.storage.history.space import HistorySpace
 from outcry.storage.history.store import History
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
@@ -372,13 +373,13 @@ class Index(IndexView, HistoryQueries):
     def shrink(self) -> None:
         """Give the file's free space back to the disk; takes a while, and writers wait.
 
-        Meanwhile the disk must have room for all that is kept once more.
+        Meanwhile the disk must have room for a copy of `index.db`.
         Errors: `DiskFull`, `StorageUnusable`; then nothing has changed.
         """
         self._writer.shrink()
         if self._segments is not None and self.history.url is None:
-            with self.history.writing() as database:
-                database.writer.shrink()
+            for _ in HistorySpace(self.history).release():
+                pass
 
     def check(self) -> None:
         """Read the whole file; takes a while, and writers wait.

@@ -6,7 +6,7 @@ with IndexView.open(path, network) as view:
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, closing
+from contextlib import ExitStack, closing, suppress
 from dataclasses import dataclass
 from itertools import accumulate
 from pathlib import Path
@@ -48,18 +48,20 @@ BLOCK_READ_MS_MAX: Final = 30_000  # a block that takes longer to read: QueryToo
 
 @dataclass(frozen=True, slots=True)
 class IndexStatistics:
-    """The node's database `index.db`.
+    """The node's database `index.db`, with its segments and its history.
 
     oldest            height of the oldest block that was not removed
     height            height of the newest block
-    bytes             size of the file without its write-ahead log
-    free_bytes        free bytes within the file, which are filled before it grows
+    bytes             size of all these files without their write-ahead logs
+    free_bytes        free bytes within index.db, which are filled before it grows
     blocks            the blocks in the store
     pins              names that keep blocks in the store
     queries           queries since start
     commits           transactions since start
     commit_ms_max     how long the slowest transaction took to be written to disk
     commit_ms_mean    how long a transaction took on average to be written to disk
+    segment_bytes     size of the segments, which have the blocks of the chain
+    history_bytes     size of the file with the history of orders and trades
     """
 
     oldest: int | None
@@ -72,6 +74,8 @@ class IndexStatistics:
     commits: int
     commit_ms_max: float
     commit_ms_mean: float
+    segment_bytes: int = 0
+    history_bytes: int = 0
 
 
 class IndexView(Closing, Queries):
@@ -191,10 +195,14 @@ class IndexView(Closing, Queries):
             page = connection.pragma("page_size")
             size = connection.pragma("page_count") * page
             free = connection.pragma("freelist_count") * page
+            segment_bytes = 0 if self._segments is None else self._segments.size(connection)
+        history_bytes = 0
+        with suppress(OSError):  # the history is not opened, so that its failures do not matter
+            history_bytes = Path(f"{self.path}{HISTORY_SUFFIX}").stat().st_size
         return IndexStatistics(
             None if oldest is None else oldest.height,
             None if newest is None else newest.height,
-            size,
+            size + segment_bytes + history_bytes,
             free,
             self.blocks.statistics(),
             self.pins.statistics(),
@@ -202,10 +210,12 @@ class IndexView(Closing, Queries):
             times.commits,
             times.ms_max,
             times.ms_mean,
+            segment_bytes,
+            history_bytes,
         )
 
     def empty_bytes(self) -> int:
-        """Of the file, which are filled before it grows."""
+        """Return the free bytes within `index.db`, which are filled before it grows."""
         with self._readers.reading() as connection:
             empty: int = connection.pragma("freelist_count") * connection.pragma("page_size")
         return empty

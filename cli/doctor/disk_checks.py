@@ -5,6 +5,7 @@ import os
 import shutil
 import time
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -12,10 +13,11 @@ from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
 from outcry.cli.output import size_text
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.config import Config
-from outcry.node.files.space import DiskSpace, history_bytes
+from outcry.node.files.space import DiskSpace, chain_bytes
 from outcry.node.sync.snapshots.resync import HISTORY_PREFIX
 from outcry.primitives.faults import Fault
 from outcry.storage import DAY_MS, IndexView
+from outcry.storage.history.space import HistoryExtent
 
 FSYNC_ROUNDS = 20
 FSYNC_BYTES = 4_096
@@ -23,7 +25,7 @@ FSYNC_MS_WARN = 20.0  # one flush delays every vote
 MEASURED_MS_MIN = 3_600_000  # with less history, its growth is assumed instead of measured
 ASSUMED_ORDERS_PER_SECOND = 100
 ORDER_BYTES = 2_000  # of history; see docs/benchmarks.md
-HISTORY_DAYS_WARN = 1  # if less history fits, traders soon miss their fills
+HISTORY_DAYS_WARN = 1  # if less history fits, traders soon miss their orders
 ARCHIVE_DAYS_WARN = 30  # until an archive's disk is full
 
 
@@ -33,8 +35,7 @@ def check_disk(config: Config) -> Finding:
     try:
         folder.mkdir(parents=True, exist_ok=True)
         worst, mean = _flush_ms(folder)
-        index = config.index_path
-        room = shutil.disk_usage(folder).free + (index.stat().st_size if index.exists() else 0)
+        room = shutil.disk_usage(folder).free + _index_bytes(config.index_path)
     except OSError as error:
         what = f"cannot write in {folder}: {error.strerror}"
         return fail("disk", what, _advice(folder, error))
@@ -55,28 +56,26 @@ def check_disk(config: Config) -> Finding:
 
 
 def check_history(config: Config, genesis: NetworkGenesis | None) -> Iterator[Finding]:
-    """How many days of history fit on the disk, or how many days an archive has left."""
+    """How many days of blocks and history fit on the disk, or how many days an archive has left."""
     try:
         disk = DiskSpace.measure(config.path(config.node.data))
     except OSError:
         return  # `check_disk` reports this
     try:
-        stored, reusable, span_ms = _stored_history(config, genesis)
+        stored, daily = _stored_history(config, genesis)
     except Fault as fault:
         yield replace(blamed("history", fault), state="warn")
         return
-    is_measured = stored > 0 and span_ms >= MEASURED_MS_MIN
-    if is_measured:
-        daily = stored * DAY_MS / span_ms
+    if is_measured := daily > 0:
         rate = f"its average of {size_text(daily)} a day"
     else:
         daily = ASSUMED_ORDERS_PER_SECOND * ORDER_BYTES * DAY_MS / 1_000
         rate = f"{ASSUMED_ORDERS_PER_SECOND} orders a second"
     if config.storage.keep == "all":
-        days, days_min = (disk.free_bytes + reusable) / daily, ARCHIVE_DAYS_WARN
+        days, days_min = disk.free_bytes / daily, ARCHIVE_DAYS_WARN
         what = f"this archive fills the disk in {days:,.1f} days at {rate}"
     else:
-        days, days_min = (stored + reusable + disk.usable_bytes) / daily, HISTORY_DAYS_WARN
+        days, days_min = max(0, stored + disk.spare_bytes) / daily, HISTORY_DAYS_WARN
         what = f"the disk holds {days:,.1f} days of history at {rate}"
     if disk.is_low or (is_measured and days < days_min):
         free, snapshots = size_text(disk.free_bytes), size_text(disk.snapshot_bytes)
@@ -86,14 +85,32 @@ def check_history(config: Config, genesis: NetworkGenesis | None) -> Iterator[Fi
         yield ok("history", what)
 
 
-def _stored_history(config: Config, genesis: NetworkGenesis | None) -> tuple[int, int, int]:
-    """Return the index's bytes of history, its free bytes, and the milliseconds that it spans."""
+def _stored_history(config: Config, genesis: NetworkGenesis | None) -> tuple[int, float]:
+    """Return the bytes of blocks and history, and their daily growth, or 0 if it is not known."""
     if genesis is None or not config.index_path.exists():
-        return 0, 0, 0
+        return 0, 0
     with IndexView.open(config.index_path, genesis.network_id()) as view:
         found, oldest, newest = view.statistics(), view.oldest(), view.newest()
-    span_ms = newest.time_ms - oldest.time_ms if oldest and newest else 0
-    return history_bytes(found), found.free_bytes, span_ms
+    row_bytes = 0 if config.storage.history else found.history_bytes
+    stored = chain_bytes(found) + row_bytes
+    if oldest is None or newest is None or newest.time_ms == oldest.time_ms:
+        return stored, 0
+    extent = HistoryExtent.read(config.index_path) if row_bytes else None
+    blocks_ms = newest.time_ms - oldest.time_ms
+    rows_ms = blocks_ms if extent is None else max(blocks_ms, newest.time_ms - extent.time_ms)
+    if rows_ms < MEASURED_MS_MIN:
+        return stored, 0
+    return stored, DAY_MS * (chain_bytes(found) / blocks_ms + row_bytes / rows_ms)
+
+
+def _index_bytes(index: Path) -> int:
+    """Return the size of the files of an index, with its segments and its history."""
+    size = 0
+    for pattern in (f"{index.name}*", f"{index.name}*/*"):
+        for path in index.parent.glob(pattern):
+            with suppress(FileNotFoundError):  # it was pruned just now
+                size += path.stat().st_size
+    return size
 
 
 def _advice(folder: Path, error: OSError) -> str:

@@ -22,7 +22,8 @@ from outcry.cli.output import (
 
 if TYPE_CHECKING:
     from outcry.node import Config
-    from outcry.storage import Finding, Index, IndexView, Pin, Snapshot
+    from outcry.storage import Finding, Index, IndexStatistics, IndexView, Pin, Snapshot
+    from outcry.storage.history.space import HistoryExtent
 
 app = App(
     help="Show, check, repair, prune and shrink the data that a node stores.",
@@ -37,7 +38,7 @@ ShrinkOption = Annotated[
     bool,
     typer.Option(
         "--shrink",
-        help="Also shrink the file. This needs as much free disk space as the remaining data.",
+        help="Also shrink index.db. This needs as much free disk space as its remaining data.",
     ),
 ]
 
@@ -54,6 +55,7 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
         data = settings.path(settings.node.data)
         signed, local = _snapshots(data / "snapshots"), _snapshots(data / "snapshots" / LOCAL_NAME)
         disk = DiskSpace.measure(data)
+    extent = _extent(settings)
     reserve = 0 if settings.storage.keep == "all" else disk.reserve_bytes
     if as_json:
         print_json(
@@ -62,6 +64,10 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
                 "keep": settings.storage.keep,
                 "bytes": found.bytes,
                 "free_bytes": found.free_bytes,
+                "segment_bytes": found.segment_bytes,
+                "history_bytes": found.history_bytes,
+                "orders_from": None if extent is None else extent.short,
+                "fills_from": None if extent is None else extent.long,
                 "blocks": {"number": found.blocks.blocks, "bytes": found.blocks.bytes},
                 "pinned_bytes": found.pins.pinned_bytes,
                 "loose_bytes": found.pins.loose_bytes,
@@ -84,7 +90,9 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
     )
     for name, value in {
         "history": f"{history}; keeps {settings.storage.keep}",
-        "file": f"{size_text(found.bytes)}, of which {size_text(found.free_bytes)} can be reused",
+        **({} if extent is None else {"orders": f"from height {extent.short}"}),
+        **({} if extent is None else {"fills": f"from height {extent.long}"}),
+        "size": _sizes(found),
         "disk": f"{size_text(disk.free_bytes)} free; the reserve is {size_text(reserve)}",
         "blocks": f"{found.blocks.blocks:,} with {size_text(found.blocks.bytes)}",
         "pinned": f"{pinned}, and {loose} without a pin; at most {most}",
@@ -166,14 +174,13 @@ def prune(
             }
         )
         return
-    size, free = size_text(found.bytes), size_text(found.free_bytes)
-    typer.echo(f"removed {len(removable) - left:,} heights and {freed.blocks:,} blocks")
-    typer.echo(f"the file has {size}, of which {free} can be reused")
+    typer.echo(f"removed {len(removable) - left:,} heights and {freed.rows:,} rows")
+    typer.echo(f"the node stores {_sizes(found)}")
     if left:
         typer.echo(f"a lower --keep can remove up to {left:,} more heights")
     else:
-        reason = "a restart needs it" if start else "there is no intact signed snapshot"
-        typer.echo(f"the remaining history stays, because {reason}")
+        reason = "a restart needs them" if start else "there is no intact signed snapshot"
+        typer.echo(f"the remaining blocks stay, because {reason}")
 
 
 @app.command("gc", epilog="Example: outcry storage gc --config alice/node.toml --shrink")
@@ -184,7 +191,7 @@ def collect(
 ) -> None:
     """Remove blocks that the node does not need and no pin keeps. The node must not be running.
 
-    The file keeps its size, and reuses the free space before it grows.
+    The file index.db keeps its size, and reuses the free space before it grows.
     """
     with progress("removing"), _index(config) as index:
         from outcry.storage import Freed
@@ -192,12 +199,12 @@ def collect(
         freed = sum(index.pins.collect(), Freed())
         if shrink:
             index.shrink()
-        size = index.statistics().bytes
+        found = index.statistics()
     if as_json:
-        print_json({"blocks": freed.blocks, "bytes": freed.bytes, "file_bytes": size})
+        print_json({"blocks": freed.blocks, "bytes": freed.bytes, "file_bytes": found.bytes})
     else:
         typer.echo(f"removed {freed.blocks:,} blocks with {size_text(freed.bytes)}")
-        typer.echo(f"the file has {size_text(size)}")
+        typer.echo(f"the node stores {_sizes(found)}")
 
 
 @app.command(
@@ -425,6 +432,27 @@ def _place(path: Path) -> "tuple[Config, Path, bytes]":
     return settings, settings.index_path, genesis.network_id()
 
 
+def _extent(settings: "Config") -> "HistoryExtent | None":
+    """Return how far back the history's file reaches, or say why it cannot be read."""
+    from outcry.storage import StorageFault
+    from outcry.storage.history.space import HistoryExtent
+
+    try:
+        return None if settings.storage.history else HistoryExtent.read(settings.index_path)
+    except StorageFault as fault:
+        say(f"warning {fault.code}: {fault.sentence}")
+        return None
+
+
+def _sizes(found: "IndexStatistics") -> str:
+    rest = found.bytes - found.segment_bytes - found.history_bytes
+    return (
+        f"{size_text(found.bytes)}: segments {size_text(found.segment_bytes)}, "
+        f"history {size_text(found.history_bytes)}, "
+        f"index.db {size_text(rest)} ({size_text(found.free_bytes)} reusable)"
+    )
+
+
 def _shrink(index: "Index") -> None:
     """Shrink the file after pruning. Errors: `DiskFull`, after saying how much space it takes."""
     from outcry.storage import DiskFull
@@ -434,7 +462,9 @@ def _shrink(index: "Index") -> None:
         with progress("shrinking"):
             index.shrink()
     except DiskFull:
-        needed = size_text(found.bytes - found.free_bytes)
+        needed = size_text(
+            found.bytes - found.segment_bytes - found.history_bytes - found.free_bytes
+        )
         say(f"pruning is done, but shrinking needs {needed} here and in the temporary directory")
         raise
 

@@ -258,7 +258,28 @@ groups:
           description: >-
             Pruning cannot free enough, and the node stops when the disk is full. The log event
             disk_space_low has the reason. Delete files of other programs, enlarge the disk, or
-            shrink the database (docs/operations/storage.md).
+            repair the history (docs/operations/storage.md).
+      - alert: OutcryIndexerBehind
+        expr: outcry_indexer_behind > 1000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The history of {{ $labels.instance }} is {{ $value }} blocks behind"
+          description: >-
+            Trading goes on, but queries of the history are refused, and blocks are not pruned
+            until they are indexed. Look for indexer_failed in the log. Without that event, the
+            disk or the history's database is too slow (docs/operations/storage.md).
+      - alert: OutcryIndexerFails
+        expr: increase(outcry_indexer_failures_total[2m]) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its history"
+          description: >-
+            Trading goes on, but pruning waits, so the disk may fill up. The log event
+            indexer_failed has the reason and the next step (docs/operations/storage.md).
 
   - name: outcry-network
     rules:

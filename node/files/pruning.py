@@ -13,15 +13,16 @@ from typing import Final
 import structlog
 import trio
 
-from outcry.node.files.retention import prune_history, removable_heights
+from outcry.node.files.retention import can_make_room, prune_history
 from outcry.node.files.space import DiskSpace
-from outcry.storage import Freed, Index, IndexStatistics
+from outcry.storage import Freed, Index, IndexStatistics, StorageFault
 from outcry.storage.faults import QueriesBusy, QueryTooSlow
 
 PAUSE_S: Final = 600  # between two rounds of pruning while the disk has room, and two warnings
 DISK_CHECK_S: Final = 5  # between two measurements of the disk
 WORK_SHARE: Final = 0.5  # of the time in which this may keep others from writing
 LOOSE_SHARE: Final = 0.5  # of what pins leave over: so much stays for peers that may ask for it
+_FAULTS: Final = (StorageFault, QueriesBusy, QueryTooSlow)  # put pruning off, and stop no node
 
 log = structlog.get_logger(__name__)
 
@@ -55,6 +56,7 @@ class Pruning:
         self._freed = Freed()
         self._reserve_bytes = 0
         self._missing_bytes = 0
+        self._is_held_back = False
         self._next_warning_s = float("-inf")
         self._space_needed = trio.Event()
         self._requested = trio.Event()
@@ -81,7 +83,7 @@ class Pruning:
     async def _look(self) -> None:
         while True:
             self._space_needed = trio.Event()
-            await _attempt(self.tidy)
+            self._is_held_back = not await _attempt(self.tidy)
             with trio.move_on_after(PAUSE_S):
                 await self._space_needed.wait()
 
@@ -92,12 +94,9 @@ class Pruning:
 
     async def check_disk(self) -> None:
         """Have `run` prune at once if space is short, and warn if that cannot free enough."""
-        disk, found = await trio.to_thread.run_sync(self._measure)
-        is_needed = disk.needs_pruning(found)
-        is_possible = bool(removable_heights(found, self._restartable_at()))
-        if is_needed and is_possible:
-            self._space_needed.set()
-        is_short = disk.is_low or (is_needed and not is_possible)
+        disk = await trio.to_thread.run_sync(DiskSpace.measure, self._index.path.parent)
+        obstacle = await self._make_room() if disk.needs_pruning else None
+        is_short = disk.is_low or obstacle is not None
         self._reserve_bytes = disk.reserve_bytes
         self._missing_bytes = max(0, disk.reserve_bytes - disk.free_bytes) if is_short else 0
         if self._missing_bytes and trio.current_time() >= self._next_warning_s:
@@ -106,17 +105,26 @@ class Pruning:
                 "disk_space_low",
                 free_bytes=disk.free_bytes,
                 reserve_bytes=disk.reserve_bytes,
-                reason="pruning returns no space to the disk"
-                if is_possible
-                else "a restart needs all the remaining history",
+                reason=obstacle or "the disk fills faster than pruning frees it",
                 next="delete other files on this disk, or enlarge it; see outcry storage stat",
             )
+
+    async def _make_room(self) -> str | None:
+        """Start a round of pruning if it can help. Return what keeps it from freeing space."""
+        arguments = self._index, self._keep, self._restartable_at()
+        try:
+            if not await trio.to_thread.run_sync(can_make_room, *arguments):
+                return "a restart needs all the remaining blocks"
+        except _FAULTS as fault:
+            return f"pruning is held back by {fault.code}: {fault.sentence}"
+        self._space_needed.set()
+        return "pruning is held back; see pruning_put_off" if self._is_held_back else None
 
     async def tidy(self) -> Freed:
         """Remove surplus blocks from outside, and then old history. Return what that has freed."""
         disk, found = await trio.to_thread.run_sync(self._measure)
         freed, pins = Freed(), found.pins
-        room = 0 if disk.needs_pruning(found) else pins.bytes_max - pins.pinned_bytes
+        room = 0 if disk.needs_pruning else pins.bytes_max - pins.pinned_bytes
         if pins.loose_bytes > LOOSE_SHARE * room:
             freed += await self._do(self._index.pins.collect())
         freed += await self._do(prune_history(self._index, self._keep, self._restartable_at()))
@@ -149,11 +157,14 @@ class Pruning:
         )
 
 
-async def _attempt(work: Callable[[], Awaitable[object]]) -> None:
-    """Do periodic work, which is put off if the index is busy or the disk cannot be measured."""
+async def _attempt(work: Callable[[], Awaitable[object]]) -> bool:
+    """Do periodic work; return False if a database or the disk makes it wait for the next time."""
     try:
         await work()
-    except (QueriesBusy, QueryTooSlow) as fault:
+    except _FAULTS as fault:
         log.warning("pruning_put_off", code=fault.code, reason=fault.sentence)
     except OSError as error:
         log.warning("pruning_put_off", reason=str(error))
+    else:
+        return True
+    return False

@@ -1,17 +1,34 @@
-"""Applies the setting `keep` to an index, for a running node and for `outcry storage prune`."""
+"""Applies the setting `keep` to an index, for a running node and for `outcry storage prune`.
+
+A limit of days or heights applies to all kinds of data alike. To fit a size or the disk, the first
+of these that is left is removed, the oldest part first:
+
+1. blocks, and then orders and outcomes ("short" rows), that are older than `RECENT_DAYS`;
+2. blocks that exceed the share for peers;
+3. orders and outcomes, and then fills, funding and transfers ("long" rows), whose blocks are gone;
+4. the remaining blocks, except those that a restart needs.
+"""
 
 from bisect import bisect_left
 from collections.abc import Iterator
-from typing import Final
+from typing import Final, Literal
 
 from outcry.consensus import SEQUENCED_HEIGHTS_MAX
-from outcry.node.files.space import DiskSpace, history_bytes
+from outcry.node.files.space import DiskSpace, chain_bytes
 from outcry.storage import DAY_MS, Freed, Index, IndexStatistics
+from outcry.storage.history.space import HistorySpace
 
+RECENT_DAYS: Final = 7  # of orders and outcomes stay, if they fit
+PEERS_SHARE: Final = 0.1  # of the space for history stays for the blocks with which peers catch up
 # Heights differ in size, so they are removed in slices, and the space is measured after each.
-SLICE_SHARE: Final = 0.005  # of the stored heights, but
-SLICE_HEIGHTS_MAX: Final = 10_000  # at most this many: most space is freed at the end of a slice
+SLICE_SHARE: Final = 0.005  # of the stored heights, but at most
+SLICE_HEIGHTS_MAX: Final = 10_000  # of blocks: their files are deleted at the end of a slice
+ROW_SLICE_HEIGHTS_MAX: Final = 100_000  # of rows: each slice also reads the old open orders
+UNSPLIT_FREE_SHARE: Final = 0.05  # is freed in a database of 0.3.0, which returns no disk space
 _GB: Final = 10**9
+
+Kind = Literal["blocks", "short", "long"]
+_ROW_KINDS: Final[tuple[Literal["short", "long"], ...]] = ("short", "long")
 
 
 def removable_heights(found: IndexStatistics, restartable_at: int) -> range:
@@ -23,50 +40,126 @@ def removable_heights(found: IndexStatistics, restartable_at: int) -> range:
 
 
 def prune_history(index: Index, keep: str, restartable_at: int) -> Iterator[Freed]:
-    """Remove the oldest history until it fits both `keep` and the disk, in short transactions.
+    """Remove old blocks and rows until they fit both `keep` and the disk, in short transactions.
 
     Yields what each transaction has freed. With "all", nothing is removed.
-    Errors: those of the index; OSError if the disk cannot be measured.
+    Errors: those of the index and its history; OSError if the disk cannot be measured.
     """
-    found = index.statistics()
-    if keep == "all" or found.oldest is None or found.height is None:
-        return
-    stored, end = (
-        range(found.oldest, found.height + 1),
-        removable_heights(found, restartable_at).stop,
-    )
-    first_wanted = _first_wanted(index, keep, stored)
-    slice_heights = min(max(1, int(SLICE_SHARE * len(stored))), SLICE_HEIGHTS_MAX)
-    below = stored.start
-    while below < end:
-        if below < first_wanted:
-            below = min(below + SLICE_HEIGHTS_MAX, first_wanted, end)
-        elif _is_too_large(index, keep):
-            below = min(below + slice_heights, end)
+    if keep != "all" and index.newest() is not None:
+        yield from _Round(index, keep, restartable_at).run()
+
+
+def can_make_room(index: Index, keep: str, restartable_at: int) -> bool:
+    """Whether pruning can free space on a full disk. Errors: those of `prune_history`."""
+    return index.newest() is not None and _Round(index, keep, restartable_at).can_make_room()
+
+
+class _Round:
+    """One round of pruning.
+
+    It measures the disk only once, and then counts what it removes, because a file system may
+    report freed space late.
+    """
+
+    def __init__(self, index: Index, keep: str, restartable_at: int) -> None:
+        found, disk = index.statistics(), DiskSpace.measure(index.path.parent)
+        number, _, self._unit = keep.partition(" ")
+        self._limit = int(number) if self._unit else 0
+        self._index = index
+        self._newest = found.height or 0
+        self._end = removable_heights(found, restartable_at).stop
+        self._is_split = found.segment_bytes > 0
+        self._is_disk_short = disk.needs_pruning
+        is_local = self._is_split and index.history.url is None
+        self._rows = HistorySpace(index.history) if is_local else None
+        self._row_bytes_min = disk.history_bytes_min(found)
+        if self._is_split:
+            taken = found.segment_bytes + (found.history_bytes if is_local else 0)
+            self._disk_bytes_max = taken - disk.wanted_bytes
         else:
-            return
-        yield from index.prune(below, restartable_at=restartable_at)
+            wanted = min(disk.wanted_bytes, int(UNSPLIT_FREE_SHARE * found.bytes))
+            self._disk_bytes_max = chain_bytes(found) + found.free_bytes - wanted
 
+    def run(self) -> Iterator[Freed]:
+        if self._unit == "heights":
+            yield from self._remove_all(self._newest + 1 - self._limit)
+        elif self._unit == "days":
+            yield from self._remove_all(self._first_within(self._limit))
+        while (found := self._next_slice()) is not None:
+            yield from self._remove(*found)
+        if self._rows is not None and self._is_disk_short:
+            yield from self._rows.release()
 
-def _first_wanted(index: Index, keep: str, stored: range) -> int:
-    """Return the oldest height within a limit of days or heights."""
+    def can_make_room(self) -> bool:
+        """Whether something can be removed, or the history's free pages are enough."""
+        sizes = self._sizes(self._index.statistics())
+        return sum(sizes) <= self._disk_bytes_max or self._next_slice() is not None
 
-    def time_ms(height: int) -> int:
-        row = index.block(height)
-        return 0 if row is None else row.time_ms
+    def _sizes(self, found: IndexStatistics) -> tuple[int, int]:
+        """Return the bytes of the blocks, and those of the rows."""
+        block_bytes = found.segment_bytes if self._is_split else chain_bytes(found)
+        return block_bytes, 0 if self._rows is None else self._rows.used_bytes()
 
-    number, _, unit = keep.partition(" ")
-    if unit == "heights":
-        return stored.stop - int(number)
-    if unit == "days":
-        first_ms = time_ms(stored[-1]) - int(number) * DAY_MS
+    def _next_slice(self) -> tuple[Kind, int] | None:
+        """Return the kind to remove next for lack of space, and the height below which."""
+        if not self._is_disk_short and self._unit != "GB":
+            return None
+        found = self._index.statistics()
+        block_bytes, row_bytes = self._sizes(found)
+        if self._unit == "GB" and chain_bytes(found) + row_bytes > self._limit * _GB:
+            room, may_remove_rows = self._limit * _GB, True
+        elif self._is_disk_short and block_bytes + row_bytes > self._disk_bytes_max:
+            room, may_remove_rows = self._disk_bytes_max, row_bytes > self._row_bytes_min
+        else:
+            return None
+        oldest, recent = found.oldest or 0, self._first_within(RECENT_DAYS)
+        firsts: dict[Kind, int] = {"blocks": oldest}
+        if self._rows is not None and may_remove_rows:
+            for row_kind in _ROW_KINDS:
+                firsts[row_kind] = self._rows.first_height(row_kind)
+        stages: tuple[tuple[Kind, int], ...] = (
+            ("blocks", recent),
+            ("short", recent),
+            ("blocks", self._end if block_bytes > PEERS_SHARE * room else 0),
+            ("short", oldest),
+            ("long", oldest),
+            ("blocks", self._end),
+        )
+        for kind, stop in stages:
+            if kind in firsts and firsts[kind] < min(stop, self._end):
+                heights = max(1, int(SLICE_SHARE * (self._newest - firsts[kind])))
+                most = SLICE_HEIGHTS_MAX if kind == "blocks" else ROW_SLICE_HEIGHTS_MAX
+                return kind, min(firsts[kind] + min(heights, most), stop, self._end)
+        return None
+
+    def _remove_all(self, below: int) -> Iterator[Freed]:
+        below = min(below, self._end)
+        for first in range(self._stored().start, below, SLICE_HEIGHTS_MAX):
+            yield from self._remove("blocks", min(first + SLICE_HEIGHTS_MAX, below))
+        if below > 1:  # also below the horizons, where an interrupted round leaves rows
+            for kind in _ROW_KINDS:
+                yield from self._remove(kind, below)
+
+    def _remove(self, kind: Kind, below: int) -> Iterator[Freed]:
+        if kind == "blocks":
+            yield from self._index.prune_blocks(below)
+        elif self._rows is not None:
+            yield from self._index.history.prune(kind, below)
+            yield from self._rows.compact()
+            yield from self._rows.release()
+
+    def _first_within(self, days: int) -> int:
+        """Return the first height that is at most so many days older than the newest one."""
+
+        def time_ms(height: int) -> int:
+            row = self._index.block(height)
+            return 0 if row is None else row.time_ms
+
+        stored, first_ms = self._stored(), time_ms(self._newest) - days * DAY_MS
+        if self._rows is not None and time_ms(stored.start) >= first_ms:
+            return self._rows.height_at(first_ms)
         return stored.start + bisect_left(stored, first_ms, key=time_ms)
-    return stored.start
 
-
-def _is_too_large(index: Index, keep: str) -> bool:
-    found = index.statistics()
-    number, _, unit = keep.partition(" ")
-    if unit == "GB" and history_bytes(found) > int(number) * _GB:
-        return True
-    return DiskSpace.measure(index.path.parent).needs_pruning(found)
+    def _stored(self) -> range:
+        oldest = self._index.oldest()
+        return range(0 if oldest is None else oldest.height, self._newest + 1)

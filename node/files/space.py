@@ -1,8 +1,7 @@
 """Measures the space on a node's disk, and decides when history has to make room.
 
-Pruning frees pages inside `index.db`, and returns nothing to the disk. So it does not aim at a
-number of free bytes on the disk, which it could never reach. It keeps enough free pages in the
-file that the file does not grow into the reserve.
+Pruning deletes segments and shrinks the history's file, so either can use what the other has freed.
+The free pages of `index.db` serve only that file, and do not count as free space.
 """
 
 import shutil
@@ -19,8 +18,9 @@ RESERVE_SHARE: Final = 0.1  # of the disk stays free for the journal, snapshots 
 RESERVE_BYTES_MAX: Final = 10 * 10**9  # of that share: a large disk needs no more
 RESERVE_SNAPSHOTS: Final = 5  # fit into any reserve; writing one of each kind takes room for four
 LOW_SHARE: Final = 0.4  # of the reserve; with less free space the operator is warned
-HEADROOM_RESERVE_SHARE: Final = 0.2  # of the reserve is kept ready for new blocks and files, but
-HEADROOM_FILE_SHARE: Final = 0.05  # at most this share of the index's file
+HEADROOM_SHARE: Final = 0.02  # of the reserve is freed in advance, so that rounds are few
+HISTORY_SHARE_MIN: Final = 0.2  # of the reserve; pruning a smaller history would gain too little
+_PENDING_BYTES: Final = 2 * PENDING_BYTES_MAX  # wait in the logs of the index and the history
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,23 +47,35 @@ class DiskSpace:
         return cls(usage.free, max(share, RESERVE_SNAPSHOTS * max(sizes)), sum(sizes))
 
     @property
-    def usable_bytes(self) -> int:
-        """The free space beyond the reserve, less what the index may already have claimed."""
-        return max(0, self.free_bytes - self.reserve_bytes - PENDING_BYTES_MAX)
+    def spare_bytes(self) -> int:
+        """The space that the node can still fill; negative if it would use the reserve."""
+        return self.free_bytes - self.reserve_bytes - _PENDING_BYTES
 
     @property
     def is_low(self) -> bool:
         """Whether most of the reserve is used up."""
         return self.free_bytes < LOW_SHARE * self.reserve_bytes
 
-    def needs_pruning(self, index: IndexStatistics) -> bool:
-        """Whether the index is about to grow into the reserve."""
-        headroom = min(
-            HEADROOM_RESERVE_SHARE * self.reserve_bytes, HEADROOM_FILE_SHARE * index.bytes
-        )
-        return self.usable_bytes + index.free_bytes < headroom
+    @property
+    def needs_pruning(self) -> bool:
+        """Whether the node's files are about to grow into the reserve, or have done so."""
+        return self.spare_bytes < 0
+
+    @property
+    def wanted_bytes(self) -> int:
+        """The space that pruning has to free once it is needed."""
+        return int(HEADROOM_SHARE * self.reserve_bytes) - self.spare_bytes
+
+    def history_bytes_min(self, index: IndexStatistics) -> int:
+        """Return the size that the history may have even within the reserve.
+
+        It always leaves as much free as it takes.
+        """
+        share = int(HISTORY_SHARE_MIN * self.reserve_bytes)
+        return min(share, (self.free_bytes + index.history_bytes) // 2)
 
 
-def history_bytes(index: IndexStatistics) -> int:
-    """Estimate the size of the history: all that the index holds, except blocks from outside."""
-    return max(0, index.bytes - index.free_bytes - index.pins.pinned_bytes - index.pins.loose_bytes)
+def chain_bytes(index: IndexStatistics) -> int:
+    """Estimate the size of the chain: the segments, and `index.db` without blocks from outside."""
+    outside = index.pins.pinned_bytes + index.pins.loose_bytes
+    return max(index.segment_bytes, index.bytes - index.history_bytes - index.free_bytes - outside)

@@ -296,7 +296,8 @@ class Files:
 def disk_room(index: Index, folder: Path) -> int:
     """Bytes that files may still take in an index in this folder; a node whose disk is full stops.
 
-    What was removed from the index leaves room in its file, not on the disk.
+    Files are stored in `index.db`, so only its free pages count. Pruning restores the part of the
+    reserve that they take.
     """
     disk = DiskSpace.measure(folder)
     spare = max(DISK_SPARE_BYTES, int(RESERVE_SPARE_SHARE * disk.reserve_bytes))

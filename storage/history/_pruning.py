@@ -61,45 +61,63 @@ def set_horizons(connection: apsw.Connection | Transaction, first: Horizon) -> N
         connection.execute("INSERT INTO horizons VALUES(?, ?, ?)", (retention, *first))
 
 
+def time_at(connection: apsw.Connection, height: int) -> int:
+    """Return the time of the last block in the same second as this height, or of the newest one."""
+    select = """SELECT coalesce(
+        (SELECT time_ms FROM times WHERE height >= ? ORDER BY height LIMIT 1),
+        (SELECT time_ms FROM times ORDER BY height DESC LIMIT 1), 0)"""
+    return int(connection.execute(select, (height,)).get)
+
+
 def prune(
     connection: apsw.Connection, database: SqliteHistory, retention: Retention, below: int
 ) -> Iterator[Freed]:
     """Remove the rows of one kind that were final before height `below`."""
     assert retention != "forever"
-    select = "SELECT time_ms FROM times WHERE height >= ? ORDER BY height LIMIT 1"
-    if (time_ms := connection.execute(select, (below,)).get) is None:
-        select = "SELECT time_ms + 1 FROM times ORDER BY height DESC LIMIT 1"
-        time_ms = connection.execute(select).get or 0
-    if below > max(1, horizon(connection, retention).height):
+    pruned_below = horizon(connection, retention).height
+    if below > max(1, pruned_below):
         update = "UPDATE horizons SET height = ?, time_ms = ? WHERE retention = ?"
-        connection.execute(update, (below, time_ms, retention))
+        connection.execute(update, (below, time_at(connection, below - 1) + 1, retention))
     declared = [(one.name, one.retention, one.final_if) for one in database.declared.tables]
     for table, kind, final_if in (*_CORE_TABLES, *declared):
         if kind == retention:
-            yield from _prune_table(connection, database, table, final_if or "true", below)
+            yield from _prune_table(
+                connection, database, table, final_if or "true", range(pruned_below, below)
+            )
     if retention == "long":
-        first_ms = time_ms - ACCOUNT_DAYS_KEPT * DAY_MS
+        first_ms = time_at(connection, below) - ACCOUNT_DAYS_KEPT * DAY_MS
         for table in ("opening_balances", "flows"):
             yield from _delete_first(connection, table, "day_ms, account, token", first_ms)
         yield from (Freed() for _ in _delete_first(connection, "times", "height", below - 1))
 
 
 def _prune_table(
-    connection: apsw.Connection, database: SqliteHistory, table: str, final_if: str, below: int
+    connection: apsw.Connection, database: SqliteHistory, table: str, final_if: str, heights: range
 ) -> Iterator[Freed]:
-    """Delete old rows that are final. Positions ascend with heights, so old rows come first."""
-    select = f"""SELECT max(position) FROM (
-        SELECT position, height FROM {table} WHERE position >= ? ORDER BY position LIMIT ?
-    ) AS page WHERE height < ?"""
+    """Delete the final rows of these heights, and the older ones that have become final.
+
+    Positions ascend with heights, so old rows come first.
+    """
     is_doomed, first = f"height < :below AND ({final_if})", 0
-    while (last := connection.execute(select, (first, _PAGE_ROWS, below)).get) is not None:
-        values = {"first": first, "last": last, "below": below}
+    select = f"""SELECT max(position), min(position) FILTER (WHERE is_due) FROM (
+        SELECT position, height, height >= :start OR ({is_doomed}) AS is_due
+        FROM {table} WHERE position >= :first ORDER BY position LIMIT {_PAGE_ROWS}
+    ) AS page WHERE height < :below"""
+    while True:
+        values = {"first": first, "start": heights.start, "below": heights.stop}
+        last, first_due = connection.execute(select, values).get
+        if last is None:
+            return
+        first = last + 1
+        if first_due is None:
+            yield Freed()
+            continue
+        values |= {"first": first_due, "last": last}
         for runs in database.runs_of(table):
             runs.prune(connection, is_doomed, values)
         delete = f"DELETE FROM {table} WHERE position BETWEEN :first AND :last AND {is_doomed}"
         connection.execute(delete, values)
         yield Freed(rows=connection.changes())
-        first = last + 1
 
 
 def _delete_first(connection: apsw.Connection, table: str, key: str, below: int) -> Iterator[Freed]:

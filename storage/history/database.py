@@ -120,7 +120,9 @@ class SqliteHistory(HistoryDatabase):
         schema = {name: sql for runs in self._runs.values() for name, sql in runs.schema()}
         layout = replace(LAYOUT, declared=self.declared.schema | schema)
         with ExitStack() as undo:
-            self.writer = Writer(path, IndexDamaged, FILE_BYTES_MAX, alone=alone, medium=medium)
+            self.writer = Writer(
+                path, IndexDamaged, FILE_BYTES_MAX, alone=alone, medium=medium, is_shrinkable=True
+            )
             undo.callback(self.writer.abandon)
             establish(self.writer, layout, witness=lambda: None)
             with self.writer.reading() as connection:

@@ -143,7 +143,7 @@ class History:
         """Remove the rows of one kind that were final before height `below`, step by step."""
         if self.url is not None:
             return
-        self.current()
+        self.current(below)
         self.recent.forget(below, self._recorded_height())
         yield from self.in_steps(lambda connection: prune(connection, self.file, retention, below))
 

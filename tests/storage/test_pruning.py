@@ -5,6 +5,8 @@ from dataclasses import replace
 import pytest
 
 from outcry import storage
+from outcry.storage.history.space import HistorySpace
+from outcry.storage.segments import files
 from tests.storage.crashes import every_crash
 
 HEIGHTS = 12
@@ -167,19 +169,59 @@ def test_a_node_may_die_at_any_point_of_it(tmp_path, network, record_of, monkeyp
     assert left >= {0, 3}
 
 
+@pytest.mark.parametrize(("below", "time_ms"), [(2, 1_501), (3, 1_501), (4, 1_501), (5, 900_001)])
+def test_a_horizon_begins_within_a_second_after_the_last_removed_block(
+    index, record_of, below, time_ms
+):
+    for height, time in enumerate([1_000, 1_500, 1_500, 900_000, 990_000], 1):
+        record = record_of(height)
+        index.record_block(replace(record, block=record.block._replace(time_ms=time)))
+    list(index.history.prune("long", below))
+    assert index.history.horizon("long") == (below, time_ms)
+    assert index.history.horizon("short") == (0, 0)
+
+
 @pytest.mark.long
-def test_the_file_does_not_grow_when_as_much_goes_as_comes(index, record_of):
+def test_a_slice_reads_old_open_orders_once_and_writes_none(tmp_path, network, record_of):
+    def cost(count):
+        """Return the instructions and the changed rows of the second slice."""
+        first, steps = record_of(1), []
+        old = [first.orders[0]._replace(order=10**6 + number) for number in range(count)]
+        with storage.Index.open(tmp_path / f"{count}.db", network) as index:
+            index.record_block(replace(first, orders=[*first.orders, *old]))
+            index.record_executed([record_of(2), record_of(3)])
+            list(index.history.prune("short", 2))
+            with index.history.database.writer.reading() as connection:
+                before = connection.total_changes()
+                connection.set_progress_handler(lambda: bool(steps.append(1)), 100)
+                list(index.history.prune("short", 3))
+                return 100 * len(steps), connection.total_changes() - before
+
+    few, many = cost(2_048), cost(20_480)
+    assert many[1] - few[1] <= 3 * 9  # three indexes have nine more rows in the table of runs
+    assert many[0] - few[0] < 40 * (20_480 - 2_048)
+
+
+@pytest.mark.long
+def test_the_files_do_not_grow_when_as_much_goes_as_comes(index, record_of, monkeypatch):
     def passing(height):
         """A block of which nothing has to stay."""
         record = record_of(height)
         closed = [storage.OrderClosed(0, row.order, "cancelled") for row in record.orders]
         return replace(record, closed=closed, keys=[], rollups=[], withdrawals=[])
 
+    def size():
+        index.history.current()
+        list(HistorySpace(index.history).compact())
+        list(HistorySpace(index.history).release())
+        return index.statistics().bytes
+
+    monkeypatch.setattr(files, "SEGMENT_BYTES", 50_000)
     for height in range(60):
         index.record_block(passing(height))
-    full = index.statistics().bytes
+    full = size()
     for height in range(60, 300):
         index.record_block(passing(height))
         if height % 10 == 0:
             prune(index, height - 40, height)
-    assert index.statistics().bytes < 1.2 * full
+    assert size() < 1.2 * full

@@ -17,6 +17,7 @@ from outcry.cli.doctor.disk_checks import check_history
 from outcry.node import load_config
 from outcry.node.execution.batch import Batch
 from outcry.node.files import retention
+from outcry.node.files.space import DiskSpace
 from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import create_keys
 from outcry.node.sync.snapshots.contents import Head
@@ -142,8 +143,20 @@ def snapshot(node: Validator, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_pruning_leaves_what_a_restart_needs(storage: Outcry) -> None:
     assert "up to 4 more heights" in storage("prune").out
     assert storage("prune", "--keep", "6 heights", "--json")["heights"] == [3, HEIGHTS]
-    assert "a restart needs it" in storage("prune", "--keep", "1 heights", "--shrink").out
-    assert storage("stat", "--json")["heights"] == [5, HEIGHTS]
+    assert "a restart needs them" in storage("prune", "--keep", "1 heights", "--shrink").out
+    found = storage("stat", "--json")
+    assert (found["heights"], found["orders_from"], found["fills_from"]) == ([5, HEIGHTS], 5, 5)
+
+
+@pytest.mark.usefixtures("snapshot")
+def test_a_damaged_history_is_named_and_no_block_is_pruned(
+    storage: Outcry, node: Validator
+) -> None:
+    (node.data / "index.db-history").write_bytes(b"damaged" * 1_000)
+    assert "error E621" in storage("prune", "--keep", "1 heights", code=1).err
+    done = storage("stat")
+    assert "warning E621" in done.err
+    assert f"heights 1 to {HEIGHTS}" in done.out
 
 
 @pytest.mark.parametrize("flaw", ["damaged", "ahead of the index"])
@@ -169,7 +182,8 @@ def test_pruning_needs_a_limit(storage: Outcry, keep: str) -> None:
 def test_pruning_that_is_killed_can_be_repeated(storage: Outcry, node: Validator) -> None:
     words = ["prune", "--keep", "1 heights"]
     window = "from outcry.node.files import retention; retention.SEQUENCED_HEIGHTS_MAX = 2"
-    program = [sys.executable, "-c", window + KILLED_IN_A_TRANSACTION, "6", "storage", *words]
+    window += "; retention.SLICE_HEIGHTS_MAX = 1"
+    program = [sys.executable, "-c", window + KILLED_IN_A_TRANSACTION, "12", "storage", *words]
     ended = subprocess.run([*program, "--config", str(node.config)], check=False)
     assert ended.returncode == -signal.SIGKILL
     assert 1 < storage("stat", "--json")["heights"][0] < 5
@@ -189,7 +203,7 @@ def test_doctor_says_how_many_days_fit(node: Validator, monkeypatch: pytest.Monk
     assert found() == "ok: the disk holds 5.2 days of history at 100 orders a second"
     later = ChainRecord(BlockRow(HEIGHTS + 1, LEAF[0], LEAF[0], 3 * DAY_MS, bytes(32)))
     with_index(node, lambda index: index.record_block(later))
-    disk.free = 10**10
+    disk.free -= DiskSpace.measure(node.data).spare_bytes
     assert found().startswith("ok: the disk holds 3.0 days of history at its average")
     disk.free = 0
     assert found().startswith("warn")

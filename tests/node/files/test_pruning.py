@@ -26,6 +26,8 @@ from outcry.p2p import RequestRefused
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import RAW, cid_of
 from outcry.storage import DAY_MS, BlockRow, ChainRecord, Freed, Index, SnapshotFolder
+from outcry.storage.history.space import HistorySpace
+from outcry.storage.segments import files
 from tests.node.test_ledger import House
 from tests.waiting import until
 
@@ -39,12 +41,13 @@ def record_of(height):
     """Ten blocks a day, and none of them says anything."""
     data = b"%d" % height + bytes(BLOCK_BYTES)
     cid = cid_of(data)
-    row = BlockRow(height, cid, cid, height * DAY_MS // 10, bytes(32))
+    row = BlockRow(height, cid, cid_of(b"%d" % height), height * DAY_MS // 10, bytes(32))
     return ChainRecord(row, blocks=[(cid, data)])
 
 
 @pytest.fixture
-def index(tmp_path):
+def index(tmp_path, monkeypatch):
+    monkeypatch.setattr(files, "SEGMENT_BYTES", BLOCK_BYTES)
     opened = Index.open(tmp_path / "index.db", NETWORK, pinned_bytes_max=100_000)
     for height in range(1, HEIGHTS + 1):
         opened.record_block(record_of(height))
@@ -67,7 +70,8 @@ async def test_so_much_is_kept(index, keep, oldest):
 
 async def test_a_size_is_kept(index, monkeypatch, tmp_path):
     Index.open(empty := tmp_path / "empty.db", NETWORK).close()
-    monkeypatch.setattr(retention, "_GB", empty.stat().st_size + 17 * BLOCK_BYTES)
+    fixed = empty.stat().st_size + HistorySpace(index.history).used_bytes()
+    monkeypatch.setattr(retention, "_GB", fixed + 17 * BLOCK_BYTES)
     oldest = await oldest_after(index, "1 GB")
     assert 15 <= HEIGHTS + 1 - oldest <= 20
 
@@ -81,12 +85,10 @@ def disk(monkeypatch):
 
 
 @pytest.mark.parametrize("keep", [StorageSection().keep, "100 GB", "99 days", "99 heights"])
-async def test_a_disk_that_others_fill_costs_little_history_and_only_once(index, disk, keep):
-    disk.free = 9 * GB
-    oldest = await oldest_after(index, keep)
-    assert 1 < oldest <= 5
-    disk.free = 0
-    assert await oldest_after(index, keep) == oldest
+async def test_a_round_frees_only_what_the_reserve_lacks(index, disk, keep, tmp_path):
+    disk.total = 10 * BLOCK_BYTES
+    disk.free -= DiskSpace.measure(tmp_path).spare_bytes + BLOCK_BYTES
+    assert 1 < await oldest_after(index, keep) <= 5
 
 
 async def test_an_archive_may_fill_its_disk(index, disk):
@@ -97,16 +99,6 @@ async def test_an_archive_may_fill_its_disk(index, disk):
 async def test_a_large_disk_needs_less_than_a_tenth(index, disk):
     disk.total, disk.free = 1_000 * GB, 20 * GB
     assert await oldest_after(index, "auto") == 1
-
-
-@pytest.mark.long
-def test_the_file_has_the_same_size_at_ten_times_the_age(index, disk):
-    disk.free, size = 9 * GB, index.statistics().bytes
-    for height in range(HEIGHTS + 1, 10 * HEIGHTS):
-        list(retention.prune_history(index, "auto", height + SEQUENCED_HEIGHTS_MAX))
-        index.record_executed([record_of(height)])
-    assert index.statistics().bytes == size
-    assert height - index.oldest().height > 0.85 * HEIGHTS
 
 
 async def test_blocks_that_nobody_keeps_go_first_if_space_is_short(index, disk):

@@ -34,6 +34,7 @@ from outcry.node.files.downloads import DownloadsStatistics
 from outcry.node.files.mirror import MirrorStatistics
 from outcry.node.files.pruning import PruningStatistics
 from outcry.node.files.uploads import FilesStatistics
+from outcry.node.history.service import IndexerStatistics
 from outcry.node.keys import create_keys
 from outcry.node.orders.intake import IntakeStatistics
 from outcry.node.orders.mempool import MempoolStatistics
@@ -110,6 +111,7 @@ PARTS = {
     "carrier": (RelayerStatistics,),
     "watch": (WatchStatistics,),
     "index": (IndexStatistics, BlockstoreStatistics, PinStatistics),
+    "indexer": (IndexerStatistics,),
     "pruning": (PruningStatistics,),
     "mirror": (MirrorStatistics,),
     "files": (FilesStatistics,),

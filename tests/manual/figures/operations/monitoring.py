@@ -81,6 +81,8 @@ FIGURES = [
     row("OutcryJournalLarge", f"the journal has more than {JOURNAL_BYTES_MAX // 2 >> 30} GiB"),
     row("OutcryDiskNearlyFull", "less than {:.0%} of an archive's disk is free"),
     row("OutcryPruningInsufficient", "pruning cannot keep the disk's reserve free"),
+    row("OutcryIndexerBehind", "the history is more than {:,.0f} blocks behind"),
+    row("OutcryIndexerFails", "the history cannot be written"),
     row("OutcryPeerLags", "a validator is more than {:.0f} rounds behind"),
     row("OutcryPeerNotLinked", "a link to a validator is missing"),
     row(

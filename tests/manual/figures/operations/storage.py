@@ -6,7 +6,7 @@ from outcry.consensus import SEQUENCED_HEIGHTS_MAX
 from outcry.exchange.types.genesis import StorageRules
 from outcry.features.marketplace.service.fetching import RETRY_S, RETRY_S_MAX
 from outcry.features.marketplace.service.uploads import UNNAMED_MS_MAX
-from outcry.node.files import space
+from outcry.node.files import retention, space
 from outcry.node.files.pruning import DISK_CHECK_S, LOOSE_SHARE, PAUSE_S
 from outcry.node.files.uploads import DISK_SPARE_BYTES, RESERVE_SPARE_SHARE
 from outcry.node.sync import repair
@@ -35,14 +35,17 @@ FIGURES = [
     f"all but the last {ROLLUPS_ITEMS_MAX:,} rollup blocks",
     f"{UNNAMED_MS_MAX // 60_000} minutes if no action",
     f"after {RETRY_S} second, and doubles that pause up to {RETRY_S_MAX // 60} minutes",
-    f"{ACCOUNT_DAYS_KEPT} days longer than blocks",
+    f"{ACCOUNT_DAYS_KEPT} days longer than fills",
     f"the newest {LANE.in_room:,} messages in each of the {len(LANES)} groups",
     f"or they take {_SHARES[LOOSE_SHARE]} of the space that pins leave",
     f"limit of {INDEX_BYTES_MAX / 10**12:.1f} TB",
     f"{SEQUENCED_HEIGHTS_MAX:,} blocks before that",
     f"{space.RESERVE_SHARE:.0%} of the disk up to {space.RESERVE_BYTES_MAX // 10**9} GB",
     f"{space.RESERVE_SNAPSHOTS} times the largest snapshot",
-    f"about {space.HEADROOM_FILE_SHARE:.0%} of the database",
+    f"older than {retention.RECENT_DAYS} days",
+    f"down to {retention.PEERS_SHARE:.0%} of the space",
+    f"less than {space.HISTORY_SHARE_MIN:.0%} of the reserve's size",
+    f"frees at most {retention.UNSPLIT_FREE_SHARE:.0%} of the file",
     f"less than {space.LOW_SHARE:.0%} of the reserve is free",
     f"less than {_SHARES[RESERVE_SPARE_SHARE]} of the reserve",
     f"measures the disk every {DISK_CHECK_S} seconds",
