@@ -244,11 +244,6 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     history: str = ""  # the URL of a PostgreSQL database; SQLite if empty
 
     @property
-    def is_archive(self) -> bool:
-        """Whether the node executes every block since the genesis, and never skips any."""
-        return self.keep == "all" or bool(self.history)
-
-    @property
     def pinned_bytes(self) -> int:
         """`pinned_gb` in bytes."""
         return self.pinned_gb * 10**9

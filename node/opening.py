@@ -25,6 +25,7 @@ from outcry.node.execution.upgrading import unknown_from
 from outcry.node.files.blocks import reader_of
 from outcry.node.files.deny_list import DenyList
 from outcry.node.genesis.document import agreement, load_genesis
+from outcry.node.history.archives import needs_all_blocks
 from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys
 from outcry.node.node import Node
@@ -134,7 +135,7 @@ async def _first_state(
     """
     is_new = await trio.to_thread.run_sync(index.newest) is None
     age_ms = time.time_ns() // 1_000_000 - genesis.time_ms
-    if is_new and config.storage.is_archive:
+    if is_new and await trio.to_thread.run_sync(needs_all_blocks, config, 0):
         log.info("new_archive", meaning="all blocks since the genesis are fetched and executed")
     elif is_new and age_ms > min(EPOCHS_WITHOUT * genesis.epoch_ms, SIGNED_INTERVAL_MS):
         await trio.to_thread.run_sync(remove_local_state, folder)

@@ -29,6 +29,7 @@ from outcry.consensus import ValidatorSet
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.config import Config
+from outcry.node.history.archives import needs_all_blocks
 from outcry.node.sync.snapshots.joining import Joining, ask_for_blocks
 from outcry.node.sync.snapshots.progress import shown
 from outcry.node.tables import feature_tables
@@ -104,7 +105,7 @@ class Resync:
         self._stalls += 1
         if not pruned or (pruned < having and self._stalls <= STALLS_BELIEVED):
             return False
-        if self._config.storage.is_archive:
+        if await trio.to_thread.run_sync(needs_all_blocks, self._config, height):
             log.error(
                 "archive_cannot_catch_up",
                 height=height,
