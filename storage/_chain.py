@@ -15,6 +15,7 @@ from outcry.storage.faults import IndexContradiction
 from outcry.storage.rows import BlockRow, ChainRecord, all_rows
 from outcry.storage.segments.files import Segments
 
+MIGRATED_MARK: Final = "segments.migrated"  # the height, in digits, up to which entries lack rows
 ORIGIN_MARK: Final = "segments.origin"  # the first block of an index that began with segments
 _PAGE_HEIGHTS: Final = 256  # are pruned by one statement
 

@@ -20,7 +20,7 @@ import apsw
 
 from outcry.primitives.ipfs.cid import matches
 from outcry.storage._bulk import execute_rows
-from outcry.storage._chain import EARLIER_IDS_TABLE
+from outcry.storage._chain import EARLIER_IDS_TABLE, MIGRATED_MARK
 from outcry.storage._database import LOG_KEPT_BYTES_MAX, PAGE_BYTES, SQLITE_SUFFIXES, Writer
 from outcry.storage._layout import SPLIT
 from outcry.storage._versions import (
@@ -165,6 +165,8 @@ class IndexMigration:
         for table in (*selects, *_JOINED_TABLES):
             connection.execute(f"DROP TABLE IF EXISTS {table}")
         connection.execute("INSERT INTO marks VALUES(?, x'')", (_COPIED_MARK,))
+        newest = "SELECT ?, CAST(height AS BLOB) FROM heights ORDER BY height DESC LIMIT 1"
+        connection.execute(f"INSERT OR REPLACE INTO marks {newest}", (MIGRATED_MARK,))
 
     def _prepare(self, connection: apsw.Connection) -> None:
         """Make sure that the new files have their names to themselves, and enough space."""

@@ -7,6 +7,7 @@ it repeats those that a power cut undoes.
 
 from typing import Final, Protocol
 
+from outcry.storage._chain import MIGRATED_MARK
 from outcry.storage.faults import HistoryMismatch
 from outcry.storage.history._pruning import Horizon, set_horizons
 from outcry.storage.history._recording import write_records
@@ -78,8 +79,10 @@ class Indexer:
             raise HistoryMismatch(f"it belongs to network {network.hex()[:16]}")
         # A node that joined from a snapshot lacks the rows of that block.
         has_joined = block and oldest.height > 1 and self._chain.has_all_rows()
-        if height < oldest.height - (0 if has_joined else 1) and not transaction.is_read_only:
-            raise HistoryMismatch(f"it ends at height {height}, and they begin at {oldest.height}")
+        migrated = int(self._chain.mark(MIGRATED_MARK) or NO_HEIGHT)
+        first = max(oldest.height + 1 if has_joined else oldest.height, migrated + 1)
+        if height + 1 < first and not transaction.is_read_only:
+            raise HistoryMismatch(f"it ends at height {height}, and they begin at {first}")
         if (own := self._chain.block(height)) is not None and own.block != block:
             raise HistoryMismatch(f"it has another block at height {height}")
         return int(height)

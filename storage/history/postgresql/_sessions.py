@@ -17,7 +17,13 @@ from scramp import ScramException
 
 from outcry.primitives.faults import Fault
 from outcry.storage._database import READER_WAIT_MS_MAX
-from outcry.storage.faults import HistoryUnusable, IndexContradiction, QueriesBusy, QueryTooSlow
+from outcry.storage.faults import (
+    HistoryUnusable,
+    IndexContradiction,
+    QueriesBusy,
+    QueryInvalid,
+    QueryTooSlow,
+)
 from outcry.storage.history.database import NO_HEIGHT, Values
 from outcry.storage.history.postgresql._dialect import TEXT_OID, unescaped, with_rows, with_values
 from outcry.storage.history.postgresql.url import DatabaseUrl
@@ -26,6 +32,7 @@ CONNECT_S_MAX: Final = 2  # for each answer of the server while a connection is 
 RECONNECT_PAUSE_S: Final = 1  # after a failure to connect, callers get the same fault at once
 _ANSWER_MARGIN_S: Final = 1  # a server that is silent so long after a statement's timeout is away
 _CANCELLED: Final = "57014"
+_VALUE_CLASS: Final = "22"
 _CONSTRAINT_CLASS: Final = "23"
 # The driver raises the last three if the other side does not speak PostgreSQL's protocol.
 _FAILURES: Final = (InterfaceError, ScramException, OSError, KeyError, ValueError, struct.error)
@@ -106,6 +113,8 @@ class Session:
     def _refusal(self, state: str, message: str) -> Fault:
         if state == _CANCELLED and self.is_read_only:
             return QueryTooSlow(self._statement_ms_max)
+        if state.startswith(_VALUE_CLASS) and self.height > NO_HEIGHT:  # only queries set it
+            return QueryInvalid("a value is out of range; choose a number below 2^63")
         if state.startswith(_CONSTRAINT_CLASS):
             return IndexContradiction(message)
         return HistoryUnusable(str(self._url), message)
