@@ -12,6 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from benchmarks.aged.single_file import copy_into_single_file
+from outcry.node.files.retention import prune_history
 from outcry.node.tables import feature_tables
 from outcry.storage import (
     DiskFull,
@@ -341,6 +342,21 @@ def test_the_next_key_goes_on_from_an_older_journal(stored: StoredNetwork, tmp_p
     assert 0 < len(journal.read("block")) < blocks
     assert journal.read("vote") == {}
     journal.close()
+
+
+def test_a_full_disk_costs_an_unsplit_file_some_blocks_and_only_once(
+    stored: StoredNetwork, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    old, oldest = stored.copy("index.db", "v1", tmp_path), []
+    if version(old) < index_module.PRUNABLE:
+        return
+    full = shutil.disk_usage(tmp_path)._replace(free=0)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: full)
+    with Index.open_for_pruning(old, stored.id, feature_tables()) as index:
+        for keep in ("auto", "auto", "10 heights"):
+            list(prune_history(index, keep, restartable_at=10**6))
+            oldest.append(index.oldest().height)
+        assert 1 < oldest[0] == oldest[1] < oldest[2] == index.newest().height - 9
 
 
 def test_pruning_migrates_only_a_file_that_lacks_its_tables(
