@@ -1,0 +1,111 @@
+"""A network whose history grows by the same trades every day, while its live state stays equal."""
+
+import shutil
+from contextlib import ExitStack, contextmanager
+from unittest.mock import patch
+
+import psutil
+import trio
+from msgspec.structs import replace
+
+from outcry.client.synchronous import Trader
+from outcry.devnet.layout import Layout
+from outcry.devnet.plan import DAY_S
+from outcry.features.perpetuals.types.actions import AddMargin
+from outcry.node.config import ApiSection, NodeSection, P2pSection
+from outcry.node.keys import create_keys
+from outcry.node.opening import open_node
+from outcry.storage import SnapshotFolder
+from outcry.testing import local_node
+from outcry.testing._validator import open_validator
+from tests.age import counting
+from tests.waiting import WAIT_S, wait_until
+
+SPOT, PERPETUAL, ROOM = "XOM-USD", "BTC-PERP", "XOM-USD"
+DAILY_TRADES = 8  # in each market
+
+
+class Network:
+    """One validator in this process, and two traders."""
+
+    def __init__(self, folder, local, traders):
+        self.folder, self.local, self.traders = folder, local, traders
+        self.node = local._validator.node
+        self.file = traders[0].put_file(Layout(folder).genesis).cid
+        self.days = 0
+        self.first_envelope = None
+
+    def age_to(self, days):
+        while self.days < days:
+            self.local.advance(DAY_S, step=DAY_S)
+            self.local.advance(4)  # perpetual markets open after three good prices
+            wait_until(lambda: not self.node.snapshots.is_busy)
+            self._trade(*self.traders[:: 1 if self.days % 2 else -1])
+            self.local.advance(2)
+            self.days += 1
+        (rollup,) = self.node.index.rollups(1)
+        self.node.index.settle_rollups(rollup.number)  # there is no vault that would take them
+        self.node.index.history.index()
+        while self.node.index.history.compact():
+            pass
+
+    def _trade(self, seller, buyer):
+        for trader, side in (seller, "sell"), (buyer, "buy"):
+            trader.confirm(trader.authorize())
+            orders = [
+                trader.order(SPOT, side, "10", "1"),
+                trader.order(PERPETUAL, side, "0.001", "60000"),
+            ]
+            others = [AddMargin(1, 100 * 10**6), trader.withdrawal("USD", "5")]
+            sent = trader.batch(others + orders * DAILY_TRADES)
+            trader.confirm(sent)
+            self.first_envelope = self.first_envelope or sent.id
+        seller.say(ROOM, f"day {self.days:03}")
+
+    def recovery_counts(self):
+        """Start a copy of the running validator's files, which is what a kill leaves behind."""
+        config, data = self.node.config, self.folder / f"crashed-{self.days}"
+        shutil.copytree(config.index_path.parent, data, ignore=shutil.ignore_patterns("*-shm"))
+        config = self._config(replace(config.node, data=str(data)), [])
+        opening = open_validator(config, self.node.keys, self.local.time_ms)
+        return trio.run(_counts_of, opening, lambda it: it.node.ledger.height >= self.local.height)
+
+    @patch(
+        "outcry.node.opening.SIGNED_INTERVAL_MS", 0
+    )  # by the machine's clock, the network is new
+    def join_counts(self):
+        """Let a new gateway fetch and install the validator's newest snapshot."""
+        (validator,) = Layout(self.folder).load().nodes
+        data, genesis = self.folder / f"joined-{self.days}", self.node.config.node.genesis
+        gateway = NodeSection("gateway", "gateway", genesis, data=str(data))
+        opening = open_node(self._config(gateway, [validator.p2p]), create_keys())
+        newest, *_ = SnapshotFolder(self.node.config.index_path.with_name("snapshots"))
+        counts = trio.run(
+            _counts_of, opening, lambda node: node.ledger.height == newest.manifest.height
+        )
+        return {**counts, "bytes fetched": newest.manifest.size}
+
+    def _config(self, node, peers):
+        p2p = P2pSection(bootstrap=peers)
+        return replace(self.node.config, node=node, p2p=p2p, api=ApiSection())
+
+
+async def _counts_of(opening, is_complete):
+    """Count the work of entering a context."""
+    written = psutil.Process().io_counters().write_chars
+    with trio.fail_after(WAIT_S), counting.counting() as counts:
+        async with opening as opened:
+            assert is_complete(opened)
+            return {**counts, "bytes written": psutil.Process().io_counters().write_chars - written}
+
+
+@contextmanager
+def open_network(folder):
+    with local_node(folder) as local, ExitStack() as stack:
+        local.set_price("BTC", 60_000)
+        wallets = [local.wallet(USD=100_000, XOM=100_000) for _ in range(2)]
+        traders = [stack.enter_context(Trader.connect(local.url, wallet)) for wallet in wallets]
+        for trader in traders:  # chat needs a key that is valid by the machine's clock
+            trader.confirm(trader.authorize())
+        traders[0].confirm(traders[0].names.take("alice"))
+        yield Network(folder, local, traders)
