@@ -17,7 +17,7 @@ COMMIT = $(shell git rev-parse HEAD 2>/dev/null || echo none)
 # Where this is set, each of the many processes that a target starts compiles all modules anew.
 export PYTHONDONTWRITEBYTECODE :=
 
-.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal page-testing mutants contract-mutants setup-extras model lint docs bench profile lock clean distclean
+.PHONY: help setup setup-run $(BUILDS) compile tools demo devnet test test-cluster test-long test-slow test-essential test-realtime test-others rehearsal soak page-testing mutants contract-mutants setup-extras model lint docs bench profile lock clean distclean
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' Makefile
@@ -71,6 +71,9 @@ test-others: page-testing ## all other slow tests, also those marked full, shuff
 
 rehearsal: setup ## found and run a network by the operators' manual, on hosts in network namespaces (--short)
 	@.venv/bin/python -m tests.rehearsal $(ARGS)
+
+soak: setup ## an hour of load and kills on a small disk: a plot, and checks that nothing grows or is lost (--short)
+	@.venv/bin/python -m tests.soak $(ARGS)
 
 page-testing: setup
 	@.venv/bin/python scripts/page testing || echo "the tests of the page will try that again"

@@ -16,6 +16,7 @@ import random
 from collections import Counter, deque
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from itertools import cycle
 from typing import Any, Final
 
 import httpx
@@ -26,13 +27,15 @@ from outcry.client import ClientFault, Viewer
 from outcry.devnet.funding import Account
 from outcry.devnet.load import SEALS_POLL_MS, TICK_MS, make_envelope
 from outcry.devnet.packs import PACK_ITEMS_MAX, post_pack
-from outcry.exchange.envelope import envelope_id
+from outcry.exchange.envelope import envelope_id, sign_envelope
+from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives.sealing import Group
 
 WAITING_ITEMS_MAX: Final = 20_000  # orders without an answer; more: no new ones are made
 REQUESTS_MAX: Final = 64  # packs under way at once; further ones wait
 RETRY_MS: Final = 500  # from an unknown outcome to the next attempt
+CANCEL_MS: Final = 1_000  # between two turns of `cancel_in_turn`
 LIFETIME_HEIGHTS: Final = 15_000  # the exchange takes at most 20,000
 SETTLE_S_MAX: Final = 60.0
 # Refusals that are about the node and the moment: the order may be sent again.
@@ -108,6 +111,17 @@ class Orders:
                 self._waiting.append(_Order(envelope_id(wire, self._network), wire))
                 self.made += 1
             await trio.sleep(TICK_MS / 1_000)
+
+    async def cancel_in_turn(self) -> None:
+        """Cancel one account's orders after another's until `finish`, to keep the book bounded."""
+        for item in cycle(self._accounts):
+            await trio.sleep(CANCEL_MS / 1_000)
+            if self._finished_making:
+                return
+            signer = item.wallet.trading, self._network, item.wallet.account, item.nonce
+            wire = sign_envelope(*signer, self._height() + LIFETIME_HEIGHTS, [CancelAll(None)])
+            item.nonce += 1
+            self._waiting.append(_Order(envelope_id(wire, self._network), wire))
 
     async def seal(self, task_status: Any = trio.TASK_STATUS_IGNORED) -> None:
         """Have new orders sealed to the present validators, until cancelled."""

@@ -1,0 +1,52 @@
+"""The short soak test passes, and its checks can fail."""
+
+import json
+from types import SimpleNamespace
+
+import pytest
+from msgspec.structs import replace
+
+from outcry.answers.markets import TradeView
+from tests.soak import checks
+from tests.soak.__main__ import PASSED, can_mount, main
+from tests.soak.report import Sample
+
+
+@pytest.mark.cluster
+@pytest.mark.long
+def test_a_validator_on_a_small_disk_loses_nothing_when_it_is_killed(tmp_path, capsys):
+    if not can_mount():
+        pytest.skip("needs mount namespaces")
+    code = main(["--short", "--json", "--out", str(tmp_path)])
+    report = json.loads(capsys.readouterr().out)
+    assert [finding for finding in report["findings"] if not finding["holds"]] == []
+    assert code == PASSED
+    assert len(report["kills"]) >= 5
+    assert (tmp_path / "soak.png").exists()
+
+
+def test_a_curve_that_rises_or_is_missing_is_not_flat():
+    samples = [Sample(step, step / 100, step, 300 + step, 50, 40, None) for step in range(100)]
+    assert checks.check_flat(samples, "disk_mb").holds
+    assert not checks.check_flat(samples, "memory_mb").holds
+    assert not checks.check_flat(samples, "latency_ms").holds
+
+
+def test_a_missing_or_changed_fill_is_found():
+    first, second = (TradeView(number, 0, 1, 9, 1, "buy", 1, 2) for number in (1, 2))
+    assert checks.check_fills("A-B", {1: first, 2: second}, [second]).holds
+    assert not checks.check_fills("A-B", {2: second}, [second]).holds
+    assert not checks.check_fills("A-B", {1: replace(first, size=2)}, [first]).holds
+
+
+def test_a_lost_order_is_found():
+    archive = SimpleNamespace(transaction={b"kept": SimpleNamespace(status="executed")}.get)
+    assert checks.check_orders(archive, [b"kept"]).holds
+    assert not checks.check_orders(archive, [b"kept"] * 99 + [b"lost"]).holds
+
+
+@pytest.mark.parametrize("minutes", ["0", "nan", "inf"])
+def test_an_impossible_duration_is_refused(minutes, capsys):
+    with pytest.raises(SystemExit):
+        main(["--minutes", minutes])
+    assert "give a number above 0" in capsys.readouterr().err
