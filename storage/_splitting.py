@@ -41,8 +41,8 @@ from outcry.storage.faults import (
     StorageFault,
     StorageUnusable,
 )
-from outcry.storage.history._pruning import Horizon, set_horizons
 from outcry.storage.history.database import HISTORY_SUFFIX, SqliteHistory
+from outcry.storage.history.pruning import Horizon, set_horizons
 from outcry.storage.medium import Medium
 from outcry.storage.rows import BlockRow, ChainRecord, TransactionRow
 from outcry.storage.segments.entries import Entry, RecordCodec

@@ -45,8 +45,8 @@ from outcry.storage.faults import (
     IndexMismatch,
     RowsLost,
 )
-from outcry.storage.history._declared import DeclaredTables
 from outcry.storage.history.database import SqliteHistory
+from outcry.storage.history.declared import DeclaredTables
 from outcry.storage.history.postgresql.url import DatabaseUrl
 from outcry.storage.history.queries import HistoryQueries
 from outcry.storage.history.remote import RemoteHistory

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from typing import Final, TypeAlias
 
 from outcry.storage.candles import candles_of
-from outcry.storage.history._declared import DeclaredTables
 from outcry.storage.history.database import Transaction
+from outcry.storage.history.declared import DeclaredTables
 from outcry.storage.rows import ChainRecord, FlowRow, OrderRow, PrivateTradeRow, TradeRow, all_rows
 
 _SIZE: Final = OrderRow._fields.index("size")

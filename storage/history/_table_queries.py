@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from outcry.storage._reading import Row, cursor, integer, rows_at_most
-from outcry.storage.history._declared import deferred
 from outcry.storage.history._reading import HistoryReading
+from outcry.storage.history.declared import deferred
 from outcry.storage.tables import TableIndex
 
 Prefix = Sequence[int | str | bytes]

@@ -19,9 +19,9 @@ from outcry.storage._database import FILE_BYTES_MAX, ReaderPool, Readers, Writer
 from outcry.storage._reading import QUERY_MS_MAX, QUERY_READERS
 from outcry.storage._versions import establish
 from outcry.storage.faults import IndexDamaged
-from outcry.storage.history._declared import DeclaredTables
 from outcry.storage.history._layout import DEFERRED, LAYOUT
 from outcry.storage.history._runs import DeferredIndex, Runs
+from outcry.storage.history.declared import DeclaredTables
 from outcry.storage.medium import FILES, Medium
 from outcry.storage.tables import Table
 

@@ -9,9 +9,9 @@ from typing import Final, Protocol
 
 from outcry.storage._chain import MIGRATED_MARK
 from outcry.storage.faults import HistoryMismatch
-from outcry.storage.history._pruning import Horizon, set_horizons
 from outcry.storage.history._recording import write_records
 from outcry.storage.history.database import NO_HEIGHT, HistoryDatabase, Transaction
+from outcry.storage.history.pruning import Horizon, set_horizons
 from outcry.storage.segments.entries import RecordCodec
 from outcry.storage.view import IndexView
 

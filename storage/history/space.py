@@ -12,8 +12,8 @@ from outcry.storage._database import PAGE_BYTES, ReaderPool
 from outcry.storage._reading import QUERY_MS_MAX
 from outcry.storage._steps import Freed
 from outcry.storage.faults import IndexDamaged
-from outcry.storage.history._pruning import horizon, time_at
 from outcry.storage.history.database import HISTORY_SUFFIX
+from outcry.storage.history.pruning import horizon, time_at
 from outcry.storage.history.store import History
 from outcry.storage.tables import Retention
 

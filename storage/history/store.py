@@ -8,11 +8,11 @@ from typing import Any, Final
 
 from outcry.storage._steps import STEP_PAUSE_MS, Freed, Work, in_steps
 from outcry.storage.faults import HistoryBehind, StorageUnusable
-from outcry.storage.history._pruning import Horizon, prune
 from outcry.storage.history._recording import row_count
 from outcry.storage.history.database import NO_HEIGHT, HistoryDatabase, SqliteHistory, Values
 from outcry.storage.history.indexer import Indexer, Indexing
 from outcry.storage.history.postgresql.url import DatabaseUrl
+from outcry.storage.history.pruning import Horizon, prune
 from outcry.storage.history.recent import RecentOutcomes
 from outcry.storage.rows import ChainRecord
 from outcry.storage.tables import Retention

@@ -7,7 +7,7 @@ import pytest
 from outcry.features.perpetuals.service import tables
 from outcry.features.perpetuals.service.tables import InstalmentRow, LiquidationRow, MarginEntryRow
 from outcry.storage import MARGIN_TOKEN, QueryInvalid
-from outcry.storage.history import _pruning
+from outcry.storage.history import pruning
 from tests.postgresql import on_both
 from tests.storage.chain_writer import account
 from tests.storage.history.plans import assert_searches, plan_of
@@ -94,7 +94,7 @@ def test_a_page_is_found_by_an_index_alone(filled, read):
 
 @each_list
 def test_rows_go_with_their_blocks(filled, read, monkeypatch):
-    monkeypatch.setattr(_pruning, "_PAGE_ROWS", 2)
+    monkeypatch.setattr(pruning, "_PAGE_ROWS", 2)
     kept = [row for row in read(filled, 100) if row.height >= 5]
     list(filled.prune(5, restartable_at=6))
     assert kept

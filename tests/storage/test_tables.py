@@ -8,7 +8,7 @@ from outcry.node.tables import feature_tables
 from outcry.storage import Index, QueryInvalid, Table, Update
 from outcry.storage._bulk import execute_rows
 from outcry.storage.faults import TableMismatch
-from outcry.storage.history import _declared, _pruning, _runs
+from outcry.storage.history import _runs, declared, pruning
 from tests.postgresql import on_both
 
 
@@ -106,7 +106,7 @@ def test_another_table_of_the_same_name_is_refused(opened, name):
     ("retention", "kept"), [("short", [5, 4, 2, 1]), ("forever", [5, 4, 3, 2, 1])]
 )
 def test_only_old_rows_that_are_final_are_pruned(opened, tip, monkeypatch, retention, kept):
-    monkeypatch.setattr(_pruning, "_PAGE_ROWS", 2)
+    monkeypatch.setattr(pruning, "_PAGE_ROWS", 2)
     sql = "UPDATE tips SET returned = 1 FROM incoming WHERE tips.token = incoming.token"
     updates = [Update(TipReturned, ("token",), sql)]
     table, by = declare(retention=retention, updates=updates, final_if="returned = 1")
@@ -152,7 +152,7 @@ def test_no_update_of_a_feature_scans_a_table(index, count):
     names = {table.name for table in feature_tables()}
     with index.history.database.writer.reading() as connection:
         for update in (update for table in feature_tables() for update in table.updates):
-            _, fields, sql = _declared._update(update)
+            _, fields, sql = declared._update(update)
             plan = execute_rows(connection, f"EXPLAIN QUERY PLAN {sql}", [fields] * count)
             steps = [step for *_, step in plan if names.intersection(step.split())]
             assert steps

@@ -10,9 +10,9 @@ from functools import lru_cache
 from itertools import count
 from typing import Any, Final, NamedTuple
 
-from outcry.storage.history._declared import DeclaredTables
 from outcry.storage.history._layout import DEFERRED, TABLES
 from outcry.storage.history.database import Values
+from outcry.storage.history.declared import DeclaredTables
 
 _STATEMENTS_CACHED_MAX: Final = 512
 TEXT_OID: Final = 25

@@ -9,7 +9,7 @@ import pytest
 from outcry.devnet.lab.simulation.disk import Disk
 from outcry.storage import BlockRow, ChainRecord, Index, OrderClosed, OrderRow, TradeRow, _steps
 from outcry.storage.faults import StorageUnusable
-from outcry.storage.history import _pruning, _runs, store
+from outcry.storage.history import _runs, pruning, store
 from outcry.storage.segments import files
 from tests.storage.chain_writer import NETWORK, account
 
@@ -22,7 +22,7 @@ def tiny(monkeypatch):
     monkeypatch.setattr(_runs, "RUN_ROWS", 3)
     monkeypatch.setattr(_runs, "MERGED_RUNS", 3)
     monkeypatch.setattr(_runs, "STEP_ENTRIES_MAX", 5)
-    monkeypatch.setattr(_pruning, "_PAGE_ROWS", 4)
+    monkeypatch.setattr(pruning, "_PAGE_ROWS", 4)
     monkeypatch.setattr(files, "SEGMENT_BYTES", 2_000)
     monkeypatch.setattr(_steps, "STEP_MS_MAX", 0)
     monkeypatch.setattr(_steps, "STEP_PAUSE_MS", 0)

@@ -3,7 +3,6 @@
 export * from "./actions.ts";
 export { formatUnits, Grid, parseUnits, type Reading, STEPS_MAX, type Units } from "./amounts.ts";
 export { Api } from "./api.ts";
-export { fillHorizon, historyNode } from "./archives.ts";
 export {
   authorization,
   authorizeMessage,
@@ -26,6 +25,7 @@ export {
 export { eventsOf } from "./features.ts";
 export { type Genesis, readGenesis } from "./genesis.ts";
 export { digest } from "./hashing.ts";
+export { fillHorizon, historyNode } from "./history/archives.ts";
 export type { Market, PerpetualMarket, SpotMarket } from "./markets.ts";
 export { Network } from "./network.ts";
 export { meaningsOf } from "./numerals.ts";

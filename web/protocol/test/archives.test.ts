@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayFollow } from "../src/archives.ts";
+import { mayFollow } from "../src/history/archives.ts";
 
 test("a remote node leads only to public names with HTTPS", () => {
   const node = "https://node.example";

@@ -13,7 +13,7 @@ from outcry.features.states.types.slots import Target
 from outcry.node.risk.past import Reading
 from outcry.node.tables import feature_tables
 from outcry.storage import BlockRow, ChainRecord, Index
-from outcry.storage.history import _pruning
+from outcry.storage.history import pruning
 from tests.all_features.readers import Recorder
 from tests.exchange.world import NETWORK, restored
 from tests.features.proven.rules.world import ALICE, BOB, TERMS, ProvenWorld
@@ -97,7 +97,7 @@ def test_a_second_revert_makes_earlier_fills_void_too(world):
 
 
 def test_pruning_keeps_open_orders_and_all_that_is_not_final(world, monkeypatch):
-    monkeypatch.setattr(_pruning, "_PAGE_ROWS", 2)
+    monkeypatch.setattr(pruning, "_PAGE_ROWS", 2)
     world.join()
     world.place(ALICE, Side.SELL)
     world.send(BOB, world.order(BOB, Side.BUY, 9), CancelProven(BOB, None))

@@ -16,7 +16,7 @@ from outcry.node.sync.snapshots.resync import STALLED_S
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, SIGNED_INTERVAL_MS
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX
 from outcry.storage.file_buffer import PAGE_BYTES
-from outcry.storage.history._pruning import ACCOUNT_DAYS_KEPT
+from outcry.storage.history.pruning import ACCOUNT_DAYS_KEPT
 from outcry.storage.index import INDEX_BYTES_MAX
 from outcry.storage.snapshots import SNAPSHOTS_KEPT_ITEMS
 from tests.test_tidy import ROOT

@@ -1,10 +1,10 @@
 // Finding one node that has all fills: the present one, or an archive that it lists.
 
-import { Api } from "./api.ts";
-import { nodeAddress } from "./endpoint.ts";
-import { isRefused, Refused } from "./refused.ts";
-import type { Blocks, Horizons, Status } from "./views.ts";
-import { pause } from "./waiting.ts";
+import { Api } from "../api.ts";
+import { nodeAddress } from "../endpoint.ts";
+import { isRefused, Refused } from "../refused.ts";
+import type { Blocks, Horizons, Status } from "../views.ts";
+import { pause } from "../waiting.ts";
 
 const ARCHIVES_MAX = 8; // further ones are not tried
 const CATCH_UP_MS = 2_000; // an archive that is still behind after this is not used
