@@ -38,6 +38,7 @@ KEPT_SLOTS_ITEMS: Mapping[str, int] = {
     "report": 4_096,
     "block": 1_536,  # more than wait for execution, and for the next pruning
     "checkpoint": 4_096,
+    ROLLUP_KIND: 65_536,  # 45 days at one a minute
     "set": 16,
     "handover": 4,
     "epoch": 4,

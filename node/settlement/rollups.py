@@ -26,7 +26,7 @@ from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Accusation, SignedRollup
 from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.agreement.flush import ROLLUP_KIND
+from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS, ROLLUP_KIND
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.view import JournalAccess
 from outcry.node.reading import read
@@ -145,6 +145,7 @@ class Rollups:
         self._index = index
         self._network = network
         self._journal: JournalAccess | None = None
+        self._closed = 0  # the journal may have closed the slots up to this number
         self._keys: dict[bytes, bls.AnchorKey] = {}
         self._pending: dict[int, PendingRollup] = {}
         self._done: dict[int, PendingRollup] = {}  # the last ones: somebody may sign others yet
@@ -182,6 +183,7 @@ class Rollups:
             self._highest, self._next_signers = row.number, self._named_by(row)
         await self._load(0)
         own = {} if journal is None else await trio.to_thread.run_sync(journal.read, ROLLUP_KIND)
+        self._closed = int.from_bytes(max(own, default=b"")) - KEPT_SLOTS_ITEMS[ROLLUP_KIND]
         for wire in own.values():
             signed = codec.decode(RollupSignature, wire, bytes_max=ROLLUP_SIGNATURE_BYTES_MAX)
             item = self._pending.get(signed.number)
@@ -351,7 +353,7 @@ class Rollups:
         item.is_considered = True
         found = (place for place, (key, _) in enumerate(item.signers) if key in self._keys)
         place, journal = next(found, None), self._journal
-        if place is None or journal is None:
+        if place is None or journal is None or item.row.number <= self._closed:
             return
         key, number = self._keys[item.signers[place][0]], item.row.number
         if await self._has_signed_another(item, place):

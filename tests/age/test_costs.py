@@ -4,7 +4,7 @@ import pytest
 
 from outcry.consensus import Replica
 from outcry.exchange import Exchange
-from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS, ROLLUP_KIND
+from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS
 from outcry.node.sync.snapshots.joining import Joining
 from tests.age import counting
 from tests.age.network import open_network
@@ -19,9 +19,8 @@ SLACK = {"SQL steps": 50, "lines": 50, "bytes written": 1 << 16}  # SQLite write
 # A bounded window of history is full only after hours or days, so the test shrinks each one.
 CONSTANTS = {
     "node.agreement.flush.JOURNAL_PRUNE_WRITES": 1,
-    # A real journal keeps all signatures of rollup blocks, which is a known cost of age.
     "node.agreement.flush.KEPT_SLOTS_ITEMS": {
-        **dict.fromkeys([*KEPT_SLOTS_ITEMS, ROLLUP_KIND], 3),
+        **dict.fromkeys(KEPT_SLOTS_ITEMS, 3),
         "block": 12,
         "report": 32,
         "vote": 32,

@@ -5,6 +5,7 @@ import itertools
 import pytest
 import trio
 
+from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS, ROLLUP_KIND
 from outcry.node.keys import create_keys
 from outcry.node.settlement import rollups as module
 from outcry.node.sync.wire import SIGNED_ROLLUPS_ITEMS_MAX, RollupSignature
@@ -128,6 +129,25 @@ async def test_a_restart_knows_its_signatures_and_signs_nothing_else(open_house)
         list[RollupSignature], await again.rollups._answer("", codec.encode([1])), bytes_max=999
     )
     assert codec.encode(held) == wire
+
+
+async def test_a_block_whose_slot_the_journal_has_closed_is_not_signed_again(
+    open_house, monkeypatch
+):
+    monkeypatch.setitem(KEPT_SLOTS_ITEMS, ROLLUP_KIND, 1)
+    house = open_house()
+    await house.start()
+    house.record(5, rollup(1, 5))
+    house.record(6, rollup(2, 6))
+    house.checkpoint(6)
+    await house.rollups.step()
+    assert house.journal.prune(ROLLUP_KIND, 1) == 1
+    again = open_house()
+    await again.start()
+    again.record(7, rollup(3, 7))
+    again.checkpoint(7)
+    await again.rollups.step()
+    assert again.signed == [3]
 
 
 class Killed(Exception):
