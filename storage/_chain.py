@@ -102,8 +102,7 @@ def prune_heights(
     """
     delete = """DELETE FROM heights WHERE height < min(?, (SELECT min(height) FROM heights) + ?)
         RETURNING height, block, batch"""
-    page: list[Any]
-    while page := connection.execute(delete, (below, _PAGE_HEIGHTS)).fetchall():
+    while page := list[Any](connection.execute(delete, (below, _PAGE_HEIGHTS))):
         freed, end = Freed(rows=len(page)), max(page)[0] + 1
         if segments is not None:
             connection.execute("DELETE FROM earlier_ids WHERE height < ?", (end,))

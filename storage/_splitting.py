@@ -227,8 +227,7 @@ class IndexMigration:
     def _delete_copied(self, connection: apsw.Connection) -> None:
         total, done, height = _count(connection, "heights"), 0, -1
         select = "SELECT height, block, batch FROM heights WHERE height > ? ORDER BY height LIMIT ?"
-        page: list[Any]
-        while page := connection.execute(select, (height, _PAGE_HEIGHTS)).fetchall():
+        while page := list[Any](connection.execute(select, (height, _PAGE_HEIGHTS))):
             self._advance("blocks", done, total)
             with self._writer.transaction(is_flushed=False):
                 for cid in (cid for row in page for cid in row[1:]):

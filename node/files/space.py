@@ -19,7 +19,7 @@ RESERVE_BYTES_MAX: Final = 10 * 10**9  # of that share: a large disk needs no mo
 RESERVE_SNAPSHOTS: Final = 5  # fit into any reserve; writing one of each kind takes room for four
 LOW_SHARE: Final = 0.4  # of the reserve; with less free space the operator is warned
 HEADROOM_SHARE: Final = 0.02  # of the reserve is freed in advance, so that rounds are few
-HISTORY_SHARE_MIN: Final = 0.2  # of the reserve; pruning a smaller history would gain too little
+SPARED_SHARE: Final = 0.2  # of the reserve; pruning a smaller history would gain too little
 _PENDING_BYTES: Final = 2 * PENDING_BYTES_MAX  # wait in the logs of the index and the history
 
 
@@ -71,7 +71,7 @@ class DiskSpace:
 
         It always leaves as much free as it takes.
         """
-        share = int(HISTORY_SHARE_MIN * self.reserve_bytes)
+        share = int(SPARED_SHARE * self.reserve_bytes)
         return min(share, (self.free_bytes + index.history_bytes) // 2)
 
 

@@ -28,9 +28,7 @@ from outcry.storage.tables import Table
 NO_HEIGHT: Final = -1  # of a history without blocks
 HISTORY_SUFFIX: Final = "-history"  # of the file, after the name of the index
 CACHE_KB: Final = 16_384  # of pages that the writer keeps in memory
-NEW_RUNS_MAX: Final = (
-    16  # of one index in the transaction of new rows; the rest waits for `compact`
-)
+NEW_RUNS_MAX: Final = 16  # of one index, together with new rows; the rest waits for `compact`
 
 Values: TypeAlias = Sequence[Any] | Mapping[str, Any]
 

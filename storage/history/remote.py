@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 from threading import Thread
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 import structlog
 
@@ -21,6 +21,8 @@ WAIT_S_MAX: Final = 30  # for the indexer, unless a running node sets less
 REPLICA_POLL_S: Final = 0.025  # the pause after a step that has found no new height
 
 log = structlog.get_logger(__name__)
+
+T = TypeVar("T")
 
 
 def connect(index_path: Path, tables: Sequence[Table[Any]], url: DatabaseUrl) -> HistoryDatabase:
@@ -52,7 +54,7 @@ class RemoteHistory(History):
     def secure(self, height: int) -> None:
         self._use(height, self.database.flush)
 
-    def _use(self, height: int | None, work: Callable[[int], Any]) -> Any:
+    def _use(self, height: int | None, work: Callable[[int], T]) -> T:
         self._wait_for(wanted := self._wanted(height))
         try:
             return work(wanted)

@@ -27,7 +27,7 @@ async def read_directory(call: Call[Nothing, Nothing]) -> DirectoryView:
 
 
 async def read_horizons(call: Call[Nothing, Nothing]) -> Horizons:
-    """Errors: `HistoryBehind`."""
+    """Tell how far back each kind of history goes. Errors: `HistoryBehind`."""
     read, index = call.services.read, call.node.index
     with reading_history():
         return Horizons(

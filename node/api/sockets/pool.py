@@ -141,7 +141,8 @@ class StreamWorkers:
                 try:
                     await self._supervise(worker)
                 finally:
-                    with trio.move_on_after(STOP_S_MAX, shield=True):
+                    with trio.move_on_after(STOP_S_MAX) as stopping:
+                        stopping.shield = True
                         await worker.channel.finish()
 
     async def _supervise(self, worker: Worker) -> None:

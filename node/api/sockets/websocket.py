@@ -93,7 +93,7 @@ class WebSocket:
         """Close this process' descriptor of the socket, and free what the stream holds."""
         self.writer.abort()
         self._body.release()
-        trio.lowlevel.notify_closing(self.socket)
+        trio.lowlevel.notify_closing(self.socket.fileno())
         self.socket.close()
 
     async def read(self) -> None:
@@ -113,7 +113,7 @@ class WebSocket:
         silent_s = trio.current_time() + SILENT_TIMEOUT_S
         while trio.current_time() < silent_s:
             with trio.move_on_at(min(silent_s, self._run_timers())) as waiting:
-                await trio.lowlevel.wait_readable(self.socket)
+                await trio.lowlevel.wait_readable(self.socket.fileno())
             if waiting.cancelled_caught:
                 continue
             await self._context.turns.wait(self.setup.client)

@@ -159,6 +159,6 @@ class Writer:
             try:
                 data = data[self._socket.send(data) :]
             except BlockingIOError:
-                await trio.lowlevel.wait_writable(self._socket)
+                await trio.lowlevel.wait_writable(self._socket.fileno())
             else:
                 await trio.lowlevel.checkpoint()

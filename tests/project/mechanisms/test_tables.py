@@ -18,6 +18,7 @@ CORE_TABLES = """
     once opened_by opening_balances order_details orders own_withdrawals owner pin_totals pins
     private_fees private_trades rejections repeated rollups rooms totals trades transactions
     unsettled withdrawals
+    copying definitions dropped_runs earlier_ids horizons locations progress runs segments times
 """
 
 

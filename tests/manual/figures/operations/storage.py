@@ -44,7 +44,7 @@ FIGURES = [
     f"{space.RESERVE_SNAPSHOTS} times the largest snapshot",
     f"older than {retention.RECENT_DAYS} days",
     f"down to {retention.PEERS_SHARE:.0%} of the space",
-    f"less than {space.HISTORY_SHARE_MIN:.0%} of the reserve's size",
+    f"less than {space.SPARED_SHARE:.0%} of the reserve's size",
     f"frees at most {retention.UNSPLIT_FREE_SHARE:.0%} of the file",
     f"less than {space.LOW_SHARE:.0%} of the reserve is free",
     f"less than {_SHARES[RESERVE_SPARE_SHARE]} of the reserve",
