@@ -189,6 +189,8 @@ def read_rows(data: bytes, at: int, height: int) -> tuple[StoredRows, int]:
 def read_entry(data: bytes, at: int, height: int) -> tuple[StoredRows, Entry]:
     """Return the entry of `height` that begins at `at`. Errors: `EntryDamaged`."""
     rows, end = read_rows(data, at, height)
+    if rows.is_partial:
+        raise EntryDamaged
     parts = [data[at:end]]
     for is_there, wanted in (rows.has_block, rows.block.block), (rows.has_batch, rows.block.batch):
         at = end

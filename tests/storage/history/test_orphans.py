@@ -4,6 +4,7 @@ import pytest
 
 from outcry.storage import Index
 from outcry.storage.segments import files
+from tests.storage.test_verification import damage
 
 
 @pytest.fixture
@@ -52,3 +53,14 @@ def test_segments_after_a_gap_are_set_aside_and_no_trade_is_indexed_twice(path, 
     assert record()[0] == 2
     assert [int(one.stem) for one in path.parent.glob("history-before-reset-1/*")] == [4]
     assert record(3, 4) == newest
+
+
+def test_an_older_copy_takes_no_block_whose_rows_were_lost(path, network, record):
+    record(1)
+    backup, newest = path.read_bytes(), record(2, 3)
+    with Index.open(path, network) as index:
+        damage(index, 3, "rows")
+        index.mend_ids(index.block(3), [])
+    path.write_bytes(backup)
+    assert record()[0] == 2
+    assert record(3) == newest
