@@ -147,7 +147,8 @@ class Writer:
                             self._connection.execute("ROLLBACK")
                         raise
             except StorageUnusable as fault:
-                self._broken = fault
+                if not isinstance(fault.__cause__, apsw.BusyError):  # then no write has failed
+                    self._broken = fault
                 raise
 
     def _flush_from_now_on(self, is_flushing: bool) -> None:

@@ -166,9 +166,10 @@ def stored_wires(
         if row.height != place or bytes_max <= 0:
             break
         wire = index.blocks.get(row.batch if batches else row.block)
-        if wire is not None:
-            found.append(wire)
-            bytes_max -= len(wire)
+        if wire is None:
+            break
+        found.append(wire)
+        bytes_max -= len(wire)
     return found
 
 

@@ -1,10 +1,13 @@
 """The history follows the segments, and no query misses a recorded block."""
 
+from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
 
+import apsw
 import pytest
 
+from outcry.node.execution.recording import stored_wires
 from outcry.storage import ArchiveReader, Index, RejectionRow, TransactionStatus
 from outcry.storage.faults import HistoryBehind, HistoryMismatch, StorageUnusable
 from outcry.storage.history import recent
@@ -109,3 +112,29 @@ def test_segments_are_car_files_that_go_whole_once_indexed(index, record_of, mon
     list(index.prune_blocks(4))
     assert sorted(index.segments.folder.iterdir()) == [*map(index.segments.path, (3, 5))]
     assert len(index.trades(0, 100)) == 60
+
+
+def test_the_indexer_goes_on_after_another_program_has_locked_the_history(
+    tmp_path, network, record_of, monkeypatch
+):
+    monkeypatch.setattr("outcry.storage._database.BUSY_MS_MAX", 1)
+    with Index.open(tmp_path / "index.db", network) as index:
+        index.record_block(record_of(1))
+        with closing(apsw.Connection(str(index.history.file.writer.path))) as other:
+            other.execute("BEGIN IMMEDIATE")
+            with pytest.raises(StorageUnusable):
+                index.history.index()
+        assert index.trades(0, 100) == record_of(1).trades[::-1]
+
+
+def test_blocks_that_are_pruned_during_a_read_leave_no_gap(index, record_of, monkeypatch):
+    index.record_executed([record_of(height) for height in (1, 2, 3)])
+    get = index.blocks.get
+
+    def get_and_prune(cid):
+        found = get(cid)
+        list(index.prune_blocks(3))
+        return found
+
+    monkeypatch.setattr(index.blocks, "get", get_and_prune)
+    assert stored_wires(index, 1, 3, batches=False) == [record_of(1).blocks[1][1]]
