@@ -111,6 +111,12 @@ class Changes:
             )
             _note(connection, [change.cid for change in put_off])
 
+    def note_mended(self, cid: bytes) -> None:
+        """Note a block that was written again in its segment, where no trigger sees it."""
+        if self.keeper is not None:
+            with self._writer.transaction() as connection:
+                _note(connection, [cid])
+
     def waiting(self) -> int:
         """How long the list is; as long as nobody is followed, how many blocks there are."""
         with self._readers.reading() as connection:

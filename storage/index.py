@@ -15,10 +15,12 @@ blocks say; who loses it builds it again from peers.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
 from typing import Any, Final, Self
+
+import structlog
 
 from outcry.primitives.runtime.locking import Lock
 from outcry.storage._carrying import carry_candles, carry_over
@@ -39,11 +41,13 @@ from outcry.storage._versions import Progress, establish, silent, version_of
 from outcry.storage.blockstore import SqliteBlockstore, release_block, verify_blocks, write_blocks
 from outcry.storage.changes import Changes
 from outcry.storage.faults import (
+    HistoryMismatch,
     IndexContradiction,
     IndexDamaged,
     IndexInUse,
     IndexMismatch,
     RowsLost,
+    SegmentDamaged,
 )
 from outcry.storage.history.database import SqliteHistory
 from outcry.storage.history.declared import DeclaredTables
@@ -64,6 +68,8 @@ INDEX_BYTES_MAX: Final = FILE_BYTES_MAX
 PENDING_BYTES_MAX: Final = LOG_KEPT_BYTES_MAX  # of new pages wait in the log before the file grows
 MENDED_MARK: Final = "segments.mended"  # a height up to which the offset table is durable
 CACHE_KB: Final = 16_384  # of pages that the writer keeps in memory
+
+log = structlog.get_logger(__name__)
 
 
 class Index(IndexView, HistoryQueries):
@@ -239,6 +245,7 @@ class Index(IndexView, HistoryQueries):
         verify_blocks([(cid, data)])
         with self._writer.reading() as connection:
             self.segments.mend(connection, cid, data)
+        self.changes.note_mended(cid)
 
     def mend_ids(self, row: BlockRow, ids: Sequence[bytes]) -> None:
         """If the rows of a height are damaged, replace them by the `ids` of its transactions."""
@@ -356,17 +363,24 @@ class Index(IndexView, HistoryQueries):
     def carry_over(self, old: "Index") -> None:
         """Copy the pins, chat messages and candles of `old` into this new index.
 
-        If this is interrupted, repeat it before the index is used.
+        If this is interrupted, repeat it before the index is used. The candles of a damaged
+        history are left out.
         Errors: `DiskFull`, `StorageUnusable`, `IndexDamaged`.
         """
         with old._writer.reading() as source:
             for _ in in_steps(self._writer, lambda target: carry_over(source, target)):
                 pass
-        if old.history.url is not None:  # the candles stay there
-            self.history.current()  # creates the file that replaces an outdated one of `old`
-            return
-        old.history.current()
-        with old.history.file.writer.reading() as source:
+        self.history.current()  # creates the file that replaces that of `old`
+        if old.history.url is None:  # otherwise the candles stay in their database
+            try:
+                self._carry_candles(old.history)
+            except (HistoryMismatch, IndexDamaged) as fault:
+                log.warning("candles_not_copied", code=fault.code)
+
+    def _carry_candles(self, old: History) -> None:
+        with suppress(SegmentDamaged, IndexContradiction):  # the earlier candles are still right
+            old.current()
+        with old.file.writer.reading() as source:
             for _ in self.history.in_steps(lambda target: carry_candles(source, target)):
                 pass
 

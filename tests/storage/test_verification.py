@@ -159,3 +159,12 @@ def test_only_the_right_index_is_read(tmp_path, network, change):
     change("PRAGMA application_id = 1")
     with pytest.raises(IndexDamaged):
         IndexView.open(tmp_path / "index.db", network)
+
+
+def test_a_mirror_hears_of_a_block_that_was_mended(index, record_of):
+    index.record_block(record := record_of(1))
+    damage(index, 1, "batch")
+    list(index.changes.follow("mirror"))
+    index.changes.done(index.changes.first(9))
+    index.mend_block(*record.blocks[0])
+    assert [change.cid for change in index.changes.first(9)] == [record.block.batch]

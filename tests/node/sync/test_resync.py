@@ -20,6 +20,7 @@ from outcry.storage import ChainRecord, ChatRow, Index, SnapshotFolder, TradeRow
 from outcry.storage.faults import IndexInUse
 from tests.node import test_joining
 from tests.node.snapshot_world import Wires, follow, serve
+from tests.storage.test_verification import damage
 
 world = test_joining.world
 STUCK_AT = 2
@@ -223,3 +224,25 @@ async def test_peers_that_claim_blocks_and_send_none_only_delay_the_snapshot(wor
     stuck = resync(world, stuck_node(world), peers(world, having=2))
     results = [await stuck.attempt(STUCK_AT) for _ in range(STALLS_BELIEVED + 1)]
     assert results == [False] * STALLS_BELIEVED + [True]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("broken", ["segment", "history", "no history"])
+async def test_a_failing_history_does_not_keep_a_node_from_its_snapshot(world, broken):
+    node = stuck_node(world)
+    path, history = node.config.index_path, node.data / "index.db-history"
+    with Index.open(path, world.network, tables=feature_tables()) as index:
+        if broken == "segment":
+            damage(index, STUCK_AT, "rows")
+        else:
+            list(index.prune_blocks(STUCK_AT))
+    if broken == "history":
+        history.write_bytes(b"damaged" * 1_000)
+    elif broken == "no history":
+        history.unlink()
+    assert await attempt(world, node, peers(world))
+    finish_resync(node.config, world.network)
+    with Index.open(path, world.network, tables=feature_tables()) as index:
+        assert index.newest().height == world.snapshot.manifest.height
+        assert index.chat(SAID.room) == [SAID]
+        assert index.trades(0, 9) == []
