@@ -138,14 +138,13 @@ def prune(
     """
     settings, file, network = _place(config)
     from outcry.node.files.retention import prune_history, removable_heights
+    from outcry.node.sync.snapshots.resync import require_index
     from outcry.node.sync.snapshots.starting import oldest_intact_height
     from outcry.node.tables import feature_tables
     from outcry.storage import Freed, Index, SnapshotFolder
-    from outcry.storage.faults import IndexMissing
 
     keep = _limit(settings.storage.keep if keep is None else keep)
-    if not file.exists():
-        raise IndexMissing(file)
+    require_index(settings, network)
     with closing(
         Index.open_for_pruning(file, network, feature_tables(), settings.history_url)
     ) as index:
@@ -403,12 +402,11 @@ def _view(path: Path) -> "Iterator[tuple[Config, IndexView]]":
 def _index(path: Path) -> "Iterator[Index]":
     """The node's index for this command alone. Errors: likewise, and `IndexInUse`."""
     settings, file, network = _place(path)
+    from outcry.node.sync.snapshots.resync import require_index
     from outcry.node.tables import feature_tables
     from outcry.storage import Index
-    from outcry.storage.faults import IndexMissing
 
-    if not file.exists():
-        raise IndexMissing(file)
+    require_index(settings, network)
     index = Index.open(
         file,
         network,

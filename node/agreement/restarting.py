@@ -30,6 +30,7 @@ from outcry.node.opening import JOURNAL_BYTES_MAX, JOURNAL_NAME
 from outcry.node.settlement.anchor import open_chain
 from outcry.node.signing.remote import RemoteSigner
 from outcry.node.sync.snapshots.contents import epoch_starts
+from outcry.node.sync.snapshots.resync import require_index
 from outcry.node.sync.snapshots.starting import repair_position
 from outcry.node.tables import feature_tables
 from outcry.primitives import codec
@@ -38,7 +39,7 @@ from outcry.primitives.text.text_files import decoded
 from outcry.settlement import VaultRollup
 from outcry.settlement.faults import ChainContradiction
 from outcry.storage import Index, Journal, SnapshotFolder
-from outcry.storage.faults import IndexMissing, StorageUnusable
+from outcry.storage.faults import StorageUnusable
 
 FILE_BYTES_MAX: Final = 2 * HANDOVER_BYTES_MAX + 64  # of hex digits and spaces; more: E354
 LISTED_ITEMS_MAX: Final = 100_000  # envelopes in one list of a loss; later ones are left out
@@ -154,8 +155,7 @@ def open_stopped(
     Errors: `IndexMissing`, those of `StoppedNode`, and others of storage, also if the node runs.
     """
     data, network = config.path(config.node.data), genesis.network_id()
-    if not config.index_path.exists():
-        raise IndexMissing(config.index_path)
+    require_index(config, network)
     with ExitStack() as stack:
         index = Index.open(
             config.index_path,

@@ -36,7 +36,7 @@ from outcry.node.tables import feature_tables
 from outcry.primitives.runtime.durable import sync_directory
 from outcry.primitives.runtime.locking import FileLock
 from outcry.storage import Index, SnapshotFolder
-from outcry.storage.faults import IndexInUse, StorageUnusable, disk_fault
+from outcry.storage.faults import IndexInUse, IndexMissing, StorageUnusable, disk_fault
 from outcry.storage.history.database import HISTORY_SUFFIX
 from outcry.storage.segments.files import SEGMENTS_SUFFIX
 
@@ -157,6 +157,17 @@ def finish_resync(config: Config, network: bytes) -> None:
                 lock.release()
         except OSError as error:
             raise disk_fault(ready, error) from error
+
+
+def require_index(config: Config, network: bytes) -> None:
+    """Make a stopped node's index ready for a command that writes to it.
+
+    An interrupted resync may have exchanged only some of its files.
+    Errors: `IndexMissing`, and those of `finish_resync`.
+    """
+    finish_resync(config, network)
+    if not config.index_path.exists():
+        raise IndexMissing(config.index_path)
 
 
 def _copy_local_data(ready: Path, config: Config, network: bytes) -> None:

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from outcry.node.config import Config, EvmSection, NodeSection, StorageSection
 from outcry.node.faults import HistoryPruned
 from outcry.node.sync.snapshots.history import history_up_to
-from outcry.node.sync.snapshots.resync import STALLS_BELIEVED, Resync, finish_resync
+from outcry.node.sync.snapshots.resync import STALLS_BELIEVED, Resync, finish_resync, require_index
 from outcry.node.sync.snapshots.starting import newest_state
 from outcry.node.sync.wire import PROTOCOL_CHAIN, PROTOCOL_SETS
 from outcry.node.tables import feature_tables
@@ -204,7 +204,7 @@ async def test_a_node_that_is_killed_at_any_step_finishes_after_its_next_start(w
             if not list(node.data.glob("resync.*")):
                 assert_unchanged(world, node)
                 assert await attempt(world, node, wires)
-            finish_resync(node.config, world.network)
+            require_index(node.config, world.network)
         assert_resynced(world, node)
     assert last >= 9
 
