@@ -74,7 +74,7 @@ class Soak:
         ):
             orders = await self._fund_orders(http)
             await self._start_bots(nursery)
-            markets = [market.symbol for market in await trader.markets()] + trader.symbols()
+            markets = trader.symbols() + trader.perpetuals.symbols()
             for market in [QUIET_MARKET] * LOCAL_SUBSCRIBERS_MAX + sorted(set(markets)):
                 nursery.start_soon(users.subscribe, self._validator.api, market, self._told[market])
             customer = users.Customer(
