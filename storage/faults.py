@@ -214,7 +214,7 @@ class MigrationRefused(StorageFault, code="E632"):
 
 
 class TableMismatch(StorageFault, code="E636"):
-    """A table in `index.db` differs from the one that a feature declares under the same name."""
+    """A table of the history differs from the one that a feature declares under the same name."""
 
     def __init__(self, path: Path, name: str) -> None:
         super().__init__(

@@ -92,6 +92,7 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
         "history": f"{history}; keeps {settings.storage.keep}",
         **({} if extent is None else {"orders": f"from height {extent.short}"}),
         **({} if extent is None else {"fills": f"from height {extent.long}"}),
+        **({"fills": f"in PostgreSQL: {url}"} if (url := settings.history_url) else {}),
         "size": _sizes(found),
         "disk": f"{size_text(disk.free_bytes)} free; the reserve is {size_text(reserve)}",
         "blocks": f"{found.blocks.blocks:,} with {size_text(found.blocks.bytes)}",

@@ -7,7 +7,9 @@ network and horizon before it is used. It gets connections of its own, and so no
 import re
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager, suppress
+from datetime import UTC, datetime
 from ipaddress import ip_address
+from math import ceil
 from typing import Final
 
 import httpx
@@ -15,7 +17,7 @@ import trio
 
 from outcry.answers.blocks import Blocks
 from outcry.answers.history import Horizons, HorizonView
-from outcry.client.faults import ClientFault, HistoryIncomplete, RefusedByNode
+from outcry.client.faults import ClientFault, HistoryIncomplete, NodeUnreachable, RefusedByNode
 from outcry.client.genesis import verified_genesis
 from outcry.client.transport.http import Nodes
 from outcry.client.views import Status
@@ -25,6 +27,7 @@ from outcry.primitives.runtime.hosts import is_public
 ARCHIVES_MAX: Final = 8  # of one node's list are tried
 CHECK_S_MAX: Final = 15.0  # for an archive to answer and to catch up; then the next one is tried
 CATCH_UP_PAUSE_S: Final = 0.25
+_YEAR_9999_S: Final = 253_370_764_800  # a node may claim any time
 _NO_ROUTE: Final = "E404"
 _LOOPBACK: Final = frozenset({"127.0.0.1", "::1", "localhost"})
 _PLAIN_URL: Final = re.compile(r"https?://[\w.:\[\]-]{1,200}(/[\w.~/-]{0,200})?", re.ASCII)
@@ -107,7 +110,7 @@ async def _find(given: Nodes, network: bytes, covers: Covers) -> str:
         elif covers(found):
             return endpoint
         else:
-            reasons[endpoint] = "does not go back far enough"
+            reasons[endpoint] = f"does not go back far enough: {_fills_since(found)}"
             if not listed_by:
                 candidates += [(archive, endpoint) for archive in found.archives[:ARCHIVES_MAX]]
     raise HistoryIncomplete([f"{_name(url, given)} {why}" for url, why in reasons.items()])
@@ -124,9 +127,17 @@ async def _examine(endpoint: str, listed_by: str, network: bytes, height: int) -
                 while (found := await read_horizons(nodes)).height < height:
                     await trio.sleep(CATCH_UP_PAUSE_S)
                 return found
+        except NodeUnreachable:
+            return "does not serve its history now, so try again later"
         except ClientFault as fault:
             return f"fails with {fault.code}"
     return "is behind or does not answer"
+
+
+def _fills_since(found: Horizons) -> str:
+    seconds = min(ceil(found.fills.time_ms / 1_000), _YEAR_9999_S)
+    since = f"{datetime.fromtimestamp(seconds, UTC):%Y-%m-%dT%H:%M:%SZ}" if seconds else "genesis"
+    return f"it has all fills since {since}"
 
 
 def _name(url: str, given: Nodes) -> str:

@@ -91,6 +91,7 @@ class IndexerService:
         self._network = network
         self._is_busy = trio.Event()
         self._failures = 0
+        self._is_failing = False
 
     async def run(self) -> None:
         """Follow the recorded blocks until cancelled."""
@@ -101,7 +102,7 @@ class IndexerService:
                 try:
                     await self._follow()
                 except (StorageFault, QueriesBusy, QueryTooSlow) as fault:
-                    self._failures += 1
+                    self._failures, self._is_failing = self._failures + 1, True
                     log.error("indexer_failed", code=fault.code, reason=fault.sentence)
                 await trio.sleep(RETRY_PAUSE_S)
 
@@ -122,8 +123,11 @@ class IndexerService:
                     compacted_at = history.height
             if history.height < goal:
                 self._is_busy.set()
-            else:
-                await next_tick(COMMIT_INTERVAL_S)
+                continue
+            if self._is_failing:
+                self._is_failing = False
+                log.info("indexer_caught_up", height=history.height)
+            await next_tick(COMMIT_INTERVAL_S)
 
     async def _keep_worker(self) -> None:
         while True:
