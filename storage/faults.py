@@ -325,7 +325,7 @@ class HistoryMismatch(StorageFault, code="E604"):
 
 
 class HistoryUnusable(StorageFault, code="E637"):
-    """The node cannot use the PostgreSQL database of its history. Trading is not affected."""
+    """The node cannot use the PostgreSQL database of its history, but goes on trading."""
 
     def __init__(self, database: str, why: str) -> None:
         self.why = why

@@ -181,6 +181,7 @@ BOUNDS = [
     (MISSES_ITEMS_MAX, "DutyView.missed"),
 ]
 FIXED = """DirectoryView.nodes ChainView.endpoints VaultView.abi Errors.errors ProofView.path
+    Horizons.archives
     IceServers.servers IceServer.urls LockProofView.path
     RiskView.days PerpetualView.tiers OracleView.sources ValidatorView.unbonding ScoreView.duties
     ShopView.listings PurchaseView.reviews PurchasePartyView.steps"""
