@@ -90,7 +90,7 @@ MUTANTS = [
         "A block of the chain goes with its segment although a pin needs it.",
         "own",
         leave_pinned_blocks_in_segments,
-        Kept(seed=3),
+        Kept(),
         "kept-exactly",
     ),
 ]
