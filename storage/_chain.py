@@ -39,7 +39,8 @@ _INSERT_ROOM: Final = """
 INSERT INTO rooms(room, height, time_ms, since_ms, owner, slow_ms, keep_hours, moderators) {rows}
 """  # a row's last field is known only when reading
 _INCOMPLETE: Final = """
-SELECT height FROM locations WHERE height < ? AND batch_at IN (block_at, end_at)
+SELECT block, batch FROM locations JOIN heights USING(height)
+WHERE height < ? AND batch_at IN (block_at, end_at)
 """  # their block or batch is in the table of blocks, if anywhere
 
 
@@ -99,14 +100,16 @@ def prune_heights(
     """Remove the heights before `below`, as work for `storage._steps`.
 
     An index of an earlier release has no `segments`, and keeps its chain in the table of blocks.
+    Otherwise no row is read: each would wait for the GIL while blocks wait for this transaction.
     """
-    delete = """DELETE FROM heights WHERE height < min(?, (SELECT min(height) FROM heights) + ?)
-        RETURNING height, block, batch"""
-    while page := list[Any](connection.execute(delete, (below, _PAGE_HEIGHTS))):
-        freed, end = Freed(rows=len(page)), max(page)[0] + 1
+    oldest = "SELECT min(height) FROM heights WHERE height < ?"
+    in_table = _INCOMPLETE if segments else "SELECT block, batch FROM heights WHERE height < ?"
+    while (first := connection.execute(oldest, (below,)).get) is not None:
+        end = min(below, first + _PAGE_HEIGHTS)
+        rows: list[Any] = connection.execute(in_table, (end,)).fetchall()
+        connection.execute("DELETE FROM heights WHERE height < ?", (end,))
+        freed = Freed(rows=connection.changes())
         if segments is not None:
             connection.execute("DELETE FROM earlier_ids WHERE height < ?", (end,))
-            lacking = {height for (height,) in connection.execute(_INCOMPLETE, (end,))}
-            page = [row for row in page if row[0] in lacking]
             freed += segments.forget(connection, end)
-        yield sum((release_block(connection, cid) for row in page for cid in row[1:]), freed)
+        yield sum((release_block(connection, cid) for row in rows for cid in row), freed)

@@ -18,7 +18,7 @@ from outcry.storage.history.store import History
 from outcry.storage.tables import Retention
 
 COMPACTION_STEPS_MAX: Final = 64  # after a slice is pruned; the indexer takes further ones
-_RELEASED_PAGES: Final = 256  # by one statement
+_RELEASED_PAGES: Final = 32  # by one statement, which waits for the GIL after each of them
 
 
 class HistoryExtent(NamedTuple):

@@ -187,7 +187,8 @@ class Segments:
             size = sum(varint.decode(part, 0)[0] - CID_BYTES for part in entry[1:] if part)
             locations.append(Location(height, tail.segment, rows_at, block_at, batch_at, end, size))
         execute_rows(connection, "INSERT OR FAIL INTO locations {rows}", locations)
-        _count(connection, locations, 1)
+        blocks, size = sum(one.blocks for one in locations), sum(one.bytes for one in locations)
+        connection.execute(_ADD_TO_TOTALS, (blocks, size, end - tail.offset))
         is_new = tail.height == tail.segment
         with self._writing(tail.segment, is_new=is_new) as file:
             if is_new:
@@ -267,8 +268,13 @@ class Segments:
 
     def forget(self, connection: apsw.Connection, below: int) -> Freed:
         """Remove the heights before `below` from the offset table."""
-        rows = connection.execute("DELETE FROM locations WHERE height < ? RETURNING *", (below,))
-        return _count(connection, list(map(Location._make, rows)), -1)
+        select = """SELECT coalesce(sum((block_at < batch_at) + (batch_at < end_at)), 0),
+            coalesce(sum(bytes), 0), coalesce(sum(end_at - rows_at), 0)
+            FROM locations WHERE height < ?"""
+        blocks, size, stored = connection.execute(select, (below,)).get
+        connection.execute("DELETE FROM locations WHERE height < ?", (below,))
+        connection.execute(_ADD_TO_TOTALS, (-blocks, -size, -stored))
+        return Freed(blocks=blocks, bytes=size)
 
     def remove_unused(self, connection: apsw.Connection) -> Iterator[Freed]:
         """Delete the files whose heights were all forgotten in a flushed transaction."""
@@ -344,14 +350,6 @@ def _are_rows(data: bytes, row: BlockRow, file_header: bytes | None) -> bool:
 def _tail(connection: apsw.Connection) -> _Tail | None:
     row: Any = connection.execute(_TAIL).get
     return None if row is None else _Tail(*row)
-
-
-def _count(connection: apsw.Connection, locations: Sequence[Location], sign: int) -> Freed:
-    """Add entries to the totals, or subtract them; return the number and size of their blocks."""
-    blocks, size = sum(one.blocks for one in locations), sum(one.bytes for one in locations)
-    stored = sum(one.end_at - one.rows_at for one in locations)
-    connection.execute(_ADD_TO_TOTALS, (sign * blocks, sign * size, sign * stored))
-    return Freed(blocks=blocks, bytes=size)
 
 
 @contextmanager

@@ -138,3 +138,11 @@ def test_blocks_that_are_pruned_during_a_read_leave_no_gap(index, record_of, mon
 
     monkeypatch.setattr(index.blocks, "get", get_and_prune)
     assert stored_wires(index, 1, 3, batches=False) == [record_of(1).blocks[1][1]]
+
+
+def test_pruning_reads_no_row_for_each_block_while_it_holds_the_writer(index, record_of):
+    index.record_executed([record_of(height) for height in range(1, 41)])
+    rows = []
+    index._writer._connection.row_trace = lambda _cursor, row: rows.append(row) or row
+    assert sum(freed.blocks for freed in index.prune_blocks(40)) == 2 * 39
+    assert len(rows) < 10
