@@ -151,6 +151,11 @@ class Writer:
                     self._broken = fault
                 raise
 
+    @property
+    def is_broken(self) -> bool:
+        """Whether a write has failed, so that the file has to be opened again."""
+        return self._broken is not None
+
     def _flush_from_now_on(self, is_flushing: bool) -> None:
         if is_flushing != self._is_flushing:
             self._connection.pragma("synchronous", "FULL" if is_flushing else "NORMAL")

@@ -354,6 +354,13 @@ class Index(IndexView, HistoryQueries):
         """
         if self._segments is not None:
             self.history.secure(below - 1)
+        yield from self.discard_blocks(below)
+
+    def discard_blocks(self, below: int) -> Iterator[Freed]:
+        """Remove the blocks before height `below`, step by step, even if they are not indexed.
+
+        A history that still needs one of them fails with `HistoryMismatch` from then on.
+        """
         yield from in_steps(
             self._writer, partial(prune_heights, segments=self._segments, below=below)
         )

@@ -95,7 +95,7 @@ class Pruning:
     async def check_disk(self) -> None:
         """Have `run` prune at once if space is short, and warn if that cannot free enough."""
         disk = await trio.to_thread.run_sync(DiskSpace.measure, self._index.path.parent)
-        obstacle = await self._make_room() if disk.needs_pruning else None
+        obstacle = await self._make_room(disk) if disk.needs_pruning else None
         is_short = disk.is_low or obstacle is not None
         self._reserve_bytes = disk.reserve_bytes
         self._missing_bytes = max(0, disk.reserve_bytes - disk.free_bytes) if is_short else 0
@@ -109,13 +109,15 @@ class Pruning:
                 next="delete other files on this disk, or enlarge it; see outcry storage stat",
             )
 
-    async def _make_room(self) -> str | None:
+    async def _make_room(self, disk: DiskSpace) -> str | None:
         """Start a round of pruning if it can help. Return what keeps it from freeing space."""
         arguments = self._index, self._keep, self._restartable_at()
         try:
             if not await trio.to_thread.run_sync(can_make_room, *arguments):
                 return "a restart needs all the remaining blocks"
         except _FAULTS as fault:
+            if disk.while_held_back().needs_pruning:
+                self._space_needed.set()
             return f"pruning is held back by {fault.code}: {fault.sentence}"
         self._space_needed.set()
         return "pruning is held back; see pruning_put_off" if self._is_held_back else None

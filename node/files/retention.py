@@ -7,6 +7,9 @@ of these that is left is removed, the oldest part first:
 2. blocks that exceed the share for peers;
 3. orders and outcomes, and then fills, funding and transfers ("long" rows), whose blocks are gone;
 4. the remaining blocks, except those that a restart needs.
+
+A history that fails or lags holds all of this back, until part of the disk's reserve is used. Then
+the oldest blocks are discarded without it, because a full disk would stop the node.
 """
 
 from bisect import bisect_left
@@ -16,6 +19,7 @@ from typing import Final, Literal
 from outcry.consensus import SEQUENCED_HEIGHTS_MAX
 from outcry.node.files.space import DiskSpace, chain_bytes
 from outcry.storage import DAY_MS, Freed, Index, IndexStatistics
+from outcry.storage.faults import HISTORY_FAILURES
 from outcry.storage.history.space import HistorySpace
 
 RECENT_DAYS: Final = 7  # of orders and outcomes stay, if they fit
@@ -43,10 +47,28 @@ def prune_history(index: Index, keep: str, restartable_at: int) -> Iterator[Free
     """Remove old blocks and rows until they fit both `keep` and the disk, in short transactions.
 
     Yields what each transaction has freed. With "all", nothing is removed.
-    Errors: those of the index and its history; OSError if the disk cannot be measured.
+    Errors: those of the index and its history, even if blocks were discarded instead; OSError if
+        the disk cannot be measured.
     """
-    if keep != "all" and index.newest() is not None:
+    if keep == "all" or index.newest() is None:
+        return
+    try:
         yield from _Round(index, keep, restartable_at).run()
+    except HISTORY_FAILURES:
+        yield from _discard_blocks(index, restartable_at)
+        raise
+
+
+def _discard_blocks(index: Index, restartable_at: int) -> Iterator[Freed]:
+    """Remove as few of the oldest blocks as the disk requires, without using the history."""
+    found, disk = index.statistics(), DiskSpace.measure(index.path.parent).while_held_back()
+    if not disk.needs_pruning:
+        return
+    bytes_max = max(0, found.segment_bytes - disk.wanted_bytes)
+    while found.segment_bytes > bytes_max and (left := removable_heights(found, restartable_at)):
+        heights = min(max(1, int(SLICE_SHARE * len(left))), SLICE_HEIGHTS_MAX)
+        yield from index.discard_blocks(left.start + heights)
+        found = index.statistics()
 
 
 def can_make_room(index: Index, keep: str, restartable_at: int) -> bool:

@@ -6,7 +6,7 @@ The free pages of `index.db` serve only that file, and do not count as free spac
 
 import shutil
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final, Self
 
@@ -20,6 +20,7 @@ RESERVE_SNAPSHOTS: Final = 5  # fit into any reserve; writing one of each kind t
 LOW_SHARE: Final = 0.4  # of the reserve; with less free space the operator is warned
 HEADROOM_SHARE: Final = 0.02  # of the reserve is freed in advance, so that rounds are few
 SPARED_SHARE: Final = 0.2  # of the reserve; pruning a smaller history would gain too little
+HELD_BACK_SHARE: Final = 0.2  # of the reserve may fill while a failed history holds back pruning
 _PENDING_BYTES: Final = 2 * PENDING_BYTES_MAX  # wait in the logs of the index and the history
 
 
@@ -65,6 +66,10 @@ class DiskSpace:
     def wanted_bytes(self) -> int:
         """The space that pruning has to free once it is needed."""
         return int(HEADROOM_SHARE * self.reserve_bytes) - self.spare_bytes
+
+    def while_held_back(self) -> Self:
+        """Return this disk with the smaller reserve that applies while the history fails."""
+        return replace(self, reserve_bytes=int((1 - HELD_BACK_SHARE) * self.reserve_bytes))
 
     def history_bytes_min(self, index: IndexStatistics) -> int:
         """Return the size that the history may have even within the reserve.

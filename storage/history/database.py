@@ -6,7 +6,7 @@ SQLite's parameters and its hints OR FAIL and INDEXED BY. No sum in it may excee
 
 from abc import ABC, abstractmethod
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, Final, Protocol, TypeAlias
@@ -18,7 +18,7 @@ from outcry.storage._bulk import execute_rows
 from outcry.storage._database import FILE_BYTES_MAX, ReaderPool, Readers, Writer, WriterReads
 from outcry.storage._reading import QUERY_MS_MAX, QUERY_READERS
 from outcry.storage._versions import establish
-from outcry.storage.faults import IndexDamaged
+from outcry.storage.faults import HISTORY_FAILURES, IndexDamaged
 from outcry.storage.history._layout import DEFERRED, LAYOUT
 from outcry.storage.history._runs import DeferredIndex, Runs
 from outcry.storage.history.declared import DeclaredTables
@@ -170,6 +170,15 @@ class SqliteHistory(HistoryDatabase):
         """Merge runs or delete dropped ones for a moment; False if there is nothing to do."""
         with self.writer.transaction(is_flushed=False) as connection:
             return any(runs.compact(connection) for runs in self._runs.values())
+
+    def abandon(self) -> None:
+        """Close the file after a failed write, even if that fails too."""
+        with suppress(*HISTORY_FAILURES), self.writer.reading() as connection:
+            # After a failed flush the disk may lack parts of the log. Closing does not write it
+            # back while the indexer's process has the file open.
+            connection.pragma("wal_checkpoint", "TRUNCATE")
+        with suppress(apsw.Error, *HISTORY_FAILURES):
+            self.close()
 
     def close(self) -> None:
         """Close the file after the reads that still run."""

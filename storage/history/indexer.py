@@ -46,7 +46,7 @@ class Indexer:
                 return height
         # Inside a transaction, a segment that cannot be read would end the history's writer, too.
         records = list(map(self._codec.decode, self._chain.stored_rows(height + 1, STEP_BYTES)))
-        if not records:
+        if not records or records[0].block.height != height + 1:  # discarded just now
             return height
         with self._database.transaction() as transaction:
             if transaction.execute("SELECT height FROM progress") != [(height,)]:

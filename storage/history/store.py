@@ -52,10 +52,16 @@ class History:
 
     @property
     def database(self) -> HistoryDatabase:
-        """The database, however far it is. Errors: those of opening it."""
+        """The database, however far it is. A file is opened again after a failed write.
+
+        Errors: those of opening it.
+        """
         with self._opening:
             if self._is_closed:
                 raise StorageUnusable(self._chain.path, "it is closed")
+            if isinstance(self._database, SqliteHistory) and self._database.writer.is_broken:
+                self._database.abandon()
+                self._database, self.height = None, NO_HEIGHT  # it may have lost its newest rows
             if self._database is None:
                 self._database = self._connect()
             return self._database
@@ -89,8 +95,9 @@ class History:
 
         Errors: `HistoryBehind`, and those of the indexer.
         """
+        database = self.database  # first, because opening it again resets the height
         self._wait_for(self._wanted(height))
-        return self.database
+        return database
 
     def select(self, sql: str, values: Values, height: int | None = None) -> list[Any]:
         """Run a query on the `current` database."""

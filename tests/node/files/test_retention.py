@@ -12,6 +12,7 @@ from structlog.testing import capture_logs
 from outcry.node.files import pruning, retention, space
 from outcry.node.telemetry.vitals import of_disk
 from outcry.storage import DAY_MS, Index, OrderClosed, _steps
+from outcry.storage.faults import HistoryBehind, HistoryMismatch
 from outcry.storage.history import _runs, store
 from outcry.storage.history.postgresql.url import DatabaseUrl
 from outcry.storage.history.space import HistoryExtent
@@ -137,11 +138,14 @@ def test_a_lagging_indexer_holds_back_no_block_that_it_has_indexed(index):
 
 
 @pytest.mark.parametrize("code", ["E604", "E605", "E621"])
-async def test_a_failed_history_holds_back_pruning_with_a_warning(index, disk, nursery, code):
+@pytest.mark.parametrize("missing", [RESERVE_BYTES // 10, RESERVE_BYTES // 2])
+async def test_a_failed_history_holds_back_pruning_unless_the_disk_is_short(
+    index, disk, nursery, code, missing
+):
     if code == "E604":
         with index.history.database.writer.transaction() as connection:
             connection.execute("UPDATE progress SET network = x'00'")
-    path, disk.room = index.path.parent / "copy" / "index.db", 0
+    path, disk.room = index.path.parent / "copy" / "index.db", taken(index) - missing
     shutil.copytree(index.path.parent, path.parent, ignore=shutil.ignore_patterns("*-shm"))
     if code == "E621":
         await trio.Path(f"{path}-history").write_bytes(b"damaged" * 1_000)
@@ -150,10 +154,48 @@ async def test_a_failed_history_holds_back_pruning_with_a_warning(index, disk, n
         failed.history.wait_s_max = -1 if code == "E605" else 60
         service = pruning.Pruning(failed, "auto", lambda: HEIGHTS)
         nursery.start_soon(service.run)
-        await until(lambda: len(logs) >= 2)
+        await until(lambda: len({item["event"] for item in logs}) >= 2)
         nursery.cancel_scope.cancel()
         assert {item["event"] for item in logs} == {"pruning_put_off", "disk_space_low"}
         assert all(code in str(item) for item in logs)
-        assert service.statistics().missing_bytes == taken(index)
-        assert failed.oldest().height == 1
+        assert service.statistics().missing_bytes == missing
+        assert (failed.oldest().height > 1) == (missing > RESERVE_BYTES // 10)
         assert "outcry_index_history_bytes" in {one.name for one in of_disk(failed, path.parent)}
+
+
+def fill_without_history(index, disk, heights):
+    """Record so many blocks on a full disk, and prune while the indexer does not work."""
+    disk.room, index.history.wait_s_max = taken(index), -1
+    for first in range(HEIGHTS + 1, HEIGHTS + heights, 10):
+        index.record_executed([record_of(height) for height in range(first, first + 10)])
+        index.history.height = -1  # as after a restart
+        with pytest.raises(HistoryBehind):
+            prune(index)
+        assert taken(index) <= disk.room + RESERVE_BYTES // 5
+    index.history.wait_s_max = float("inf")
+
+
+def test_a_history_catches_up_if_only_its_indexed_blocks_had_to_go(index, disk):
+    fill_without_history(index, disk, 20)
+    assert index.oldest().height > 1
+    assert {row.height for row in index.trades(0, 300)} == set(range(91, 121))
+
+
+def test_a_history_that_has_missed_blocks_answers_no_query(index, disk):
+    fill_without_history(index, disk, 200)
+    with pytest.raises(HistoryMismatch, match=f"ends at height {HEIGHTS}"):
+        index.trades(0, 1)
+
+
+async def test_a_disk_that_fills_between_two_rounds_is_pruned_without_the_history(
+    index, nursery, monkeypatch
+):
+    index.history.height = index.history.wait_s_max = -1
+    service = pruning.Pruning(index, "10 heights", lambda: HEIGHTS)
+    with capture_logs() as logs:
+        nursery.start_soon(service.run)
+        await until(lambda: logs)
+    usage = SimpleNamespace(total=10 * RESERVE_BYTES, free=RESERVE_BYTES // 2)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: usage)
+    await service.check_disk()
+    await until(lambda: index.oldest().height > 1)

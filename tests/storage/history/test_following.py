@@ -146,3 +146,32 @@ def test_pruning_reads_no_row_for_each_block_while_it_holds_the_writer(index, re
     index._writer._connection.row_trace = lambda _cursor, row: rows.append(row) or row
     assert sum(freed.blocks for freed in index.prune_blocks(40)) == 2 * 39
     assert len(rows) < 10
+
+
+def test_the_indexer_skips_no_block_that_is_discarded_during_its_step(
+    index, record_of, monkeypatch
+):
+    index.record_executed([record_of(height) for height in (1, 2, 3)])
+    read = index.stored_rows
+
+    def read_after_pruning(*arguments):
+        list(index.discard_blocks(3))
+        return read(*arguments)
+
+    monkeypatch.setattr(index, "stored_rows", read_after_pruning)
+    assert index.history.indexer.index() == 0
+    with pytest.raises(HistoryMismatch):
+        index.history.index()
+
+
+def test_the_history_is_opened_again_after_an_io_error(tmp_path, network, record_of, monkeypatch):
+    def fail():
+        raise apsw.IOError("disk I/O error")
+
+    with Index.open(tmp_path / "index.db", network) as index:
+        index.record_block(record_of(1))
+        monkeypatch.setattr(index.history.current().writer, "_commit", fail)
+        index.record_block(record_of(2))
+        with pytest.raises(StorageUnusable):
+            index.history.index()
+        assert index.trades(0, 100) == [*record_of(1).trades, *record_of(2).trades][::-1]
