@@ -29,6 +29,7 @@ _EXITS = {
     "E438": EXIT_OUTDATED,  # the network uses a protocol version that this release does not know
     "E321": EXIT_NOT_THERE,  # no signer answered
     "E442": EXIT_NOT_THERE,  # no node answered
+    "E605": EXIT_NOT_THERE,  # no node has its history available
     "E446": EXIT_NOT_THERE,  # no node said what became of an envelope: it may be executed
     "E447": EXIT_NOT_THERE,  # likewise, until its last valid height has passed
     "E448": EXIT_NOT_THERE,  # the stream could not be resumed

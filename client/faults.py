@@ -97,7 +97,10 @@ class OrderRejected(RefusedByNode, code="E423"):
 
 
 class NodeUnreachable(ClientFault, code="E442"):
-    """No node answered."""
+    """No node answered.
+
+    If nodes keep refusing a query because their history is unavailable, its code is E605.
+    """
 
     def __init__(self, endpoints: str, reason: str) -> None:
         super().__init__(

@@ -47,6 +47,7 @@ NO_ALLOWANCE = frozenset({"E117", "E118"})  # the owner's other work comes first
 BUSY = NO_ALLOWANCE | {"E497", "E498"}  # too much waits to be executed, and this was not taken
 
 _NOT_READY = "E494"  # the node's own word that it did nothing
+_HISTORY_BEHIND = "E605"
 _DEADLINE_PASSED = 408  # the node gave up on it; what was sent may have had its effect
 _TOO_MANY = 429
 _SERVER_ERRORS = 500
@@ -122,6 +123,15 @@ class _Lost(Exception):
         self.refused = refused
 
 
+class _HistoryLost(_Lost):
+    """An attempt that a node refused because its history is unavailable."""
+
+    def __init__(self, error: RefusedByNode, endpoint: str) -> None:
+        super().__init__(error.sentence, sent=True, pause_s=error.retry_after_s)
+        self.fault = NodeUnreachable(endpoint, error.sentence)  # the type that callers retry
+        self.fault.code, self.fault.args, self.fault.advice = error.code, error.args, error.advice
+
+
 class Nodes:
     """The HTTP client for the nodes of one network. The one that answered last is asked first.
 
@@ -171,16 +181,18 @@ class Nodes:
     async def get_from(self, endpoint: str, path: str, shape: type[T], /, **parameters: Any) -> T:
         """Read `path` from this endpoint only, once. Errors: as `get`."""
         given = {name: value for name, value in parameters.items() if value is not None}
-        reason = "it took too long"
+        fault = NodeUnreachable(endpoint, "it took too long")
         with trio.move_on_after(PATIENCE_S[1] if len(self.endpoints) > 1 else ATTEMPT_TIMEOUT_S):
             try:
                 body = await self._attempt("GET", endpoint, path, given, None)
                 return Answer(body, endpoint, repeated=False).read(shape)
+            except _HistoryLost as lost:
+                fault = lost.fault
             except _Lost as lost:
-                reason = str(lost)
+                fault = NodeUnreachable(endpoint, str(lost))
         self._failed += 1
         self.demote(endpoint)
-        raise NodeUnreachable(endpoint, reason)
+        raise fault
 
     async def get_each(self, path: str, shape: type[T]) -> dict[str, T]:
         """The answer of every endpoint that answers within `EACH_TIMEOUT_S`."""
@@ -264,6 +276,7 @@ class Nodes:
         """
         sent, reason = False, "nothing was tried"
         refused: RefusedByNode | None = None
+        unavailable: NodeUnreachable | None = None
         pause_s = PAUSE_S_MIN
         content = None if body is None else msgspec.json.encode(body)
         for attempt, patience_s in enumerate(PATIENCE_S):
@@ -277,6 +290,7 @@ class Nodes:
                     self._failed += 1
                     sent, reason = sent or lost.sent, str(lost)
                     refused = lost.refused or refused
+                    unavailable = lost.fault if isinstance(lost, _HistoryLost) else unavailable
                     wanted_s = max(wanted_s, lost.pause_s)
                     self.demote(endpoint)
                     log.debug("attempt_failed", endpoint=shown(endpoint), path=path, reason=reason)
@@ -292,7 +306,7 @@ class Nodes:
                 await trio.sleep(max(pause_s, wanted_s))
                 pause_s *= 2
         if sent:
-            raise Unanswered(reason)
+            raise unavailable if unavailable and method == "GET" else Unanswered(reason)
         if refused is not None:
             raise refused
         raise NodeUnreachable(", ".join(self.endpoints), reason)
@@ -391,6 +405,8 @@ def _refusal(response: httpx.Response, data: bytes, endpoint: str) -> Exception:
     status, error = response.status_code, _parse_error(response, data, endpoint)
     if isinstance(error, RefusedByNode):
         error.retry_after_s = _pause(response)
+        if error.code == _HISTORY_BEHIND:
+            return _HistoryLost(error, endpoint)
     if status >= _SERVER_ERRORS or status == _DEADLINE_PASSED:
         return _Lost(error.sentence, sent=error.code != _NOT_READY, pause_s=_pause(response))
     if (

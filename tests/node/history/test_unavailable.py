@@ -5,7 +5,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from outcry.client import Trader
+from outcry.client import NodeUnreachable, Trader
 from outcry.storage.faults import HistoryBehind, IndexDamaged, StorageUnusable
 from outcry.storage.history.indexer import Indexer
 from outcry.storage.history.store import History
@@ -57,6 +57,10 @@ async def test_trading_and_streams_go_on_without_the_history(node, state, monkey
                 refused = await http.get(path)
                 assert (refused.status_code, refused.json()["error"]["code"]) == (503, "E605")
                 assert "secret" not in refused.text
+            if state == "behind":  # the SDK gets the same refusal in each state
+                with pytest.raises(NodeUnreachable, match=r"^this node's history") as raised:
+                    await buyer.trades(MARKET)
+                assert raised.value.code == "E605"
             for path in ("/v1/status", "/readyz", "/metrics", "/v1/markets", "/v1/blocks"):
                 assert (await http.get(path)).is_success, path
         assert len(await buyer.trades(MARKET)) == 1
