@@ -214,6 +214,14 @@ class IndexView(Closing, Queries):
             history_bytes,
         )
 
+    def wal_bytes(self) -> int:
+        """Return the size of the write-ahead logs of `index.db` and the history's file."""
+        size = 0
+        for suffix in ("", HISTORY_SUFFIX):
+            with suppress(OSError):  # a closed database has none
+                size += Path(f"{self.path}{suffix}-wal").stat().st_size
+        return size
+
     def empty_bytes(self) -> int:
         """Return the free bytes within `index.db`, which are filled before it grows."""
         with self._readers.reading() as connection:

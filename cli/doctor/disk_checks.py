@@ -24,7 +24,8 @@ FSYNC_BYTES = 4_096
 FSYNC_MS_WARN = 20.0  # one flush delays every vote
 MEASURED_MS_MIN = 3_600_000  # with less history, its growth is assumed instead of measured
 ASSUMED_ORDERS_PER_SECOND = 100
-ORDER_BYTES = 2_000  # of history; see docs/benchmarks.md
+ORDER_BYTES = 2_000  # of blocks and history; see docs/benchmarks.md
+ORDER_BLOCK_BYTES = 1_600  # of those are in blocks, which are never in PostgreSQL
 HISTORY_DAYS_WARN = 1  # if less history fits, traders soon miss their orders
 ARCHIVE_DAYS_WARN = 30  # until an archive's disk is full
 
@@ -66,17 +67,21 @@ def check_history(config: Config, genesis: NetworkGenesis | None) -> Iterator[Fi
     except Fault as fault:
         yield replace(blamed("history", fault), state="warn")
         return
+    is_remote = bool(config.storage.history)
+    kept, order_bytes = ("blocks", ORDER_BLOCK_BYTES) if is_remote else ("history", ORDER_BYTES)
     if is_measured := daily > 0:
         rate = f"its average of {size_text(daily)} a day"
     else:
-        daily = ASSUMED_ORDERS_PER_SECOND * ORDER_BYTES * DAY_MS / 1_000
+        daily = ASSUMED_ORDERS_PER_SECOND * order_bytes * DAY_MS / 1_000
         rate = f"{ASSUMED_ORDERS_PER_SECOND} orders a second"
     if config.storage.keep == "all":
         days, days_min = disk.free_bytes / daily, ARCHIVE_DAYS_WARN
         what = f"this archive fills the disk in {days:,.1f} days at {rate}"
     else:
         days, days_min = max(0, stored + disk.spare_bytes) / daily, HISTORY_DAYS_WARN
-        what = f"the disk holds {days:,.1f} days of history at {rate}"
+        what = f"the disk holds {days:,.1f} days of {kept} at {rate}"
+    if is_remote:
+        what += ", not counting the history in PostgreSQL"
     if disk.is_low or (is_measured and days < days_min):
         free, snapshots = size_text(disk.free_bytes), size_text(disk.snapshot_bytes)
         what += f"; {free} are free, and snapshots take {snapshots}"

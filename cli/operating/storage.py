@@ -51,7 +51,7 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
         from outcry.node.files.uploads import FILE_PINS, KEPT_PINS
         from outcry.node.sync.snapshots.local import LOCAL_NAME
 
-        found, pins = view.statistics(), view.pins.all()
+        found, pins, wal_bytes = view.statistics(), view.pins.all(), view.wal_bytes()
         data = settings.path(settings.node.data)
         signed, local = _snapshots(data / "snapshots"), _snapshots(data / "snapshots" / LOCAL_NAME)
         disk = DiskSpace.measure(data)
@@ -66,6 +66,7 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
                 "free_bytes": found.free_bytes,
                 "segment_bytes": found.segment_bytes,
                 "history_bytes": found.history_bytes,
+                "wal_bytes": wal_bytes,
                 "orders_from": None if extent is None else extent.short,
                 "fills_from": None if extent is None else extent.long,
                 "blocks": {"number": found.blocks.blocks, "bytes": found.blocks.bytes},
@@ -94,6 +95,7 @@ def stat(config: ConfigOption, as_json: JsonOption = False) -> None:
         **({} if extent is None else {"fills": f"from height {extent.long}"}),
         **({"fills": f"in PostgreSQL: {url}"} if (url := settings.history_url) else {}),
         "size": _sizes(found),
+        "wal": f"{size_text(wal_bytes)} more in write-ahead logs",
         "disk": f"{size_text(disk.free_bytes)} free; the reserve is {size_text(reserve)}",
         "blocks": f"{found.blocks.blocks:,} with {size_text(found.blocks.bytes)}",
         "pinned": f"{pinned}, and {loose} without a pin; at most {most}",

@@ -211,6 +211,29 @@ def test_doctor_says_how_many_days_fit(node: Validator, monkeypatch: pytest.Monk
     assert found().startswith("warn: this archive fills the disk in 0.0 days")
 
 
+def test_doctor_counts_only_blocks_if_the_history_is_in_postgresql(
+    node: Validator, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    disk = SimpleNamespace(total=10**11, free=10**11)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
+    setting = '\n[storage]\nhistory = "postgresql://user@never.invalid/history"\n'
+    node.config.write_text(node.config.read_text() + setting)
+    (finding,) = check_history(load_config(node.config), None)
+    assert finding.what.startswith("the disk holds 6.5 days of blocks at 100 orders a second")
+    assert "PostgreSQL" in finding.what
+
+
+def test_the_write_ahead_logs_of_a_running_node_are_shown(storage: Outcry, node: Validator) -> None:
+    def while_running(index: Index) -> None:
+        index.history.current()
+        index.record_marks([("mark", b"")])
+        first, second = (path.stat().st_size for path in node.data.glob("index.db*-wal"))
+        assert storage("stat", "--json")["wal_bytes"] == first + second
+        assert "write-ahead logs" in storage("stat").out
+
+    with_index(node, while_running)
+
+
 def test_it_is_shown_while_the_node_runs_and_changed_only_when_it_does_not(
     storage: Outcry, node: Validator, archive: str
 ) -> None:
