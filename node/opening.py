@@ -95,7 +95,7 @@ async def open_node(
         async with (
             open_direct(config, genesis, keys, index, clock)
             if process is None
-            else process.open(genesis, keys)
+            else process.open(genesis, keys, index.segments.note_damage)
         ) as transport:
             keep_genesis(index, agreement(genesis).cid, genesis.block())
             folder = SnapshotFolder(data / SNAPSHOTS_NAME)

@@ -42,8 +42,8 @@ class ChildInterface(Protocol):
     async def discard_frames(self) -> None:
         """See `Transport`."""
 
-    async def ping(self) -> None:
-        """Return at once, which shows that the event loop runs."""
+    async def ping(self) -> list[int]:
+        """Show that the event loop runs; return the heights at which reads have met new damage."""
 
     def update_state(self, height: int, accounts: dict[bytes, AccountFacts]) -> None:
         """See `CopiedState.update`."""
@@ -66,6 +66,7 @@ class _Child:
         self._parent = channel.proxy(ParentInterface)
         self._state = CopiedState(self._parent.checks)
         self.update_state = self._state.update
+        self._damaged: set[int] = set()
 
     async def host(self, genesis: NetworkGenesis, keys: NodeKeys) -> None:
         config, channel = self._config, self._channel
@@ -73,6 +74,7 @@ class _Child:
             signer_of(config, keys) or nullcontext() as signer,
             closing(IndexView.open(config.index_path, genesis.network_id())) as index,
         ):
+            self._damaged = index.segments.damaged
             keys = replace(keys, signer=signer)
             async with open_resources(config, genesis, keys, index) as self._resources:
                 execution = channel.proxy(ExecutionInterface)
@@ -86,8 +88,10 @@ class _Child:
     async def discard_frames(self) -> None:
         await self._resources.discard_frames()
 
-    async def ping(self) -> None:
-        pass
+    async def ping(self) -> list[int]:
+        heights = list(self._damaged)
+        self._damaged.difference_update(heights)
+        return heights
 
 
 async def serve_node(config: Config, end: socket.socket) -> None:

@@ -1,7 +1,7 @@
 """The agreement's process, as the main process starts, uses and ends it.
 
     with AgreementProcess(config) as process:               # before any thread or event loop
-        async with process.open(genesis, keys) as transport:     # for each node
+        async with process.open(genesis, keys, note_damage) as transport:     # for each node
             ...
 
 It is forked, so it shares the memory of all imported code. Neither process goes on alone: the
@@ -60,6 +60,11 @@ async def wait_unresponsive(ping: Callable[[], Awaitable[None]]) -> None:
         nursery.cancel_scope.cancel()
 
 
+async def _ping(child: ChildInterface, note_damage: Callable[[int], None]) -> None:
+    for height in await child.ping():
+        note_damage(height)
+
+
 class _Remote:
     """The `Transport` to another process."""
 
@@ -110,10 +115,13 @@ class AgreementProcess:
         self._control.close()
 
     @asynccontextmanager
-    async def open(self, genesis: NetworkGenesis, keys: NodeKeys) -> AsyncIterator[Transport]:
+    async def open(
+        self, genesis: NetworkGenesis, keys: NodeKeys, note_damage: Callable[[int], None]
+    ) -> AsyncIterator[Transport]:
         """Open the agreement, once the index exists; closing waits until its journal is closed.
 
-        Only the child connects to a remote signer.
+        Only the child connects to a remote signer. `note_damage` gets each height at which the
+        child finds a segment damaged.
         Errors: `AgreementLost`, `ProcessStuck` and those of `open_resources`, in groups.
         """
         with self._new_socket() as end:
@@ -124,7 +132,7 @@ class AgreementProcess:
                     nursery.start_soon(self._run, channel)
                     nursery.start_soon(remote.child.host, genesis, keys)
                     await remote.is_open.wait()
-                    nursery.start_soon(self._watch, remote.child)
+                    nursery.start_soon(self._watch, remote.child, note_damage)
                     yield remote
                     nursery.cancel_scope.cancel()
             finally:
@@ -140,8 +148,8 @@ class AgreementProcess:
         await channel.run()
         raise AgreementLost(f"process {self._pid}, which ran this node's agreement, has ended")
 
-    async def _watch(self, child: ChildInterface) -> None:
-        await wait_unresponsive(child.ping)
+    async def _watch(self, child: ChildInterface, note_damage: Callable[[int], None]) -> None:
+        await wait_unresponsive(partial(_ping, child, note_damage))
         os.kill(self._pid, signal.SIGKILL)  # it would not close the journal either
         raise ProcessStuck(
             f"process {self._pid}, which ran this node's agreement, "
