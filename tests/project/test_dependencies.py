@@ -119,3 +119,8 @@ def test_every_shipped_dependency_is_imported_by_the_product() -> None:
     provided = metadata.packages_distributions()
     used = {canonicalize_name(name) for module in modules for name in provided.get(module, [])}
     assert names(PYPROJECT["project"]["dependencies"]) - used == set()
+
+
+def test_the_typescript_package_has_the_version_of_the_product() -> None:
+    manifest = json.loads((ROOT / "web/protocol/package.json").read_text())
+    assert manifest["version"] == NPM_LOCK["protocol"]["version"] == PYPROJECT["project"]["version"]
