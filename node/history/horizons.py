@@ -14,6 +14,7 @@ from outcry.answers.history import HistoryKind, HorizonView
 from outcry.answers.node import Refusal
 from outcry.storage import Index, StorageFault
 from outcry.storage.faults import HistoryBehind
+from outcry.storage.history.pruning import Horizon
 from outcry.storage.tables import Retention
 
 NAMED_ARCHIVES_MAX: Final = 3  # in a header or a refusal; /v1/history has all
@@ -34,9 +35,7 @@ def horizon_of(index: Index, kind: HistoryKind) -> HorizonView:
     if kind != "blocks":
         return HorizonView(*index.history.horizon(_RETENTION[kind]))
     oldest = index.oldest()
-    if oldest is None or oldest.height <= 1:
-        return HorizonView(0, 0)
-    return HorizonView(oldest.height + 1, oldest.time_ms + 1)  # the oldest may be a snapshot's
+    return HorizonView(0, 0) if oldest is None else HorizonView(*Horizon.after(oldest))
 
 
 def common_horizon(index: Index, kinds: Iterable[HistoryKind]) -> HorizonView:

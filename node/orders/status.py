@@ -10,13 +10,12 @@ from outcry.node.orders.mempool import Held, Mempool
 from outcry.node.telemetry.status import Settled
 from outcry.storage import Index
 from outcry.storage.faults import HISTORY_FAILURES, HistoryBehind
-from outcry.storage.rows import RejectionRow, TransactionRow
+from outcry.storage.history.recent import Outcome
 
 REJECTIONS_SHOWN_ITEMS_MAX = 64  # refused actions of one envelope
 LOOKUP_THREADS_MAX = 8  # read the history at once; they are not those that blocks are written by
 LOOKUP_WAIT_S_MAX = 1.0  # for one of them; then E605
 
-_Outcome = tuple[TransactionRow, list[RejectionRow]]
 _threads: "trio.lowlevel.RunVar[trio.CapacityLimiter]" = trio.lowlevel.RunVar("lookup_threads")
 
 
@@ -47,10 +46,9 @@ async def recorded_status(index: Index, settled: Settled, name: bytes) -> Envelo
     )
 
 
-async def _outcome(index: Index, name: bytes) -> _Outcome | None:
+async def _outcome(index: Index, name: bytes) -> Outcome | None:
     """Find an outcome. A recent one is found whatever the state of the history is."""
-    recent = index.history.recent.get(name)
-    if recent is not None and not recent[0].code:  # a refused one may have an earlier outcome
+    if (recent := index.history.recent.certain(name)) is not None:
         await trio.lowlevel.checkpoint()
         return recent
     try:
@@ -63,7 +61,7 @@ async def _outcome(index: Index, name: bytes) -> _Outcome | None:
         return recent
 
 
-def _stored(index: Index, name: bytes) -> _Outcome | None:
+def _stored(index: Index, name: bytes) -> Outcome | None:
     row = index.transaction(name)
     return None if row is None else (row, index.rejections(name, REJECTIONS_SHOWN_ITEMS_MAX))
 

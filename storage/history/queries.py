@@ -9,7 +9,7 @@ from typing import Any, Final
 
 from outcry.storage._reading import INTEGER_MAX, QUERY_ROWS_MAX, Row, cursor, integer, rows_at_most
 from outcry.storage.candles import DAY_MS
-from outcry.storage.faults import HistoryBehind, StorageFault
+from outcry.storage.faults import HISTORY_FAILURES
 from outcry.storage.history._candle_queries import CandleQueries
 from outcry.storage.history._layout import (
     ID_PREFIX_BYTES,
@@ -22,6 +22,7 @@ from outcry.storage.history._layout import (
 )
 from outcry.storage.history._runs import DeferredIndex
 from outcry.storage.history._table_queries import TableQueries
+from outcry.storage.history.recent import Outcome
 from outcry.storage.rows import (
     FlowRow,
     OpeningBalanceRow,
@@ -204,11 +205,12 @@ class HistoryQueries(CandleQueries, TableQueries):
         recent = self._recent(source)
         return self._first_transaction(source) if recent is None else recent[0]
 
-    def _recent(self, source: bytes) -> tuple[TransactionRow, list[RejectionRow]] | None:
+    def _recent(self, source: bytes) -> Outcome | None:
         """Return an outcome from memory, unless the history is known to have an earlier one."""
-        recent = self.history.recent.get(source)
-        if recent is not None and recent[0].code:
-            with suppress(HistoryBehind, StorageFault):
+        if (recent := self.history.recent.certain(source)) is not None:
+            return recent
+        if (recent := self.history.recent.get(source)) is not None:
+            with suppress(*HISTORY_FAILURES):
                 if (first := self._first_transaction(source)) and first.height < recent[0].height:
                     return None
         return recent

@@ -7,11 +7,13 @@ while the history's database is away.
 from collections import deque
 from collections.abc import Sequence
 from threading import Lock
-from typing import Final
+from typing import Final, TypeAlias
 
 from outcry.storage.rows import ChainRecord, RejectionRow, TransactionRow
 
 RECENT_ROWS_MAX: Final = 30_000  # of transactions and rejections; older ones come from the history
+
+Outcome: TypeAlias = tuple[TransactionRow, list[RejectionRow]]
 
 
 class RecentOutcomes:
@@ -25,11 +27,16 @@ class RecentOutcomes:
         self._rejections: dict[bytes, list[RejectionRow]] = {}
         self._rows = 0
 
-    def get(self, source: bytes) -> tuple[TransactionRow, list[RejectionRow]] | None:
+    def get(self, source: bytes) -> Outcome | None:
         """Return a recent transaction with its refused actions, or None."""
         with self._lock:
             row = self._transactions.get(source)
             return None if row is None else (row, [*self._rejections.get(source, ())])
+
+    def certain(self, source: bytes) -> Outcome | None:
+        """As `get`, but None for a refusal: the history may have an earlier outcome then."""
+        found = self.get(source)
+        return None if found is None or found[0].code else found
 
     def add(self, record: ChainRecord) -> None:
         """Take the outcomes in the next recorded block."""

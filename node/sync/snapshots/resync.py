@@ -35,7 +35,7 @@ from outcry.node.sync.snapshots.progress import shown
 from outcry.node.tables import feature_tables
 from outcry.primitives.runtime.durable import sync_directory
 from outcry.primitives.runtime.locking import FileLock
-from outcry.storage import Index, SnapshotFolder
+from outcry.storage import SQLITE_SUFFIXES, Index, SnapshotFolder
 from outcry.storage.faults import IndexInUse, IndexMissing, StorageUnusable, disk_fault
 from outcry.storage.history.database import HISTORY_SUFFIX
 from outcry.storage.segments.files import SEGMENTS_SUFFIX
@@ -45,7 +45,6 @@ STALLS_BELIEVED: Final = 10  # after so many in a row, claims to have the blocks
 SNAPSHOTS_NAME: Final = "snapshots"  # in the data directory
 HISTORY_PREFIX: Final = "history-before-"
 _STAGING_NAME: Final = "resync"
-_SQLITE_SUFFIXES: Final = ("-wal", "-shm", "")
 
 log = structlog.get_logger(__name__)
 
@@ -195,7 +194,7 @@ def _swap(ready: Path, index: Path) -> None:
         index.name,
     ):
         if (ready / name).exists():
-            for path in (data / f"{name}{suffix}" for suffix in _SQLITE_SUFFIXES):
+            for path in (data / f"{name}{suffix}" for suffix in SQLITE_SUFFIXES):
                 if path.exists():
                     _move(path, old / path.name)
             _move(ready / name, data / name)
