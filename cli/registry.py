@@ -77,7 +77,7 @@ _CORE = [
     Command("init", Heading.OPERATING, "outcry.cli.operating.init"),
     Command("node", Heading.OPERATING, "outcry.cli.operating.node"),
     Command("doctor", Heading.OPERATING, "outcry.cli.doctor.commands"),
-    Command("storage", Heading.OPERATING, "outcry.cli.operating.storage"),
+    Command("storage", Heading.OPERATING, "outcry.cli.operating.storage.commands"),
     Command("journal", Heading.OPERATING, "outcry.cli.operating.journal"),
     Command("restart", Heading.OPERATING, "outcry.cli.operating.restart"),
     Command("signer", Heading.OPERATING, "outcry.cli.operating.signer"),

@@ -14,7 +14,7 @@ import pytest
 from typer.testing import CliRunner
 
 from benchmarks.support.releases import UnknownRevision, check_out
-from outcry.cli.operating.storage import app
+from outcry.cli.operating.storage.commands import app
 from outcry.devnet.lab.simulation.disk import Disk, Fate
 from outcry.node.tables import feature_tables
 from outcry.storage import DiskFull, Index, IndexView, _splitting
