@@ -50,8 +50,10 @@ class TradesChannel(StatelessChannel):
 
 
 def _newest(index: Index, market: int) -> tuple[int, list[TradeRow]]:
-    """The newest trades up to a height that is read before them."""
+    """The newest trades, and a height up to which none is missing.
+
+    The history takes whole blocks, and may get further ones while the query waits for it.
+    """
     newest = index.newest()
-    height = 0 if newest is None else newest.height
     rows = index.trades(market, SNAPSHOT_TRADES)
-    return height, [row for row in rows if row.height <= height]
+    return max(newest.height if newest else 0, rows[0].height if rows else 0), rows

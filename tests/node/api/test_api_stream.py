@@ -185,6 +185,19 @@ async def test_trades_tell_of_each_fill(world):
         assert {item["side"] for item in update["data"]["trades"]} == {"buy"}
 
 
+async def test_a_snapshot_of_trades_is_full_if_blocks_come_while_it_is_read(world, monkeypatch):
+    monkeypatch.setattr("outcry.node.api.channels.trades.SNAPSHOT_TRADES", 2)
+    await world.do(world.alice, sell(100, 5))
+    await world.do(world.bob, buy(100, 1))
+    earlier = world.node.index.newest()
+    await world.do(world.bob, buy(100, 1), buy(100, 1))
+    monkeypatch.setattr(world.node.index, "newest", lambda: earlier)
+    async with connected(world) as client:
+        told = await client.subscribe("trades", market=MARKET)
+    assert [trade["number"] for trade in told["data"]["trades"]] == [3, 2]
+    assert told["height"] == told["data"]["trades"][0]["height"]
+
+
 async def test_candles_are_sent_whole_when_they_change(world):
     async with connected(world) as client:
         await world.do(world.alice, sell(100, 5), sell(101, 5))
