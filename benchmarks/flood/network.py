@@ -1,12 +1,14 @@
 """Validators on real processes take sealed orders of honest traders, while others flood them.
 
-The flood pays no fees, goes to all nodes, and ignores their requests to wait.
+The flood pays no fees, goes to all nodes, and ignores their requests to wait. Some small traders,
+who have as little money as one of 1,000 flooding owners, send one order each through the SDK.
 """
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import cycle, islice
+from statistics import median
 from time import process_time
 
 import httpx
@@ -32,6 +34,8 @@ from outcry.primitives.sealing import Group
 from outcry.storage import Index
 
 FLOOD_UNITS = 100_000 * 10**6  # of each token, for all flooding owners together: about 100,000 USD
+SMALL_UNITS = FLOOD_UNITS // 1_000  # of each token, for each small trader
+SMALL_PAUSE_S = 5  # between two of them
 PACKS_PER_S = 10
 AIM_MS = 2_500
 
@@ -49,9 +53,11 @@ class Flood:
 
 @dataclass(frozen=True)
 class Outcome:
-    """The honest load's report, the nodes' answers to the flood by code, and the slowest block."""
+    """The honest load's report, the small traders' latencies, the nodes' answers to the flood by
+    code, and the slowest block."""
 
     honest: LoadReport
+    small_ms: list[float]
     answers: Counter[str]
     slowest_s: float
 
@@ -62,6 +68,8 @@ class Outcome:
             ("slowest block", 1_000 * self.slowest_s, "500 plain orders", full_ms, "ms"),
             ("honest orders, p99", honest.latency_ms.p99, "aim", AIM_MS, "ms"),
             ("honest orders executed", honest.executed, "sent", honest.sent, "orders"),
+            ("small traders, median", median(self.small_ms), "aim", AIM_MS, "ms"),
+            ("small traders, slowest", max(self.small_ms), "aim", AIM_MS, "ms"),
             ("envelopes taken", self.answers["taken"], "sent", self.answers.total(), "envelopes"),
         )
         return [
@@ -73,20 +81,22 @@ class Outcome:
 def measure(cluster: Cluster, flood: Flood) -> Outcome:
     """Flood a new network, stop its nodes, and execute its blocks again to time them."""
     genesis = load_genesis(cluster.layout.genesis)
-    honest, answers = trio.run(_run, cluster, genesis, flood)
+    honest, small_ms, answers = trio.run(_run, cluster, genesis, flood)
     cluster.kill_at_once([node.name for node in cluster.state.nodes])
-    return Outcome(honest, answers, _slowest_block_s(cluster, genesis))
+    return Outcome(honest, small_ms, answers, _slowest_block_s(cluster, genesis))
 
 
 async def _run(
     cluster: Cluster, genesis: NetworkGenesis, flood: Flood
-) -> tuple[LoadReport, Counter[str]]:
+) -> tuple[LoadReport, list[float], Counter[str]]:
     state, market, answers = cluster.state, genesis.exchange.markets[0], Counter[str]()
-    everybody = load_accounts(genesis, flood.honest.accounts + 1 + flood.owners)
-    honest, owners = everybody[: -flood.owners], everybody[-flood.owners :]
+    counts = flood.honest.accounts + 1, flood.owners, flood.honest.seconds // SMALL_PAUSE_S
+    everybody = iter(load_accounts(genesis, sum(counts)))
+    honest, owners, small = (list(islice(everybody, count)) for count in counts)
     provider = honest[-1]  # who takes no part in the honest load
     deposits = [(one.wallet.account, FLOOD_UNITS // flood.owners) for one in owners]
-    began = trio.Event()
+    deposits += [(one.wallet.account, SMALL_UNITS) for one in small]
+    began, small_ms = trio.Event(), list[float]()
 
     def progress(message: str) -> None:
         print(message, flush=True)
@@ -105,12 +115,20 @@ async def _run(
             await trio.sleep_until(start + beat / PACKS_PER_S)
             nursery.start_soon(post, node.api, list(islice(wires, flood.rate // PACKS_PER_S)))
 
+    async def trade(number: int, api: str) -> None:
+        async with Trader.connect(api, small[number].wallet, busy_s=flood.honest.seconds) as trader:
+            await began.wait()
+            await trio.sleep(SMALL_PAUSE_S * (number + 0.5))
+            start = trio.current_time()
+            await trader.confirm(await trader.batch(ORDERS[:1]))
+            small_ms.append(1_000 * (trio.current_time() - start))
+
     async with httpx.AsyncClient(timeout=60, trust_env=False) as http:
         await fund(http, state, genesis, honest, progress)
         progress(f"funding {flood.owners} flooding owners on chain")
         for token in market.base, market.quote:
             await trio.to_thread.run_sync(traders.fund, state.evm, genesis, token, deposits)
-        await authorize_credited(http, state.nodes[0].api, genesis, owners)
+        await authorize_credited(http, state.nodes[0].api, genesis, owners + small)
         last_valid = cluster.height(state.nodes[0].name) + 3 * LIFETIME_HEIGHTS
         async with Trader.connect(state.nodes[0].api, provider.wallet) as trader:
             await trader.confirm(await trader.batch([POSITION]))
@@ -119,8 +137,10 @@ async def _run(
         signed = list(islice(wires, flood.rate * flood.honest.seconds))
         async with trio.open_nursery() as nursery:
             nursery.start_soon(send, iter(signed))
+            for number, node in enumerate(islice(cycle(state.nodes), len(small))):
+                nursery.start_soon(trade, number, node.api)
             report = await run_load(state, genesis, flood.honest, progress)
-    return report, answers
+    return report, small_ms, answers
 
 
 def _envelopes(

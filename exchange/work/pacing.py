@@ -1,7 +1,8 @@
-"""Bounds the large envelopes that are under way on credit.
+"""Bounds the large and the sealed envelopes that are under way on credit.
 
 Work is charged only when it is done. Until then, a thousand owners with unused allowances would
-all pass admission, and everybody else would wait behind their batches.
+all pass admission, and everybody else would wait behind their batches. One bound follows from the
+state, and the other from how fast the network is at present.
 """
 
 from collections import Counter
@@ -29,10 +30,16 @@ def is_large(item: Admitted) -> bool:
     return len(actions) > SMALL_ACTIONS_MAX and sum(one.weight for one in actions) > SMALL_UNITS_MAX
 
 
+def is_paced(item: Admitted) -> bool:
+    """Whether an envelope may ask for much work. Even the shortest seal can hide many actions."""
+    return isinstance(item.transaction, SealedEnvelope) or is_large(item)
+
+
 class Pace(NamedTuple):
     """What the state allows an account.
 
-    covered         how many large envelopes its owner can have under way without credit
+    covered         how many large envelopes its owner can have under way without credit;
+                    negative if it has spent more than its fees and its recent refill
     places          how many of all owners may be under way before no credit is given
     open_orders     so many it can cancel in one envelope at any time
     """
@@ -42,8 +49,15 @@ class Pace(NamedTuple):
     open_orders: int
 
 
-class LargeEnvelopes:
-    """Counts large envelopes by owner, and the `places` that they take."""
+class Window(NamedTuple):
+    """A congestion window: how many envelopes the network executes soon, and how many wait."""
+
+    size: int
+    taken: int
+
+
+class Places:
+    """Counts envelopes by owner, and the `places` that they take."""
 
     def __init__(self, owner_of: Callable[[bytes], bytes]) -> None:
         self.owner_of = owner_of
@@ -70,12 +84,20 @@ class LargeEnvelopes:
         self.places -= left < OWNER_ITEMS_MAX
 
 
-def check_pace(item: Admitted, pace: Pace | None, *under_way: LargeEnvelopes) -> None:
-    """Raise `Overdrawn` unless a node may take one more large envelope."""
-    own = sum(one.count(item.transaction.account) for one in under_way)
+def check_pace(
+    item: Admitted, pace: Pace | None, *large: Places, window: Window | None = None
+) -> None:
+    """Raise `Overdrawn` unless a node may take one more paced envelope.
+
+    Owners who have had credit get only half of the `window`, which leaves room for the others.
+    """
+    is_batch = is_large(item)
+    own = sum(one.count(item.transaction.account) for one in large) if is_batch else 0
     if pace is None or own < pace.covered:
         return
     if 0 < len(item.actions) <= pace.open_orders and are_exits(item.actions):
         return
-    if max(own, sum(one.places for one in under_way)) >= pace.places:
+    if is_batch and max(own, sum(one.places for one in large)) >= pace.places:
         raise Overdrawn("too slow a refill for a large batch while many others wait", RETRY_MS)
+    if window and max(own, window.taken) >= window.size // (2 if pace.covered < 0 else 1):
+        raise Overdrawn("too slow a refill for this envelope while the network is busy", RETRY_MS)

@@ -13,7 +13,7 @@ import trio
 from outcry.exchange import Admitted, Exchange, Refused, SealedEnvelope, claimed
 from outcry.exchange.money.void_bonds import VoidBonds, check_covered
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
-from outcry.exchange.work.pacing import Pace, is_large
+from outcry.exchange.work.pacing import Pace, is_paced
 from outcry.exchange.work.scheduler import check_under_way
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
@@ -143,7 +143,7 @@ class Prechecked:
         except RemoteFault as fault:
             self._faults[claim.id] = fault
             return
-        if is_large(claim):
+        if is_paced(claim) and address not in self._paces:
             self._paces[address] = exchange.pace(address)
         if isinstance(claim.transaction, SealedEnvelope) and address not in self._bonds:
             account = exchange.accounts.known(address)

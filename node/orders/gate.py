@@ -23,6 +23,7 @@ from typing import Any
 
 from outcry.exchange import Admitted, envelope_id
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Transaction
+from outcry.exchange.work.pacing import PLACES_ITEMS_MIN, Window
 from outcry.node.faults import NetworkBusy, ShareWaits
 from outcry.node.orders.admission_state import NOBODY, AdmissionState
 from outcry.node.orders.backlog import Backlog
@@ -77,8 +78,7 @@ class Gate:
 
     def _judge(self, wires: Sequence[bytes], now_ms: int) -> list[Busy | None]:
         room = 0 if self._is_behind() else self._forecast.room(now_ms)
-        excess = max(0, self._backlog.most_pushed - room // 2)
-        ahead = self._entering + self._backlog.reported - excess
+        ahead = self._entering + self._ahead(room)
         if 2 * (ahead + self._backlog.later + len(wires)) <= room:  # whosever they are
             return [None] * len(wires)
         entered: Counter[bytes] = Counter()
@@ -94,6 +94,15 @@ class Gate:
                 entered[owner] += 1
                 ahead += 1
         return verdicts
+
+    def window(self) -> Window:
+        """The part of the room in which work on credit is taken: see `exchange.work.pacing`."""
+        size = max(PLACES_ITEMS_MIN, int(self._forecast.recent(self._now_ms())))
+        return Window(size, min(self._backlog.places, self._ahead(size // 2)))
+
+    def _ahead(self, room: int) -> int:
+        """The reported envelopes, of which those of one validator count for half of `room`."""
+        return self._backlog.reported - max(0, self._backlog.most_pushed - room // 2)
 
     def _owner_in(self, wire: bytes) -> bytes | None:
         """Who claims to have sent an envelope; None if it is at hand, or malformed."""

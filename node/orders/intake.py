@@ -8,7 +8,7 @@ a validator pushes was checked there, and is only checked for what everybody com
 
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import partial
 from typing import NamedTuple
 
@@ -28,7 +28,7 @@ from outcry.exchange.types.faults import (
     WrongNetwork,
 )
 from outcry.exchange.types.receipt import Receipt, sign_receipt, sign_receipts
-from outcry.exchange.work.pacing import LargeEnvelopes, check_pace, is_large
+from outcry.exchange.work.pacing import Window
 from outcry.node.agreement.driver import Driver
 from outcry.node.agreement.members import Members
 from outcry.node.faults import NotReady, ReceiptMissing, TooManyRequests
@@ -39,6 +39,7 @@ from outcry.node.orders.lane import Lane
 from outcry.node.orders.mempool import PUSHED_ITEMS_MAX, TAKEN_ITEMS_MAX, Held, Mempool
 from outcry.node.orders.registering import RegistrationLimiter
 from outcry.node.orders.screening import Screened, Screening
+from outcry.node.orders.under_way import UnderWay
 from outcry.node.orders.unsealing import Unsealing
 from outcry.node.sync.wire import TOPIC_ENVELOPES, NodeKind, pack, unpack
 from outcry.p2p import GossipMessage, Network
@@ -95,14 +96,6 @@ class Taken(NamedTuple):
     envelope: bytes
     height: int
     time_ms: int
-
-
-@dataclass
-class _Fresh:
-    """Counts what has passed of the envelopes that came together; the `sealed` ones by account."""
-
-    large: LargeEnvelopes
-    sealed: Counter[bytes] = field(default_factory=Counter)
 
 
 class Intake:
@@ -403,16 +396,16 @@ class Intake:
         with self._gate.entering(wires) as refusals:
             entered = [wire for wire, fault in zip(wires, refusals, strict=True) if fault is None]
             screened = await self.screening.offered(entered, self._lane)
-            found = iter(await self._welcome(screened, checks, self._lane))
+            found = iter(await self._welcome(screened, checks, self._lane, self._gate.window()))
         return [next(found) if fault is None else fault for fault in refusals]
 
     async def _welcome(
-        self, screened: Screened, checks: Checks, lane: Lane
+        self, screened: Screened, checks: Checks, lane: Lane, window: Window | None = None
     ) -> list[Admitted | RemoteFault]:
         """Verdicts on what anybody may send, after signatures and this node's own box: whether the
         exchange would take each one now, and at last the proofs of registrations."""
-        fresh = _Fresh(LargeEnvelopes(self._mempool.large.owner_of))
-        found = [self._judge_by_state(verdict, checks, fresh) for verdict in screened]
+        under_way = UnderWay(self._mempool, window)
+        found = [self._judge_by_state(verdict, checks, under_way) for verdict in screened]
         return await self._prove(found, lane)
 
     async def _prove(
@@ -449,7 +442,7 @@ class Intake:
         return verdict
 
     def _judge_by_state(
-        self, verdict: Admitted | Unproved | RemoteFault, checks: Checks, fresh: _Fresh
+        self, verdict: Admitted | Unproved | RemoteFault, checks: Checks, under_way: UnderWay
     ) -> Admitted | Unproved | RemoteFault:
         """The verdict, or why the exchange would refuse the envelope now."""
         if isinstance(verdict, RemoteFault):
@@ -463,14 +456,8 @@ class Intake:
                 checks.check_registering(admitted, self._height() + 1)
                 self._registration_limiter.admit(admitted.transaction.account)
             else:
-                account = admitted.transaction.account
-                under_way = self._mempool.sealed_by(account) + fresh.sealed[account]
                 self._check_seal_time(admitted)
-                checks.check(admitted, self._height() + 1, under_way)
-                if is_large(admitted):
-                    check_pace(admitted, checks.pace(account), self._mempool.large, fresh.large)
-                    fresh.large.add(admitted.id, account)
-                fresh.sealed[account] += isinstance(admitted.transaction, SealedEnvelope)
+                under_way.admit(admitted, checks, self._height() + 1)
         except RemoteFault as fault:
             return fault
         return verdict

@@ -32,5 +32,6 @@ def test_validators_refuse_a_flood_and_lose_no_honest_order(outcry_clusters, mon
     assert outcome.answers["taken"] > 0
     assert outcome.answers["E117"] > 0
     assert outcome.honest.executed > 0
+    assert len(outcome.small_ms) == 3
     assert outcome.honest.lost == 0
     assert not {"E117", "E118"} & outcome.honest.refused.keys()

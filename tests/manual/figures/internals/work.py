@@ -27,6 +27,7 @@ FIGURES = [
     f"weigh more than {pacing.SMALL_UNITS_MAX} units",
     f"each {pacing.PLACE_WORK} units that are left",
     f"and at least {pacing.PLACES_ITEMS_MIN}.",
+    f"or fewer than {pacing.PLACES_ITEMS_MIN} (E117)",
     f"only {pacing.OWNER_ITEMS_MAX} of each owner",
     f"they have done {scheduler.BLOCK_UNITS_MAX:,} units",
     f"it has done {meter.ENVELOPE_UNITS_MAX:,} units",
