@@ -35,6 +35,7 @@ ipfs = "embedded"           # or the RPC of an IPFS daemon that keeps a copy: "h
 file_gb_per_account = 1     # of that, what each account may keep in files; 0: no files are taken
 deny_list = "operator.deny" # files, sellers and words that the node neither stores nor serves
 history = ""                # SQLite; or "postgresql://outcry@db.example.org/outcry"
+sources = []                # copies of blocks that peers have pruned: folders or URLs
 
 [signer]                    # only if the consensus key is on another machine
 address = "10.0.0.2:9100"   # where `outcry signer run` listens
@@ -218,6 +219,15 @@ class LogSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     format: Literal["json", "console"] = "json"
 
 
+Source = Annotated[
+    str,
+    msgspec.Meta(
+        pattern=r"^(https?://[0-9A-Za-z.:\[\]-]+(/[^\s?#]*)?|[^:\x00]+)$",
+        description='a folder, or a URL without login or query, such as "https://example.org/chain"',
+    ),
+]
+
+
 class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The section [storage]: how much history and how many files the node keeps.
 
@@ -242,6 +252,7 @@ class StorageSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     file_gb_per_account: Annotated[int, msgspec.Meta(ge=0, le=100)] = 1
     deny_list: str = "operator.deny"
     history: str = ""  # the URL of a PostgreSQL database; SQLite if empty
+    sources: list[Source] = []
 
     @property
     def pinned_bytes(self) -> int:

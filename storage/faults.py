@@ -450,6 +450,16 @@ class PinUnknown(RemoteFault, code="E647"):
         super().__init__(f"no pin is called {name[:200]!r}; see all with: outcry storage stat")
 
 
+class SourceUnusable(RemoteFault, code="E664"):
+    """A copy of the chain that `node.toml` names does not give the next block."""
+
+    def __init__(self, what: str) -> None:
+        super().__init__(
+            f"a source of old blocks cannot be read: {what}; if the node does not catch up, "
+            "correct sources under [storage] in node.toml, or add another one"
+        )
+
+
 class DaemonUnusable(RemoteFault, code="E648"):
     """The IPFS daemon that `node.toml` names does not answer."""
 

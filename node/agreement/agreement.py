@@ -79,6 +79,10 @@ class Agreement:
         at_hand, timing = self.mempool.__contains__, config.timing.timing()
         self.replica = consensus.Replica(agreement(genesis), key, at_hand, timing, self._opens_seed)
         self.sync = Sync(p2p, self.replica, self.members, self.unsealing, self._network)
+        if config.storage.sources:
+            from outcry.node.sync.sources import Sources  # other nodes need no HTTP client here
+
+            self.sync.sources = Sources(config, self._network)
         self._sync_server = SyncServer(
             p2p, self.replica, self.mempool, index, self.members, self.unsealing, self._network
         )
@@ -154,6 +158,9 @@ class Agreement:
             nursery.start_soon(check.run, self.driver)
             nursery.start_soon(self.sync.run)
             nursery.start_soon(self.sync.ask_strangers)
+            if self.sync.sources is not None:
+                nursery.start_soon(self.sync.sources.run)
+                nursery.start_soon(self.sync.ask_sources)
             nursery.start_soon(self.intake.push)
             nursery.start_soon(frames.run, self.driver)
             nursery.start_soon(self._watch_links)

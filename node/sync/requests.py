@@ -9,7 +9,7 @@ import itertools
 import random
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import structlog
 import trio
@@ -42,6 +42,9 @@ from outcry.p2p import Network
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
 
+if TYPE_CHECKING:
+    from outcry.node.sync.sources import Sources
+
 log = structlog.get_logger(__name__)
 
 REQUEST_DEADLINE_MS = 5_000
@@ -57,7 +60,9 @@ PROOFS_PEERS_MAX = 2  # asked one after the other how sealed envelopes were open
 FAR_BEHIND_HEIGHTS = 64  # with so many later blocks final, all peers are asked instead
 SHARES_PEERS_MAX = 8  # asked at once for shares; each also knows what others have sent it
 FETCHES_MAX = 16  # fetches of envelopes under way; further ones are asked for by the next block
+SOURCES_PAUSE_S = 60  # after the sources have brought no block
 
+SOURCES = "sources"  # in the place of a peer id: the copies of the chain in `node.sync.sources`
 AWAY_TOO_LONG = "leave it running: if no peer has them, it takes a snapshot unless it is an archive"
 
 Arrived = Callable[[list[bytes]], Awaitable[None]]
@@ -108,6 +113,9 @@ class Sync:
         self._counts = dict.fromkeys(
             ("chain_requests", "blocks", "envelopes", "batches", "failures"), 0
         )
+        self._is_pruned = False  # whether a peer has lately said so of the next block
+        self._sourced_height = 0  # of the newest block that has come from the sources
+        self.sources: Sources | None = None
         self.driver: Driver | None = None
         self.arrived: Arrived | None = None
 
@@ -156,6 +164,18 @@ class Sync:
             if found and self._replica.height == height:
                 await self._catch_up(None, only=found[turn % len(found)])
 
+    async def ask_sources(self) -> None:
+        """Fetch blocks from the sources while peers have pruned them, or there is no peer."""
+        while True:
+            height = self._replica.height
+            await trio.sleep(QUIET_MS_MAX / 1_000)
+            is_pruned, self._is_pruned = self._is_pruned, False
+            is_alone = not any(peer.connected for peer in self._network.peers())
+            if self._replica.height == height and (is_pruned or is_alone):
+                await self._catch_up(None, only=SOURCES)
+                if self._replica.height == height:
+                    await trio.sleep(SOURCES_PAUSE_S)
+
     async def _catch_up(self, peer: int | None, only: str = "") -> None:
         """Fetch until no peer has more. A silent peer is passed over, and so is one whose answer
         brought nothing although there must be something. With `only` no other peer is asked."""
@@ -179,6 +199,8 @@ class Sync:
         while True:
             committed = min(above, replica.height)
             self._counts["blocks"] += len(answer.blocks)
+            if peer == SOURCES:
+                self._sourced_height = above + len(answer.blocks)
             driver.post(ChainArrived(tuple(answer.blocks), answer.high_qc, answer.more))
             await trio.sleep(CHAIN_PAUSE_MS / 1_000)
             while driver.waits_for_execution:  # further answers would only fill its inbox
@@ -246,7 +268,7 @@ class Sync:
         found = self._from_ahead(height, missing)
         request = codec.encode(BatchesWanted(height, BATCHES_AHEAD_ITEMS_MAX))
         while not missing <= found.keys():
-            for target in self._targets([]):
+            for target in self._with_sources(self._targets([]), height):
                 await self._ask_batches(target, request, height)
                 found |= self._from_ahead(height, missing)
                 if missing <= found.keys():
@@ -304,11 +326,19 @@ class Sync:
             random.shuffle(targets)  # or a validator with wrong proofs would always come first
         else:
             del targets[PROOFS_PEERS_MAX:]
-        for target in targets:
+        for target in self._with_sources(targets, height):
             await self._ask_batches(target, request, height)
             if proofs := self.proofs_at_hand(height):
                 return proofs
         return {}
+
+    def _with_sources(self, peers: list[str], height: int) -> list[str]:
+        """Add the sources to those who are asked for a batch, if it is old enough for them."""
+        if self.sources is None:
+            return peers
+        if height <= self._sourced_height:  # in any order, so that no liar always comes first
+            return random.sample([*peers, SOURCES], len(peers) + 1)
+        return [*peers, SOURCES] if self._replica.height >= height + FAR_BEHIND_HEIGHTS else peers
 
     async def _ask_batches(self, target: str, request: bytes, height: int) -> None:
         """Keep the batches from `height` on that a peer has."""
@@ -363,6 +393,8 @@ class Sync:
     async def _ask(self, peer: str, protocol: str, request: bytes, shape: Any) -> Any:
         """One answer, or None when the peer is away, refuses, or answers nonsense."""
         try:
+            if peer == SOURCES and self.sources is not None:
+                return await self.sources.answer(protocol, request)
             data = await self._network.request(
                 peer,
                 protocol,
@@ -374,6 +406,7 @@ class Sync:
         except RemoteFault as fault:
             self._counts["failures"] += 1
             if fault.code == HistoryPruned.code:
+                self._is_pruned = True
                 self._removed.log(None, peer=peer, reason=fault.sentence, next=AWAY_TOO_LONG)
             else:
                 log.info("request_failed", peer=peer, protocol=protocol, code=fault.code)

@@ -109,8 +109,8 @@ class Resync:
                 "archive_cannot_catch_up",
                 height=height,
                 meaning="peers have pruned the next blocks, and an archive skips none",
-                next='add a node with keep = "all" to [p2p] bootstrap, or let this node take a '
-                "snapshot as docs/operations/archives.md describes",
+                next='add a node with keep = "all" to [p2p] bootstrap, or a copy of the chain to '
+                "[storage] sources: see docs/operations/archives.md",
             )
             return False
         return True
