@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from outcry.exchange.types.genesis import Market
 from outcry.node.risk.measures import Day, Measure, maximum_drawdown, sharpe_ratio, value_at_risk
 from outcry.node.risk.prices import Prices, prices_in
-from outcry.storage import DAY_MS, MARGIN_TOKEN, Index, OpeningBalanceRow
+from outcry.storage import DAY_MS, MARGIN_TOKEN, FlowRow, Index, OpeningBalanceRow
 
 DAYS_MAX: Final = 365  # what is older counts no more
 
@@ -66,10 +66,11 @@ def assess(
         return None
     today_ms = holder.time_ms - holder.time_ms % DAY_MS
     starts = range(max(0, today_ms - DAYS_MAX * DAY_MS), today_ms + 1, DAY_MS)
-    prices = prices_in(index, markets, reference, starts)
-    days = _days(index, holder, starts, prices)
-    if days is None:
+    flows = index.flows(holder.address, starts[0], len(starts))  # first, before more blocks come
+    if any(flow.height > holder.height for flow in flows):
         return None
+    prices = prices_in(index, markets, reference, starts)
+    days = _days(index, holder, starts, prices, flows)
     holdings = [
         Holding(token, sum(units), sum(units) * prices[token].at[-1] if token in prices else None)
         for token, units in enumerate(holder.balances)
@@ -118,18 +119,20 @@ def _value_at_risk(
 
 
 def _days(
-    index: Index, holder: Holder, starts: Sequence[int], prices: dict[int, Prices]
-) -> list[Day] | None:
-    """All of them, also those without a balance; None when the index is ahead of the holder."""
+    index: Index,
+    holder: Holder,
+    starts: Sequence[int],
+    prices: dict[int, Prices],
+    flows: Sequence[FlowRow],
+) -> list[Day]:
+    """All of them, also those without a balance."""
     count = len(starts)
     worth, inflow, outflow = [0.0] * (count + 1), [0.0] * count, [0.0] * count
     for token, held in enumerate(held_by_day(index, holder, starts)):
         if token in prices:
             for number, price in enumerate(prices[token].at):
                 worth[number] += held[number] * price
-    for flow in index.flows(holder.address, starts[0], count):
-        if flow.height > holder.height:
-            return None
+    for flow in flows:
         paid = holder.margin_token if flow.token == MARGIN_TOKEN else flow.token
         if paid is not None and paid in prices:
             number = starts.index(flow.day_ms)

@@ -45,7 +45,6 @@ class Reading:
 
         The rows need a `time_ms`, and all but trades need a `position`.
         """
-        first_ms = max(first_ms, self.index.history.horizon("long").time_ms)
         found: list[Any] = page(PAGE_ROWS if self.rows > 0 else 1)
         more = found
         self.rows -= len(more)
@@ -53,11 +52,13 @@ class Reading:
             last = more[-1]
             cursor = last.number if isinstance(last, TradeRow) else last.position
             if self.rows <= 0:
-                return found, last.time_ms + 1
+                first_ms = last.time_ms + 1
+                break
             more = page(PAGE_ROWS, cursor)
             self.rows -= len(more)
             found = found + more
-        return found, first_ms
+        # The horizon is read last, because pruning may have moved it meanwhile.
+        return found, max(first_ms, self.index.history.horizon("long").time_ms)
 
 
 class MarginChange(NamedTuple):

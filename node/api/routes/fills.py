@@ -61,7 +61,9 @@ class FillReader:
 
     def _markets(self, account: bytes) -> list[int]:
         others = [source.markets(self.index, account) for source in _fill_sources()]
-        return sorted(self.index.traded_markets(account).union(*others))
+        markets = self.index.traded_markets(account).union(*others)
+        # The history may be ahead, and have markets that were listed after `height`.
+        return sorted(market for market in markets if market < len(self.symbols))
 
     def _of_market(self, account: bytes, market: int) -> Iterator[AccountFillView]:
         """Fills, newest first. More are read only when those before have been taken."""

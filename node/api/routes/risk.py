@@ -34,6 +34,7 @@ async def read_risk(call: Call[RiskQuery, Nothing]) -> RiskView:
     reference = reference_of(node, call.parameters.reference)
     while True:
         holder = holder_of(node, address)
+        await call.services.wait_recorded(holder.height)
         found = await call.services.read(assess, node.index, markets, holder, reference)
         if found is not None:
             return _view(node, holder, found, reference)
