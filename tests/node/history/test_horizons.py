@@ -15,6 +15,7 @@ from outcry.node.risk.past import Reading
 from outcry.node.tables import feature_tables
 from outcry.storage import Index
 from tests.node.api.api_world import LocalNode, Trader, World, buy, open_world, sell
+from tests.waiting import WAIT_S
 
 pytestmark = pytest.mark.long
 ALICE = Trader(1).address
@@ -48,7 +49,7 @@ async def pair(folder, trades=4):
                 archive.url = await nursery.start(serve_api, archive.node, "127.0.0.1", 0)
                 world.directory = listed = Directory(archives=[archive.url])
                 world.url = await nursery.start(serve_api, world.node, "127.0.0.1", 0, listed)
-                world.get = lambda path: http.get(world.url + path)
+                world.get = lambda path: http.get(world.url + path, timeout=WAIT_S)
                 await trade(world, trades)
                 await trade(archive, trades)
                 yield world, archive

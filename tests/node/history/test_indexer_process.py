@@ -24,9 +24,11 @@ def workers():
 async def test_every_fill_is_found_while_the_process_fails_and_is_replaced(
     tmp_path, monkeypatch, fate
 ):
-    for name, value in {"BUSY_ROWS": 1, "RESTART_PAUSE_S": 0, "STEP_S_MAX": 5}.items():
+    for name, value in {"BUSY_ROWS": 1, "RESTART_PAUSE_S": 0}.items():
         monkeypatch.setattr(service, name, value)
     monkeypatch.setattr(service, "QUERY_WAIT_S_MAX", 60)
+    if fate == signal.SIGSTOP:
+        monkeypatch.setattr(service, "STEP_S_MAX", 5)
     records = map(record_of, range(1, 10**6))
 
     async def trade():

@@ -10,6 +10,7 @@ from outcry.storage.faults import HistoryBehind, IndexDamaged, StorageUnusable
 from outcry.storage.history.indexer import Indexer
 from outcry.storage.history.store import History
 from outcry.testing import local_node
+from tests.waiting import WAIT_S
 
 FAULTS = {
     "behind": lambda: HistoryBehind("a test"),
@@ -20,7 +21,8 @@ MARKET = "XOM-USD"
 
 
 @pytest.fixture
-def node():
+def node(monkeypatch):
+    monkeypatch.setattr("outcry.node.history.service.QUERY_WAIT_S_MAX", WAIT_S)
     with local_node() as running:
         yield running
 
@@ -34,7 +36,7 @@ async def test_trading_and_streams_go_on_without_the_history(node, state, monkey
     async with (
         Trader.connect(node.url, node.wallet(USD=1_000)) as buyer,
         Trader.connect(node.url, node.wallet(XOM=100)) as seller,
-        httpx.AsyncClient(base_url=node.url, trust_env=False) as http,
+        httpx.AsyncClient(base_url=node.url, trust_env=False, timeout=WAIT_S) as http,
         buyer.stream("candles", market=MARKET, interval="1m") as candles,
     ):
         await buyer.authorize(), await seller.authorize()

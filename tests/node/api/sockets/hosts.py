@@ -8,6 +8,7 @@ import trio
 from outcry.node.api import stream
 from outcry.node.api.sockets import pool
 from outcry.node.api.sockets.worker import run_worker
+from tests.waiting import WAIT_S
 
 HOSTS = ["node", pytest.param("worker", marks=pytest.mark.long)]
 
@@ -29,4 +30,5 @@ def use_host(monkeypatch, host):
     if host == "worker":
         monkeypatch.setattr(stream, "LOCAL_SUBSCRIBERS_MAX", 0)
         monkeypatch.setattr(stream, "FALLBACK_SUBSCRIBERS_MAX", 0)
+        monkeypatch.setattr(pool, "MOVE_S_MAX", WAIT_S)
         monkeypatch.setattr(pool, "_started", _as_task)

@@ -41,7 +41,7 @@ def in_workers(monkeypatch):
 
 async def reaches(world, **wanted):
     """Wait until the metrics of streams have these values."""
-    async with httpx.AsyncClient(base_url=http(world), trust_env=False) as client:
+    async with httpx.AsyncClient(base_url=http(world), trust_env=False, timeout=WAIT_S) as client:
         with trio.fail_after(WAIT_S):
             while True:
                 text = (await client.get("/metrics")).text
@@ -225,6 +225,7 @@ async def test_a_failed_worker_is_replaced_and_trading_goes_on(world, monkeypatc
 async def test_a_worker_says_goodbye_and_ends_when_its_node_stops(tmp_path, monkeypatch):
     monkeypatch.setattr(stream, "LOCAL_SUBSCRIBERS_MAX", 0)
     monkeypatch.setattr(pool, "MOVE_S_MAX", WAIT_S)
+    monkeypatch.setattr(pool, "STOP_S_MAX", WAIT_S)
     async with serving(tmp_path) as world:
         raw = await trio.open_tcp_stream("127.0.0.1", httpx.URL(world.url).port)
         await raw.send_all(UPGRADE + SUBSCRIBE)
@@ -240,6 +241,7 @@ async def test_if_no_worker_starts_the_node_serves_some_subscribers_itself(world
     monkeypatch.setattr(stream, "LOCAL_SUBSCRIBERS_MAX", 0)
     monkeypatch.setattr(stream, "FALLBACK_SUBSCRIBERS_MAX", 1)
     monkeypatch.setattr(pool, "MOVE_S_MAX", 0.1)
+    monkeypatch.setattr(pool, "RESTART_PAUSE_S", 10 * WAIT_S)
     monkeypatch.setattr(pool, "VERSION", 0)
     async with connected(world) as first, connected(world) as second:
         await first.subscribe("blocks")
