@@ -1,6 +1,7 @@
 """A network whose history grows by the same trades every day, while its live state stays equal."""
 
 import shutil
+import time
 from contextlib import ExitStack, contextmanager
 from unittest.mock import patch
 
@@ -8,21 +9,30 @@ import psutil
 import trio
 from msgspec.structs import replace
 
+from outcry import client
 from outcry.client.synchronous import Trader
 from outcry.devnet.layout import Layout
 from outcry.devnet.plan import DAY_S
+from outcry.exchange.types.file_request import FetchFile, sign_file_request
+from outcry.features.marketplace.types.actions import CancelPurchase
 from outcry.features.perpetuals.types.actions import AddMargin
+from outcry.features.pricing.service.downloads import DownloadMeter
 from outcry.node.config import ApiSection, NodeSection, P2pSection
 from outcry.node.keys import create_keys
 from outcry.node.opening import open_node
+from outcry.primitives.ipfs.cid import from_text, to_text
 from outcry.storage import SnapshotFolder
 from outcry.testing import local_node
 from outcry.testing._validator import open_validator
 from tests.age import counting
+from tests.age.routes import GET_ROUTES, PROVEN_PATHS, route_counts
+from tests.features.crosschain.service.sides import ManualSolver, ManualSwap
+from tests.features.marketplace.catalog.stall import Stall, bundle, cid, picture
 from tests.waiting import WAIT_S, wait_until
 
 SPOT, PERPETUAL, ROOM = "XOM-USD", "BTC-PERP", "XOM-USD"
 DAILY_TRADES = 8  # in each market
+LISTING = bundle("A lamp", [picture()])
 
 
 class Network:
@@ -33,7 +43,9 @@ class Network:
         self.node = local._validator.node
         self.file = traders[0].put_file(Layout(folder).genesis).cid
         self.days = 0
-        self.first_envelope = None
+        self.first_envelope = self.lock = self.purchase = None
+        self.stall = Stall(local, None, *traders)
+        self.listing = self.stall.publish(LISTING)
 
     def age_to(self, days):
         while self.days < days:
@@ -41,13 +53,13 @@ class Network:
             self.local.advance(4)  # perpetual markets open after three good prices
             wait_until(lambda: not self.node.snapshots.is_busy)
             self._trade(*self.traders[:: 1 if self.days % 2 else -1])
+            self.purchase = self.stall.buy(self.listing)
+            self.stall.do(self.stall.buyer, CancelPurchase(self.purchase))
+            self.lock = trio.run(self._swap)
             self.local.advance(2)
             self.days += 1
         (rollup,) = self.node.index.rollups(1)
         self.node.index.settle_rollups(rollup.number)  # there is no vault that would take them
-        self.node.index.history.index()
-        while self.node.index.history.compact():
-            pass
 
     def _trade(self, seller, buyer):
         for trader, side in (seller, "sell"), (buyer, "buy"):
@@ -61,6 +73,56 @@ class Network:
             trader.confirm(sent)
             self.first_envelope = self.first_envelope or sent.id
         seller.say(ROOM, f"day {self.days:03}")
+
+    async def _swap(self):
+        async with client.Trader.connect(self.local.url, self.traders[0].wallet) as trader:
+            solver = ManualSolver(trader, lambda: self.local.time_ms)
+            await solver.quote()
+            swap = await ManualSwap(solver, self.traders[1].wallet).open()
+            await swap.step("confirm")
+            await solver.do(swap.traders.take())
+        return swap.id
+
+    def route_counts(self):
+        """Ask each route once the newest state is signed, so that no proof has to wait."""
+        found, paths = {}, GET_ROUTES.keys() - PROVEN_PATHS
+
+        async def ask():
+            found.update(await route_counts(self.node, paths, self._values_for))
+
+        with patch("outcry.node.execution.executor.CHECKPOINT_HEIGHTS", 1):
+            self.local.advance(0)
+            wait_until(lambda: self.node.checkpoint(self.node.exchange.height))
+        self.local._call(ask)
+        return found
+
+    def _values_for(self, path):
+        index, market = self.node.index, SPOT
+        if "/perpetuals" in path or "/margin" in path:
+            market = PERPETUAL
+        file = self.file if "/files/" in path else to_text(index.block(1).block)
+        return {
+            **dict.fromkeys(["address", "account", "accounts"], self.traders[0].wallet.address),
+            **dict.fromkeys(["symbol", "market"], market),
+            "cid": cid(LISTING) if "/shop/" in path else file,
+            "height": index.transaction(self.first_envelope).height,
+            "id": f"0x{self.first_envelope.hex()}",
+            "index": 0,
+            "lock": f"0x{self.lock.hex()}",
+            "markets": 0,
+            "name": "alice",
+            "number": self.purchase if "/purchases/" in path else 1,
+            "request": f"0x{self._file_request().hex()}",
+            "room": f"0x{bytes(32).hex()}" if "/private/" in path else ROOM,
+            "side": "buy",
+            "who": "v0",
+        }
+
+    def _file_request(self):
+        owner, key = self.traders[0].address, self.traders[0].wallet.trading
+        recipient, now_ms = self.node.service(DownloadMeter).recipient(), int(1_000 * time.time())
+        request = FetchFile(owner, key.public, from_text(self.file), recipient, self.days, now_ms)
+        return sign_file_request(request, key, self.node.network)
 
     def recovery_counts(self):
         """Start a copy of the running validator's files, which is what a kill leaves behind."""

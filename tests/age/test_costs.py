@@ -4,20 +4,28 @@ import pytest
 
 from outcry.consensus import Replica
 from outcry.exchange import Exchange
+from outcry.exchange.types.actions import Side
 from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS
 from outcry.node.sync.snapshots.joining import Joining
 from tests.age import counting
 from tests.age.network import open_network
-from tests.age.routes import GET_ROUTES, NOT_FOUND, WAITING, route_counts
+from tests.age.routes import PROVEN_PATHS, route_counts
+from tests.features.proven.api.served import open_served
+from tests.features.proven.nodes import deployed, proven_copy
+from tests.features.proven.rules.world import ALICE, BOB, MARKET
+from tests.waiting import WAIT_S
 
 pytestmark = [pytest.mark.long, pytest.mark.essential]
 
-AGE_DAYS = 3
+AGES = 2, 3, 30  # the first is not compared, because imports and caches add to its counts
 USUAL_GROWTH_MAX = 1.25  # numbers get longer, and the days of a fee tier fill up
 GROWTH_MAX = {"SQL steps": 1.6}  # a search seeks once in each run, and runs grow logarithmically
 SLACK = {"SQL steps": 50, "lines": 50, "bytes written": 1 << 16}  # SQLite writes whole pages
 # A bounded window of history is full only after hours or days, so the test shrinks each one.
 CONSTANTS = {
+    "features.crosschain.rules.locks.SHARE_KEPT_MS": 3_600_000,
+    "features.crosschain.service.proofs.STATES_ITEMS_MAX": 1,
+    "features.marketplace.rules.purchases.PURCHASES_ITEMS_MAX": 2,
     "node.agreement.flush.JOURNAL_PRUNE_WRITES": 1,
     "node.agreement.flush.KEPT_SLOTS_ITEMS": {
         **dict.fromkeys(KEPT_SLOTS_ITEMS, 3),
@@ -44,30 +52,44 @@ CONSTANTS = {
     "storage.history.queries.QUERY_ROWS_MAX": 16,
     "storage.history.recent.RECENT_ROWS_MAX": 4,
 }
+# Counting slows queries down, and a busy machine must not fail them.
+DEADLINES = {
+    "features.marketplace.service.store.QUERY_MS_MAX": 1_000 * WAIT_S,
+    "node.history.service.QUERY_WAIT_S_MAX": WAIT_S,
+    "node.orders.status.LOOKUP_WAIT_S_MAX": WAIT_S,
+    "storage.history.database.QUERY_MS_MAX": 1_000 * WAIT_S,
+    "storage.view.QUERY_MS_MAX": 1_000 * WAIT_S,
+}
+EXIT_KEY = "/v1/proven/exit-key"
 
 
-def measure(network, days):
-    network.age_to(days)
-    counts, refused = route_counts(network)
-    return counts | {"recovery": network.recovery_counts(), "join": network.join_counts()}, refused
-
-
-@pytest.fixture(scope="module")
-def ages(tmp_path_factory):
-    """The counts of the young network and of the old one, and the routes that refused."""
+@pytest.fixture(scope="module", autouse=True)
+def _counters():
     with pytest.MonkeyPatch.context() as patch:
-        for name, value in CONSTANTS.items():
+        for name, value in (CONSTANTS | DEADLINES).items():
             patch.setattr(f"outcry.{name}", value)
         counting.install(patch)
         counting.count_calls(patch, Exchange, "apply", "blocks executed")
         counting.count_calls(patch, Replica, "replay", "blocks replayed")
         for method in "_ask", "_blocks":
             counting.count_calls(patch, Joining, method, "requests")
-        with open_network(tmp_path_factory.mktemp("age")) as network:
-            measure(network, 2)  # imports and caches would add to the young network's counts
-            young, refused = measure(network, AGE_DAYS)
-            old, refused_later = measure(network, 10 * AGE_DAYS)
-    return young, old, refused | refused_later
+        yield
+
+
+def measure(network, days):
+    network.age_to(days)
+    return {
+        "routes": network.route_counts(),
+        "recovery": network.recovery_counts(),
+        "join": network.join_counts(),
+    }
+
+
+@pytest.fixture(scope="module")
+def ages(tmp_path_factory):
+    """The counts of the young network and of the old one."""
+    with open_network(tmp_path_factory.mktemp("age")) as network:
+        return [measure(network, days) for days in AGES][1:]
 
 
 def grown(young, old):
@@ -79,20 +101,51 @@ def grown(young, old):
     }
 
 
+def grown_routes(young, old):
+    assert all(counts["lines"] for counts in young.values())
+    return {path: counts for path in old if (counts := grown(young[path], old[path]))}
+
+
 @pytest.mark.parametrize(("task", "count"), [("join", "requests"), ("recovery", "blocks executed")])
 def test_a_node_starts_with_as_much_work_at_ten_times_the_age(ages, task, count):
-    young, old, _ = ages
+    young, old = ages
     assert all(young[task][name] for name in (count, "hashes", "lines", "SQL steps"))
     assert grown(young[task], old[task]) == {}
 
 
 def test_no_route_takes_more_work_at_ten_times_the_age(ages):
-    young, old, _ = ages
-    growth = {path: grown(young[path], old[path]) for path in GET_ROUTES.keys() - WAITING}
-    assert {path: counts for path, counts in growth.items() if counts} == {}
+    young, old = ages
+    assert grown_routes(young["routes"], old["routes"]) == {}
 
 
-def test_every_route_has_a_case(ages):
-    """If a new route refuses its request, give it values in `parameters_of`."""
-    _, _, refused = ages
-    assert refused.keys() == NOT_FOUND, refused
+async def test_no_proven_route_takes_more_work_after_ten_times_the_blocks(tmp_path):
+    counts, paths = [], PROVEN_PATHS - {EXIT_KEY}
+    async with open_served(tmp_path) as api:
+        values = {"address": api.traders[ALICE].hex, "symbol": MARKET.symbol}
+        await api.place(ALICE, Side.SELL, 10, 1)
+        await api.place(ALICE, Side.SELL, 20, 1)  # stays in the book
+        for age in range(1, AGES[-1] + 1):
+            await api.place(BOB, Side.BUY, 10, 1)
+            await api.place(ALICE, Side.SELL, 10, 1)
+            await api.reach(age + 1, "committed", "proved")
+            if age in AGES:
+                counts.append(await route_counts(api.world.node, paths, lambda _: values))
+    assert grown_routes(*counts[1:]) == {}
+
+
+@pytest.mark.process
+def test_the_exit_key_takes_no_more_work_after_ten_times_the_blocks(tmp_path, monkeypatch):
+    """A node serves this key only after it has verified the contracts on a chain."""
+    monkeypatch.setattr("outcry.features.proven.service.duties.service.CHECKING_S_MAX", WAIT_S)
+    counts, template = [], deployed(tmp_path / "template")
+
+    async def ask():
+        counts.append(await route_counts(local._validator.node, [EXIT_KEY], lambda _: {}))
+
+    settings = "[proven]\nprovers = 0"
+    with proven_copy(template, tmp_path / "node", realtime=False, settings=settings) as local:
+        for height in 0, local.height, 10 * local.height:
+            while local.height < height:
+                local.advance(0)
+            local._call(ask)
+    assert grown_routes(*counts[1:]) == {}
