@@ -20,7 +20,7 @@ SERIES = {
 
 
 class Size(msgspec.Struct, frozen=True):
-    """A test's options. A short test makes no proofs.
+    """A test's options. A short test makes no proofs, and has no other chains.
 
     The load lasts until its history is `overwrites` times as large as the disk.
     """
@@ -46,6 +46,7 @@ class Sample(msgspec.Struct, frozen=True):
     disk_mb: float
     open_files: int
     latency_ms: float | None
+    memory_by_process_mb: dict[str, float] = {}
 
 
 class Kill(msgspec.Struct, frozen=True):
@@ -77,13 +78,19 @@ class Report(msgspec.Struct):
     def plot(self, path: Path) -> None:
         from matplotlib.figure import Figure  # takes a second to import
 
-        figure = Figure(figsize=(10, 9), layout="constrained")
+        figure = Figure(figsize=(12, 9), layout="constrained")
         figure.suptitle(f"A validator at {self.size.rate} orders a second; red lines are kills")
         figure.supxlabel("minutes")
         minutes = [sample.seconds / 60 for sample in self.samples]
         for axes, name in zip(figure.subplots(len(SERIES), sharex=True), SERIES, strict=True):
             axes.plot(minutes, [getattr(sample, name) for sample in self.samples], linewidth=1)
             axes.set_ylabel(SERIES[name])
+            if name == "memory_mb":
+                parts = [sample.memory_by_process_mb for sample in self.samples]
+                for kind in sorted({kind for part in parts for kind in part}):
+                    label = kind.removeprefix("outcry.").removeprefix("features.")
+                    axes.plot(minutes, [part.get(kind) for part in parts], linewidth=1, label=label)
+                figure.legend(loc="outside right center", fontsize="x-small")
             if name == "latency_ms":
                 axes.set_yscale("log")
             else:

@@ -5,6 +5,8 @@ import sys
 import tomllib
 import traceback
 from collections import defaultdict
+from collections.abc import AsyncIterator
+from contextlib import AsyncExitStack, asynccontextmanager
 from itertools import cycle
 from pathlib import Path
 from statistics import median
@@ -14,31 +16,36 @@ import structlog
 import trio
 
 from outcry.answers.markets import TradeView
-from outcry.client import Viewer
-from outcry.devnet import funding, traders
+from outcry.client import Trader, Viewer
+from outcry.devnet import funding, outcomes, traders
+from outcry.devnet.chains import faucet, services
 from outcry.devnet.check import Finding
 from outcry.devnet.cluster import Cluster
+from outcry.devnet.creation import DOLLAR_TOKEN
 from outcry.devnet.lab.chaos.orders import Orders
 from outcry.devnet.live import LivePlan, trade_live
+from outcry.devnet.markets import read_markets
 from outcry.devnet.plan import EPOCH_MS, Plan
 from outcry.devnet.proven.starting import prepare_market, start_market
 from outcry.node import creation
 from outcry.node.api.stream import LOCAL_SUBSCRIBERS_MAX
 from outcry.node.config import load_config
 from outcry.node.exits import faults_in
-from outcry.node.genesis.document import load_genesis
+from outcry.node.genesis.document import deployment_of, load_genesis
 from outcry.node.tables import feature_tables
+from outcry.settlement import Deployer, dev_key
 from outcry.storage import QUERY_ROWS_MAX, Index
 from outcry.storage.history.database import HISTORY_SUFFIX
 from outcry.storage.segments.files import SEGMENTS_SUFFIX
 from tests.rehearsal.checks import Failure
-from tests.soak import checks, users
+from tests.soak import checks, steps, users
 from tests.soak.report import MB, Kill, Report, Sample, Size, say
 from tests.soak.validator import AGREEMENT, MAIN, NAME, POLL_S, WAIT_S_MAX, WORKERS, Validator
 
 ARCHIVE = "g0"
 ACCOUNTS = 20
 ACCOUNT_UNITS = 10**13  # of each token: no order lacks funds
+REQUESTS_MAX = 4  # with orders, at once; many connections would overload this process
 QUIET_MARKET = "ETH-USD"  # its subscribers take the places in the main process
 SHORT_EPOCH_MS = 10_000
 ROLLUP_INTERVAL_MS = 10_000
@@ -46,7 +53,11 @@ UNSCALED_DISK_MB_MIN = 3_000  # on a smaller disk, nodes get smaller storage lim
 SAMPLE_S = 2
 SAMPLES_PER_LINE = 5  # of progress
 KILLS_AT = (0.1, checks.LATER[1])  # of the progress; a short test has only the last round
-KILL_PAUSE_S = 5  # after each recovery: the bots give up if nothing works for a minute
+KILL_PAUSE_S = 5  # after each recovery
+STEP_PAUSE_S = 3
+COSTLY_STEP_PAUSE_S = 20  # proofs and other chains take processor time from the validator
+GAS_WEI = 100 * 10**18  # for each validator, and for the customer who uses the vault
+TRAVELLER = "traveller"  # the customer with money on all chains
 OVERTIME_S_MAX = 1_200  # for a slow machine to fill the disk often enough; longer: the test fails
 
 
@@ -68,18 +79,15 @@ class Soak:
         """Add the samples, kills and findings to the report, and stop the nodes."""
         cluster, findings = self._cluster, self._report.findings
         async with (
-            httpx.AsyncClient(trust_env=False) as http,
-            traders.open_traders(cluster, ["probe", "customer"], say) as (prober, trader),
+            httpx.AsyncClient(timeout=WAIT_S_MAX, trust_env=False) as http,
+            self._open_users() as (prober, customers),
             trio.open_nursery() as nursery,
         ):
             orders = await self._fund_orders(http)
             await self._start_bots(nursery)
-            markets = trader.symbols() + trader.perpetuals.symbols()
+            markets = prober.symbols() + prober.perpetuals.symbols()
             for market in [QUIET_MARKET] * LOCAL_SUBSCRIBERS_MAX + sorted(set(markets)):
                 nursery.start_soon(users.subscribe, self._validator.api, market, self._told[market])
-            customer = users.Customer(
-                trader, cluster.layout.root, makes_proofs=not self._size.is_short
-            )
             await nursery.start(orders.seal)
             self._began_s = trio.current_time()
             nursery.start_soon(self._measure, orders)
@@ -87,7 +95,8 @@ class Soak:
             nursery.start_soon(orders.make, self._size.rate)
             nursery.start_soon(orders.cancel_in_turn)
             nursery.start_soon(users.probe, prober, self._latencies_ms)
-            nursery.start_soon(customer.run)
+            for customer in customers:
+                nursery.start_soon(customer.run)
             for progress in KILLS_AT[-1:] if self._size.is_short else KILLS_AT:
                 await self._reach(progress)
                 await self._kill_each_process()
@@ -95,7 +104,11 @@ class Soak:
             orders.finish()
             is_settled, counts = await orders.settled(), orders.statistics()
             seen = f"{counts.waiting} wait; refused: {counts.refused or 'none'}"
-            findings += [Finding("every order got an answer", is_settled, seen), customer.finding()]
+            findings.append(Finding("every order got an answer", is_settled, seen))
+            async with trio.open_nursery() as finishing:
+                for customer in customers:
+                    finishing.start_soon(customer.finish)
+            findings += [customer.finding() for customer in customers]
             nursery.cancel_scope.cancel()
         findings += checks.check_samples(self._report)
         say("looking up every order and every fill in the archive")
@@ -106,6 +119,30 @@ class Soak:
         ) as archive:
             findings.append(checks.check_orders(archive, orders.receipts))
 
+    @asynccontextmanager
+    async def _open_users(self) -> AsyncIterator[tuple[Trader, list[users.Customer]]]:
+        """The probe and the customers. They know only the validator, or a kill would move them."""
+        cluster, spot = self._cluster, traders.spot_tokens(self._genesis)
+        needs = dict.fromkeys(["probe", "customer", "partner"], spot)
+        if not self._size.is_short:
+            needs |= {"holder": [*range(len(self._genesis.exchange.tokens))], TRAVELLER: spot}
+        async with traders.open_traders(cluster, needs, say) as funded:
+            wallets = [trader.wallet for trader in funded]
+        async with AsyncExitStack() as stack:
+            api, evm = self._validator.api, cluster.state.evm
+            prober, trader, partner, *others = [
+                await stack.enter_async_context(Trader.connect(api, wallet, evm=evm))
+                for wallet in wallets
+            ]
+            public = steps.PublicSteps(cluster, trader, partner)
+            customers = [users.Customer("public", public.all(), STEP_PAUSE_S)]
+            if others:
+                shielded = steps.ShieldedSteps(cluster, others[0])
+                slow = steps.SlowSteps(cluster, others[1])
+                customers.append(users.Customer("shielded", shielded.all(), COSTLY_STEP_PAUSE_S))
+                customers.append(users.Customer("slow", slow.all(), COSTLY_STEP_PAUSE_S))
+            yield prober, customers
+
     async def _fund_orders(self, http: httpx.AsyncClient) -> Orders:
         state, genesis = self._cluster.state, self._genesis
         accounts = funding.load_accounts(genesis, ACCOUNTS)
@@ -115,12 +152,13 @@ class Soak:
         with trio.fail_after(funding.FUNDING_S_MAX):
             await funding.authorize_credited(http, self._validator.api, genesis, accounts)
         apis = {node.name: node.api for node in state.nodes if node.name != ARCHIVE}
-        return Orders(http, genesis, accounts, 1, lambda: apis, lambda: self._height)
+        return Orders(http, genesis, accounts, 1, lambda: apis, lambda: self._height, REQUESTS_MAX)
 
     async def _start_bots(self, nursery: trio.Nursery) -> None:
         """The bots keep to the price of the orders, which would otherwise cease to match."""
         prices, trading = self._cluster.layout.root / "prices.csv", trio.Event()
         prices.write_text("time_ms,price\n0,1\n5000,1.001\n10000,0.999\n")
+        outcomes.TROUBLE_S_MAX = 2 * WAIT_S_MAX  # the node restarts twice in a row
         plan = LivePlan(prices=prices, perpetuals=True, pools=True, shop=True, proven=True)
         nursery.start_soon(
             trade_live, self._cluster, plan, trio.sleep_forever, say, lambda _: trading.set()
@@ -160,12 +198,16 @@ class Soak:
         shares = self._seconds / (60 * size.minutes), history_mb / (size.overwrites * size.disk_mb)
         latency_ms = median(self._latencies_ms) if self._latencies_ms else None
         self._latencies_ms.clear()
+        memory_mb, disk_mb, open_files = self._validator.usage()
         return Sample(
             self._seconds,
             max(self._progress, min(1, *shares)),
             history_mb,
-            *self._validator.usage(),
+            sum(memory_mb.values()),
+            disk_mb,
+            open_files,
             latency_ms,
+            memory_mb,
         )
 
     def _archived_mb(self) -> float:
@@ -231,6 +273,7 @@ def start_network(cluster: Cluster, size: Size) -> Validator:
             gateways=1,
             traders=0,
             epoch_ms=epoch_ms,
+            markets=read_markets(steps.MARKET_RULES),
             rollup_interval_ms=ROLLUP_INTERVAL_MS,
         )
     )
@@ -246,7 +289,19 @@ def start_network(cluster: Cluster, size: Size) -> Validator:
         prepare_market(cluster, say)
         cluster.start_nodes()
         trio.run(start_market, cluster, say)
+        services.start_chains(cluster)
+        services.start_solver(cluster, say)
+        _fund_on_chains(cluster)
     return validator
+
+
+def _fund_on_chains(cluster: Cluster) -> None:
+    genesis = load_genesis(cluster.layout.genesis)
+    traveller = traders.wallet_of(TRAVELLER, genesis.network_id())
+    faucet.give_on_chains(cluster, [traveller], times=10)
+    with Deployer(cluster.state.evm, dev_key(0)) as deployer:
+        deployer.send_gas([traveller.account, *(one.evm for one in genesis.validators)], GAS_WEI)
+        deployer.mint(deployment_of(genesis), DOLLAR_TOKEN, traveller.account, ACCOUNT_UNITS)
 
 
 def _configure(cluster: Cluster, name: str, changes: creation.Settings) -> None:

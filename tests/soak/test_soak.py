@@ -4,12 +4,15 @@ import json
 from types import SimpleNamespace
 
 import pytest
+import trio
 from msgspec.structs import replace
 
 from outcry.answers.markets import TradeView
+from outcry.client import ClientFault
 from tests.soak import checks
 from tests.soak.__main__ import PASSED, can_mount, main
 from tests.soak.report import Sample
+from tests.soak.users import Customer
 
 
 @pytest.mark.cluster
@@ -43,6 +46,26 @@ def test_a_lost_order_is_found():
     archive = SimpleNamespace(transaction={b"kept": SimpleNamespace(status="executed")}.get)
     assert checks.check_orders(archive, [b"kept"]).holds
     assert not checks.check_orders(archive, [b"kept"] * 99 + [b"lost"]).holds
+
+
+@pytest.mark.parametrize(
+    ("error", "failures", "holds"),
+    [(ClientFault, 3, True), (ClientFault, 10_000, False), (KeyError, 1, False)],
+)
+@pytest.mark.usefixtures("autojump_clock")
+async def test_a_run_waits_a_limited_time_for_each_step(error, failures, holds):
+    left = [error] * failures
+
+    async def step():
+        if left:
+            raise left.pop()("the node is restarting")
+
+    customer = Customer("public", [step], 1)
+    async with trio.open_nursery() as nursery:
+        nursery.start_soon(customer.run)
+        await customer.finish()
+        nursery.cancel_scope.cancel()
+    assert customer.finding().holds == holds
 
 
 @pytest.mark.parametrize("minutes", ["0", "nan", "inf"])

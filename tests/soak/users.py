@@ -1,9 +1,10 @@
-"""The load beside orders and bots: subscribers, a latency probe, and a user of other features."""
+"""The load beside orders and bots: subscribers, a latency probe, and customers."""
 
-import os
+import traceback
 from collections import Counter
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import aclosing, suppress
-from pathlib import Path
+from itertools import cycle
 
 import msgspec
 import trio
@@ -14,14 +15,18 @@ from outcry.client.transport.http import Nodes
 from outcry.client.transport.websocket import SocketEnded, open_socket
 from outcry.devnet.check import Finding
 from outcry.exchange.types.actions import Lifetime
+from outcry.node.exits import faults_in
 from outcry.primitives.faults import RemoteFault
 from tests.soak.report import say
 
 MARKET = "XOM-USD"
 RECONNECT_PAUSE_S = 5
 PROBE_PAUSE_S = 0.5
-STEP_PAUSE_S = 3  # between two steps of the customer
-FILE_BYTES = 20_000
+STEP_S_MAX = 300  # a longer step is cancelled, and counts as failed
+RETRY_PAUSE_S = 1  # between two steps once the load has ended
+FINISH_S_MAX = 420  # for the steps that have not succeeded by then; longer: the test fails
+
+Step = Callable[[], Awaitable[None]]
 
 
 class _Message(msgspec.Struct):
@@ -51,52 +56,49 @@ async def probe(trader: Trader, latencies_ms: list[float]) -> None:
 
 
 class Customer:
-    """Takes turns at the features that the bots do not use."""
+    """Repeats its steps in turn, with a pause after each."""
 
-    def __init__(self, trader: Trader, folder: Path, *, makes_proofs: bool) -> None:
-        self._trader = trader
-        self._file = folder / "upload"
-        self._shielded = trader.notes.wallet(trader.wallet)
-        self._steps = [self.shield, self.chat, self.transfer, self.withdraw, self.upload]
-        self._steps += [self.query, self.shop, *[self.pay_privately] * makes_proofs]
-        self._done = Counter({step.__name__: 0 for step in self._steps})
+    def __init__(self, name: str, steps: Sequence[Step], pause_s: float) -> None:
+        self._name, self._steps, self._pause_s = name, steps, pause_s
+        self._tried: Counter[Step] = Counter()
+        self._done: Counter[Step] = Counter()
+        self._unexpected: set[str] = set()
+        self._used_all = trio.Event()
+        self._is_finishing = False
 
     async def run(self) -> None:
-        while True:
-            for step in self._steps:
-                try:
-                    await step()
-                    self._done[step.__name__] += 1
-                except RemoteFault as fault:
-                    say(f"the step {step.__name__} failed with {fault.code}: {fault.sentence}")
-                await trio.sleep(STEP_PAUSE_S)
+        for step in cycle(self._steps):
+            if not self._is_finishing:
+                await self._attempt(step)
+                await trio.sleep(self._pause_s)
+            elif self._used_all.is_set():
+                return
+            elif not self._done[step]:
+                await self._attempt(step)
+                await trio.sleep(RETRY_PAUSE_S)
+
+    async def finish(self) -> None:
+        """Go on only with the steps that have never succeeded, and wait for them."""
+        self._is_finishing = True
+        with trio.move_on_after(FINISH_S_MAX):
+            await self._used_all.wait()
 
     def finding(self) -> Finding:
-        seen = ", ".join(f"{name} {count}" for name, count in self._done.items())
-        return Finding("the customer has used each feature", all(self._done.values()), seen)
+        counts = [f"{one.__name__} {self._done[one]}/{self._tried[one]}" for one in self._steps]
+        holds = self._used_all.is_set() and not self._unexpected
+        seen = ", ".join([*counts, *sorted(self._unexpected)])
+        return Finding(f"each {self._name} step has succeeded", holds, seen)
 
-    async def chat(self) -> None:
-        await self._trader.say(MARKET, f"message {self._done.total()}")
-
-    async def transfer(self) -> None:
-        await self._trader.confirm(await self._trader.transfer("USD", "10", 1))
-
-    async def withdraw(self) -> None:
-        await self._trader.confirm(await self._trader.withdraw("USD", "10"))
-
-    async def upload(self) -> None:
-        self._file.write_bytes(os.urandom(FILE_BYTES))
-        await self._trader.put_file(self._file)
-
-    async def query(self) -> None:
-        await self._trader.orders(closed=True, limit=5)
-        await self._trader.market_statistics()
-
-    async def shop(self) -> None:
-        await self._trader.marketplace.search("sample")
-
-    async def shield(self) -> None:
-        await self._trader.confirm(await self._trader.notes.shield("USD", "10"))
-
-    async def pay_privately(self) -> None:
-        await self._shielded.pay("USD", "1", self._shielded.address)
+    async def _attempt(self, step: Step) -> None:
+        try:
+            with trio.fail_after(STEP_S_MAX):
+                await step()
+            self._done[step] += 1
+        except* (RemoteFault, trio.TooSlowError) as errors:
+            say(f"the step {step.__name__} failed: {', '.join(map(repr, faults_in(errors)))}")
+        except* Exception as errors:  # noqa: BLE001  # guard: it becomes a finding
+            say("".join(traceback.format_exception(errors)))
+            self._unexpected.update(map(repr, faults_in(errors)))
+        self._tried[step] += 1
+        if len(self._done) == len(self._steps):
+            self._used_all.set()

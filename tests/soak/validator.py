@@ -2,6 +2,8 @@
 
 import shutil
 import subprocess
+from collections import defaultdict
+from collections.abc import Iterator
 from contextlib import suppress
 
 import psutil
@@ -17,6 +19,7 @@ NAME = "v0"
 WAIT_S_MAX = 120  # for a process to start or to end; longer: the test fails
 POLL_S = 0.2
 MAIN, AGREEMENT = "main process", "agreement process"
+SNAPSHOT, OTHER = "snapshot writer", "other"
 WORKERS = {
     "outcry.node.history.worker": "indexer",
     "outcry.node.api.sockets.worker": "stream worker",
@@ -35,26 +38,20 @@ class Validator:
         mount = ["mount", "-t", "tmpfs", "-o", f"size={disk_mb * MB}", "tmpfs", str(self._data)]
         subprocess.run(mount, check=True)
 
-    def usage(self) -> tuple[float, float, int]:
-        """Memory and disk in MB, and open files. Pages that processes share count once."""
-        memory = files = 0
-        for process in self._family():
+    def usage(self) -> tuple[dict[str, float], float, int]:
+        """Memory by kind of process and disk in MB, and open files. Shared pages count once."""
+        memory_mb: defaultdict[str, float] = defaultdict(float)
+        files = 0
+        for kind, process in self._kinds():
             with suppress(psutil.Error):
-                memory += process.memory_full_info().pss
+                memory_mb[kind] += round(process.memory_full_info().pss / MB, 2)
                 files += process.num_fds()
-        return memory / MB, shutil.disk_usage(self._data).used / MB, files
+        return dict(memory_mb), shutil.disk_usage(self._data).used / MB, files
 
     def processes(self) -> dict[str, psutil.Process]:
-        """The oldest process of each kind. Other workers than `WORKERS` go by their module."""
-        found: dict[str, psutil.Process] = {}
-        for process in self._family():
-            with suppress(psutil.Error, ValueError):  # it is just starting or ending
-                command = process.cmdline()
-                module = command[command.index("-m") + 1]
-                if module == "outcry.node":
-                    module = AGREEMENT if MAIN in found else MAIN
-                found.setdefault(WORKERS.get(module, module), process)
-        return found
+        """The oldest process of each kind that was started as a module."""
+        newest_first = reversed([*self._kinds()])
+        return {kind: process for kind, process in newest_first if kind not in (SNAPSHOT, OTHER)}
 
     async def find(self, kind: str) -> psutil.Process:
         """Wait until a process of this kind runs. Errors: `Failure`."""
@@ -75,6 +72,17 @@ class Validator:
             await trio.to_thread.run_sync(self._cluster.start_node, NAME)
         elif kind in WORKERS.values():
             await self.find(kind)
+
+    def _kinds(self) -> Iterator[tuple[str, psutil.Process]]:
+        """All processes, oldest first. Other workers than `WORKERS` go by their module."""
+        forks = iter((MAIN, AGREEMENT))
+        for process in self._family():
+            kind = OTHER
+            with suppress(psutil.Error, ValueError):  # it is just starting or ending
+                command = process.cmdline()
+                kind = command[command.index("-m") + 1]
+            kind = next(forks, SNAPSHOT) if kind == "outcry.node" else WORKERS.get(kind, kind)
+            yield kind, process
 
     def _family(self) -> list[psutil.Process]:
         try:

@@ -82,6 +82,7 @@ class Orders:
         seed: int,
         apis: Callable[[], dict[str, str]],
         height: Callable[[], int],
+        requests_max: int = REQUESTS_MAX,
     ) -> None:
         self._http = http
         self._group: Group | None = None
@@ -91,7 +92,7 @@ class Orders:
         self._apis = apis
         self._height = height
         self._waiting: deque[_Order] = deque()
-        self._requests = trio.Semaphore(REQUESTS_MAX)
+        self._requests = trio.Semaphore(requests_max)
         self._out = 0
         self._attempts = self._unknown = self.made = 0
         self._finished_making = False
