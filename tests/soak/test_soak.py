@@ -52,8 +52,8 @@ def test_a_lost_order_is_found():
     ("error", "failures", "holds"),
     [(ClientFault, 3, True), (ClientFault, 10_000, False), (KeyError, 1, False)],
 )
-@pytest.mark.usefixtures("autojump_clock")
-async def test_a_run_waits_a_limited_time_for_each_step(error, failures, holds):
+async def test_a_run_waits_a_limited_time_for_each_step(error, failures, holds, mock_clock):
+    mock_clock.autojump_threshold = 0
     left = [error] * failures
 
     async def step():
