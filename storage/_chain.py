@@ -4,6 +4,7 @@ These are few. All others go to the history, by way of the segments.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
+from operator import attrgetter
 from typing import Any, Final
 
 import apsw
@@ -35,6 +36,7 @@ _WHOLE_ROWS: Final = {
     "given": "INSERT INTO given {rows}",
     "marks": "INSERT OR REPLACE INTO marks {rows}",
 }
+_OTHER_ROWS: Final = attrgetter(*_WHOLE_ROWS, "rooms")  # most blocks have none
 _INSERT_ROOM: Final = """
 INSERT INTO rooms(room, height, time_ms, since_ms, owner, slow_ms, keep_hours, moderators) {rows}
 """  # a row's last field is known only when reading
@@ -74,6 +76,9 @@ def write_records(connection: apsw.Connection, records: Sequence[ChainRecord]) -
         _write_origin(connection, records[0])
     blocks = [record.block for record in records]
     execute_rows(connection, "INSERT OR FAIL INTO heights {rows}", blocks)
+    records = [record for record in records if any(_OTHER_ROWS(record))]
+    if not records:
+        return
     _write_own_withdrawals(connection, records)
     for field, sql in _WHOLE_ROWS.items():
         execute_rows(connection, sql, all_rows(records, field))

@@ -28,8 +28,9 @@ from outcry.storage.medium import FILES, Medium
 BUSY_MS_MAX = 5_000  # waiting for a lock of this file longer: StorageUnusable
 LOG_KEPT_BYTES_MAX = 16_777_216  # a longer write-ahead log is written back into the file
 READER_WAIT_MS_MAX = 2_000  # waiting for a free reader longer: QueriesBusy
-PAGE_BYTES = 4_096
-FILE_BYTES_MAX = (2**32 - 2) * PAGE_BYTES  # the most that SQLite can address
+PAGE_BYTES = 4_096  # the default of SQLite
+FILE_PAGES_MAX = 2**32 - 2  # the most that SQLite can address
+FILE_BYTES_MAX = FILE_PAGES_MAX * PAGE_BYTES
 SQLITE_SUFFIXES = ("-wal", "-shm", "")  # of the files of a database
 _DEADLINE_STEPS = 2_000  # instructions between two looks at the clock
 
@@ -61,6 +62,13 @@ def named_faults(path: Path, damaged: Damaged) -> Iterator[None]:
         raise StorageUnusable(path, str(error) or type(error).__name__) from error
 
 
+def used_bytes(connection: apsw.Connection) -> int:
+    """Return the size that a file would have without its free pages."""
+    select = """SELECT (page_count - freelist_count) * page_size
+        FROM pragma_page_count, pragma_freelist_count, pragma_page_size"""
+    return int(connection.execute(select).get)
+
+
 @dataclass(frozen=True, slots=True)
 class CommitTimes:
     """How long it took to write transactions to disk since the file was opened.
@@ -87,10 +95,12 @@ class Writer:
         alone: bool,
         medium: Medium = FILES,
         is_shrinkable: bool = False,
+        page_bytes: int = PAGE_BYTES,
     ) -> None:
         """Open or create `path`; `alone` keeps every other connection out of the file.
 
         A new file that `is_shrinkable` can return its free pages with `PRAGMA incremental_vacuum`.
+        An existing file keeps the `page_bytes` with which it was created.
         """
         self.path = path
         self.damaged = damaged
@@ -104,26 +114,31 @@ class Writer:
         with named_faults(path, damaged):
             self._connection = medium.connect(path)
             try:
-                self._configure(bytes_max, alone=alone, is_shrinkable=is_shrinkable)
+                self._configure(bytes_max, page_bytes, alone=alone, is_shrinkable=is_shrinkable)
                 if created:
                     medium.sync_directory(path.parent)
             except BaseException:
                 self.abandon()
                 raise
 
-    def _configure(self, bytes_max: int, *, alone: bool, is_shrinkable: bool) -> None:
+    def _configure(
+        self, bytes_max: int, page_bytes: int, *, alone: bool, is_shrinkable: bool
+    ) -> None:
         connection = self._connection
         connection.set_busy_timeout(BUSY_MS_MAX)
         if alone:
             connection.pragma("locking_mode", "EXCLUSIVE")
-        if is_shrinkable and not connection.pragma("page_count"):
-            connection.pragma("auto_vacuum", "INCREMENTAL")
+        if not connection.pragma("page_count"):
+            connection.pragma("page_size", page_bytes)
+            if is_shrinkable:
+                connection.pragma("auto_vacuum", "INCREMENTAL")
+        page_bytes = connection.pragma("page_size")
         connection.pragma("journal_mode", "WAL")
         connection.pragma("synchronous", "FULL")
         connection.pragma("cell_size_check", "ON")
         connection.pragma("journal_size_limit", LOG_KEPT_BYTES_MAX)
-        connection.wal_autocheckpoint(LOG_KEPT_BYTES_MAX // PAGE_BYTES)
-        connection.pragma("max_page_count", max(1, bytes_max // PAGE_BYTES))
+        connection.wal_autocheckpoint(LOG_KEPT_BYTES_MAX // page_bytes)
+        connection.pragma("max_page_count", min(max(1, bytes_max // page_bytes), FILE_PAGES_MAX))
 
     @contextmanager
     def transaction(self, *, is_flushed: bool = True) -> Iterator[apsw.Connection]:

@@ -91,6 +91,11 @@ CREATE INDEX chat_of_room ON chat(room, position);
 )
 
 
+def is_split(connection: apsw.Connection) -> bool:
+    """Whether an index has its chain in segments, and its history in another database."""
+    return bool(connection.execute("SELECT 1 FROM sqlite_schema WHERE name = 'segments'").get)
+
+
 def _note_askers(connection: apsw.Connection) -> None:
     """It is known who had a withdrawal paid to somebody else."""
     connection.execute(_GIVEN_TABLE)

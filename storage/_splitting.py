@@ -21,8 +21,8 @@ import apsw
 from outcry.primitives.ipfs.cid import matches
 from outcry.storage._bulk import execute_rows
 from outcry.storage._chain import EARLIER_IDS_TABLE, MIGRATED_MARK
-from outcry.storage._database import LOG_KEPT_BYTES_MAX, PAGE_BYTES, SQLITE_SUFFIXES, Writer
-from outcry.storage._layout import SPLIT
+from outcry.storage._database import LOG_KEPT_BYTES_MAX, SQLITE_SUFFIXES, Writer, used_bytes
+from outcry.storage._layout import SPLIT, is_split
 from outcry.storage._versions import (
     PROGRESS_INTERVAL_S,
     Layout,
@@ -128,9 +128,8 @@ class IndexMigration:
     def remove_unfinished(self) -> None:
         """Delete the files of an attempt that has not committed."""
         with self._writer.reading() as connection:
-            is_split = connection.execute("SELECT 1 FROM sqlite_schema WHERE name = 'segments'").get
-        if is_split or not self._medium.exists(self._unfinished):
-            return
+            if is_split(connection) or not self._medium.exists(self._unfinished):
+                return
         with file_faults(folder := self._segments.folder):
             segments = [folder / name for name in self._medium.names(folder)]
             for path in (*segments, *self._history, self._unfinished):
@@ -203,9 +202,9 @@ class IndexMigration:
         total, copied = _count(connection, "heights"), 0
         for first, entries in _entries(connection):
             self._advance("blocks", copied, total)
-            if not self._segments.has_room(connection):
-                self._segments.begin(connection, first, entries[0])
-            self._segments.append(connection, entries)
+            if (tail := self._segments.tail(connection)) is None or not tail.has_room:
+                tail = self._segments.begin(connection, first, entries[0])
+            self._segments.append(connection, tail, entries)
             copied += len(entries)
         if _count(connection, "heights JOIN locations USING(height)") != total:
             raise MigrationRefused(self._path)
@@ -218,7 +217,7 @@ class IndexMigration:
             self._report(replace(self._state, what="returning free space to the disk"))
             self._delete_copied(connection)
             self._detail = ""
-            if self._free_bytes() >= 2 * _used_bytes(connection) + SPARE_BYTES:
+            if self._free_bytes() >= 2 * used_bytes(connection) + SPARE_BYTES:
                 with suppress(DiskFull):  # SQLite's temporary folder may be on another disk
                     self._writer.shrink()
             with self._writer.transaction():
@@ -253,16 +252,12 @@ def _count(connection: apsw.Connection, rows: str) -> int:
     return int(connection.execute(f"SELECT count(*) FROM {rows}").get)
 
 
-def _used_bytes(connection: apsw.Connection) -> int:
-    return int(connection.pragma("page_count") - connection.pragma("freelist_count")) * PAGE_BYTES
-
-
 def _moving_bytes(connection: apsw.Connection) -> int:
     """Return the size of an index without its pinned files, which stay where they are."""
     select = """SELECT coalesce(sum(length(data)), 0) FROM blocks
         WHERE cid IN (SELECT cid FROM holds)
         AND NOT EXISTS(SELECT 1 FROM heights WHERE block = cid OR batch = cid)"""
-    return _used_bytes(connection) - int(connection.execute(select).get)
+    return used_bytes(connection) - int(connection.execute(select).get)
 
 
 def _finish_history(source: apsw.Connection, history: SqliteHistory) -> None:

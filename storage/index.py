@@ -60,6 +60,7 @@ from outcry.storage.medium import FILES, Medium
 from outcry.storage.pins import Pins
 from outcry.storage.rows import BlockRow, ChainRecord, ChatRow
 from outcry.storage.segments.entries import Entry, RecordCodec, padded_rows, partial_rows, read_rows
+from outcry.storage.segments.files import Tail
 from outcry.storage.segments.orphans import set_aside
 from outcry.storage.tables import Table
 from outcry.storage.view import IndexView, open_readers
@@ -130,7 +131,14 @@ class Index(IndexView, HistoryQueries):
             lock = medium.lock(path, IndexInUse)
             undo.callback(lock.release)
             alone = not medium.has_shared_memory
-            writer = Writer(path, IndexDamaged, bytes_max, alone=alone, medium=medium)
+            writer = Writer(
+                path,
+                IndexDamaged,
+                bytes_max,
+                alone=alone,
+                medium=medium,
+                page_bytes=medium.page_bytes,
+            )
             undo.callback(writer.abandon)
             migration = IndexMigration(writer, tables, medium, progress)
             migration.run(LAYOUT, partial(_newest, writer, network))
@@ -205,19 +213,19 @@ class Index(IndexView, HistoryQueries):
             if not (new := unrecorded(connection, records)):
                 return False
             entries = [self._codec.encode(record) for record in new]
-            if not self.segments.has_room(connection):
+            if (tail := self.segments.tail(connection)) is None or not tail.has_room:
                 with self._writer.transaction():
-                    self.segments.begin(connection, new[0].block.height, entries[0])
+                    tail = self.segments.begin(connection, new[0].block.height, entries[0])
             self.history.expect(new)
-            self._append(new, entries)
+            self._append(tail, new, entries)
             for record in new:
                 self.history.recent.add(record)
         return True
 
-    def _append(self, records: Sequence[ChainRecord], entries: Sequence[Entry]) -> None:
+    def _append(self, tail: Tail, records: Sequence[ChainRecord], entries: Sequence[Entry]) -> None:
         with self._writer.transaction(is_flushed=False) as connection:
             write_records(connection, records)
-            self.segments.append(connection, entries)
+            self.segments.append(connection, tail, entries)
 
     def _recover(self) -> None:
         """Record the blocks that only the newest segment has, after a crash or a power cut.
@@ -225,10 +233,10 @@ class Index(IndexView, HistoryQueries):
         They are written once more, because their flush may be what has failed.
         """
         with self._writer.reading() as connection:
-            found = self.segments.unlocated(connection)
-        if found:
+            tail, found = self.segments.tail(connection), self.segments.unlocated(connection)
+        if tail and found:
             records = [self._codec.decode(rows) for rows, _ in found]
-            self._append(records, [entry for _, entry in found])
+            self._append(tail, records, [entry for _, entry in found])
 
     def _recover_later_segments(self, medium: Medium) -> None:
         """Record the segments that a restored `index.db` lacks. Those after a gap are set aside."""

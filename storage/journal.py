@@ -128,7 +128,14 @@ class Journal:
         lock = medium.lock(path, faults.JournalInUse)
         writer: Writer | None = None
         try:
-            writer = Writer(path, faults.JournalDamaged, bytes_max, alone=True, medium=medium)
+            writer = Writer(
+                path,
+                faults.JournalDamaged,
+                bytes_max,
+                alone=True,
+                medium=medium,
+                page_bytes=medium.page_bytes,
+            )
             establish_journal(writer, (owner, network), progress)
             begun = _begin(writer, owner, network, create=create, watch=watch)
             if not begun:

@@ -47,6 +47,10 @@ class Medium(Protocol):
     def has_shared_memory(self) -> bool:
         """Whether several connections may have one file open; else the writer serves readers."""
 
+    @property
+    def page_bytes(self) -> int:
+        """The page size of a new journal, index or history."""
+
     def exists(self, path: Path) -> bool: ...
 
     def connect(self, path: Path) -> apsw.Connection:
@@ -81,6 +85,7 @@ class Files:
     """The file system of this machine."""
 
     has_shared_memory = True
+    page_bytes = 1_024  # small, because a commit writes a whole page for each row that it changes
 
     def exists(self, path: Path) -> bool:
         return path.exists()
@@ -91,8 +96,12 @@ class Files:
 
     def open_file(self, path: Path, *, is_writable: bool) -> File:
         flags = os.O_RDWR | os.O_CREAT if is_writable else os.O_RDONLY
-        if is_writable and not path.exists():
-            path.parent.mkdir(exist_ok=True)
+        try:
+            return _OpenFile(os.open(path, flags, 0o644))
+        except FileNotFoundError:
+            if not is_writable:
+                raise
+        path.parent.mkdir(exist_ok=True)
         return _OpenFile(os.open(path, flags, 0o644))
 
     def remove(self, path: Path) -> None:
@@ -133,7 +142,7 @@ class _OpenFile:
             written += os.pwrite(self._descriptor, data[written:], offset + written)
 
     def size(self) -> int:
-        return os.fstat(self._descriptor).st_size
+        return os.lseek(self._descriptor, 0, os.SEEK_END)
 
     def truncate(self, size: int) -> None:
         os.ftruncate(self._descriptor, size)

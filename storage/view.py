@@ -16,7 +16,7 @@ from outcry.primitives.runtime.closing import Closing
 from outcry.storage._chain import ORIGIN_MARK
 from outcry.storage._database import CommitTimes, ReaderPool, Readers
 from outcry.storage._holds import PINNED_BYTES_MAX
-from outcry.storage._layout import LAYOUT
+from outcry.storage._layout import LAYOUT, is_split
 from outcry.storage._reading import (
     QUERY_MS_MAX,
     QUERY_READERS,
@@ -96,8 +96,7 @@ class IndexView(Closing, Queries):
         self.rows_wanted_at: int | None = None
         """The height at which `stored_rows` has met rows that were mended only in part."""
         with readers.reading() as connection:
-            is_split = connection.execute("SELECT 1 FROM sqlite_schema WHERE name = 'segments'").get
-        self._segments = Segments(path, medium) if is_split else None
+            self._segments = Segments(path, medium) if is_split(connection) else None
         self.blocks = StoredBlocks(block_readers, self._segments)
         self.pins = KnownPins(block_readers, pinned_bytes_max)
 

@@ -4,6 +4,7 @@ The blocks of a transaction share their statements; the rows are the same howeve
 """
 
 from collections.abc import Sequence
+from operator import attrgetter
 from typing import Final, TypeAlias
 
 from outcry.storage.candles import candles_of
@@ -76,7 +77,7 @@ _WHOLE_ROWS: Final = {
 }
 
 
-_FIELDS: Final = (
+_ROWS: Final = attrgetter(
     *_WHOLE_ROWS,
     "flows",
     *("orders", "filled", "closed", "resized", "private_trades", "rejections", "feature_rows"),
@@ -85,7 +86,7 @@ _FIELDS: Final = (
 
 def row_count(record: ChainRecord) -> int:
     """Count the rows that a block has for the history."""
-    return sum(len(getattr(record, field)) for field in _FIELDS)
+    return sum(map(len, _ROWS(record)))
 
 
 def write_records(

@@ -119,7 +119,13 @@ class SqliteHistory(HistoryDatabase):
         layout = replace(LAYOUT, declared=self.declared.schema | schema)
         with ExitStack() as undo:
             self.writer = Writer(
-                path, IndexDamaged, FILE_BYTES_MAX, alone=alone, medium=medium, is_shrinkable=True
+                path,
+                IndexDamaged,
+                FILE_BYTES_MAX,
+                alone=alone,
+                medium=medium,
+                is_shrinkable=True,
+                page_bytes=medium.page_bytes,
             )
             undo.callback(self.writer.abandon)
             establish(self.writer, layout, witness=lambda: None)

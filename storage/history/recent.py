@@ -5,7 +5,6 @@ while the history's database is away.
 """
 
 from collections import deque
-from collections.abc import Sequence
 from threading import Lock
 from typing import Final, TypeAlias
 
@@ -22,7 +21,7 @@ class RecentOutcomes:
     def __init__(self, height: int) -> None:
         self.height = height
         self._lock = Lock()
-        self._blocks: deque[Sequence[TransactionRow]] = deque()
+        self._blocks: deque[tuple[int, list[bytes]]] = deque()  # heights, with their new ids
         self._transactions: dict[bytes, TransactionRow] = {}
         self._rejections: dict[bytes, list[RejectionRow]] = {}
         self._rows = 0
@@ -42,9 +41,10 @@ class RecentOutcomes:
         """Take the outcomes in the next recorded block."""
         known, height = self._transactions, record.block.height
         with self._lock:
-            if new := [row for row in record.transactions if row.source not in known]:
-                self._blocks.append(new)
-                known.update({row.source: row for row in new})
+            if new := {row.source: row for row in record.transactions if row.source not in known}:
+                sources = list(new)
+                self._blocks.append((new[sources[-1]].height, sources))
+                known.update(new)
                 self._rows += len(new)
             for source, status, ended, code in record.statuses:
                 if source not in known:
@@ -63,11 +63,13 @@ class RecentOutcomes:
     def forget(self, below: int, height: int) -> None:
         """Forget the blocks before height `below`. The newest recorded one has `height`."""
         with self._lock:
-            while self._blocks and self._blocks[0][-1].height < below:
+            while self._blocks and self._blocks[0][0] < below:
                 self._forget_oldest(height)
 
     def _forget_oldest(self, height: int) -> None:
-        rows = self._blocks.popleft()
-        ends = [self._transactions.pop(row.source, row).ended or height for row in rows]
+        _, sources = self._blocks.popleft()
+        ends = [row.ended or height for row in map(self._transactions.pop, sources)]
         self.height = max(self.height, *ends)
-        self._rows -= len(rows) + sum(len(self._rejections.pop(row.source, ())) for row in rows)
+        self._rows -= len(sources)
+        for source in self._rejections.keys() & sources:
+            self._rows -= len(self._rejections.pop(source))

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 import apsw
 
-from outcry.storage._database import PAGE_BYTES, ReaderPool
+from outcry.storage._database import ReaderPool, used_bytes
 from outcry.storage._reading import QUERY_MS_MAX
 from outcry.storage._steps import Freed
 from outcry.storage.faults import IndexDamaged
@@ -56,10 +56,7 @@ class HistorySpace:
     def used_bytes(self) -> int:
         """Return the size that the file would have without its free pages."""
         with self._history.file.readers.reading() as connection:
-            select = (
-                "SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count"
-            )
-            return int(connection.execute(select).get) * PAGE_BYTES
+            return used_bytes(connection)
 
     def first_height(self, retention: Retention) -> int:
         """Return the height from which the history has all rows of this kind."""

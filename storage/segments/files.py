@@ -9,6 +9,7 @@ import errno
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager, suppress
+from functools import lru_cache
 from itertools import accumulate, count, groupby, pairwise
 from operator import attrgetter
 from pathlib import Path
@@ -61,9 +62,9 @@ LEFT JOIN locations ON segment = first AND height = (SELECT max(height) FROM loc
 ORDER BY first DESC LIMIT 1
 """
 _ADD_TO_TOTALS: Final = """
-UPDATE totals SET value = value + column2
-FROM (VALUES('segment_blocks', ?), ('segment_block_bytes', ?), ('segment_bytes', ?))
-WHERE name = column1
+UPDATE OR FAIL totals SET value = value
+    + CASE name WHEN 'segment_blocks' THEN ? WHEN 'segment_block_bytes' THEN ? ELSE ? END
+WHERE name GLOB 'segment_*'
 """
 
 
@@ -99,13 +100,18 @@ class Damage(NamedTuple):
     has_bad_rows: bool
 
 
-class _Tail(NamedTuple):
+class Tail(NamedTuple):
     """The newest segment, and the height and offset of its next entry."""
 
     segment: int
     height: int
     offset: int
     header: bytes
+
+    @property
+    def has_room(self) -> bool:
+        """Whether the segment takes further entries. Otherwise `begin` another one."""
+        return self.height > self.segment and self.offset < SEGMENT_BYTES
 
 
 class Segments:
@@ -118,7 +124,7 @@ class Segments:
         self.folder = Path(f"{path}{SEGMENTS_SUFFIX}")
         self._medium = medium
         self.damaged: set[int] = set()
-        """Heights at which reads have failed; whoever mends them removes them."""
+        """The heights that could not be read. A repair removes its height from this set."""
 
     def note_damage(self, height: int) -> None:
         """Add a height to `damaged`."""
@@ -128,7 +134,7 @@ class Segments:
 
     def path(self, segment: int) -> Path:
         """Return the file of the segment that begins with this height."""
-        return self.folder / f"{segment:012}.car"
+        return _path(self.folder, segment)
 
     def has(self, connection: apsw.Connection, cid: bytes) -> bool:
         """Whether this is the block or the batch of a stored height."""
@@ -164,23 +170,22 @@ class Segments:
                     self.note_damage(height)
                     raise SegmentDamaged(self.path(segment), height) from None
 
-    def has_room(self, connection: apsw.Connection) -> bool:
-        """Whether the newest segment takes further entries. Otherwise `begin` another one."""
-        tail = _tail(connection)
-        return tail is not None and tail.height > tail.segment and tail.offset < SEGMENT_BYTES
+    def tail(self, connection: apsw.Connection) -> Tail | None:
+        """Return the end of the newest segment, if there is one."""
+        row: Any = connection.execute(_TAIL).get
+        return None if row is None else Tail(*row)
 
-    def begin(self, connection: apsw.Connection, height: int, first: Entry) -> None:
+    def begin(self, connection: apsw.Connection, height: int, first: Entry) -> Tail:
         """Start a segment for this entry. Flush the transaction before appending to it."""
-        tail = _tail(connection)
+        tail = self.tail(connection)
         if tail is not None and tail.height == tail.segment:  # a first block that never came
             self._remove(connection, tail.segment)
-        root, _, _ = read_section(first.rows)
-        connection.execute("INSERT INTO segments VALUES(?, ?)", (height, header(root)))
+        start = header(read_section(first.rows)[0])
+        connection.execute("INSERT INTO segments VALUES(?, ?)", (height, start))
+        return Tail(height, height, len(start), start)
 
-    def append(self, connection: apsw.Connection, entries: Sequence[Entry]) -> None:
+    def append(self, connection: apsw.Connection, tail: Tail, entries: Sequence[Entry]) -> None:
         """Write the entries of the next heights to the newest segment, and flush it."""
-        tail = _tail(connection)
-        assert tail is not None
         end, locations = tail.offset, []
         for height, entry in enumerate(entries, tail.height):
             rows_at, block_at, batch_at, end = accumulate(map(len, entry), initial=end)
@@ -199,7 +204,7 @@ class Segments:
 
     def unlocated(self, connection: apsw.Connection) -> list[tuple[StoredRows, Entry]]:
         """Return the whole entries that follow the newest height of the offset table."""
-        tail, found = _tail(connection), list[tuple[StoredRows, Entry]]()
+        tail, found = self.tail(connection), list[tuple[StoredRows, Entry]]()
         if tail is None:
             return found
         data, at = next(self._read(tail.segment, [(tail.offset, None)])), 0
@@ -211,7 +216,7 @@ class Segments:
 
     def later(self, connection: apsw.Connection) -> list[int]:
         """Return the segments in the folder that begin after the newest one of the offset table."""
-        tail = _tail(connection)
+        tail = self.tail(connection)
         with file_faults(self.folder):
             names = self._medium.names(self.folder)
         found = (int(Path(name).stem) for name in names if re.fullmatch(r"\d{12}\.car", name))
@@ -219,7 +224,7 @@ class Segments:
 
     def continuation(self, connection: apsw.Connection, segment: int) -> Entry | None:
         """Return the first entry of a `later` segment, if it is whole and has the next height."""
-        tail = _tail(connection)
+        tail = self.tail(connection)
         if tail is not None and tail.height == segment:
             data = next(self._read(segment, [(len(tail.header), None)]))
             with suppress(EntryDamaged):
@@ -324,6 +329,11 @@ class Segments:
                 self._medium.sync_directory(self.folder.parent)
 
 
+@lru_cache
+def _path(folder: Path, segment: int) -> Path:
+    return folder / f"{segment:012}.car"
+
+
 def _read_span(file: File, start: int, end: int) -> bytes:
     """An unreadable sector counts as damage, because a disk replaces it when it is written."""
     try:
@@ -345,11 +355,6 @@ def _are_rows(data: bytes, row: BlockRow, file_header: bytes | None) -> bool:
         is_root = file_header is None or file_header == header(read_section(data)[0])
         return is_root and read_rows(data, 0, row.height)[0].block == row
     return False
-
-
-def _tail(connection: apsw.Connection) -> _Tail | None:
-    row: Any = connection.execute(_TAIL).get
-    return None if row is None else _Tail(*row)
 
 
 @contextmanager

@@ -76,6 +76,7 @@ class Disk:
     ignores_syncs   the disk lies: syncs succeed and do nothing
     """
 
+    page_bytes = 4_096  # smaller pages would mean more writes to simulate
     has_shared_memory = False
 
     def __init__(self, rng: random.Random, image: Mapping[str, bytes] | None = None) -> None:
