@@ -8,6 +8,7 @@ defines their contents. So one that is unfinished, damaged or stale is generated
 """
 
 import hashlib
+import mmap
 import os
 import shutil
 from dataclasses import replace
@@ -100,6 +101,16 @@ def _digest(root: Path, *patterns: str) -> bytes:
     return total.digest()
 
 
+def _copy_by_pages(source: str, target: str) -> None:
+    """Write a file in small pieces, as SQLite does.
+
+    Linux caches a large write as one unit, and later counts all of it as written for any change.
+    """
+    with open(source, "rb") as original, open(target, "wb", buffering=mmap.PAGESIZE) as copy:
+        shutil.copyfileobj(original, copy, mmap.PAGESIZE)
+    shutil.copystat(source, target)
+
+
 def _copy(cached: Path, layout: Layout) -> None:
     """Fill the directory, which counts as a network only once it has its description."""
     source, marker = Layout(cached / "network"), layout.root / UNFINISHED_NAME
@@ -117,7 +128,8 @@ def _copy(cached: Path, layout: Layout) -> None:
     state.evm = f"http://{LOOPBACK}:0"
     for node in state.nodes:
         node.api, node.p2p = state.evm, f"/ip4/{LOOPBACK}/tcp/0/p2p/{node.peer_id}"
-        shutil.copytree(cached / "data", layout.node(node.name) / "data", dirs_exist_ok=True)
+        data = layout.node(node.name) / "data"
+        shutil.copytree(cached / "data", data, copy_function=_copy_by_pages, dirs_exist_ok=True)
     os.sync()
     layout.save(state)
     marker.unlink()
