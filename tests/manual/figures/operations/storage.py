@@ -15,9 +15,10 @@ from outcry.node.sync.snapshots.local import SCHEDULE, STOP_MS_MAX
 from outcry.node.sync.snapshots.resync import STALLED_S
 from outcry.node.sync.snapshots.service import RECORDS_PER_EPOCH, SIGNED_INTERVAL_MS
 from outcry.p2p._blocks import FOREIGN_BLOCK_BYTES_MAX
+from outcry.storage._database import FILE_PAGES_MAX
 from outcry.storage.file_buffer import PAGE_BYTES
 from outcry.storage.history.pruning import ACCOUNT_DAYS_KEPT
-from outcry.storage.index import INDEX_BYTES_MAX
+from outcry.storage.medium import FILES
 from outcry.storage.snapshots import SNAPSHOTS_KEPT_ITEMS
 from tests.test_tidy import ROOT
 
@@ -38,7 +39,7 @@ FIGURES = [
     f"{ACCOUNT_DAYS_KEPT} days longer than fills",
     f"the newest {LANE.in_room:,} messages in each of the {len(LANES)} groups",
     f"or they take {_SHARES[LOOSE_SHARE]} of the space that pins leave",
-    f"limit of {INDEX_BYTES_MAX / 10**12:.1f} TB",
+    f"limit of {FILE_PAGES_MAX * FILES.page_bytes / 10**12:.1f} TB",
     f"{SEQUENCED_HEIGHTS_MAX:,} blocks before that",
     f"{space.RESERVE_SHARE:.0%} of the disk up to {space.RESERVE_BYTES_MAX // 10**9} GB",
     f"{space.RESERVE_SNAPSHOTS} times the largest snapshot",
