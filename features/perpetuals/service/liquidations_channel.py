@@ -45,5 +45,5 @@ def _newest(index: Index, market: int) -> tuple[int, list[LiquidationRow]]:
     """The newest liquidations up to a height that is read before them."""
     newest = index.newest()
     height = 0 if newest is None else newest.height
-    rows = index.page(LIQUIDATIONS_OF_MARKET, (market,), SNAPSHOT_LIQUIDATIONS)
-    return height, [row for row in rows if row.height <= height]
+    rows = index.page(LIQUIDATIONS_OF_MARKET, (market,), SNAPSHOT_LIQUIDATIONS, height_max=height)
+    return height, rows

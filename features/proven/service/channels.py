@@ -1,6 +1,7 @@
 """The channels of proven markets. An owner's events come on the channel `account`."""
 
 from collections.abc import Callable, Collection, Iterator
+from functools import partial
 
 from outcry.features.proven.service import history, views
 from outcry.features.proven.service.tables import TRADES_OF_MARKET
@@ -50,10 +51,8 @@ class ProvenTradesChannel(StatelessChannel):
     async def snapshot(self, topic: Topic, _publish: Publish) -> Snapshot:
         node, symbol = self._services.node, topic.market or ""
         height = await self._services.wait_recorded(node.exchange.height)
-        rows = await self._services.read(
-            node.index.page, TRADES_OF_MARKET, (symbol,), SNAPSHOT_TRADES
-        )
-        rows = [row for row in rows if row.height <= height]
+        page = partial(node.index.page, height_max=height)
+        rows = await self._services.read(page, TRADES_OF_MARKET, (symbol,), SNAPSHOT_TRADES)
         return Snapshot(height, history.trades_view(symbol, rows))
 
     def changes(self, update: Update, topics: Collection[Topic]) -> Iterator[Change]:
