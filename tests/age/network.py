@@ -167,7 +167,9 @@ def open_network(folder):
         local.set_price("BTC", 60_000)
         wallets = [local.wallet(USD=100_000, XOM=100_000) for _ in range(2)]
         traders = [stack.enter_context(Trader.connect(local.url, wallet)) for wallet in wallets]
-        for trader in traders:  # chat needs a key that is valid by the machine's clock
+        for trader in traders:
             trader.confirm(trader.authorize())
+        # Chat and files need a key that is valid by the machine's clock.
+        wait_until(lambda: 1_000 * time.time() > local.time_ms)
         traders[0].confirm(traders[0].names.take("alice"))
         yield Network(folder, local, traders)
