@@ -1,8 +1,8 @@
-"""Bounds the large and the sealed envelopes that are under way on credit.
+"""Bounds the large envelopes that are under way on credit.
 
 Work is charged only when it is done. Until then, a thousand owners with unused allowances would
-all pass admission, and everybody else would wait behind their batches. One bound follows from the
-state, and the other from how fast the network is at present.
+all pass admission, and everybody else would wait behind their batches. This bound follows from the
+state; that of `node.orders.credit` follows from how fast the network is at present.
 """
 
 from collections import Counter
@@ -49,15 +49,8 @@ class Pace(NamedTuple):
     open_orders: int
 
 
-class Window(NamedTuple):
-    """A congestion window: how many envelopes the network executes soon, and how many wait."""
-
-    size: int
-    taken: int
-
-
-class Places:
-    """Counts envelopes by owner, and the `places` that they take."""
+class LargeEnvelopes:
+    """Counts large envelopes by owner, and the `places` that they take."""
 
     def __init__(self, owner_of: Callable[[bytes], bytes]) -> None:
         self.owner_of = owner_of
@@ -84,20 +77,18 @@ class Places:
         self.places -= left < OWNER_ITEMS_MAX
 
 
-def check_pace(
-    item: Admitted, pace: Pace | None, *large: Places, window: Window | None = None
-) -> None:
-    """Raise `Overdrawn` unless a node may take one more paced envelope.
+def check_pace(item: Admitted, pace: Pace, *under_way: LargeEnvelopes) -> int:
+    """Return by how many envelopes a paced one takes its owner beyond its cover.
 
-    Owners who have had credit get only half of the `window`, which leaves room for the others.
+    Errors: `Overdrawn` if it is large, and there is no place for it.
     """
-    is_batch = is_large(item)
-    own = sum(one.count(item.transaction.account) for one in large) if is_batch else 0
-    if pace is None or own < pace.covered:
-        return
+    if not is_large(item):
+        return max(0, 1 - pace.covered)
+    own = sum(one.count(item.transaction.account) for one in under_way)
+    if own < pace.covered:
+        return 0
     if 0 < len(item.actions) <= pace.open_orders and are_exits(item.actions):
-        return
-    if is_batch and max(own, sum(one.places for one in large)) >= pace.places:
+        return 0
+    if max(own, sum(one.places for one in under_way)) >= pace.places:
         raise Overdrawn("too slow a refill for a large batch while many others wait", RETRY_MS)
-    if window and max(own, window.taken) >= window.size // (2 if pace.covered < 0 else 1):
-        raise Overdrawn("too slow a refill for this envelope while the network is busy", RETRY_MS)
+    return own + 1 - pace.covered

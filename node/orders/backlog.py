@@ -18,8 +18,6 @@ from dataclasses import dataclass, field
 from itertools import islice
 from typing import NamedTuple
 
-from outcry.exchange.work.pacing import OWNER_ITEMS_MAX
-
 SHARE_ITEMS_MAX = 500  # of one owner through one node; more are reported later. A batch has as many
 OVERTAKEN_MS = 10_000  # what came so much earlier than an executed envelope may never be executed:
 #                        it delays nobody any more, and takes no room in its owner's share
@@ -64,8 +62,6 @@ class Backlog:
         self._owned: Counter[bytes] = Counter()
         self._pushed: Counter[int | None] = Counter()  # reported ones, by sender
         self._moved_ms = 0  # when the last of them was executed
-        self.places = 0
-        """Envelopes that wait, but at most `OWNER_ITEMS_MAX` of each owner."""
 
     @property
     def reported(self) -> int:
@@ -94,7 +90,6 @@ class Backlog:
         """Take an envelope that is new here; whether it can be reported now."""
         source = _Source(owner, sender)
         share = self._shares.setdefault(source, _Share())
-        self.places += self._owned[owner] < OWNER_ITEMS_MAX
         self._owned[owner] += 1
         if share.reported < SHARE_ITEMS_MAX and not share.later:
             self._report(name, source, share, now_ms)
@@ -151,7 +146,6 @@ class Backlog:
         else:
             return None
         self._owned[source.owner] -= 1
-        self.places -= self._owned[source.owner] < OWNER_ITEMS_MAX
         if not self._owned[source.owner]:
             del self._owned[source.owner]
         if not share.reported and not share.later:

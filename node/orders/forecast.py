@@ -11,8 +11,6 @@ counts only while envelopes wait for each other: longer than the least that any 
 which is what distance and the agreement take.
 """
 
-from math import exp
-
 WAIT_MS_MAX = 2_000  # an envelope that would wait longer is refused with E497
 BUSY_MS = WAIT_MS_MAX // 2  # if envelopes waited so long for others, the network does what it can
 LEAST_WAIT_RISE = 0.01  # of the time that passes: so a network that has become slower is known
@@ -22,7 +20,6 @@ TRUSTED = 0.75  # of the measured rate: with the bursts, some envelopes wait lon
 REST_MS = 10_000  # after so long without such waits and refusals the network counts as rested
 RESTED_PER_SECOND = 500  # envelopes that a rested network is expected to execute, at least
 ITEMS_PER_SECOND_MIN = 50  # however slow the network was: its pace shows only if something waits
-RECENT_MS = 1_000  # work on credit is taken while it would wait no longer than this
 
 
 class Forecast:
@@ -34,8 +31,12 @@ class Forecast:
         self._count = self._waited_ms = 0
         self._least_ms = float(WAIT_MS_MAX)
         self._executed_ms = 0
-        self._recent = 0.0  # as of `_executed_ms`
         self._unanswered_ms: int | None = None  # when the first came after the newest block
+
+    @property
+    def least_wait_ms(self) -> float:
+        """How long an envelope takes that waits for no other."""
+        return self._least_ms
 
     def arrived(self, now_ms: int) -> None:
         """Note that an envelope has begun to wait."""
@@ -50,7 +51,6 @@ class Forecast:
         """Note a block: it has executed `count` envelopes, the newest of them after `waited_ms`."""
         self._unanswered_ms = None
         if count:
-            self._recent = self.recent(now_ms) + count
             risen_ms = self._least_ms + LEAST_WAIT_RISE * (now_ms - self._executed_ms)
             self._least_ms, self._executed_ms = min(waited_ms, risen_ms), now_ms
             self._waited_ms = max(self._waited_ms, waited_ms - round(self._least_ms))
@@ -68,13 +68,6 @@ class Forecast:
         elif now_ms - self._busy_ms > REST_MS:
             self._per_second = max(self._per_second, RESTED_PER_SECOND)
         self._since_ms, self._count, self._waited_ms = now_ms, 0, 0
-
-    def recent(self, now_ms: int) -> float:
-        """The moving average of how many envelopes are executed in `RECENT_MS`.
-
-        Unlike `room`, it expects nothing of a rested network: the next ones may be much heavier.
-        """
-        return self._recent * exp(min(0, self._executed_ms - now_ms) / RECENT_MS)
 
     def wait_ms(self, ahead: int, now_ms: int) -> int:
         """For how long an envelope would wait that has this many ahead of it.

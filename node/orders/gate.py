@@ -23,10 +23,10 @@ from typing import Any
 
 from outcry.exchange import Admitted, envelope_id
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Transaction
-from outcry.exchange.work.pacing import PLACES_ITEMS_MIN, Window
 from outcry.node.faults import NetworkBusy, ShareWaits
 from outcry.node.orders.admission_state import NOBODY, AdmissionState
 from outcry.node.orders.backlog import Backlog
+from outcry.node.orders.credit import CreditWindow
 from outcry.node.orders.forecast import Forecast
 from outcry.node.orders.mempool import Held, Mempool
 from outcry.primitives import codec
@@ -61,6 +61,7 @@ class Gate:
         self._now_ms = _now_ms
         self._backlog = Backlog()
         self._forecast = Forecast()
+        self.credit = CreditWindow(_now_ms)
         self._entering = 0  # let in, and still being checked
         self._return_ms = 0.0  # when the last one that was refused is to come back
         self._shut: set[bytes] = set()  # to be reported later, and not to be opened by this node
@@ -78,7 +79,8 @@ class Gate:
 
     def _judge(self, wires: Sequence[bytes], now_ms: int) -> list[Busy | None]:
         room = 0 if self._is_behind() else self._forecast.room(now_ms)
-        ahead = self._entering + self._ahead(room)
+        excess = max(0, self._backlog.most_pushed - room // 2)
+        ahead = self._entering + self._backlog.reported - excess
         if 2 * (ahead + self._backlog.later + len(wires)) <= room:  # whosever they are
             return [None] * len(wires)
         entered: Counter[bytes] = Counter()
@@ -94,15 +96,6 @@ class Gate:
                 entered[owner] += 1
                 ahead += 1
         return verdicts
-
-    def window(self) -> Window:
-        """The part of the room in which work on credit is taken: see `exchange.work.pacing`."""
-        size = max(PLACES_ITEMS_MIN, int(self._forecast.recent(self._now_ms())))
-        return Window(size, min(self._backlog.places, self._ahead(size // 2)))
-
-    def _ahead(self, room: int) -> int:
-        """The reported envelopes, of which those of one validator count for half of `room`."""
-        return self._backlog.reported - max(0, self._backlog.most_pushed - room // 2)
 
     def _owner_in(self, wire: bytes) -> bytes | None:
         """Who claims to have sent an envelope; None if it is at hand, or malformed."""
@@ -162,6 +155,7 @@ class Gate:
         now_ms = self._now_ms()
         passed = self._backlog.executed(batch, now_ms, gone)
         self._forecast.executed(passed.executed, passed.waited_ms, now_ms)
+        self.credit.executed(batch, self._forecast.least_wait_ms)
         shut = self._shut.intersection(passed.due)
         self._shut.difference_update(batch, gone, shut)
         return tuple(passed.due), tuple(shut)

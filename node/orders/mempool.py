@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from itertools import islice
 
 from outcry.exchange import Admitted, Refused, SealedEnvelope
-from outcry.exchange.work.pacing import Places, is_large
+from outcry.exchange.work.pacing import LargeEnvelopes, is_large
 
 ENVELOPES_ITEMS_MAX = 100_000  # more: refused with E494 until some are executed
 ENVELOPES_BYTES_MAX = 128 << 20  # more: refused with E494, too
@@ -78,7 +78,7 @@ class Mempool:
         self._pushed: Counter[int | None] = Counter()
         self._bytes = 0
         self._expired = 0
-        self.large = Places(owner_of)
+        self.large = LargeEnvelopes(owner_of)
         """The large envelopes that were not executed yet."""
         self.passed: Passed = _unheard
         """Hears of each block's batch, and of the other envelopes that wait no longer."""

@@ -3,34 +3,33 @@
 from collections import Counter
 
 from outcry.exchange import Admitted, SealedEnvelope
-from outcry.exchange.work.pacing import Places, Window, check_pace, is_large, is_paced
+from outcry.exchange.work.pacing import LargeEnvelopes, check_pace, is_large, is_paced
 from outcry.node.orders.admission_state import Checks
+from outcry.node.orders.credit import CreditWindow
 from outcry.node.orders.mempool import Mempool
 
 
 class UnderWay:
-    """Counts the mempool's envelopes, and those that have passed of some that came together.
+    """Checks envelopes that came together, against the mempool and against each other.
 
     Envelopes from gossip have no `window`: a gateway has applied its own, and has given receipts.
     """
 
-    def __init__(self, mempool: Mempool, window: Window | None) -> None:
+    def __init__(self, mempool: Mempool, window: CreditWindow | None) -> None:
         self._mempool = mempool
         self._window = window
-        self._large = Places(mempool.large.owner_of)
-        self._paced = Places(mempool.large.owner_of)
+        self._large = LargeEnvelopes(mempool.large.owner_of)
         self._sealed: Counter[bytes] = Counter()  # by account
 
     def admit(self, item: Admitted, checks: Checks, height: int) -> None:
         """Check one more envelope, and count it. Errors: `Overdrawn`, and those of `checks`."""
-        account, window = item.transaction.account, self._window
-        checks.check(item, height, self._mempool.sealed_by(account) + self._sealed[account])
-        if not is_paced(item):
-            return
-        if window is not None:
-            window = Window(window.size, window.taken + self._paced.places)
-        check_pace(item, checks.pace(account), self._mempool.large, self._large, window=window)
-        self._paced.add(item.id, account)
+        account = item.transaction.account
+        sealed = self._mempool.sealed_by(account) + self._sealed[account]
+        checks.check(item, height, sealed)
+        if is_paced(item) and (pace := checks.pace(account)):
+            credit = check_pace(item, pace, self._mempool.large, self._large)
+            if credit and self._window is not None:
+                self._window.take(item.id, is_first=credit == 1 and not sealed)
         if is_large(item):
             self._large.add(item.id, account)
         self._sealed[account] += isinstance(item.transaction, SealedEnvelope)

@@ -3,7 +3,7 @@
 import pytest
 
 from outcry.exchange.types.faults import Overdrawn
-from outcry.exchange.work.pacing import Places, check_pace
+from outcry.exchange.work.pacing import LargeEnvelopes, check_pace
 from tests.exchange.work.world import BURN, CENT, WorkWorld
 from tests.exchange.world import QUOTE, buy
 
@@ -11,7 +11,7 @@ ORDERS = [buy(1, 1)] * 64
 
 
 def under_way(accounts, each=1, owner_of=lambda account: account):
-    large = Places(owner_of)
+    large = LargeEnvelopes(owner_of)
     for number in range(accounts * each):
         large.add(number.to_bytes(32), (number % accounts).to_bytes(20))
     return large
@@ -51,7 +51,7 @@ def test_the_accounts_of_one_owner_share_its_credit_and_leave_places_to_others()
 
 def test_an_envelope_that_arrived_before_its_account_frees_its_place():
     owners = {}
-    large = Places(lambda account: owners.get(account, b"nobody"))
+    large = LargeEnvelopes(lambda account: owners.get(account, b"nobody"))
     large.add(b"envelope", b"account")
     owners[b"account"] = b"owner"
     large.discard(b"envelope")

@@ -4,6 +4,7 @@ from outcry.exchange.dispatch import REFUSAL_WORK, RESUMPTION_WORK
 from outcry.exchange.matching.fillability import POOL_QUOTE_WORK
 from outcry.exchange.work import allowance, carry_over, meter, pacing, scheduler
 from outcry.features.perpetuals.rules.plan import MAKERS_MAX
+from outcry.node.orders import credit
 
 FIGURES = [
     f"| an envelope | {scheduler.ENVELOPE_WORK} |",
@@ -27,7 +28,8 @@ FIGURES = [
     f"weigh more than {pacing.SMALL_UNITS_MAX} units",
     f"each {pacing.PLACE_WORK} units that are left",
     f"and at least {pacing.PLACES_ITEMS_MIN}.",
-    f"or fewer than {pacing.PLACES_ITEMS_MIN} (E117)",
+    f"begins with {credit.INITIAL_ITEMS} places",
+    f"as few as {credit.WINDOW_ITEMS_MIN} when envelopes wait {credit.TARGET_MS} ms longer",
     f"only {pacing.OWNER_ITEMS_MAX} of each owner",
     f"they have done {scheduler.BLOCK_UNITS_MAX:,} units",
     f"it has done {meter.ENVELOPE_UNITS_MAX:,} units",
