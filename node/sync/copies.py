@@ -90,7 +90,9 @@ class SegmentFolder:
     def _nearest_start(self, height: int) -> int:
         folder = self._place if isinstance(self._place, Path) else self._hints
         names = (path.stem for path in folder.glob("*.car"))
-        starts = (int(name) for name in names if re.fullmatch(r"\d{12}", name))
+        starts = [int(name) for name in names if re.fullmatch(r"\d{12}", name)]
+        if isinstance(self._place, Path):
+            _check_folder(folder, starts, height)
         return max((start for start in starts if start <= height), default=1)
 
     async def _load(self, first: int) -> _Segment:
@@ -199,6 +201,22 @@ def _with_checksum(data: bytes) -> bytes:
     return data + crc32(data).to_bytes(4)
 
 
+def _check_folder(folder: Path, starts: list[int], height: int) -> None:
+    """Raise `SourceUnusable` unless one of a folder's segments begins at `height` or before."""
+    if not folder.is_dir():
+        raise SourceUnusable(f"{folder} is not a folder")
+    if not os.access(folder, os.R_OK):
+        raise SourceUnusable(f"the node's user may not read {folder}")
+    if not starts:
+        raise SourceUnusable(
+            f"{folder} has no segments, which are the files in an archive's data/index.db-segments"
+        )
+    if min(starts) > height:
+        raise SourceUnusable(
+            f"{folder} begins at height {min(starts)}, but height {height} is needed"
+        )
+
+
 async def _download(http: httpx.AsyncClient, url: str, bytes_max: int) -> bytes:
     """Return the body at `url`, cut off after about `bytes_max`. Errors: `SourceUnusable`."""
     await trio.lowlevel.checkpoint_if_cancelled()  # a node that stops has closed `http`
@@ -211,6 +229,6 @@ async def _download(http: httpx.AsyncClient, url: str, bytes_max: int) -> bytes:
                 body.write(data)
                 if body.tell() > bytes_max:
                     break
-    except (httpx.HTTPError, httpx.InvalidURL) as error:
+    except (httpx.HTTPError, httpx.InvalidURL, UnicodeError) as error:
         raise SourceUnusable(f"{type(error).__name__} at {url}") from None
     return body.getvalue()
