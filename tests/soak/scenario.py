@@ -100,6 +100,8 @@ class Soak:
             for progress in KILLS_AT[-1:] if self._size.is_short else KILLS_AT:
                 await self._reach(progress)
                 await self._kill_each_process()
+                for customer in customers if progress == KILLS_AT[0] else ():
+                    customer.start_over()
             await self._reach(1)
             orders.finish()
             is_settled, counts = await orders.settled(), orders.statistics()

@@ -77,6 +77,12 @@ class Customer:
                 await self._attempt(step)
                 await trio.sleep(RETRY_PAUSE_S)
 
+    def start_over(self) -> None:
+        """Forget the successes so far: each step has to work after the kills, too."""
+        self._tried.clear()
+        self._done.clear()
+        self._used_all = trio.Event()
+
     async def finish(self) -> None:
         """Go on only with the steps that have never succeeded, and wait for them."""
         self._is_finishing = True
