@@ -98,6 +98,7 @@ class Agreement:
             epoch_ends_ms=lambda: self.replica.epoch_ends_ms,
             height=lambda: max(state.height, self._stored),
             closed=lambda: NotReady(SIGNER_AWAY) if self._is_signer_away else None,
+            own_account=keys.evm_address() if keys.evm else b"",
         )
         self.intake.screening.workers = workers
         self.batches = Batches(self.mempool, self.unsealing, genesis.domain())

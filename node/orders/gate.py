@@ -52,7 +52,12 @@ class Gate:
     """
 
     def __init__(
-        self, network: bytes, state: AdmissionState, mempool: Mempool, is_behind: Callable[[], bool]
+        self,
+        network: bytes,
+        state: AdmissionState,
+        mempool: Mempool,
+        is_behind: Callable[[], bool],
+        own_account: bytes = b"",
     ) -> None:
         self._is_behind = is_behind
         self._network = network
@@ -61,7 +66,7 @@ class Gate:
         self._now_ms = _now_ms
         self._backlog = Backlog()
         self._forecast = Forecast()
-        self.credit = CreditWindow(_now_ms)
+        self.credit = CreditWindow(_now_ms, own_account)
         self._entering = 0  # let in, and still being checked
         self._return_ms = 0.0  # when the last one that was refused is to come back
         self._shut: set[bytes] = set()  # to be reported later, and not to be opened by this node

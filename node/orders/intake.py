@@ -119,6 +119,7 @@ class Intake:
         epoch_ends_ms: Callable[[], int],
         height: Callable[[], int],
         closed: Callable[[], RemoteFault | None],
+        own_account: bytes = b"",
     ) -> None:
         self._domain = domain
         self._state = state
@@ -140,7 +141,7 @@ class Intake:
         self._counts = {"accepted": 0, "pushed": 0, "received": 0}
         self._refused: Counter[str] = Counter()
         self.pushes = PackedLine()
-        self._gate = Gate(domain.network, state, mempool, self.pushes.is_behind)
+        self._gate = Gate(domain.network, state, mempool, self.pushes.is_behind, own_account)
         mempool.passed = self._on_passed
         self.driver: Driver | None = None
 

@@ -22,14 +22,15 @@ class UnderWay:
         self._sealed: Counter[bytes] = Counter()  # by account
 
     def admit(self, item: Admitted, checks: Checks, height: int) -> None:
-        """Check one more envelope, and count it. Errors: `Overdrawn`, and those of `checks`."""
+        """Check and count an envelope. Errors: `Overdrawn`, `NetworkBusy`, those of `checks`."""
         account = item.transaction.account
         sealed = self._mempool.sealed_by(account) + self._sealed[account]
         checks.check(item, height, sealed)
         if is_paced(item) and (pace := checks.pace(account)):
             credit = check_pace(item, pace, self._mempool.large, self._large)
             if credit and self._window is not None:
-                self._window.take(item.id, is_first=credit == 1 and not sealed)
+                owner = self._mempool.large.owner_of(account)
+                self._window.take(item.id, owner, is_first=credit == 1 and not sealed)
         if is_large(item):
             self._large.add(item.id, account)
         self._sealed[account] += isinstance(item.transaction, SealedEnvelope)

@@ -7,8 +7,8 @@ import pytest
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import CancelAll
-from outcry.exchange.types.faults import Overdrawn
 from outcry.exchange.work.allowances import Allowances
+from outcry.node.faults import NetworkBusy
 from outcry.node.orders import credit, gate
 from tests.node.api.api_world import Trader, open_world
 from tests.node.orders.test_gate import cancels, told
@@ -47,19 +47,20 @@ async def submit(world, *senders):
 
 
 async def test_a_full_window_stops_only_sealed_envelopes_on_credit(world):
-    assert await submit(world, *POOR[:5]) == ["taken"] * WINDOW + ["E117"]
-    assert await submit(world, POOR[5], RICH) == ["E117", "taken"]
+    assert await submit(world, *POOR[:5]) == ["taken"] * WINDOW + ["E497"]
+    assert await submit(world, POOR[5], RICH) == ["E497", "taken"]
     assert told(await world.node.submit(cancels(world, 1, POOR[5]))) == ["taken"]
 
 
 async def test_owners_who_have_had_credit_leave_half_of_the_window_to_others(world):
     for one in POOR[:3]:
         allowance(world, one).charge(10, world.node.exchange.time_ms)
-    assert await submit(world, *POOR[:5]) == ["taken", "taken", "E117", "taken", "taken"]
+    assert await submit(world, *POOR[:5]) == ["taken", "taken", "E497", "taken", "taken"]
 
 
 async def test_one_owner_cannot_fill_the_window(world):
-    assert await submit(world, *[POOR[0]] * 3, POOR[1]) == ["taken", "taken", "E117", "taken"]
+    allowance(world, POOR[1]).charge(10, world.node.exchange.time_ms)
+    assert await submit(world, *[POOR[0]] * 3, POOR[1]) == ["taken", "taken", "E497", "taken"]
 
 
 async def test_a_block_frees_the_places_of_its_envelopes(world):
@@ -78,13 +79,14 @@ class Flooded:
 
     def __init__(self):
         self.now_ms = 0
-        self.window = credit.CreditWindow(lambda: self.now_ms)
+        self.window = credit.CreditWindow(lambda: self.now_ms, b"node")
 
-    def fill(self, most=100_000):
+    def fill(self, most=100_000, owner=b"client"):
         taken = []
-        with suppress(Overdrawn):
+        with suppress(NetworkBusy):
             while len(taken) < most:
-                self.window.take(name := b"%d/%d" % (self.now_ms, len(taken)), is_first=False)
+                name = b"%s/%d/%d" % (owner, self.now_ms, len(taken))
+                self.window.take(name, owner, is_first=False)
                 taken.append(name)
         return taken
 
@@ -101,6 +103,12 @@ def test_the_delay_settles_at_its_target_whatever_envelopes_cost(least_ms):
     for each_ms in 1, 50, 5:
         *_, count = (node.round_trip(least_ms, each_ms) for _ in range(12))
         assert count * each_ms == pytest.approx(credit.TARGET_MS, rel=0.2)
+
+
+def test_the_account_that_relays_payments_needs_no_places():
+    node = Flooded()
+    assert len(node.fill(100, b"node")) == 100
+    assert len(node.fill()) == credit.INITIAL_ITEMS
 
 
 def test_a_slow_network_still_gives_some_credit():
