@@ -77,18 +77,18 @@ class LargeEnvelopes:
         self.places -= left < OWNER_ITEMS_MAX
 
 
-def check_pace(item: Admitted, pace: Pace, *under_way: LargeEnvelopes) -> int:
-    """Return by how many envelopes a paced one takes its owner beyond its cover.
+def check_pace(item: Admitted, pace: Pace, *under_way: LargeEnvelopes) -> bool:
+    """Return whether a paced envelope would be on credit.
 
     Errors: `Overdrawn` if it is large, and there is no place for it.
     """
     if not is_large(item):
-        return max(0, 1 - pace.covered)
+        return pace.covered <= 0
     own = sum(one.count(item.transaction.account) for one in under_way)
     if own < pace.covered:
-        return 0
+        return False
     if 0 < len(item.actions) <= pace.open_orders and are_exits(item.actions):
-        return 0
+        return False
     if max(own, sum(one.places for one in under_way)) >= pace.places:
         raise Overdrawn("too slow a refill for a large batch while many others wait", RETRY_MS)
-    return own + 1 - pace.covered
+    return True

@@ -14,7 +14,7 @@ from outcry.node.faults import NetworkBusy
 
 INITIAL_ITEMS: Final = 8
 WINDOW_ITEMS_MIN: Final = 2  # so that credit never ends altogether
-FIRST_CREDIT_FACTOR: Final = 2  # the window is so much larger for owners who have had no credit
+FIRST_CREDIT_FACTOR: Final = 2  # the window is so much larger for an owner's first short seal
 TARGET_MS: Final = 500  # of queueing delay; with less the window grows, and with more it shrinks
 HELD_MS_MAX: Final = 5_000  # then an envelope frees its place: it may never be executed
 RETRY_S: Final = 1

@@ -27,10 +27,10 @@ class UnderWay:
         sealed = self._mempool.sealed_by(account) + self._sealed[account]
         checks.check(item, height, sealed)
         if is_paced(item) and (pace := checks.pace(account)):
-            credit = check_pace(item, pace, self._mempool.large, self._large)
-            if credit and self._window is not None:
-                owner = self._mempool.large.owner_of(account)
-                self._window.take(item.id, owner, is_first=credit == 1 and not sealed)
+            is_on_credit = check_pace(item, pace, self._mempool.large, self._large)
+            if is_on_credit and self._window is not None:
+                is_first = pace.covered == 0 and not sealed and not is_large(item)
+                self._window.take(item.id, self._large.owner_of(account), is_first=is_first)
         if is_large(item):
             self._large.add(item.id, account)
         self._sealed[account] += isinstance(item.transaction, SealedEnvelope)

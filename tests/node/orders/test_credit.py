@@ -10,7 +10,7 @@ from outcry.exchange.types.actions import CancelAll
 from outcry.exchange.work.allowances import Allowances
 from outcry.node.faults import NetworkBusy
 from outcry.node.orders import credit, gate
-from tests.node.api.api_world import Trader, open_world
+from tests.node.api.api_world import Trader, buy, open_world
 from tests.node.orders.test_gate import cancels, told
 
 WINDOW = 4
@@ -56,6 +56,12 @@ async def test_owners_who_have_had_credit_leave_half_of_the_window_to_others(wor
     for one in POOR[:3]:
         allowance(world, one).charge(10, world.node.exchange.time_ms)
     assert await submit(world, *POOR[:5]) == ["taken", "taken", "E497", "taken", "taken"]
+
+
+async def test_large_envelopes_leave_half_of_the_window_to_short_seals(world):
+    batches = [one.sign(world.network, *[buy(1, 1)] * 64) for one in POOR[:3]]
+    assert told(await world.node.submit(batches)) == ["taken", "taken", "E497"]
+    assert await submit(world, POOR[3]) == ["taken"]
 
 
 async def test_one_owner_cannot_fill_the_window(world):
