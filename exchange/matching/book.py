@@ -76,6 +76,9 @@ class Order:
         return self.level.side.market
 
 
+_NO_ORDER: Final = Order()
+
+
 class Level:
     """All orders of one side at one price: `quantity` lots, and `hidden` ones that icebergs do not
     show.
@@ -203,12 +206,20 @@ class BookSide:
         level = self.levels.get(key)
         if level is None:
             if len(self.levels) >= self.levels_max:
-                used = {key: level for key, level in self.levels.items() if level.quantity}
-                self.levels.clear()
-                self.levels.update(used)
-                self.levels_max = 2 * len(used) + EMPTY_LEVELS_MAX
+                self._drop_empty_levels()
             level = self.levels[key] = Level(self, key)
         return level
+
+    def _drop_empty_levels(self) -> None:
+        """Break each one's cycle with its last order, which only a full collection would free."""
+        levels = list(self.levels.values())
+        self.levels.clear()
+        for level in levels:
+            if level.quantity:
+                self.levels[level.key] = level
+            else:
+                level.head = level.tail = _NO_ORDER
+        self.levels_max = 2 * len(self.levels) + EMPTY_LEVELS_MAX
 
     def append(self, key: int, lots: int) -> Order:
         """A new order, the last in the queue at `key`, with `lots` remaining.
