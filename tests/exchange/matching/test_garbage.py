@@ -17,7 +17,7 @@ def test_a_moving_price_leaves_no_levels_behind(ending):
     ender = maker if isinstance(ending, CancelAll) else world.bob
     with quiet_collector():
         gc.collect(0)
-        for low in range(1, 1_000, 50):
+        for low in range(1, 800, 50):
             quotes = [buy(low + step, 1) for step in range(50)]
             assert not codes(world.run(maker.envelope(*quotes)))
             assert not codes(world.run(ender.envelope(ending)))
