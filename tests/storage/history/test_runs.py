@@ -114,7 +114,7 @@ def test_power_cuts_in_segments_merges_and_pruning_lose_nothing(seed):
         assert int(index.mark("height") or 0) == newest
         assert_complete(index, chain[:newest])
         assert_like_a_scan(index, random)
-        told = newest
+        told, history = newest, index.history.database
         disk.cut_after(random.randrange(1, random.choice([8, 250])))
         with pytest.raises(StorageUnusable):  # noqa: PT012
             for record in chain[told:]:
@@ -123,7 +123,7 @@ def test_power_cuts_in_segments_merges_and_pruning_lose_nothing(seed):
                 work(index, random, record)
             disk.cut()
             index.record_marks([("last", b"")])
-        index.history.database.writer.abandon()
+        history.writer.abandon()
         index._writer.abandon()
         disk.power_on()
     assert disk.statistics().cuts > 20
