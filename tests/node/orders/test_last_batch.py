@@ -4,6 +4,8 @@ The block that ends an epoch is final only as the next epoch begins. Whoever is 
 or has another peer id, has no streams any more on which it could give its shares.
 """
 
+from types import SimpleNamespace
+
 import pytest
 import trio
 from msgspec import structs
@@ -28,7 +30,7 @@ class Validator:
         self.network = network
         self.unsealing = Unsealing(keys.signing().public, keys.sealing, network)
         self.unsealing.groups.install(hall.genesis.first_set())
-        self.sync = Sync(network, None, None, self.unsealing, hall.network)
+        self.sync = Sync(network, SimpleNamespace(height=7), None, self.unsealing, hall.network)
         self.unsealing.elsewhere = self.sync
         SyncServer(network, None, None, index, None, self.unsealing, hall.network).serve()
 
