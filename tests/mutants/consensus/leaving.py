@@ -102,7 +102,7 @@ async def _open_last_batch(neighbours: dict[int, list[int]], rotated: frozenset[
                 one = Unsealing(keys.signing().public, keys.sealing, line)  # type: ignore[arg-type]
                 one.recall(old.signing().public, old.sealing)
                 one.groups = hall.everybody[0].groups
-                one.elsewhere = Sync(line, None, None, one, hall.network)  # type: ignore[arg-type]
+                one.elsewhere = Sync(line, SimpleNamespace(height=7), None, one, hall.network)  # type: ignore[arg-type]
                 SyncServer(line, None, None, None, None, one, hall.network).serve()  # type: ignore[arg-type]
                 nursery.start_soon(take_part, one)
     return len(opened)
