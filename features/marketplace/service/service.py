@@ -22,6 +22,7 @@ from outcry.node.exits import faults_in
 from outcry.node.node import Node
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
+from outcry.storage import SQLITE_SUFFIXES
 
 log = structlog.get_logger(__name__)
 
@@ -67,7 +68,7 @@ class CatalogService(Service):
             except* Exception as faults:  # guard: no seller's document may end all nodes
                 self._failures += 1
                 log.exception("catalog_failed", reason=str(faults_in(faults)[0]), again_s=pause_s)
-                for suffix in ("-wal", "-shm", "") if faults.subgroup(CatalogDamaged) else ():
+                for suffix in SQLITE_SUFFIXES if faults.subgroup(CatalogDamaged) else ():
                     with suppress(OSError):
                         path.with_name(CATALOG_NAME + suffix).unlink()
             if self._catalog is not None:
