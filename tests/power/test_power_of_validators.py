@@ -60,6 +60,7 @@ def kills_and_cuts(seed, seconds, *_, **__):
 
 @needs_linux
 @pytest.mark.cluster
+@pytest.mark.realtime
 def test_nothing_that_was_told_is_lost_and_nothing_is_signed_twice(tmp_path, monkeypatch):
     monkeypatch.setenv(PROCESSES_VARIABLE, "2")
     monkeypatch.setattr(run, "make_schedule", kills_and_cuts)

@@ -457,6 +457,7 @@ def short_run(tmp_path_factory):
 
 
 @pytest.mark.cluster
+@pytest.mark.realtime
 def test_nothing_is_lost_when_validators_die_hang_and_lose_touch(short_run):
     report, _ = short_run
     assert [item for item in report.findings if not item.holds] == []
@@ -468,6 +469,7 @@ def test_nothing_is_lost_when_validators_die_hang_and_lose_touch(short_run):
 
 
 @pytest.mark.cluster
+@pytest.mark.realtime
 def test_a_report_of_chaos_is_json_and_says_when_validators_voted_again(short_run):
     report, told = short_run
     again = msgspec.json.decode(msgspec.json.encode(report))
@@ -477,6 +479,7 @@ def test_a_report_of_chaos_is_json_and_says_when_validators_voted_again(short_ru
 
 
 @pytest.mark.cluster
+@pytest.mark.realtime
 def test_a_wrong_finding_is_told_with_the_place_of_the_logs(short_run):
     report, _ = short_run
     wrong = msgspec.structs.replace(report, findings=[Finding("v2 has all orders", False, "none")])
