@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 
 from outcry.exchange.admission import are_exits
 from outcry.exchange.envelope import Admitted, SealedEnvelope
+from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
 from outcry.exchange.types.faults import Overdrawn
 from outcry.primitives.sealing import PADDED_BYTES
 
@@ -19,6 +20,7 @@ SMALL_UNITS_MAX: Final = 16  # and so is one whose actions weigh no more than th
 PLACE_WORK: Final = 300  # one large envelope may be under way for so many units left for bursts
 PLACES_ITEMS_MIN: Final = 50  # but so many always may; nodes take no more on credit: E117
 OWNER_ITEMS_MAX: Final = 10  # an owner's further envelopes take no places from others
+SHORT_SEAL_ACTIONS: Final = 16  # are expected of the shortest seal, which also has to be opened
 RETRY_MS: Final = 1_000
 
 
@@ -35,18 +37,29 @@ def is_paced(item: Admitted) -> bool:
     return isinstance(item.transaction, SealedEnvelope) or is_large(item)
 
 
+def expected_actions(item: Admitted) -> int:
+    """Return for how many actions a paced envelope counts before it is opened."""
+    return len(item.actions) or (ACTIONS_ITEMS_MAX if is_large(item) else SHORT_SEAL_ACTIONS)
+
+
 class Pace(NamedTuple):
     """What the state allows an account.
 
     covered         how many large envelopes its owner can have under way without credit;
                     negative if it has spent more than its fees and its recent refill
+    paid            how many of those its saved fees cover by themselves
     places          how many of all owners may be under way before no credit is given
     open_orders     so many it can cancel in one envelope at any time
     """
 
     covered: int
+    paid: int
     places: int
     open_orders: int
+
+    def spares(self, item: Admitted) -> bool:
+        """Whether an envelope has only unsealed exits, and no more than there are open orders."""
+        return 0 < len(item.actions) <= self.open_orders and are_exits(item.actions)
 
 
 class LargeEnvelopes:
@@ -85,9 +98,7 @@ def check_pace(item: Admitted, pace: Pace, *under_way: LargeEnvelopes) -> bool:
     if not is_large(item):
         return pace.covered <= 0
     own = sum(one.count(item.transaction.account) for one in under_way)
-    if own < pace.covered:
-        return False
-    if 0 < len(item.actions) <= pace.open_orders and are_exits(item.actions):
+    if own < pace.covered or pace.spares(item):
         return False
     if max(own, sum(one.places for one in under_way)) >= pace.places:
         raise Overdrawn("too slow a refill for a large batch while many others wait", RETRY_MS)

@@ -175,10 +175,11 @@ class MeteredScheduler(Scheduler):
     def pace(self, account: Account) -> Pace | None:
         if not self._meter.is_enforced:
             return None
-        now_ms = self._context.time_ms
-        covered = self._table.of(account).covered(now_ms) // SEALED_WORK
+        allowance, now_ms = self._table.of(account), self._context.time_ms
+        covered = allowance.covered(now_ms) // SEALED_WORK
+        paid = (allowance.available(now_ms) - allowance.size) // SEALED_WORK
         places = max(PLACES_ITEMS_MIN, self._table.bursts.available(now_ms) // PLACE_WORK)
-        return Pace(covered, places, account.open_count)
+        return Pace(covered, paid, places, account.open_count)
 
     # ---- the budget of a block ----------------------------------------------------------------
 

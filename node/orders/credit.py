@@ -20,6 +20,11 @@ HELD_MS_MAX: Final = 5_000  # then an envelope frees its place: it may never be 
 RETRY_S: Final = 1
 
 
+def growth(delay_ms: float) -> float:
+    """Return by how many places, from -1 to 1, a place with this delay changes its window."""
+    return 1 - min(max(delay_ms / TARGET_MS, 0), 2)
+
+
 class _Place(NamedTuple):
     owner: bytes
     since_ms: int
@@ -62,8 +67,7 @@ class CreditWindow:
         size_max = max(self._size, INITIAL_ITEMS, 2 * len(self._places))
         size, now_ms = self._size, self._now_ms()
         for envelope in self._places.keys() & batch:
-            delay_ms = now_ms - self._free(envelope).since_ms - least_wait_ms
-            size += 1 - min(max(delay_ms / TARGET_MS, 0), 2)
+            size += growth(now_ms - self._free(envelope).since_ms - least_wait_ms)
         self._size = min(max(size, WINDOW_ITEMS_MIN), size_max)
 
     def _free(self, envelope: bytes) -> _Place:

@@ -26,6 +26,7 @@ from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Transaction
 from outcry.node.faults import NetworkBusy, ShareWaits
 from outcry.node.orders.admission_state import NOBODY, AdmissionState
 from outcry.node.orders.backlog import Backlog
+from outcry.node.orders.cover import OwnerWindows
 from outcry.node.orders.credit import CreditWindow
 from outcry.node.orders.forecast import Forecast
 from outcry.node.orders.mempool import Held, Mempool
@@ -67,6 +68,7 @@ class Gate:
         self._backlog = Backlog()
         self._forecast = Forecast()
         self.credit = CreditWindow(_now_ms, own_account)
+        self.cover = OwnerWindows(_now_ms, own_account)
         self._entering = 0  # let in, and still being checked
         self._return_ms = 0.0  # when the last one that was refused is to come back
         self._shut: set[bytes] = set()  # to be reported later, and not to be opened by this node
@@ -161,6 +163,7 @@ class Gate:
         passed = self._backlog.executed(batch, now_ms, gone)
         self._forecast.executed(passed.executed, passed.waited_ms, now_ms)
         self.credit.executed(batch, self._forecast.least_wait_ms)
+        self.cover.executed(batch, self._forecast.least_wait_ms)
         shut = self._shut.intersection(passed.due)
         self._shut.difference_update(batch, gone, shut)
         return tuple(passed.due), tuple(shut)

@@ -33,7 +33,6 @@ from outcry.node.agreement.members import Members
 from outcry.node.faults import NotReady, ReceiptMissing, TooManyRequests
 from outcry.node.orders.admission_state import AdmissionState, Checks
 from outcry.node.orders.arrivals import PackedLine
-from outcry.node.orders.credit import CreditWindow
 from outcry.node.orders.gate import Gate
 from outcry.node.orders.lane import Lane
 from outcry.node.orders.mempool import PUSHED_ITEMS_MAX, TAKEN_ITEMS_MAX, Held, Mempool
@@ -397,15 +396,15 @@ class Intake:
         with self._gate.entering(wires) as refusals:
             entered = [wire for wire, fault in zip(wires, refusals, strict=True) if fault is None]
             screened = await self.screening.offered(entered, self._lane)
-            found = iter(await self._welcome(screened, checks, self._lane, self._gate.credit))
+            found = iter(await self._welcome(screened, checks, self._lane, self._gate))
         return [next(found) if fault is None else fault for fault in refusals]
 
     async def _welcome(
-        self, screened: Screened, checks: Checks, lane: Lane, window: CreditWindow | None = None
+        self, screened: Screened, checks: Checks, lane: Lane, gate: Gate | None = None
     ) -> list[Admitted | RemoteFault]:
         """Verdicts on what anybody may send, after signatures and this node's own box: whether the
         exchange would take each one now, and at last the proofs of registrations."""
-        under_way = UnderWay(self._mempool, window)
+        under_way = UnderWay(self._mempool, gate)
         found = [self._judge_by_state(verdict, checks, under_way) for verdict in screened]
         return await self._prove(found, lane)
 

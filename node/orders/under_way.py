@@ -3,34 +3,43 @@
 from collections import Counter
 
 from outcry.exchange import Admitted, SealedEnvelope
-from outcry.exchange.work.pacing import LargeEnvelopes, check_pace, is_large, is_paced
+from outcry.exchange.work.pacing import (
+    LargeEnvelopes,
+    check_pace,
+    expected_actions,
+    is_large,
+    is_paced,
+)
 from outcry.node.orders.admission_state import Checks
-from outcry.node.orders.credit import CreditWindow
+from outcry.node.orders.gate import Gate
 from outcry.node.orders.mempool import Mempool
 
 
 class UnderWay:
     """Checks envelopes that came together, against the mempool and against each other.
 
-    Envelopes from gossip have no `window`: a gateway has applied its own, and has given receipts.
+    Envelopes from gossip pass no `gate`: a gateway has applied its windows, and given receipts.
     """
 
-    def __init__(self, mempool: Mempool, window: CreditWindow | None) -> None:
+    def __init__(self, mempool: Mempool, gate: Gate | None) -> None:
         self._mempool = mempool
-        self._window = window
+        self._gate = gate
         self._large = LargeEnvelopes(mempool.large.owner_of)
         self._sealed: Counter[bytes] = Counter()  # by account
 
     def admit(self, item: Admitted, checks: Checks, height: int) -> None:
-        """Check and count an envelope. Errors: `Overdrawn`, `NetworkBusy`, those of `checks`."""
+        """Check and count an envelope. Errors: `Overdrawn`, `Busy`, those of `checks`."""
         account = item.transaction.account
         sealed = self._mempool.sealed_by(account) + self._sealed[account]
         checks.check(item, height, sealed)
         if is_paced(item) and (pace := checks.pace(account)):
             is_on_credit = check_pace(item, pace, self._mempool.large, self._large)
-            if is_on_credit and self._window is not None:
+            owner = self._large.owner_of(account)
+            if self._gate is not None and is_on_credit:
                 is_first = pace.covered == 0 and not sealed and not is_large(item)
-                self._window.take(item.id, self._large.owner_of(account), is_first=is_first)
+                self._gate.credit.take(item.id, owner, is_first=is_first)
+            elif self._gate is not None and not pace.spares(item):
+                self._gate.cover.take(item.id, owner, expected_actions(item), pace.paid)
         if is_large(item):
             self._large.add(item.id, account)
         self._sealed[account] += isinstance(item.transaction, SealedEnvelope)

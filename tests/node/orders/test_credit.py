@@ -1,4 +1,4 @@
-"""A node takes work on credit only as fast as the network executes it."""
+"""A node takes work that no fee has paid for only as fast as the network executes it."""
 
 from contextlib import suppress
 
@@ -6,8 +6,10 @@ import pytest
 
 from outcry.exchange.envelope import seal_envelope
 from outcry.exchange.protocol import NEWEST
-from outcry.exchange.types.actions import CancelAll
+from outcry.exchange.types.actions import Cancel, CancelAll
+from outcry.exchange.work.allowance import SCALE
 from outcry.exchange.work.allowances import Allowances
+from outcry.exchange.work.scheduler import SEALED_WORK
 from outcry.node.faults import NetworkBusy
 from outcry.node.orders import credit, gate
 from tests.node.api.api_world import Trader, buy, open_world
@@ -78,6 +80,27 @@ async def test_a_block_frees_the_places_of_its_envelopes(world):
 async def test_what_validators_push_takes_no_places(world):
     await world.node.intake.take(dict.fromkeys(sealed(world, *POOR[1:]), 1))
     assert await submit(world, POOR[0]) == ["taken"]
+
+
+async def test_money_alone_covers_only_a_window_which_doubles_with_its_use(world):
+    wires = sealed(world, *[RICH] * 25)
+    assert told(await world.node.submit(wires[:9])) == ["taken"] * 8 + ["E498"]
+    assert await submit(world, POOR[0]) == ["taken"]
+    assert told(await world.node.submit(cancels(world, 1, RICH))) == ["taken"]
+    await world.block()
+    assert told(await world.node.submit(wires[8:])) == ["taken"] * 16 + ["E498"]
+
+
+async def test_saved_fees_cover_envelopes_beyond_the_window(world):
+    allowance(world, RICH).spent = -12 * SEALED_WORK * SCALE
+    assert await submit(world, *[RICH] * 13) == ["taken"] * 12 + ["E498"]
+
+
+async def test_an_owner_with_a_full_window_can_cancel_its_orders_in_a_batch(world):
+    await world.do(RICH, *[buy(1, 1)] * 20)
+    await submit(world, *[RICH] * 8)
+    batches = [RICH.sign(world.network, *[one] * 20) for one in (buy(1, 1), Cancel(0, 1))]
+    assert told(await world.node.submit(batches)) == ["E498", "taken"]
 
 
 class Flooded:
