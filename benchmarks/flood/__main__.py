@@ -4,11 +4,10 @@ import tempfile
 from pathlib import Path
 
 from benchmarks.flood.envelopes import HIDDEN, UNFILLABLE
-from benchmarks.flood.network import Flood, measure
-from benchmarks.flood.plain import overhead_rows, whole_order_row
+from benchmarks.flood.network import REPLAYS, Flood, measure
+from benchmarks.flood.plain import PlainOrders, overhead_rows, whole_order_row
 from benchmarks.rows import report
 from benchmarks.support.logs import quiet_logs
-from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.load import LoadPlan
 from outcry.devnet.plan import Plan
@@ -21,6 +20,7 @@ FLOODS = {
     "1,000 owners flood": Flood(1_000, FLOOD_RATE, HONEST),
     "one owner floods, unfillable": Flood(1, FLOOD_RATE, HONEST, [UNFILLABLE]),
     "1,000 owners flood, unfillable": Flood(1_000, FLOOD_RATE, HONEST, [UNFILLABLE]),
+    "one owner floods, sealed": Flood(1, FLOOD_RATE, HONEST, [HIDDEN], is_sealed=True),
     "1,000 owners flood, sealed": Flood(1_000, FLOOD_RATE, HONEST, [HIDDEN], is_sealed=True),
 }
 EPOCH_MS = 600_000
@@ -30,12 +30,13 @@ def main() -> None:
     quiet_logs()
     rows = overhead_rows()
     rows.append(whole_order_row(rows[0]))
-    full_ms = rows[0].ours * BATCH_ITEMS_MAX / 1_000
     evm_kind = "anvil" if find_anvil() else "embedded"  # which takes minutes for the deposits
     for name, flood in FLOODS.items():
         with tempfile.TemporaryDirectory() as folder, Cluster(Path(folder, "state")) as cluster:
             cluster.up(Plan(validators=5, traders=0, epoch_ms=EPOCH_MS, evm_kind=evm_kind))
-            rows += measure(cluster, flood).rows(name, full_ms)
+            outcome = measure(cluster, flood)
+        plain = PlainOrders()
+        rows += outcome.rows(name, 1_000 * min(plain.block_s() for _ in range(REPLAYS)))
     report(rows, title="The work meter under a flood")
 
 

@@ -29,6 +29,7 @@ from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.audit.replay import new_execution
 from outcry.node.genesis.document import load_genesis
 from outcry.node.tables import feature_tables
+from outcry.node.worker_pool import START_S_MAX
 from outcry.primitives.runtime.collector import quiet_collector
 from outcry.primitives.sealing import Group
 from outcry.storage import Index
@@ -38,17 +39,23 @@ SMALL_UNITS = FLOOD_UNITS // 1_000  # of each token, for each small trader
 SMALL_PAUSE_S = 5  # between two of them
 PACKS_PER_S = 10
 AIM_MS = 2_500
+WARMING_BATCHES = 8  # a second; they keep the indexers busy
+REPLAYS = 3
 
 
 @dataclass(frozen=True)
 class Flood:
-    """`rate` envelopes a second from `owners`, for as long as the `honest` load lasts."""
+    """`rate` envelopes a second from `owners`, for as long as the `honest` load lasts.
+
+    If it `is_warm`, the indexers have their processes before it begins.
+    """
 
     owners: int
     rate: int
     honest: LoadPlan
     envelopes: Sequence[list[Action]] = (ORDERS, CANCELLATIONS)
     is_sealed: bool = False
+    is_warm: bool = True
 
 
 @dataclass(frozen=True)
@@ -132,6 +139,8 @@ async def _run(
         last_valid = cluster.height(state.nodes[0].name) + 3 * LIFETIME_HEIGHTS
         async with Trader.connect(state.nodes[0].api, provider.wallet) as trader:
             await trader.confirm(await trader.batch([POSITION]))
+            if flood.is_warm:
+                await _start_indexers(http, cluster, trader)
             group = await trader.seal_group() if flood.is_sealed else None
         wires = _envelopes(genesis.network_id(), owners, last_valid, flood, group)
         signed = list(islice(wires, flood.rate * flood.honest.seconds))
@@ -141,6 +150,16 @@ async def _run(
                 nursery.start_soon(trade, number, node.api)
             report = await run_load(state, genesis, flood.honest, progress)
     return report, small_ms, answers
+
+
+async def _start_indexers(http: httpx.AsyncClient, cluster: Cluster, trader: Trader) -> None:
+    """Send orders until each indexer has its process, as in a network that has once been busy."""
+    with trio.fail_after(len(cluster.state.nodes) * START_S_MAX):
+        for node in cluster.state.nodes:
+            while "outcry_indexer_processes 1" not in (await http.get(f"{node.api}/metrics")).text:
+                for receipt in [await trader.batch(ORDERS) for _ in range(WARMING_BATCHES)]:
+                    await trader.confirm(receipt)
+                await trio.sleep(1)
 
 
 def _envelopes(
@@ -156,7 +175,13 @@ def _envelopes(
 
 
 def _slowest_block_s(cluster: Cluster, genesis: NetworkGenesis) -> float:
-    """The most processor time that the exchange needs for a stored block without a rollup block."""
+    """Each block counts with its best time, or the slowest would be the most disturbed one."""
+    replays = [_block_times_s(cluster, genesis) for _ in range(REPLAYS)]
+    return max(map(min, zip(*replays, strict=True)))
+
+
+def _block_times_s(cluster: Cluster, genesis: NetworkGenesis) -> list[float]:
+    """The processor time that the exchange needs for each stored block without a rollup block."""
     execution, times = new_execution(genesis), []
     apply = execution.exchange.apply
 
@@ -172,4 +197,4 @@ def _slowest_block_s(cluster: Cluster, genesis: NetworkGenesis) -> float:
     path = cluster.layout.node(cluster.state.nodes[0].name) / "data" / "index.db"
     with Index.open(path, genesis.network_id(), tables=feature_tables()) as index:
         execution.replay(index)
-    return max(times)
+    return times

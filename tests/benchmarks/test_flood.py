@@ -28,7 +28,8 @@ def test_plain_orders_are_executed_whole_with_and_without_the_meter():
 def test_validators_refuse_a_flood_and_lose_no_honest_order(outcry_clusters, monkeypatch):  # noqa: F811
     monkeypatch.setattr("benchmarks.flood.network.FLOOD_UNITS", 10**6)
     cluster = outcry_clusters(validators=4, traders=0)
-    outcome = measure(cluster, Flood(1, 10, LoadPlan(rate=5, seconds=15, accounts=2, sealed=True)))
+    honest = LoadPlan(rate=5, seconds=15, accounts=2, sealed=True)
+    outcome = measure(cluster, Flood(1, 10, honest, is_warm=False))
     assert outcome.answers["taken"] > 0
     assert outcome.answers["E117"] > 0
     assert outcome.honest.executed > 0
