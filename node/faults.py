@@ -19,7 +19,7 @@ RemoteFault
     NotReady          E494  the node cannot take this request now, and did nothing
     ReceiptMissing    E496  the node took an envelope, but its signer gave no receipt
     NetworkBusy       E497  a new envelope would wait too long to be executed
-    ShareWaits        E498  most envelopes that wait are of the same owner
+    ShareWaits        E498  too many envelopes of the same owner wait
     Denied            E841  the operator has denied this file, listing or account
   SnapshotInvalid     E437  a snapshot of the network's state cannot be used
 LocalFault
@@ -214,9 +214,7 @@ class NetworkBusy(RequestFault, code="E497"):
 
 
 class ShareWaits(RequestFault, code="E498"):
-    """This owner has most of the queued envelopes, and the remaining capacity is reserved for
-    others.
-    """
+    """This owner has its full share of the queue, and the rest is reserved for others."""
 
     status = 429
 

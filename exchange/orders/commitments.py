@@ -160,6 +160,7 @@ class _Auction:
         self.hidden: dict[tuple[Account, bytes], _Hidden] = {}
         self.waiting: list[ActionContext] = []
         self.left_ms = reveal_ms
+        self.committed: Counter[Account] = Counter()
         self._counts: Counter[Account] = Counter()
 
     def check_room(self, account: Account) -> None:
@@ -184,6 +185,7 @@ class _Auction:
     def admit(self, hidden: _Hidden) -> None:
         """Let a commitment take part, however many do."""
         self._counts[hidden.account] += 1
+        self.committed[hidden.account] += 1
         self.hidden[hidden.account, hidden.action.hash] = hidden
 
     def wait(self, request: ActionContext) -> None:
@@ -376,6 +378,10 @@ class Commitments(Feature):
         hidden = self._commitment_to(request.account, action)
         yielding = msgspec.structs.replace(action.order, self_trade=SelfTrade.CANCEL_INCOMING)
         hidden.order = replace(request, action=yielding)
+
+    def count_due(self, account: Account) -> int:
+        """Return how many commitments an account has in the auctions that take reveals now."""
+        return sum(auction.committed[account] for auction in self.closed.values())
 
     def awaits(self, account: Account, action: Reveal) -> bool:
         """Whether a reveal would succeed now."""

@@ -50,12 +50,14 @@ class Pace(NamedTuple):
     paid            how many of those its saved fees cover by themselves
     places          how many of all owners may be under way before no credit is given
     open_orders     so many it can cancel in one envelope at any time
+    reveals         so many of its short seals may be reveals, whose delay would cost their bonds
     """
 
     covered: int
     paid: int
     places: int
     open_orders: int
+    reveals: int
 
     def spares(self, item: Admitted) -> bool:
         """Whether an envelope has only unsealed exits, and no more than there are open orders."""
@@ -96,7 +98,7 @@ def check_pace(item: Admitted, pace: Pace, *under_way: LargeEnvelopes) -> bool:
     Errors: `Overdrawn` if it is large, and there is no place for it.
     """
     if not is_large(item):
-        return pace.covered <= 0
+        return pace.covered <= 0 and not pace.reveals
     own = sum(one.count(item.transaction.account) for one in under_way)
     if own < pace.covered or pace.spares(item):
         return False

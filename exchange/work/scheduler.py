@@ -177,9 +177,9 @@ class MeteredScheduler(Scheduler):
             return None
         allowance, now_ms = self._table.of(account), self._context.time_ms
         covered = allowance.covered(now_ms) // SEALED_WORK
-        paid = (allowance.available(now_ms) - allowance.size) // SEALED_WORK
+        paid = max(0, allowance.available(now_ms) - allowance.size) // SEALED_WORK
         places = max(PLACES_ITEMS_MIN, self._table.bursts.available(now_ms) // PLACE_WORK)
-        return Pace(covered, paid, places, account.open_count)
+        return Pace(covered, paid, places, account.open_count, self._commitments.count_due(account))
 
     # ---- the budget of a block ----------------------------------------------------------------
 

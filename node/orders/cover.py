@@ -40,8 +40,8 @@ class OwnerWindows:
         self._windows: dict[bytes, _Window] = {}  # by owner, least recently used first
         self._places: dict[bytes, _Place] = {}  # by envelope, oldest first
 
-    def take(self, envelope: bytes, owner: bytes, actions: int, paid: int) -> None:
-        """Count an envelope. The owner's first `paid` ones are taken whatever its window's size.
+    def take(self, envelope: bytes, owner: bytes, actions: int, extra: int) -> None:
+        """Count an envelope. The owner may have `extra` ones of this size beyond its window.
 
         Errors: `ShareWaits`.
         """
@@ -51,7 +51,7 @@ class OwnerWindows:
         for old in list(takewhile(lambda one: places[one].since_ms < now_ms - HELD_MS_MAX, places)):
             self._free(old)
         window = self._window_of(owner)
-        if window.envelopes >= paid and window.actions >= window.size:
+        if window.actions >= window.size + extra * actions:
             raise ShareWaits(TARGET_MS, RETRY_S, window.envelopes)
         places[envelope] = _Place(window, actions, now_ms)
         window.actions += actions

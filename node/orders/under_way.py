@@ -39,7 +39,8 @@ class UnderWay:
                 is_first = pace.covered == 0 and not sealed and not is_large(item)
                 self._gate.credit.take(item.id, owner, is_first=is_first)
             elif self._gate is not None and not pace.spares(item):
-                self._gate.cover.take(item.id, owner, expected_actions(item), pace.paid)
+                extra = pace.paid + (0 if is_large(item) else pace.reveals)
+                self._gate.cover.take(item.id, owner, expected_actions(item), extra)
         if is_large(item):
             self._large.add(item.id, account)
         self._sealed[account] += isinstance(item.transaction, SealedEnvelope)

@@ -110,6 +110,18 @@ def test_nobody_can_react_to_a_revealed_order_before_the_auction(world):
     assert [order.price for order in world.exchange.open_orders(bob.address)] == [11]
 
 
+def test_commitments_are_due_only_while_their_book_is_closed(world):
+    alice, commitments = world.alice, world.exchange.commitments
+    account = world.exchange.accounts.known(alice.address)
+    world.run(alice.envelope(commit(alice, buy(10, 5)), commit(alice, buy(9, 5))))
+    assert commitments.count_due(account) == 0
+    close(world)
+    world.run(alice.envelope(CancelAll(0)))
+    assert commitments.count_due(account) == 2
+    run_out(world)
+    assert commitments.count_due(account) == 0
+
+
 def test_a_reveal_is_refused_while_others_could_react_to_it(world):
     alice, order = world.alice, buy(10, 5)
     early = world.run(alice.envelope(commit(alice, order), Reveal(order, SALT)))

@@ -5,6 +5,7 @@ from contextlib import suppress
 import pytest
 
 from outcry.exchange.envelope import seal_envelope
+from outcry.exchange.orders.commitments import Commitments
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import Cancel, CancelAll
 from outcry.exchange.work.allowance import SCALE
@@ -92,8 +93,15 @@ async def test_money_alone_covers_only_a_window_which_doubles_with_its_use(world
 
 
 async def test_saved_fees_cover_envelopes_beyond_the_window(world):
-    allowance(world, RICH).spent = -12 * SEALED_WORK * SCALE
+    allowance(world, RICH).spent = -4 * SEALED_WORK * SCALE
     assert await submit(world, *[RICH] * 13) == ["taken"] * 12 + ["E498"]
+
+
+@pytest.mark.parametrize("who", [RICH, POOR[0]])
+async def test_reveals_that_are_due_need_no_room_in_any_window(world, monkeypatch, who):
+    await submit(world, *POOR[1:])
+    monkeypatch.setattr(Commitments, "count_due", lambda *_: 3)
+    assert await submit(world, *[who] * 12) == ["taken"] * 11 + ["E498"]
 
 
 async def test_an_owner_with_a_full_window_can_cancel_its_orders_in_a_batch(world):
