@@ -26,7 +26,7 @@ from outcry.primitives.ipfs.cid import cid_of
 
 NETWORK = bytes(32)
 KEYS = [SigningKey(bytes([place]) * 32) for place in range(4)]
-TINY = {"rate": 10, "accounts": 2, "validators": 4}
+TINY = {"rate": 10, "accounts": 5, "validators": 4}
 
 
 @pytest.fixture

@@ -64,7 +64,8 @@ def kills_and_cuts(seed, seconds, *_, **__):
 def test_nothing_that_was_told_is_lost_and_nothing_is_signed_twice(tmp_path, monkeypatch):
     monkeypatch.setenv(PROCESSES_VARIABLE, "2")
     monkeypatch.setattr(run, "make_schedule", kills_and_cuts)
-    plan = ChaosPlan(CYCLES * CYCLE_S / 60, rate=sized(5, 50), accounts=2, each_process=True)
+    rate = sized(5, 50)
+    plan = ChaosPlan(CYCLES * CYCLE_S / 60, rate=rate, accounts=rate, each_process=True)
     with LosingPower(tmp_path) as cluster:
         report = run_chaos(cluster, Plan(4, 0, 2, epoch_ms=10_000), plan, print, trio.run)
     print(cluster.discarded, report.orders, *report.findings, sep="\n")
