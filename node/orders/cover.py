@@ -67,7 +67,7 @@ class OwnerWindows:
             window.size = min(max(size, WINDOW_ACTIONS_MIN), size_max)
 
     def _window_of(self, owner: bytes) -> _Window:
-        window = self._windows[owner] = self._windows.pop(owner, None) or _Window(INITIAL_ACTIONS)
+        window = self._windows[owner] = self._windows.pop(owner, _Window(INITIAL_ACTIONS))
         if len(self._windows) > OWNERS_ITEMS_MAX:
             del self._windows[next(iter(self._windows))]
         return window
