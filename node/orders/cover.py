@@ -6,11 +6,10 @@ yields to the queueing delay, like that of `node.orders.credit`, but takes no pl
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from itertools import takewhile
 from typing import Final, NamedTuple
 
 from outcry.node.faults import ShareWaits
-from outcry.node.orders.credit import HELD_MS_MAX, RETRY_S, TARGET_MS, growth
+from outcry.node.orders.congestion import RETRY_S, TARGET_MS, Places
 
 INITIAL_ACTIONS: Final = 128
 WINDOW_ACTIONS_MIN: Final = 64
@@ -21,59 +20,60 @@ OWNERS_ITEMS_MAX: Final = 10_000  # of more, the one that has been silent the lo
 class _Window:
     size: float
     actions: int = 0
-    envelopes: int = 0
     peak_actions: int = 0
+    envelopes: int = 0
+    extra_envelopes: int = 0
 
 
 class _Place(NamedTuple):
     window: _Window
-    actions: int
-    since_ms: int
+    actions: int  # none if the envelope is an extra one, beyond the window
+
+    def take(self) -> None:
+        window = self.window
+        window.actions += self.actions
+        window.peak_actions = max(window.peak_actions, window.actions)
+        window.envelopes += 1
+        window.extra_envelopes += not self.actions
+
+    def free(self) -> None:
+        window = self.window
+        window.actions -= self.actions
+        window.envelopes -= 1
+        window.extra_envelopes -= not self.actions
 
 
 class OwnerWindows:
-    """The covered envelopes that this node has taken. Its `own_account` has no window."""
+    """The covered envelopes that this node has taken."""
 
-    def __init__(self, now_ms: Callable[[], int], own_account: bytes = b"") -> None:
-        self._now_ms = now_ms
-        self._own_account = own_account
+    def __init__(self, now_ms: Callable[[], int]) -> None:
         self._windows: dict[bytes, _Window] = {}  # by owner, least recently used first
-        self._places: dict[bytes, _Place] = {}  # by envelope, oldest first
+        self._places = Places(now_ms, _Place.free)
 
     def take(self, envelope: bytes, owner: bytes, actions: int, extra: int) -> None:
-        """Count an envelope. The owner may have `extra` ones of this size beyond its window.
+        """Count an envelope. The owner may have `extra` ones of any size beyond its window.
 
         Errors: `ShareWaits`.
         """
-        now_ms, places = self._now_ms(), self._places
-        if owner == self._own_account or envelope in places:
+        if envelope in self._places:
             return
-        for old in list(takewhile(lambda one: places[one].since_ms < now_ms - HELD_MS_MAX, places)):
-            self._free(old)
+        self._places.expire()
         window = self._window_of(owner)
-        if window.actions >= window.size + extra * actions:
+        is_full = window.actions >= window.size
+        if is_full and window.extra_envelopes >= extra:
             raise ShareWaits(TARGET_MS, RETRY_S, window.envelopes)
-        places[envelope] = _Place(window, actions, now_ms)
-        window.actions += actions
-        window.envelopes += 1
-        window.peak_actions = max(window.peak_actions, window.actions)
+        place = _Place(window, 0 if is_full else actions)
+        place.take()
+        self._places.add(envelope, place)
 
     def executed(self, batch: Iterable[bytes], least_wait_ms: float) -> None:
         """Free the places of a block's envelopes. A window grows only to twice its peak use."""
-        now_ms = self._now_ms()
-        for window, actions, since_ms in map(self._free, self._places.keys() & batch):
-            size = window.size + actions * growth(now_ms - since_ms - least_wait_ms)
+        for (window, actions), growth in self._places.executed(batch, least_wait_ms):
             size_max = max(INITIAL_ACTIONS, 2 * window.peak_actions)
-            window.size = min(max(size, WINDOW_ACTIONS_MIN), size_max)
+            window.size = min(max(window.size + actions * growth, WINDOW_ACTIONS_MIN), size_max)
 
     def _window_of(self, owner: bytes) -> _Window:
         window = self._windows[owner] = self._windows.pop(owner, _Window(INITIAL_ACTIONS))
         if len(self._windows) > OWNERS_ITEMS_MAX:
             del self._windows[next(iter(self._windows))]
         return window
-
-    def _free(self, envelope: bytes) -> _Place:
-        place = self._places.pop(envelope)
-        place.window.actions -= place.actions
-        place.window.envelopes -= 1
-        return place

@@ -23,6 +23,7 @@ from typing import Any
 
 from outcry.exchange import Admitted, envelope_id
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, Transaction
+from outcry.exchange.work.pacing import Pace, expected_actions, is_large
 from outcry.node.faults import NetworkBusy, ShareWaits
 from outcry.node.orders.admission_state import NOBODY, AdmissionState
 from outcry.node.orders.backlog import Backlog
@@ -67,8 +68,9 @@ class Gate:
         self._now_ms = _now_ms
         self._backlog = Backlog()
         self._forecast = Forecast()
-        self.credit = CreditWindow(_now_ms, own_account)
-        self.cover = OwnerWindows(_now_ms, own_account)
+        self._own_account = own_account
+        self._credit = CreditWindow(_now_ms)
+        self._cover = OwnerWindows(_now_ms)
         self._entering = 0  # let in, and still being checked
         self._return_ms = 0.0  # when the last one that was refused is to come back
         self._shut: set[bytes] = set()  # to be reported later, and not to be opened by this node
@@ -130,6 +132,23 @@ class Gate:
             return ShareWaits(wait_ms, retry_s, mine)
         return NetworkBusy(wait_ms, retry_s)
 
+    def take_place(self, item: Admitted, pace: Pace, sealed: int, *, is_on_credit: bool) -> None:
+        """Count a paced envelope in its window, after `sealed` others of its account.
+
+        The node's own account needs no place: it relays payments, which have their own bound.
+
+        Errors: `Busy`.
+        """
+        owner = self._mempool.large.owner_of(item.transaction.account)
+        if owner == self._own_account:
+            return
+        if is_on_credit:
+            is_first = pace.covered == 0 and not sealed and not is_large(item)
+            self._credit.take(item.id, owner, is_first=is_first)
+        elif not pace.spares(item):
+            extra = pace.paid + (0 if is_large(item) else pace.reveals)
+            self._cover.take(item.id, owner, expected_actions(item), extra)
+
     def arrived(self, fresh: Iterable[Held], shut: Collection[bytes]) -> frozenset[bytes]:
         """Take envelopes that are new here; the ids of those that are to be reported later.
 
@@ -162,8 +181,8 @@ class Gate:
         now_ms = self._now_ms()
         passed = self._backlog.executed(batch, now_ms, gone)
         self._forecast.executed(passed.executed, passed.waited_ms, now_ms)
-        self.credit.executed(batch, self._forecast.least_wait_ms)
-        self.cover.executed(batch, self._forecast.least_wait_ms)
+        self._credit.executed(batch, self._forecast.least_wait_ms)
+        self._cover.executed(batch, self._forecast.least_wait_ms)
         shut = self._shut.intersection(passed.due)
         self._shut.difference_update(batch, gone, shut)
         return tuple(passed.due), tuple(shut)

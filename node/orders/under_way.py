@@ -3,13 +3,7 @@
 from collections import Counter
 
 from outcry.exchange import Admitted, SealedEnvelope
-from outcry.exchange.work.pacing import (
-    LargeEnvelopes,
-    check_pace,
-    expected_actions,
-    is_large,
-    is_paced,
-)
+from outcry.exchange.work.pacing import LargeEnvelopes, check_pace, is_large, is_paced
 from outcry.node.orders.admission_state import Checks
 from outcry.node.orders.gate import Gate
 from outcry.node.orders.mempool import Mempool
@@ -34,13 +28,8 @@ class UnderWay:
         checks.check(item, height, sealed)
         if is_paced(item) and (pace := checks.pace(account)):
             is_on_credit = check_pace(item, pace, self._mempool.large, self._large)
-            owner = self._large.owner_of(account)
-            if self._gate is not None and is_on_credit:
-                is_first = pace.covered == 0 and not sealed and not is_large(item)
-                self._gate.credit.take(item.id, owner, is_first=is_first)
-            elif self._gate is not None and not pace.spares(item):
-                extra = pace.paid + (0 if is_large(item) else pace.reveals)
-                self._gate.cover.take(item.id, owner, expected_actions(item), extra)
+            if self._gate is not None:
+                self._gate.take_place(item, pace, sealed, is_on_credit=is_on_credit)
         if is_large(item):
             self._large.add(item.id, account)
         self._sealed[account] += isinstance(item.transaction, SealedEnvelope)

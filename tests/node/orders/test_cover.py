@@ -6,7 +6,7 @@ from itertools import count
 import pytest
 
 from outcry.node.faults import ShareWaits
-from outcry.node.orders import cover, credit
+from outcry.node.orders import congestion, cover
 
 LEAST_MS = 50
 ACTIONS = 16
@@ -18,7 +18,7 @@ class Flooded:
 
     def __init__(self):
         self.now_ms = 0
-        self.windows = cover.OwnerWindows(lambda: self.now_ms, b"node")
+        self.windows = cover.OwnerWindows(lambda: self.now_ms)
         self._names = (b"%d" % number for number in count())
 
     def fill(self, owner=b"rich", most=10_000):
@@ -41,7 +41,7 @@ def test_the_delay_settles_at_its_target_whatever_envelopes_cost():
     node = Flooded()
     for each_ms in 1, 50, 5:
         *_, taken = (node.round_trip(each_ms) for _ in range(12))
-        assert taken * each_ms == pytest.approx(credit.TARGET_MS, rel=0.2)
+        assert taken * each_ms == pytest.approx(congestion.TARGET_MS, rel=0.2)
 
 
 @pytest.mark.parametrize(("each_ms", "sizes"), [(0, [8, 16, 32]), (900, [8, 4, 4])])
@@ -58,14 +58,22 @@ def test_a_window_that_is_hardly_used_does_not_grow():
     assert len(node.fill()) == INITIAL
 
 
-def test_the_account_that_relays_payments_has_no_window():
-    assert len(Flooded().fill(b"node", 100)) == 100
+@pytest.mark.parametrize(("first", "then"), [(64, 16), (16, 64)])
+def test_extra_room_is_counted_in_envelopes_whatever_their_sizes(first, then):
+    windows, extra = Flooded().windows, 10
+    for number in range(cover.INITIAL_ACTIONS // first + extra - 1):
+        windows.take(b"%d" % number, b"rich", first, extra)
+    windows.take(b"last", b"rich", then, extra)
+    with pytest.raises(ShareWaits):
+        windows.take(b"next", b"rich", then, extra)
+    windows.executed([b"last"], LEAST_MS)
+    windows.take(b"next", b"rich", then, extra)
 
 
 def test_envelopes_that_are_never_executed_free_their_places():
     node = Flooded()
     node.fill()
-    node.now_ms += credit.HELD_MS_MAX + 1
+    node.now_ms += congestion.HELD_MS_MAX + 1
     assert len(node.fill()) == INITIAL
 
 

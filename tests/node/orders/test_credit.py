@@ -12,7 +12,7 @@ from outcry.exchange.work.allowance import SCALE
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.scheduler import SEALED_WORK
 from outcry.node.faults import NetworkBusy
-from outcry.node.orders import credit, gate
+from outcry.node.orders import congestion, credit, gate
 from tests.node.api.api_world import Trader, buy, open_world
 from tests.node.orders.test_gate import cancels, told
 
@@ -83,6 +83,12 @@ async def test_what_validators_push_takes_no_places(world):
     assert await submit(world, POOR[0]) == ["taken"]
 
 
+@pytest.mark.parametrize("who", [RICH, POOR[0]])
+async def test_the_account_that_relays_payments_needs_no_places(world, monkeypatch, who):
+    monkeypatch.setattr(world.node.intake._gate, "_own_account", who.address)
+    assert await submit(world, *[who] * 12, *POOR[1:5]) == ["taken"] * 16
+
+
 async def test_money_alone_covers_only_a_window_which_doubles_with_its_use(world):
     wires = sealed(world, *[RICH] * 25)
     assert told(await world.node.submit(wires[:9])) == ["taken"] * 8 + ["E498"]
@@ -116,7 +122,7 @@ class Flooded:
 
     def __init__(self):
         self.now_ms = 0
-        self.window = credit.CreditWindow(lambda: self.now_ms, b"node")
+        self.window = credit.CreditWindow(lambda: self.now_ms)
 
     def fill(self, most=100_000, owner=b"client"):
         taken = []
@@ -139,13 +145,7 @@ def test_the_delay_settles_at_its_target_whatever_envelopes_cost(least_ms):
     node = Flooded()
     for each_ms in 1, 50, 5:
         *_, count = (node.round_trip(least_ms, each_ms) for _ in range(12))
-        assert count * each_ms == pytest.approx(credit.TARGET_MS, rel=0.2)
-
-
-def test_the_account_that_relays_payments_needs_no_places():
-    node = Flooded()
-    assert len(node.fill(100, b"node")) == 100
-    assert len(node.fill()) == credit.INITIAL_ITEMS
+        assert count * each_ms == pytest.approx(congestion.TARGET_MS, rel=0.2)
 
 
 def test_a_slow_network_still_gives_some_credit():
@@ -163,7 +163,7 @@ def test_a_window_that_is_hardly_used_does_not_grow():
 def test_envelopes_that_are_never_executed_free_their_places():
     node = Flooded()
     node.fill()
-    node.now_ms += credit.HELD_MS_MAX
+    node.now_ms += congestion.HELD_MS_MAX
     assert not node.fill()
     node.now_ms += 1
     assert len(node.fill()) == credit.INITIAL_ITEMS

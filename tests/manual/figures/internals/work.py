@@ -5,7 +5,7 @@ from outcry.exchange.matching.fillability import POOL_QUOTE_WORK
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX
 from outcry.exchange.work import allowance, carry_over, meter, pacing, scheduler
 from outcry.features.perpetuals.rules.plan import MAKERS_MAX
-from outcry.node.orders import cover, credit
+from outcry.node.orders import congestion, cover, credit
 
 FIGURES = [
     f"| an envelope | {scheduler.ENVELOPE_WORK} |",
@@ -30,7 +30,7 @@ FIGURES = [
     f"each {pacing.PLACE_WORK} units that are left",
     f"and at least {pacing.PLACES_ITEMS_MIN}.",
     f"begins with {credit.INITIAL_ITEMS} places",
-    f"as few as {credit.WINDOW_ITEMS_MIN} when envelopes wait {credit.TARGET_MS} ms longer",
+    f"as few as {credit.WINDOW_ITEMS_MIN} when envelopes wait {congestion.TARGET_MS} ms longer",
     f"begins with {cover.INITIAL_ACTIONS} actions",
     f"never has fewer than {cover.WINDOW_ACTIONS_MIN}.",
     f"counts as {pacing.SHORT_SEAL_ACTIONS} actions, and a longer one as {ACTIONS_ITEMS_MAX}",
