@@ -28,8 +28,7 @@ EPOCH_MS = 600_000
 
 def main() -> None:
     quiet_logs()
-    rows = overhead_rows()
-    rows.append(whole_order_row(rows[0]))
+    rows = [*overhead_rows(), whole_order_row()]
     evm_kind = "anvil" if find_anvil() else "embedded"  # which takes minutes for the deposits
     for name, flood in FLOODS.items():
         with tempfile.TemporaryDirectory() as folder, Cluster(Path(folder, "state")) as cluster:

@@ -2,6 +2,7 @@
 
 from functools import partial
 from itertools import count
+from statistics import median
 from time import process_time
 
 from benchmarks import stages
@@ -89,8 +90,17 @@ def overhead_rows(repetitions: int = 15) -> list[Row]:
     return rows
 
 
-def whole_order_row(execution: Row, orders: int = stages.ORDERS) -> Row:
-    """What the meter adds to an `execution`, beside all that a validator does for an order."""
-    unmetered = stages.measure(orders)[-1].ours
-    added = execution.ours - execution.peer_value
-    return compared("all stages of an order", [unmetered + added], "unmetered", [unmetered])
+def whole_order_row(repetitions: int = 15, orders: int = 2_000) -> Row:
+    """All that a validator does for an order, with and without what the meter adds to it.
+
+    The stages and the two exchanges take turns, so the share does not follow the machine's speed.
+    """
+    both = PlainOrders(), PlainOrders(is_metered=False)
+    works = [*(one.block_s for one in both), lambda: stages.measure(orders)[-1].ours]
+    *blocks_s, stages_us = in_turns(works, repetitions)
+    shares = [
+        1e6 * (metered_s - unmetered_s) / BATCH_ITEMS_MAX / order_us
+        for metered_s, unmetered_s, order_us in zip(*blocks_s, stages_us, strict=True)
+    ]
+    metered_us = [median(stages_us) * (1 + share) for share in shares]
+    return compared("all stages of an order", metered_us, "unmetered", stages_us)

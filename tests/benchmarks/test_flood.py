@@ -19,9 +19,14 @@ def test_the_sealed_flood_fills_the_shortest_seal():
 
 @pytest.mark.long
 def test_plain_orders_are_executed_whole_with_and_without_the_meter():
-    rows = overhead_rows(1)
-    assert [row.ratio > 0 for row in rows] == [True] * len(SHAPES)
-    assert (whole_order_row(rows[0], 500).ratio > 1) == (rows[0].ratio > 1)
+    rows = [*overhead_rows(1), whole_order_row(1, 500)]
+    assert [row.ratio > 0 for row in rows] == [True] * (len(SHAPES) + 1)
+
+
+def test_the_share_of_the_meter_does_not_follow_the_speed_of_the_machine(monkeypatch):
+    times = [[time * slowness for slowness in (1, 3, 2)] for time in (0.011, 0.010, 200)]
+    monkeypatch.setattr("benchmarks.flood.plain.in_turns", lambda *_: times)
+    assert whole_order_row().ratio == pytest.approx(1.01)
 
 
 @pytest.mark.cluster
