@@ -10,12 +10,9 @@ from outcry.exchange.matching.engine import OPEN_ORDERS_PER_ACCOUNT_MAX
 from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.money.withdrawals import WITHDRAWALS_PER_OWNER_MAX
-from outcry.exchange.orders.commitments import (
-    BOND_RATIO,
-    WAITING_ITEMS_MAX,
-    WAITING_OWNER_ITEMS_MAX,
-)
+from outcry.exchange.orders.commitments import BOND_RATIO
 from outcry.exchange.orders.parents import SLICE_MS_MIN
+from outcry.exchange.orders.pending_auction import WAITING_ITEMS_MAX, WAITING_OWNER_ITEMS_MAX
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX, PLACES_PER_MARKET_MAX
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX

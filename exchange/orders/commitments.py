@@ -26,7 +26,7 @@ byte of them, and how each commitment ended.
 
 from collections import Counter
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import Final, TypeAlias, cast
 
 import msgspec
@@ -37,6 +37,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext, ActionContextRecord
 from outcry.exchange.orders.cancellations import count_search
+from outcry.exchange.orders.pending_auction import CANCELLING, Hidden, PendingAuction
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import (
     Cancel,
@@ -60,7 +61,6 @@ from outcry.exchange.types.faults import (
     BondTooSmall,
     NoCommitments,
     RepeatedCommitment,
-    TooManyWaiting,
     UnknownCommitment,
 )
 from outcry.exchange.types.genesis import Market
@@ -70,17 +70,12 @@ from outcry.primitives.hashing import digest
 from outcry.primitives.sections import Form
 
 BOND_RATIO = 20  # an order worth more than so many times its bond cannot be revealed
-WAITING_ITEMS_MAX = 20_000  # while so many actions wait in one market, orders are refused with
-#                             E236, and commitments; cancellations never are because of others.
-#                             Likewise commitments while so many orders are hidden
-WAITING_OWNER_ITEMS_MAX = 1_000  # one more action or commitment of an owner: E236
 BLOCK_MS_MAX = 500  # of the time to reveal go with one block: who could not reach a network that
 #                     stood still must not pay for it
 
 _DOMAIN = "outcry/commitment/1"
-_CANCELLING = (Cancel, CancelClient, CancelAll, Fence)
 # What waits while the book is closed.
-_WAITING = (*_CANCELLING, Place, PlaceUntil, Iceberg, Replace, Commit)
+_WAITING = (*CANCELLING, Place, PlaceUntil, Iceberg, Replace, Commit)
 
 
 def commitment(network: bytes, account: bytes, order: Place, salt: bytes) -> bytes:
@@ -141,77 +136,6 @@ class CommitmentsRecord(Record):
     auctions: list[AuctionRecord]
 
 
-@dataclass(slots=True, eq=False)
-class _Hidden(ActionContext):
-    """A commitment; `order` is there once it was revealed."""
-
-    action: Commit
-    order: ActionContext | None = None
-
-
-class _Auction:
-    """The next auction of a market that takes commitments.
-
-    `hidden` are these, by account and hash: who copies a hash must not get in the way of its owner.
-    Once the book has closed, `left_ms` remain to reveal them, and `waiting` is what came since.
-    """
-
-    def __init__(self, reveal_ms: int) -> None:
-        self.hidden: dict[tuple[Account, bytes], _Hidden] = {}
-        self.waiting: list[ActionContext] = []
-        self.left_ms = reveal_ms
-        self.committed: Counter[Account] = Counter()
-        self._counts: Counter[Account] = Counter()
-
-    def check_room(self, account: Account) -> None:
-        """Raise `TooManyWaiting` if the owner has reached its limit of queued actions."""
-        owner = account.owner
-        mine = sum(self._counts[one] for one in (owner, *owner.subaccounts.values()))
-        if mine >= WAITING_OWNER_ITEMS_MAX:
-            raise TooManyWaiting(
-                f"{mine} actions of yours wait for the auction; repeat this after it"
-            )
-
-    def commit(self, hidden: _Hidden) -> None:
-        """Add a commitment to the auction, or raise `TooManyWaiting` at a limit."""
-        self.check_room(hidden.account)
-        if len(self.hidden) >= WAITING_ITEMS_MAX:
-            raise TooManyWaiting(
-                f"{len(self.hidden)} hidden orders take part in the auction; place this "
-                "one without --commit"
-            )
-        self.admit(hidden)
-
-    def admit(self, hidden: _Hidden) -> None:
-        """Let a commitment take part, however many do."""
-        self._counts[hidden.account] += 1
-        self.committed[hidden.account] += 1
-        self.hidden[hidden.account, hidden.action.hash] = hidden
-
-    def wait(self, request: ActionContext) -> None:
-        """Queue an action for the auction, or raise `TooManyWaiting` at a limit."""
-        self.check_room(request.account)
-        if len(self.waiting) >= WAITING_ITEMS_MAX and not isinstance(request.action, _CANCELLING):
-            raise TooManyWaiting(
-                f"{len(self.waiting)} actions wait for the auction; repeat this after it"
-            )
-        self.insist(request)
-
-    def concerns(self, account: Account) -> bool:
-        """Whether the account has committed to an order, or something of it waits."""
-        return bool(self._counts[account])
-
-    def insist(self, request: ActionContext) -> None:
-        """Let an action wait, however many do."""
-        self._counts[request.account] += 1
-        self.waiting.append(request)
-
-    @property
-    def is_revealed(self) -> bool:
-        """Whether all orders are known."""
-        return all(item.order is not None for item in self.hidden.values())
-
-
 class Commitments(Feature):
     """The commit-reveal feature: its markets, and what waits in those whose book has closed."""
 
@@ -224,11 +148,11 @@ class Commitments(Feature):
         super().__init__(context)
         self._markets = context.genesis.markets
         self._next = {
-            number: _Auction(market.rules.reveal_ms)
+            number: PendingAuction(market.rules.reveal_ms)
             for number, market in enumerate(self._markets)
             if market.rules.reveal_ms
         }
-        self.closed: Final[dict[int, _Auction]] = {}
+        self.closed: Final[dict[int, PendingAuction]] = {}
         """The auctions for which orders are being revealed, by market."""
         self._waiting: frozenset[bytes] = frozenset()
 
@@ -280,14 +204,14 @@ class Commitments(Feature):
     def _open(self, market: int) -> None:
         """Hold the auction with the orders that were revealed, and go on with what waited."""
         auction = self.closed.pop(market)  # what is carried out now must not wait again
-        self._next[market] = _Auction(self._markets[market].rules.reveal_ms)
+        self._next[market] = PendingAuction(self._markets[market].rules.reveal_ms)
         for hidden in auction.hidden.values():
             self._settle(hidden)
         self.context.engine.hold_auction(self.context.engine.books[market])
         for request in auction.waiting:
             self.carry_out(request)
 
-    def _settle(self, hidden: _Hidden) -> None:
+    def _settle(self, hidden: Hidden) -> None:
         """Free the bonds and let the order into the book; if it does not get there, take them."""
         account, order, place = hidden.account, hidden.order, (hidden.source, hidden.position)
         for token, units in self._bonds(hidden.action):
@@ -361,7 +285,7 @@ class Commitments(Feature):
             raise RepeatedCommitment(
                 f"this hash is already in the auction; {RepeatedCommitment.advice}"
             )
-        auction.commit(_Hidden(account, action, request.source, request.position))
+        auction.commit(Hidden(account, action, request.source, request.position))
         for token, units in self._bonds(action):
             self.context.money.reserve(account, token, units)
         place = request.source, request.position, account.address
@@ -391,7 +315,7 @@ class Commitments(Feature):
             return False
         return True
 
-    def _commitment_to(self, account: Account, action: Reveal) -> _Hidden:
+    def _commitment_to(self, account: Account, action: Reveal) -> Hidden:
         """The commitment that a reveal opens. Errors: `UnknownCommitment`, `BondTooSmall`."""
         order = action.order
         name = account, commitment(self.context.network, account.address, order, action.salt)
@@ -481,12 +405,12 @@ class Commitments(Feature):
     def restore(self, record: CommitmentsRecord) -> None:
         accounts = self.context.accounts.by_index
         for kept in record.auctions:
-            auction = self._next[kept.market] = _Auction(kept.left_ms)
+            auction = self._next[kept.market] = PendingAuction(kept.left_ms)
             if kept.is_closed:
                 self.closed[kept.market] = auction
             for item in kept.hidden:
                 request = item.request.of(item.action, accounts)
-                hidden = _Hidden(request.account, item.action, request.source, request.position)
+                hidden = Hidden(request.account, item.action, request.source, request.position)
                 hidden.order = (
                     None if item.order is None else item.order[0].of(item.order[1], accounts)
                 )
@@ -496,7 +420,7 @@ class Commitments(Feature):
         self._waiting = frozenset(self._sources())
 
 
-def _kept(hidden: _Hidden) -> HiddenRecord:
+def _kept(hidden: Hidden) -> HiddenRecord:
     order = hidden.order
     fields = None if order is None else (order.record, cast("Place | Reduce", order.action))
     return HiddenRecord(hidden.record, hidden.action, fields)

@@ -3,13 +3,8 @@
 import pytest
 
 from outcry.exchange import BlockInput
-from outcry.exchange.orders.commitments import (
-    BLOCK_MS_MAX,
-    BOND_RATIO,
-    WAITING_ITEMS_MAX,
-    WAITING_OWNER_ITEMS_MAX,
-    commitment,
-)
+from outcry.exchange.orders.commitments import BLOCK_MS_MAX, BOND_RATIO, commitment
+from outcry.exchange.orders.pending_auction import WAITING_ITEMS_MAX, WAITING_OWNER_ITEMS_MAX
 from outcry.exchange.types.actions import (
     Action,
     Cancel,
@@ -338,7 +333,7 @@ def test_an_account_can_be_kept_from_cancelling_by_nobody_but_itself(world):
 
 def test_so_many_orders_are_hidden_in_one_auction_and_no_more(world, monkeypatch):
     """They all enter the book in one block. Others can still be sent sealed."""
-    monkeypatch.setattr("outcry.exchange.orders.commitments.WAITING_ITEMS_MAX", 1)
+    monkeypatch.setattr("outcry.exchange.orders.pending_auction.WAITING_ITEMS_MAX", 1)
     alice, bob = world.alice, world.bob
     asked = alice.envelope(commit(alice, buy(10, 5))), bob.envelope(commit(bob, sell(10, 5)))
     assert codes(world.run(*asked)) == ["E236"]

@@ -4,7 +4,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from outcry.exchange.orders.commitments import WAITING_OWNER_ITEMS_MAX, commitment
+from outcry.exchange.orders.commitments import commitment
+from outcry.exchange.orders.pending_auction import WAITING_OWNER_ITEMS_MAX
 from outcry.exchange.orders.switches import SWITCH_MS_MIN
 from outcry.exchange.types.actions import Cancel, CancelAfter, CancelAll, Commit, Lifetime, Reveal
 from outcry.exchange.types.events import Closed, Filled, SwitchSet, SwitchWorked

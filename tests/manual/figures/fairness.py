@@ -6,12 +6,8 @@ from outcry.devnet.creation import TOKENS
 from outcry.devnet.lab.attacks.report import BLIND_PERCENT_MAX
 from outcry.devnet.lab.attacks.sandwiches import POOL_LOTS, SLIPPAGE_PPM, VICTIM_LOTS
 from outcry.exchange.money.accounts import UNDER_WAY_MS_MAX
-from outcry.exchange.orders.commitments import (
-    BLOCK_MS_MAX,
-    BOND_RATIO,
-    WAITING_ITEMS_MAX,
-    WAITING_OWNER_ITEMS_MAX,
-)
+from outcry.exchange.orders.commitments import BLOCK_MS_MAX, BOND_RATIO
+from outcry.exchange.orders.pending_auction import WAITING_ITEMS_MAX, WAITING_OWNER_ITEMS_MAX
 from outcry.node.agreement.driver import UNEXECUTED_BLOCKS_MAX
 from outcry.node.api.routes.blocks import EXPORT_HEIGHTS_MAX
 from outcry.node.orders.backlog import SHARE_ITEMS_MAX

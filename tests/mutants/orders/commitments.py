@@ -17,6 +17,7 @@ import outcry.exchange.exchange
 from outcry.exchange.envelope import Void
 from outcry.exchange.orders import commitments
 from outcry.exchange.orders.commitments import BOND_RATIO, Commitments
+from outcry.exchange.orders.pending_auction import PendingAuction
 from outcry.exchange.types.actions import CancelAll, SelfTrade, Side
 from outcry.exchange.types.events import Forfeited, Placed
 from outcry.exchange.types.faults import StateCorrupt
@@ -137,7 +138,7 @@ def wait_for_nobody() -> AbstractContextManager[None]:
 
 def hold_the_auction_after_one_reveal() -> AbstractContextManager[None]:
     one = property(lambda self: any(item.order for item in self.hidden.values()))
-    return patched((commitments._Auction, "is_revealed", one))
+    return patched((PendingAuction, "is_revealed", one))
 
 
 def enter_as_revealed() -> AbstractContextManager[None]:
