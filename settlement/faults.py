@@ -255,8 +255,9 @@ class RootDiffers(RemoteFault, code="E751"):
 
     def __init__(self, number: int, what: str) -> None:
         super().__init__(
-            f"rollup block {number} published other {what} than its validators signed; use another "
-            "EVM endpoint. If it says the same, do not deposit, and withdraw what you have"
+            f"the {what} published up to rollup block {number} are not those that validators "
+            "signed; use another EVM endpoint. If it says the same, do not deposit, and withdraw "
+            "what you have"
         )
 
 

@@ -5,8 +5,9 @@
     owner, units = rebuild.balances.leaf(7)
     rebuild.balances.proof(7)                           # which the vault checks
 
-Each rollup block published who may withdraw and which balances changed. What follows from that
-must have the roots that the validators signed, and the last one that which the vault knows.
+Each rollup block published who may withdraw and which balances changed. The withdrawals of each
+must have the root that the validators signed. The balances are hashed only once, after the last
+one, because the vault pays by that root alone.
 """
 
 from collections.abc import Iterator
@@ -65,6 +66,7 @@ class Rebuild:
         self._accumulator = EMPTY_ACCUMULATOR
         self.number = 0
         self.balances = Balances(len(self._deployment.tokens))
+        self._signed_root = self.balances.root
         self.waiting: list[ChainEntry] = []
         self.payouts: list[Payout] = []
 
@@ -91,6 +93,8 @@ class Rebuild:
                             yield self.number, committed
                         self._sure_block = log.block
                     self._next_block = end + 1
+                if self.balances.root != self._signed_root:
+                    raise RootDiffers(self.number, "balances")
                 # The rest binds what came before: a log that was left out, or made up, shows.
                 if (self.number, self.balances.root) != (committed, balance_root):
                     what = f"{self.number} rollup blocks in the logs, not {committed}"
@@ -143,9 +147,8 @@ class Rebuild:
         ]
         if keccak_tree.root(leaves) != posted.withdrawal_root:
             raise RootDiffers(posted.number, "withdrawals")
-        if self.balances.apply(published.changes) != posted.balance_root:
-            raise RootDiffers(posted.number, "balances")
-        self.number = posted.number
+        self.balances.advance(published.changes)
+        self.number, self._signed_root = posted.number, posted.balance_root
         self.waiting = [entry for entry in self.waiting if entry.index >= posted.entries]
         self.payouts += [
             Payout(

@@ -110,6 +110,7 @@ class Balances:
         self._nothing: Leaf = (b"", (0,) * tokens)
         self._leaves: list[Leaf] = []
         self._tree = KeccakTree()
+        self._unhashed: set[int] = set()
         self.annex: PoolCommitment | None = None
         self.entries: list[bytes] = []
         self.named: list[LaterToken] = []
@@ -121,29 +122,33 @@ class Balances:
     @property
     def root(self) -> bytes:
         """The `balance_root` of that rollup block."""
-        return balance_root(self._tree.root, self.annex)
+        return balance_root(self.accounts_root, self.annex)
 
     @property
     def accounts_root(self) -> bytes:
         """The root over the accounts alone, which proves the pool commitment."""
-        return self._tree.root
+        return self._hashed_tree().root
 
     def apply(self, changes: bytes) -> bytes:
         """Go on to the next rollup block, which published `changes`; the new root.
 
         Errors: `ChangesInvalid`; then nothing changed.
         """
+        self.advance(changes)
+        return self.root
+
+    def advance(self, changes: bytes) -> None:
+        """Do as `apply` does, but hash nothing until a root or a proof is asked for."""
         try:
             leaves, update = self._read(changes)
         except ValueError as error:
             raise ChangesInvalid(str(error)) from None
         for index, leaf in leaves.items():
             self._leaves[index : index + 1] = [leaf]  # the next one is appended
-        self._tree.update({index: balance_leaf(index, *leaves[index]) for index in leaves})
+        self._unhashed.update(leaves)
         self.annex = None if update is None else update.annex
         self.entries += [] if update is None else update.entries
         self.named = update.tokens if isinstance(update, PoolUpdateWithTokens) else self.named
-        return self.root
 
     def leaf(self, index: int) -> Leaf:
         """Who may take what of the account with this index. Errors: IndexError."""
@@ -155,7 +160,15 @@ class Balances:
 
     def proof(self, index: int) -> list[bytes]:
         """The siblings of an account's leaf, lowest first. Errors: IndexError."""
-        return self._tree.proof(index) + ([] if self.annex is None else [self.annex.leaf()])
+        return self._hashed_tree().proof(index) + (
+            [] if self.annex is None else [self.annex.leaf()]
+        )
+
+    def _hashed_tree(self) -> KeccakTree:
+        if self._unhashed:
+            self._tree.update({at: balance_leaf(at, *self._leaves[at]) for at in self._unhashed})
+            self._unhashed.clear()
+        return self._tree
 
     def _read(self, changes: bytes) -> tuple[dict[int, Leaf], PoolUpdate | None]:
         """The leaves that are others now, and what follows them. Errors: ValueError."""

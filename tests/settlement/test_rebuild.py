@@ -1,9 +1,11 @@
 """All balances come out of the chain alone, and nothing that an endpoint makes up passes."""
 
 import json
+from unittest.mock import patch
 
 import pytest
 
+from outcry.primitives.evm.balances import balance_leaf
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits
 from outcry.settlement.endpoints import ANSWER_BYTES_MAX
@@ -57,6 +59,16 @@ def test_reading_goes_on_where_it_stopped(books):
         assert list(exits.follow()) == [(2, 2)]
         assert list(exits.follow()) == []
         assert leaves(exits.balances) == [(ALICE, (4, 0))]
+
+
+@pytest.mark.long
+def test_each_account_is_hashed_once_however_often_it_has_changed(books):
+    for units in range(1, 4):
+        books.commit({0: (ALICE, (units, 0)), 1: (BOB, (0, units))})
+    counting = patch("outcry.primitives.evm.balances.balance_leaf", wraps=balance_leaf)
+    with counting as hashing, read(books) as exits:
+        assert exits.balances.proof(1) == books.balances.proof(1)
+    assert hashing.call_count == 2
 
 
 def test_a_vault_without_rollup_blocks_has_no_balances(books):
