@@ -14,14 +14,16 @@ The contracts do not count registered orders, so an endpoint can leave one out u
 """
 
 from bisect import bisect_left, bisect_right
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
+from time import monotonic
 
 import msgspec
 
 from outcry.features.states.settlement.deployment import Progress
 from outcry.features.states.settlement.faults import StateLogsIncomplete
-from outcry.features.states.settlement.history import EVENTS, StateHistory, expect
+from outcry.features.states.settlement.history import EVENTS, LoggedBlock, StateHistory, expect
 from outcry.features.states.settlement.messages import running_hash
 from outcry.features.states.settlement.snapshot import StateSnapshot
 from outcry.features.states.settlement.state import StateContract
@@ -35,6 +37,8 @@ from outcry.settlement.reading import BlockId, Log, LogReader, read_block
 ATTEMPTS_MAX = 4  # of one sync, while the chain moves under it; then E703
 FAILED_CHECKS_MAX = 2  # in a row; after more, the logs before the snapshot are read again too
 RECENT_BLOCKS = 64  # after reading more, the head is read again: endpoints forget older states
+BLOCKS_PER_HEAD = 32  # likewise after checking so many blocks of the state
+REPLAY_S_MAX = 5.0  # and after replaying logs for longer
 QUIET_BLOCKS_MAX = 1_000  # so many without a log are saved as read
 SNAPSHOT_DEPTH_BLOCKS = 96  # of the chain; after a deeper reorganisation all logs are read again
 SNAPSHOT_LOG_BYTES = 256 << 10  # of the cache, about 4,000 slots; fewer are not worth a snapshot
@@ -101,9 +105,17 @@ class StateFollower:
             self.history.head = BlockId(known.number, b"")
             self._undo_forks(head)
             is_long = self._read(head, on_progress) > RECENT_BLOCKS and attempt == 0
-            if not is_long and self._is_canonical(head, head):
-                self._accept(head)
-                return self.history
+            if is_long or not self._is_canonical(head, head):
+                continue
+            with self._dropping_wrong_logs():
+                began_s = monotonic()
+                root = self._replay()
+                if monotonic() - began_s > REPLAY_S_MAX and attempt < ATTEMPTS_MAX - 1:
+                    continue
+                self._check_state(head, root)
+                self._check_final_blocks(head, on_progress)
+            self._failures, self._trusted, self.history.head = 0, len(self._spans), head
+            return self.history
         raise ChainContradiction("its newest blocks keep changing")
 
     def require_after(self, final: int) -> None:
@@ -187,10 +199,10 @@ class StateFollower:
                 on_progress(last - first + 1, head.number - first + 1)
         return head.number - first + 1
 
-    def _accept(self, head: BlockId) -> None:
+    @contextmanager
+    def _dropping_wrong_logs(self) -> Iterator[None]:
         try:
-            self._apply()
-            self._check(head)
+            yield
         except StateLogsIncomplete:
             self._keep(self._trusted)
             self._trusted = 0  # if it fails again, all logs after the snapshot are read again
@@ -198,12 +210,9 @@ class StateFollower:
             if self._failures > FAILED_CHECKS_MAX:
                 self._start_over()  # the file stays, in case only the endpoint is wrong
             raise
-        self._failures = 0
-        if self._spans and self._spans[-1].checked < self._checked:
-            self._save(self._span(head.number, head, []))
-        self._trusted, self.history.head = len(self._spans), head
 
-    def _apply(self) -> None:
+    def _replay(self) -> int:
+        """Apply the new logs, and return the ledger's root."""
         try:
             for span in self._spans[len(self._finals) :]:
                 for log in span.logs:
@@ -211,8 +220,9 @@ class StateFollower:
                 self._finals.append(self.history.final)
         except ChainContradiction:
             raise StateLogsIncomplete("a log of the state cannot be read") from None
+        return self.history.ledger.root
 
-    def _check(self, head: BlockId) -> None:
+    def _check_state(self, head: BlockId, root: int) -> None:
         state, history, standing = self._state, self.history, self._state.standing(head)
         expect("accounts", len(history.owners) == standing.accounts)
         expect("inbox entries", len(history.inbox) == standing.entries)
@@ -220,13 +230,28 @@ class StateFollower:
         expect("tokens", history.token_ids == state.token_ids(head))
         expect("blocks", len(history.blocks) == state.last(head))
         expect("proofs", history.final == state.final(head))
-        root = state.final_root(head)
-        expect("balances", history.ledger.root == root)
-        for logged in history.blocks[self._checked : history.final] + history.pending[-1:]:
-            record, block = state.block(logged.number, head), logged.block
-            expect("blocks", (block.root, block.time_s) == (record.root, record.time_s))
-            expect("payouts", running_hash(logged.payouts) == record.payouts)
-            self._checked = min(logged.number, history.final)
+        expect("balances", root == state.final_root(head))
+        if history.pending:
+            self._check_block(history.pending[-1], head)
+
+    def _check_final_blocks(self, head: BlockId, on_progress: Progress | None) -> None:
+        """Their records never change, so a long check moves on to newer heads, and is saved."""
+        first, final, newest = self._checked, self.history.final, head
+        while self._checked < final:
+            end = min(self._checked + BLOCKS_PER_HEAD, final)
+            for logged in self.history.blocks[self._checked : end]:
+                self._check_block(logged, newest)
+            self._checked = end
+            self._save(self._span(head.number, head, []))
+            if end < final:
+                newest = max(head, self._head(), key=lambda block: block.number)
+                if on_progress:
+                    on_progress(end - first, final - first)
+
+    def _check_block(self, logged: LoggedBlock, head: BlockId) -> None:
+        record, block = self._state.block(logged.number, head), logged.block
+        expect("blocks", (block.root, block.time_s) == (record.root, record.time_s))
+        expect("payouts", running_hash(logged.payouts) == record.payouts)
 
     def _keep(self, count: int) -> None:
         """Forget all but the first spans."""
