@@ -124,11 +124,21 @@ def leave(
     owner: Annotated[str, typer.Argument(help="The owner's address; default: yours.")] = "",
     everybody: Annotated[bool, typer.Option("--all", help="Act for all owners.")] = False,
     exit_key: ExitKeyOption = None,
+    tokens: Annotated[
+        list[str] | None,
+        typer.Option(
+            "--token",
+            metavar="TOKEN",
+            help="Take out only this token, by its symbol, number or address, even if it is dust "
+            "or was deferred. Can be repeated.",
+        ),
+    ] = None,
 ) -> None:
     """Take all your money out of a proven state, with only an endpoint of the chain.
 
     It takes each step that is possible now, and says how long to wait for the next. Repeat it
-    until nothing is left. You pay the gas, and the money always goes to its owner.
+    until nothing is left. You pay the gas, and the money always goes to its owner. Dust is
+    skipped, and only a few payments at a time are in tokens that you never traded or deposited.
     """
     if owner and everybody:
         raise typer.BadParameter("give either an owner or --all")
@@ -139,12 +149,17 @@ def leave(
 
         if not everybody:
             address = address or holder.wallet.address
-        for step in StateExit(holder, address, exit_key).steps():
+        for step in StateExit(holder, address, exit_key, tokens or ()).steps():
             typer.echo(harmless(step.text), err=options.as_json)
             steps.append(step)
-    left = {step.kind for step in steps} & {"failed", "waiting"}
+    kinds = {step.kind for step in steps}
+    left = kinds & {"failed", "deferred", "waiting"}
     if options.as_json:
         print_json({"done": not left, "steps": [step._asdict() for step in steps]})
-    say("next: repeat this command later" if left else "nothing is left to take out")
+    if kinds & {"failed", "deferred", "skipped"} and not tokens:
+        say("to insist on a token, name it: outcry state exit --token TOKEN")
     if left:
+        say("next: repeat this command later")
         raise typer.Exit(EXIT_REFUSED if "failed" in left else EXIT_NOT_THERE)
+    scope = " of these tokens" if tokens else " but dust" if "skipped" in kinds else ""
+    say(f"nothing{scope} is left to take out")

@@ -233,6 +233,7 @@ class StateOwner:
                 f"{checksum_address(self.wallet.address)} has {text(number, held)}"
             )
         self.folder.prepare_exit(self.state, self.operator, exit_key)
+        self.folder.note_deposit(number)
         return number, units
 
     def _own_accounts(self) -> list[int]:

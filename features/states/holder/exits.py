@@ -6,25 +6,43 @@
 Each step finds its work on the chain, so a run can be killed and repeated.
 """
 
-from collections.abc import Iterator
-from functools import cached_property
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Final, Literal, NamedTuple
 
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.faults import StateAccountMissing
+from outcry.features.states.holder.payments import (
+    ExitPayment,
+    by_priority,
+    is_dust,
+    tokens_chosen_by,
+)
 from outcry.features.states.lib.keys import load_key
 from outcry.features.states.lib.statements import EXIT, ExitClaim
 from outcry.features.states.settlement.connection import StateCall
+from outcry.features.states.settlement.quorum import closing_after_stop
 from outcry.features.states.types.slots import Slot, Target
 from outcry.primitives.text.wording import duration_text
 from outcry.privacy.groth16.prover import Prover
-from outcry.settlement.faults import TransactionReverted
+from outcry.settlement.faults import TransactionRefused, TransactionReverted
 
-STRANGER_GAS_MAX: Final = 3_000_000  # of a payment in a run for all; more: it is left out
+STRANGER_GAS_MAX: Final = 3_000_000  # of a payment for all, or in a token that was not chosen
+UNCHOSEN_ITEMS_MAX: Final = 4  # of such tokens: payments in a run, and forced withdrawals that wait
 
 _Kind = Literal[
-    "claimed", "reverted", "closed", "forced", "exited", "refunded", "failed", "waiting"
+    "claimed",
+    "reverted",
+    "closed",
+    "forced",
+    "exited",
+    "refunded",
+    "skipped",
+    "deferred",
+    "failed",
+    "waiting",
 ]
 
 
@@ -37,77 +55,113 @@ class ExitStep(NamedTuple):
 
 
 class StateExit:
-    """The exit of one `owner`, or with None of all. The `sender` pays the gas."""
+    """The exit of one `owner`, or with None of all. The `sender` pays the gas.
 
-    def __init__(self, sender: StateOwner, owner: bytes | None, key: Path | None = None) -> None:
+    If `tokens` are named, only those are taken out, however small or expensive their payments are.
+    """
+
+    def __init__(
+        self,
+        sender: StateOwner,
+        owner: bytes | None,
+        key: Path | None = None,
+        tokens: Sequence[str] = (),
+    ) -> None:
         self._sender, self._owner, self._key_file = sender, owner, key
         self._state, self._chain = sender.state, sender.state.chain
+        self._token_names = tokens
 
     def steps(self) -> Iterator[ExitStep]:
-        """Do all that is possible now. Unless a step has failed or waits, nothing is left.
+        """Do all that is possible now. Unless a step has failed, is deferred or waits, only what
+        was skipped is left.
 
-        Errors: `ChainFault`, and those of `StateFolder.exit_key`.
+        Errors: `ChainFault`, and those of `StateFolder.exit_key` and `StateTokens.find`.
         """
         self._history = self._sender.sync()
+        self._named = set(map(self._sender.tokens.find, self._token_names))
         if self._owner is not None and self._owner not in self._history.owners:
             raise StateAccountMissing("the owner has no account here; check --state and --wallet")
         if self._has_money():
             yield from self._enforce_deadlines()
-        yield from self._claim()
         if self._history.is_closed and not self._history.pending:
-            yield from self._refund()
-            yield from self._exit()
-        elif self._has_money():
-            if not self._history.is_closed and self._owner == self._sender.wallet.address:
-                yield from self._force()
+            yield from self._pay([*self._claims(), *self._refunds(), *self._exits()])
+            return
+        may_force = not self._history.is_closed and self._owner == self._sender.wallet.address
+        must_wait = self._has_money()
+        yield from self._pay([*self._claims(), *(self._withdrawals() if may_force else ())])
+        if must_wait:
+            self._history = self._sender.sync()
             yield self._waiting()
 
     def claims(self) -> Iterator[ExitStep]:
-        """Only claim the final payouts. Errors: `ChainFault`."""
+        """Only claim the final payouts, however small. Errors: `ChainFault`."""
         self._history = self._sender.sync()
-        return self._claim()
+        send = partial(self._send, "claimed", is_capped=self._owner is None)
+        return (send(self._text(one), one.call()) for one in self._claims())
 
     def _enforce_deadlines(self) -> Iterator[ExitStep]:
         """Close first: otherwise the operator could commit again after the revert."""
         state, now_s, sender = self._state, self._history.head.time_s, self._sender.wallet.address
         if (entry := self._first_due()) and now_s > entry[0]:
             what = f"the state, because inbox entry {entry[1]} is overdue"
-            yield self._send("closed", what, state.close_overdue(entry[1]))
+            yield self._attempt("closed", what, state.close_overdue(entry[1]))
+        elif call := closing_after_stop(state):
+            step = self._attempt("closed", "the state, because its vault has stopped", call)
+            if step.kind == "failed" or self._sender.sync().is_closed:
+                yield step
         if self._history.pending and now_s > self._proof_due():
             what = f"the overdue block {self._history.final + 1} and all later ones"
-            yield self._send("reverted", what, state.revert_blocks())
+            yield self._attempt("reverted", what, state.revert_blocks())
         if self._chain.owed(sender):
-            yield self._send("claimed", "your share of the bond", self._chain.pay_owed(sender))
+            yield self._attempt("claimed", "your share of the bond", self._chain.pay_owed(sender))
         self._history = self._sender.sync()
 
-    def _claim(self) -> Iterator[ExitStep]:
+    def _claims(self) -> Iterator[ExitPayment]:
         for slot, call in self._sender.unclaimed(self._is_paid_by):
             account = slot.account if slot.target == Target.OWN else None
-            yield self._send("claimed", self._text(account, slot.buys, slot.got), call)
+            yield ExitPayment("claimed", account, slot.buys, slot.got, partial(StateCall, *call))
 
-    def _force(self) -> Iterator[ExitStep]:
-        deposited = {(slot.account, slot.buys) for slot in self._deposits().values()}
-        for account, token in sorted(deposited.union(self._balances())):
+    def _withdrawals(self) -> Iterator[ExitPayment]:
+        for (account, token), units in self._holdings().items():
             if not self._sender.forced_until(account, token):
-                name = self._sender.tokens.name(token)
-                what = f"the withdrawal of all {name} of account {account}"
-                yield self._send("forced", what, self._state.force_withdrawal(account, token))
-        self._history = self._sender.sync()
+                call = partial(self._state.force_withdrawal, account, token)
+                yield ExitPayment("forced", account, token, units, call)
 
-    def _refund(self) -> Iterator[ExitStep]:
+    def _refunds(self) -> Iterator[ExitPayment]:
         for index, slot in self._deposits().items():
             if self._state.entry(index):
-                what = self._text(slot.account, slot.buys, slot.got)
-                yield self._send("refunded", what, self._state.refund(index))
+                call = partial(self._state.refund, index)
+                yield ExitPayment("refunded", slot.account, slot.buys, slot.got, call)
 
-    def _exit(self) -> Iterator[ExitStep]:
-        ledger = self._history.ledger
-        for account, token in self._balances():
+    def _exits(self) -> Iterator[ExitPayment]:
+        for (account, token), units in self._balances().items():
             if not self._state.has_exited(account, token):
-                claim = ExitClaim.of(ledger, account, token)
-                proof = self._prover.prove(EXIT, claim, ledger)
-                call = self._state.exit(account, token, claim.units, proof)
-                yield self._send("exited", self._text(account, token, claim.units), call)
+                call = partial(self._proved_exit, account, token)
+                yield ExitPayment("exited", account, token, units, call)
+
+    def _proved_exit(self, account: int, token: int) -> StateCall:
+        claim = ExitClaim.of(self._history.ledger, account, token)
+        proof = self._prover.prove(EXIT, claim, self._history.ledger)
+        return self._state.exit(account, token, claim.units, proof)
+
+    def _pay(self, payments: Iterable[ExitPayment]) -> Iterator[ExitStep]:
+        """Send the payments that are wanted, but only a few in tokens that were not chosen."""
+        chosen = self._named or self._chosen_tokens()
+        used = Counter(fees=sum(token not in chosen for token in self._forced_tokens()))
+        for payment in by_priority(payments, chosen):
+            kind, token, what = payment.kind, payment.token, self._text(payment)
+            budget = "fees" if kind == "forced" else "gas"
+            if not self._is_wanted(token, payment.units):
+                reason = "its token was not named" if self._named else "it is dust"
+                yield ExitStep("skipped", f"skipped {what}: {reason}")
+            elif token in chosen:
+                yield self._attempt(kind, what, payment.call())
+            elif used[budget] < UNCHOSEN_ITEMS_MAX or self._owner is None:
+                used[budget] += 1
+                yield self._attempt(kind, what, payment.call(), is_capped=budget == "gas")
+            else:
+                reason = f"somebody else may have sent token {token} to waste your {budget}"
+                yield ExitStep("deferred", f"deferred {what}: {reason}")
 
     def _waiting(self) -> ExitStep:
         history, waits = self._history, []
@@ -123,15 +177,24 @@ class StateExit:
         left = duration_text(1_000 * max(1, until_s + 1 - history.head.time_s))
         return ExitStep("waiting", f"wait up to about {left}, until {what}", until_s + 1)
 
-    def _send(self, kind: _Kind, what: str, call: StateCall) -> ExitStep:
+    def _attempt(
+        self, kind: _Kind, what: str, call: StateCall, *, is_capped: bool = False
+    ) -> ExitStep:
+        """Send a call. If the wallet cannot afford it, it may still afford the next one."""
         try:
-            if self._owner is None:
+            return self._send(kind, what, call, is_capped=is_capped)
+        except TransactionRefused as fault:
+            return _failed(kind, what, f"{fault.what} ({fault.code})")
+
+    def _send(self, kind: _Kind, what: str, call: StateCall, *, is_capped: bool) -> ExitStep:
+        try:
+            if is_capped:
                 call = call._replace(gas=self._chain.gas_of(call))
                 if call.gas > STRANGER_GAS_MAX:
-                    return ExitStep("failed", f"not {kind}: {what}: it takes {call.gas:,} gas")
+                    return _failed(kind, what, f"it takes {call.gas:,} gas")
             self._chain.send(call)
         except TransactionReverted as fault:
-            return ExitStep("failed", f"not {kind}: {what}: {fault.sentence}")
+            return _failed(kind, what, fault.sentence)
         return ExitStep(kind, f"{kind} {what}")
 
     @cached_property
@@ -146,18 +209,44 @@ class StateExit:
         is_owners = slot.target == Target.OWN and self._is_own(slot.account)
         return slot.got > 0 and (is_owners or self._owner is None)
 
+    def _is_wanted(self, token: int, units: int) -> bool:
+        if self._named:
+            return token in self._named
+        return not is_dust(units, self._sender.tokens.token(token).decimals)
+
     def _has_money(self) -> bool:
         pending = (slot for logged in self._history.pending for slot, _ in logged.block.slots())
-        return bool(self._balances() or self._deposits()) or any(map(self._is_paid_by, pending))
+        amounts = [(slot.buys, slot.got) for slot in filter(self._is_paid_by, pending)]
+        amounts += [(token, units) for (_, token), units in self._holdings().items()]
+        return any(self._is_wanted(token, units) for token, units in amounts)
 
-    def _balances(self) -> list[tuple[int, int]]:
-        """Account and token of each final balance."""
+    def _chosen_tokens(self) -> set[int]:
+        if self._owner is None:
+            return set()
+        return tokens_chosen_by(self._owner, self._history) | self._sender.folder.deposited_tokens()
+
+    def _forced_tokens(self) -> list[int]:
+        """The token of each forced withdrawal of the owner that waits."""
+        slots = self._sender.waiting_entries().values()
         return [
-            (number, token)
-            for number, account in sorted(self._history.ledger.accounts.items())
-            for token, units in sorted(account.balances.leaves.items())
-            if units and self._is_own(number)
+            one.buys for one in slots if one.target == Target.WALLET and self._is_own(one.account)
         ]
+
+    def _holdings(self) -> Counter[tuple[int, int]]:
+        """The final balances with the deposits since, by account and token."""
+        holdings = Counter(self._balances())
+        for slot in self._deposits().values():
+            holdings[slot.account, slot.buys] += slot.got
+        return holdings
+
+    def _balances(self) -> dict[tuple[int, int], int]:
+        """The final balances, by account and token."""
+        return {
+            (number, token): units
+            for number, account in sorted(self._history.ledger.accounts.items())
+            for token, units in account.balances.leaves.items()
+            if units and self._is_own(number)
+        }
 
     def _deposits(self) -> dict[int, Slot]:
         entries = self._sender.waiting_entries()
@@ -171,6 +260,13 @@ class StateExit:
     def _proof_due(self) -> int:
         return self._state.block(self._history.final + 1).deadline_s
 
-    def _text(self, account: int | None, token: int, units: int) -> str:
+    def _text(self, payment: ExitPayment) -> str:
+        account, amount = payment.account, self._sender.tokens.text(payment.token, payment.units)
+        if payment.kind == "forced":
+            return f"the withdrawal of all {amount} of account {account}"
         receiver = "the burner" if account is None else f"the owner of account {account}"
-        return f"{self._sender.tokens.text(token, units)} for {receiver}"
+        return f"{amount} for {receiver}"
+
+
+def _failed(kind: _Kind, what: str, reason: str) -> ExitStep:
+    return ExitStep("failed", f"not {kind}: {what}: {reason}")

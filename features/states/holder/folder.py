@@ -57,6 +57,14 @@ class StateFolder:
         """The record of the transaction that opens an account after so many `earlier` ones."""
         return self.path / f"open-{earlier}.json"
 
+    def note_deposit(self, token: int) -> None:
+        """Note that the wallet itself deposits a token. Errors: `StateFolderUnusable`."""
+        self.store.write(f"{token}.deposited", b"")
+
+    def deposited_tokens(self) -> set[int]:
+        """The tokens of `note_deposit`."""
+        return {int(one.stem) for one in self.path.glob("*.deposited") if one.stem.isdecimal()}
+
     def prepare_exit(self, state: StateContract, link: OperatorLink, file: Path | None) -> None:
         """Verify the contracts, and keep their address and the exit's proving key.
 

@@ -10,6 +10,7 @@ Tokens go by the vault's ids. Any method that reads can raise a `ChainFault`.
 """
 
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple, Self
 
@@ -26,11 +27,12 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.artifacts import QUORUM
 from outcry.settlement.deploying.discovery import later_token
 from outcry.settlement.deploying.inspection import creation_block
-from outcry.settlement.faults import ChainContradiction
+from outcry.settlement.faults import ChainContradiction, TransactionRefused, TransactionReverted
 from outcry.settlement.reading import BlockId, view_if_there
 from outcry.settlement.rollups import Signer, VaultRollup
 
 INBOX_FEE_WEI_MAX = 2 * 10**16  # as in `States.vy`; more: refused with E792
+CLOSING_GAS_MAX = 300_000  # a contract that needs more to close its state is not called
 _NO_STATE = 2**256 - 1
 
 
@@ -145,6 +147,27 @@ class QuorumContract:
     def close(self) -> StateCall:
         """Close the state, because the vault has stopped."""
         return self._own.call("close")
+
+
+def closing_after_stop(state: StateContract) -> StateCall | None:
+    """The call that closes an open state of validators, if their vault has stopped.
+
+    An owner who leaves may not know the vault, and so cannot verify the contract. Hence the call
+    is only tried on one that owns, operates and names this state, and its gas is limited.
+    """
+    standing, chain = state.standing(), state.chain
+    address = standing.terms.operators
+    if standing.is_closed or address != standing.terms.owner:
+        return None
+    contract = BoundContract(chain.web3, QUORUM, address)
+    call = contract.call("close")
+    with suppress(ChainContradiction, TransactionRefused, TransactionReverted):
+        if (
+            contract.read("state") == state.number
+            and (gas := chain.gas_of(call)) <= CLOSING_GAS_MAX
+        ):
+            return call._replace(gas=gas)
+    return None
 
 
 def credential(absent: int, signature: bytes) -> bytes:

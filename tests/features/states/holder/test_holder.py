@@ -272,8 +272,8 @@ def test_a_stranger_completes_an_exit_that_stops_after_each_step(world, alice, l
         "closed",
         "reverted",
         "claimed",
-        "refunded",
         "exited",
+        "refunded",
         None,
     ]
     assert alice.balances()[USD] == (0, 0, 0)

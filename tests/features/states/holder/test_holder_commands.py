@@ -57,7 +57,9 @@ def test_traders_trade_and_leave_when_the_operator_is_gone(world, outcry, tmp_pa
     state("alice", "withdraw USD --force")
     assert steps("alice", "exit", 3) == ["forced", "waiting"]
     world.advance(DAY + 60)
-    assert steps("alice", "exit") == ["closed", "exited", "exited"]
+    assert "lists no token" in state("alice", "exit --token nonsense", 1)
+    assert steps("alice", "exit --token xom") == ["closed", "exited", "skipped"]
+    assert steps("alice", "exit") == ["exited"]
     assert steps("alice", "exit --all").count("exited") == 2
     assert state("bob", "status")["entry_due"] is None
     assert {one["in_contract"] for one in state("bob", "rebuild")["totals"]} == {"0"}

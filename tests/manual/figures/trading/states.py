@@ -9,4 +9,6 @@ FIGURES = [
     f"at most {holder.SKIPPED_NUMBERS_MAX:,} numbers",
     f"up to {(signing.PAYMENT_S + AGE_S_MAX) // 60} minutes",
     f"over {exits.STRANGER_GAS_MAX:,} gas",
+    f"it tries {exits.UNCHOSEN_ITEMS_MAX} payments in a run",
+    f"lets {exits.UNCHOSEN_ITEMS_MAX} forced withdrawals wait",
 ]

@@ -1,0 +1,65 @@
+"""Which payments of an exit are worth their gas, and in which order. No I/O.
+
+Anybody can put tokens into an account, and the chain knows no prices. So an exit goes by what only
+the owner can cause: it has *chosen* the tokens that it has traded or deposited itself.
+"""
+
+from collections import Counter
+from collections.abc import Callable, Container, Iterable
+from itertools import pairwise
+from typing import Final, Literal, NamedTuple
+
+from outcry.features.states.settlement.connection import StateCall
+from outcry.features.states.settlement.history import StateHistory
+from outcry.features.states.types.slots import Target
+
+DUST_DECIMALS: Final = 6  # a millionth of a token, or less, is dust
+
+
+class ExitPayment(NamedTuple):
+    """Units for the owner of `account`, or with None for the burner.
+
+    Its `call` is made only when it is needed, because that can take a proof.
+    """
+
+    kind: Literal["claimed", "forced", "exited", "refunded"]
+    account: int | None
+    token: int
+    units: int
+    call: Callable[[], StateCall]
+
+
+def is_dust(units: int, decimals: int) -> bool:
+    """Whether an amount is too small to be worth a transaction, whatever the token."""
+    return decimals >= DUST_DECIMALS and units <= 10 ** (decimals - DUST_DECIMALS)
+
+
+def tokens_chosen_by(owner: bytes, history: StateHistory) -> set[int]:
+    """Return the tokens of an owner's final orders, and of the deposits that opened its accounts.
+
+    The logs do not say who has paid for a later deposit, and pending blocks may be false.
+    """
+    accounts, chosen = set(history.accounts_of(owner)), set[int]()
+    for logged in history.blocks[: history.final]:
+        for slot, _ in logged.block.slots():
+            if slot.is_order and slot.account in accounts:
+                chosen |= {slot.sells, slot.buys}
+    entries = (slot for slot, _ in history.inbox if slot.account in accounts)
+    for before, slot in pairwise(entries):
+        came_together = slot.number == before.number + 1  # each entry adds a second to the deadline
+        if came_together and (before.target, slot.target) == (Target.REKEY, Target.OWN):
+            chosen.add(slot.buys)
+    return chosen
+
+
+def by_priority(payments: Iterable[ExitPayment], chosen: Container[int]) -> list[ExitPayment]:
+    """Return the largest payment of each token, then the second largest, and so on.
+
+    In each round the `chosen` tokens come first, and then those that were listed earliest.
+    """
+    counts, rounds = Counter[int](), []
+    for payment in sorted(payments, key=lambda one: -one.units):
+        token = payment.token
+        rounds.append((counts[token], token not in chosen, token, payment))
+        counts[token] += 1
+    return [payment for *_, payment in sorted(rounds)]
