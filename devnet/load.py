@@ -37,6 +37,7 @@ from outcry.primitives.sealing import Group
 SEALS_POLL_MS = 200  # between two looks at which validators orders are sealed for
 TICK_MS = 20  # how often a pack leaves; each goes to another node than the one before
 PACKS_ON_THE_WAY_MAX = 512  # more unanswered requests: the beat waits for one
+IDLE_CONNECTIONS_MAX = 32  # more are closed: each request costs httpx the square of their number
 SETTLE_S_MAX = 30.0  # how long to wait for the last orders after the last was sent
 REQUEST_TIMEOUT_S = 15.0
 RESTART_S_MAX = 30.0  # a node that is away for longer ends the load
@@ -192,7 +193,7 @@ async def run_load(
     nodes = [node for node in state.nodes if node.name != plan.spare]
     observer, targets = nodes[-1].api, [node.api for node in nodes[:-1] or nodes]
     accounts = load_accounts(genesis, plan.accounts)
-    limits = httpx.Limits(max_connections=None, max_keepalive_connections=PACKS_ON_THE_WAY_MAX)
+    limits = httpx.Limits(max_connections=None, max_keepalive_connections=IDLE_CONNECTIONS_MAX)
     async with httpx.AsyncClient(timeout=REQUEST_TIMEOUT_S, trust_env=False, limits=limits) as http:
         await fund(http, state, genesis, accounts, progress)
         run = _Run((await http.get(f"{targets[0]}/v1/status")).json()["height"])
