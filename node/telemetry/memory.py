@@ -24,6 +24,7 @@ LOOK_S_MIN: Final = 10.0  # between two looks,
 LOOK_S_MAX: Final = 60.0  # twice as long each time as long as nothing can be given back
 GROWN_BYTES_MIN: Final = 32 << 20  # above the least that it had; less is not worth the work
 YOUNG_GENERATIONS: Final = 1  # looked through first: old objects are many, and take long
+ALL_GENERATIONS: Final = 2
 CHILDREN_S: Final = 5  # the memory of child processes is measured at most once in so long
 
 
@@ -48,20 +49,29 @@ async def give_memory_back() -> None:
     """Look now and then whether the process has grown; until cancelled.
 
     During a load little can be given back, and some growth is there to stay: then it is tried more
-    rarely.
+    rarely. These collections keep Python from starting its own, so old objects are collected here,
+    too, whenever the process has grown since they last were.
     """
     process = psutil.Process()
-    least = process.memory_info().rss
+    least = collected = process.memory_info().rss
     pause_s = LOOK_S_MIN
-    while _trim() is not None:
+    while True:
         await trio.sleep(pause_s)
         size = process.memory_info().rss
-        least = min(least, size)
+        least, collected = min(least, size), min(collected, size)
         if size - least < GROWN_BYTES_MIN:
             pause_s = LOOK_S_MIN
             continue
-        gc.collect(YOUNG_GENERATIONS)
-        await trio.to_thread.run_sync(_trim(), 0)
-        kept = process.memory_info().rss
+        kept = await _collect(process, YOUNG_GENERATIONS)
+        if kept - collected >= GROWN_BYTES_MIN:
+            kept = collected = await _collect(process, ALL_GENERATIONS)
         log.debug("memory_given_back", bytes=size - kept, kept=kept)
         pause_s = LOOK_S_MIN if size - kept >= GROWN_BYTES_MIN else min(2 * pause_s, LOOK_S_MAX)
+
+
+async def _collect(process: psutil.Process, generations: int) -> int:
+    """Collect garbage, give the free memory back, and return the resident bytes."""
+    gc.collect(generations)
+    if (trim := _trim()) is not None:
+        await trio.to_thread.run_sync(trim, 0)
+    return int(process.memory_info().rss)
