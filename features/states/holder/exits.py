@@ -13,13 +13,14 @@ from pathlib import Path
 from typing import Final, Literal, NamedTuple
 
 from outcry.features.states.holder.account import StateOwner
-from outcry.features.states.holder.faults import StateAccountMissing
+from outcry.features.states.holder.faults import ExitKeyMissing, StateAccountMissing
 from outcry.features.states.holder.payments import (
     ExitPayment,
     by_priority,
     is_dust,
     tokens_chosen_by,
 )
+from outcry.features.states.lib.faults import StateKeyNotStored, StateKeyUnusable
 from outcry.features.states.lib.keys import load_key
 from outcry.features.states.lib.statements import EXIT, ExitClaim
 from outcry.features.states.settlement.connection import StateCall
@@ -84,7 +85,7 @@ class StateExit:
         if self._has_money():
             yield from self._enforce_deadlines()
         if self._history.is_closed and not self._history.pending:
-            yield from self._pay([*self._claims(), *self._refunds(), *self._exits()])
+            yield from self._leave_closed_state()
             return
         may_force = not self._history.is_closed and self._owner == self._sender.wallet.address
         must_wait = self._has_money()
@@ -115,6 +116,14 @@ class StateExit:
         if self._chain.owed(sender):
             yield self._attempt("claimed", "your share of the bond", self._chain.pay_owed(sender))
         self._history = self._sender.sync()
+
+    def _leave_closed_state(self) -> Iterator[ExitStep]:
+        """Claims and refunds are paid even without the proving key, which only balances need."""
+        try:
+            yield from self._pay([*self._claims(), *self._refunds(), *self._exits()])
+        except (ExitKeyMissing, StateKeyNotStored, StateKeyUnusable):
+            yield from self._pay([*self._claims(), *self._refunds()])
+            raise
 
     def _claims(self) -> Iterator[ExitPayment]:
         for slot, call in self._sender.unclaimed(self._is_paid_by):

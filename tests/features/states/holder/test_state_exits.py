@@ -8,6 +8,7 @@ from outcry.features.states.holder import exits
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.exits import StateExit
 from outcry.features.states.holder.folder import StateFolder
+from outcry.features.states.lib.faults import StateKeyUnusable
 from outcry.features.states.settlement import follower
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.history import StateHistory
@@ -181,6 +182,16 @@ def test_a_payment_that_the_wallet_cannot_afford_holds_up_no_other(world, alice,
     monkeypatch.setattr(world.alice.chain, "send", refuse_once)
     assert kinds(leave(alice)) == ["failed", "refunded"]
     assert world.units(world.alice.address, USD) == FUNDS + WHOLE
+
+
+def test_a_refund_needs_no_proving_key(world, alice, tmp_path):
+    world.open(world.alice, USD, 2 * WHOLE)
+    world.settle(world.inbox())
+    world.deposit(world.alice, USD, WHOLE)
+    world.send(world.state.close())
+    with pytest.raises(StateKeyUnusable):
+        leave(alice, key=tmp_path / "lost.key")
+    assert alice.balances()[USD] == (2 * WHOLE, 0, 0)
 
 
 def test_the_state_of_a_stopped_vault_is_closed_at_once(world, tmp_path):
