@@ -47,6 +47,7 @@ from outcry.node.rest import Waker, block_time_now
 from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.bridge import open_bridge
 from outcry.node.settlement.claims import Page, claims_of
+from outcry.node.settlement.collector import SignatureCollector
 from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.rollups import Rollups
@@ -121,6 +122,7 @@ class Node:
         self.agreement, batches = transport.connect(Listener(self), self.exchange)
         self.rollups = Rollups(genesis, index, network)
         self.rollups.may_sign = lambda: self.replica.progress.is_answered
+        self._collector = SignatureCollector(self.rollups, network)
         self.ledger = Ledger(
             state,
             index,
@@ -231,7 +233,7 @@ class Node:
     def _start_agreement(self, nursery: trio.Nursery) -> None:
         """What voting needs. None of it looks at the exchange."""
         self.snapshots.serve()
-        self.rollups.serve()
+        self._collector.serve()
         nursery.start_soon(self.agreement.run)
         idle_ms = self.config.timing.idle_interval_ms
         self._pulse = Pulse(lambda: self.replica.height, idle_ms)
@@ -267,7 +269,7 @@ class Node:
         nursery.start_soon(self.rollups.run)
         if self.role == "validator":
             self.agreement.take_gossip()
-            nursery.start_soon(self.rollups.collect)
+            nursery.start_soon(self._collector.run)
 
     # What the API asks for
 

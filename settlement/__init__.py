@@ -18,9 +18,9 @@ from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
+    from outcry.settlement.access.payout_calls import Payouts as Payouts
     from outcry.settlement.chain import Chain as Chain
     from outcry.settlement.chain import ChainStatistics as ChainStatistics
-    from outcry.settlement.chain import Payouts as Payouts
     from outcry.settlement.deploying.deployer import Deployer as Deployer
     from outcry.settlement.deploying.inspection import Inspection as Inspection
     from outcry.settlement.deploying.inspection import inspect as inspect

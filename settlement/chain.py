@@ -4,78 +4,38 @@
     view = await chain.entries_view(from_index=0, limit=100)
     receipt = await chain.post_rollup(statement, parts, signers, absent, signature)
 
-web3 runs in at most `THREADS_MAX` threads. Every call has a deadline; a call that is cancelled
-leaves its thread to end by itself. Everything here may raise `ChainUnreachable`,
-`ChainMismatch` and `ChainContradiction`; see `settlement.faults`.
+Everything here may raise `ChainUnreachable`, `ChainMismatch` and `ChainContradiction`; see
+`settlement.faults`. The calls for rollup blocks and payouts are in `settlement.access`.
 """
 
 import math
 from collections.abc import Callable, Collection, Sequence
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 
 import msgspec
-import structlog
 import trio
 from web3 import Web3
-from web3.exceptions import ContractLogicError, Web3Exception, Web3RPCError
 
 from outcry.evm import needs
 from outcry.evm.faults import EndpointUnfit
-from outcry.primitives import bls
-from outcry.primitives.evm import anchors
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement import artifacts
-from outcry.settlement._claimed import CLAIMED, CLAIMED_THREADS_MAX, read_claimed
-from outcry.settlement._payouts import Batch, PayoutPlanner, places_in
-from outcry.settlement._posted import COMMITTED, read_posted
+from outcry.settlement._claimed import CLAIMED_THREADS_MAX, read_claimed
+from outcry.settlement.access.payout_calls import PayoutCalls
+from outcry.settlement.access.rollup_calls import RollupCalls
 from outcry.settlement.deployment import Deployment
-from outcry.settlement.endpoints import Endpoints
-from outcry.settlement.faults import (
-    BadRollupSignature,
-    ChainContradiction,
-    ChainUnreachable,
-    ReadOnlyChain,
-    TransactionRefused,
-    TransactionReverted,
-)
-from outcry.settlement.inbox import VAULT_HEAD, ChainView, Confirmations, InboxLedger
-from outcry.settlement.publication import PublishedWithdrawal
-from outcry.settlement.reading import BlockId, LogReader, read_block, view
-from outcry.settlement.rollups import LAST_ROLLUP, RollupStatement, Signer, VaultRollup
-from outcry.settlement.sender import Call, Receipt, Sender, reason_of
+from outcry.settlement.faults import ChainContradiction
+from outcry.settlement.inbox import ChainView, Confirmations, InboxLedger
+from outcry.settlement.reading import BlockId, view
+from outcry.settlement.sender import Call, Receipt
 from outcry.settlement.signing import TransactionKey
 
-log = structlog.get_logger(__name__)
-
-THREADS_MAX = 4  # further calls wait for a free one
 UNTRUSTED_THREADS_MAX = 2  # for calls to contracts that anybody can choose; further ones wait
-CALL_DEADLINE_S = 30.0
 CONFIRMATIONS_MAX = 1_000
-_REASONS_IF_COMMITTED = "final", "disputed", "the same"  # the later checks of the vault's `dispute`
-
-# What web3's formatters and decoders raise for answers of a wrong shape.
-_ANSWER_FAULTS = (
-    Web3Exception,
-    ValueError,
-    TypeError,
-    LookupError,
-    AttributeError,
-    ArithmeticError,
-)
 
 T = TypeVar("T")
-_Threads = trio.CapacityLimiter | None
-
-
-class Payouts(msgspec.Struct, frozen=True):
-    """All `withdrawals` of a rollup block in order, and a bit for each that is to be paid."""
-
-    withdrawals: Sequence[PublishedWithdrawal]
-    chosen: int
 
 
 class ChainStatistics(msgspec.Struct, frozen=True):
@@ -96,7 +56,7 @@ class ChainStatistics(msgspec.Struct, frozen=True):
     threads: int
 
 
-class Chain:
+class Chain(RollupCalls, PayoutCalls):
     """One deployment, read through several endpoints, and written with one key."""
 
     def __init__(
@@ -117,10 +77,8 @@ class Chain:
         A `hint_file` keeps the block at which to look for the next entry after a restart."""
         if confirmations != "finalized" and not 0 <= confirmations <= CONFIRMATIONS_MAX:
             raise ValueError(f"{confirmations} confirmations; 0 to {CONFIRMATIONS_MAX}")
-        self.deployment = deployment
+        super().__init__(endpoints, deployment, key=key, is_sole_sender=is_sole_sender)
         self.confirmations = confirmations
-        self._endpoints = Endpoints(endpoints, deployment.chain_id, deployment.vault)
-        self._web3 = self._endpoints.web3()
         self._ledger = InboxLedger(
             self._web3,
             deployment.vault,
@@ -130,27 +88,9 @@ class Chain:
             hint_file=hint_file,
         )
         self.is_thrifty = is_thrifty
-        self._sender = (
-            Sender(self._endpoints, key, deployment.chain_id, is_sole_sender=is_sole_sender)
-            if key
-            else None
-        )
-        self._vault = artifacts.load("Vault")
-        self._threads = trio.CapacityLimiter(THREADS_MAX)
         self._claimed_threads = trio.CapacityLimiter(CLAIMED_THREADS_MAX)
         self._untrusted_threads = trio.CapacityLimiter(UNTRUSTED_THREADS_MAX)
         self._reading = trio.Lock()
-        self._sending = trio.Lock()
-        self._nonsense = 0
-
-    @property
-    def address(self) -> bytes:
-        """The 20-byte address that sends. Errors: `ReadOnlyChain`."""
-        return self.sender.address
-
-    def close(self) -> None:
-        """Close the connections; calls in flight fail."""
-        self._endpoints.close()
 
     # reading
 
@@ -196,57 +136,6 @@ class Chain:
         async with self._reading:
             return await self._run(read)
 
-    async def last_rollup(self) -> VaultRollup:
-        """What the vault knows of the newest rollup block."""
-        return VaultRollup(*await self._ask(LAST_ROLLUP))
-
-    async def posted_rollup(self, number: int) -> tuple[VaultRollup, bytes]:
-        """What the vault kept of rollup block `number`, and the content that was signed.
-
-        Errors: `ChainContradiction` when the chain has none.
-        """
-        return await self._run(partial(self._find_posted, number))
-
-    def _find_posted(self, number: int) -> tuple[VaultRollup, bytes]:
-        topics = [COMMITTED.topic, "0x" + anchors.word(number).hex()]
-        vault, head = self.deployment.vault, read_block(self._web3).number
-        log = LogReader(self._web3, vault).newest(
-            topics,
-            self.deployment.block,
-            head,
-            lambda block: view(self._web3, vault, VAULT_HEAD, at=block)[2] >= number,
-        )
-        found, time_s = read_posted(log), read_block(self._web3, hex(log.block)).time_s
-        kept = number, found.height, found.state_root, found.balance_root, found.entries
-        return VaultRollup(*kept, found.signers_hash, time_s), found.content
-
-    async def confirms_rollup(self, before: RollupStatement, statement: RollupStatement) -> bool:
-        """Whether the vault's present state shows that `statement` was committed after `before`.
-
-        A vault with a window keeps a hash of each such pair. It has no view of that, but `dispute`
-        checks it first, so the reason for refusing a simulated dispute tells. False proves nothing.
-        """
-        time_s = max(0, await self.payable_from(before.number) - await self.window_s())
-        roots, content = (before.state_root, before.balance_root), statement.content()
-        kept = before.number, before.height, *roots, before.entries, before.signers_hash, time_s
-        data = self._vault.calldata("dispute", kept, content, content, b"", 0, b"")
-        vault = checksum_address(self.deployment.vault_bytes)
-        try:
-            await self._run(lambda: self._web3.eth.call({"to": vault, "data": data}))
-        except TransactionReverted as fault:
-            return fault.reason in _REASONS_IF_COMMITTED
-        except ChainContradiction:  # the endpoint reports reverts in a form of its own
-            return False
-        return False
-
-    async def payable_from(self, number: int) -> int:
-        """From when on rollup block `number` is final and pays, in seconds since 1970."""
-        return int(await self._ask("payable_from(uint256)(uint256)", number))
-
-    async def window_s(self) -> int:
-        """For how many seconds a rollup block can be disputed."""
-        return int(await self._ask("window_s()(uint256)"))
-
     async def is_stopped(self) -> bool:
         """Whether the vault was stopped: then there is no rollup block any more."""
         return bool(await self._ask("stopped()(bool)"))
@@ -260,6 +149,11 @@ class Chain:
     async def is_claimed(self, number: int, index: int) -> bool:
         """Whether withdrawal `index` of rollup block `number` has been paid."""
         return bool(await self._ask("is_claimed(uint256,uint256)(bool)", number, index))
+
+    async def claimed_of(self, numbers: Collection[int]) -> dict[int, int]:
+        """`claimed` of many rollup blocks, by number, in threads of its own."""
+        call = partial(read_claimed, self._web3, self.deployment.vault, numbers)
+        return await self._run(call, threads=self._claimed_threads)
 
     async def token_balance(self, token: int, account: bytes) -> int:
         """What `account` holds of a token outside the vault, in the token's smallest unit."""
@@ -290,146 +184,6 @@ class Chain:
         return await self._run(self.sender.probe_gas)
 
     # writing
-
-    async def post_rollup(
-        self,
-        statement: RollupStatement,
-        parts: Sequence[bytes],
-        signers: Sequence[Signer],
-        absent: int,
-        signature: bytes,
-    ) -> Receipt:
-        """Send a rollup block to the vault; all but the last part of what it publishes goes ahead.
-
-        `signers` are those that the rollup block before named, `absent` has a bit for each that
-        did not sign, from the lowest, and `signature` is the 96-byte aggregate of the others.
-        Errors: `BadRollupSignature`, `ReadOnlyChain`, `TransactionReverted` with the vault's
-        reason ("wrong number" when somebody else was first), `TransactionRefused`,
-        `TransactionUnmined`.
-        """
-        try:
-            point = bls.evm_signature(signature)
-        except ValueError:
-            raise BadRollupSignature from None
-        before = anchors.EMPTY_ACCUMULATOR
-        for part in parts[:-1]:
-            known, before = before, anchors.data_hash([part], before)
-            if not await self._ask("is_published(bytes32)(bool)", before):
-                await self._transact_vault("publish", known, part)
-        return await self._transact_vault(
-            "commit",
-            statement.number,
-            statement.height,
-            statement.state_root,
-            statement.balance_root,
-            statement.withdrawal_root,
-            statement.entries,
-            statement.accumulator,
-            before,
-            parts[-1],
-            statement.signers_hash,
-            anchors.signers_table(signers),
-            absent,
-            point,
-        )
-
-    async def dispute_data(
-        self,
-        statement: RollupStatement,
-        signers: Sequence[Signer],
-        absent: int,
-        signature: bytes,
-    ) -> bytes:
-        """The call that ends the exchange before the rollup block that the chain has under this
-        statement's number, because this one was signed, too. Anybody may `send` it."""
-        if statement.number > 1:
-            before, _ = await self.posted_rollup(statement.number - 1)
-        else:  # the vault as it was made
-            made = await self._run(partial(read_block, self._web3, hex(self.deployment.block)))
-            nothing = 0, 0, bytes(32), bytes(32), 0
-            before = VaultRollup(*nothing, anchors.signers_hash(signers), made.time_s)
-        _, content = await self.posted_rollup(statement.number)
-        return self._vault.calldata(
-            "dispute",
-            msgspec.structs.astuple(before),
-            content,
-            statement.content(),
-            anchors.signers_table(signers),
-            absent,
-            bls.evm_signature(signature),
-        )
-
-    async def pay_out(self, number: int, payouts: Payouts) -> int:
-        """Have withdrawals of rollup block `number` paid, with their fees to this chain's account;
-        how many of those that were sent the vault has paid then.
-
-        The vault is asked first: what was claimed, or would be refused, costs nothing. Payments
-        are not part of the rollup block's transaction, where a receiver could burn its gas.
-        Errors: those of `claim`.
-        """
-        withdrawals = payouts.withdrawals
-        chosen = payouts.chosen & ((1 << len(withdrawals)) - 1)
-        planner = PayoutPlanner(self._web3, self.sender, self.deployment, number, withdrawals)
-        codes = {
-            place: await self._run(partial(planner.receiver_code, place))
-            for place in places_in(chosen)
-        }
-        first, *later = planner.groups(codes)
-        paid = await self._pay_group(planner, first)
-        for group in later:
-            try:
-                paid |= await self._pay_group(planner, group)
-            except (TransactionReverted, TransactionRefused, ChainContradiction) as fault:
-                log.warning("payouts_failed", number=number, code=fault.code, reason=fault.sentence)
-        if paid != chosen and (unpaid := chosen & ~paid & ~await self.claimed(number)):
-            places = places_in(unpaid)
-            log.warning("withdrawals_unpaid", number=number, places=places, next="owners can claim")
-        return paid.bit_count()
-
-    async def _pay_group(self, planner: PayoutPlanner, codes: dict[int, bytes]) -> int:
-        """Send the batches of some withdrawals; a bit for each that the vault has paid."""
-        paid = 0
-        for batch in await self._run(partial(planner.batches, codes)):
-            paid |= await self._pay_batch(planner, batch)
-        return paid
-
-    async def _pay_batch(self, planner: PayoutPlanner, batch: Batch) -> int:
-        """Send what the vault would pay of a batch; a bit for each withdrawal that it has paid."""
-        payable = await self._run(partial(planner.payable, batch))
-        if not payable:
-            return 0
-        call = await self._run(partial(planner.claim_all, Batch(payable, batch.reservoir)))
-        try:
-            return await self._pay(planner.number, call, payable)
-        except TransactionRefused as fault:
-            if not batch.reservoir:
-                raise
-            # The account must own the price of the whole limit, and endpoints cap that price.
-            log.warning("reservoir_refused", gas=call.gas, reason=fault.sentence)
-        paid = await self._pay_batch(planner, Batch(payable, 0))
-        for place in places_in(payable & ~paid):
-            with suppress(TransactionReverted):  # as if it had failed in the batch
-                call = await self._run(partial(planner.claim, place))
-                paid |= await self._pay(planner.number, call, 1 << place)
-        return paid
-
-    async def _pay(self, number: int, call: Call, wanted: int) -> int:
-        """Send payments; the bits of `wanted` that the vault counts as paid after their block."""
-        receipt = await self._transact(self.deployment.vault_bytes, call.data, gas=call.gas)
-        paid = wanted & int(await self._ask(CLAIMED, number, at=hex(receipt.block)))
-        if paid:
-            tx, count = "0x" + receipt.tx.hex(), paid.bit_count()
-            log.info("withdrawals_paid", number=number, count=count, tx=tx, gas=receipt.gas)
-        return paid
-
-    async def claimed(self, number: int) -> int:
-        """A bit for each withdrawal of rollup block `number` that was paid, from the lowest."""
-        return int(await self._ask(CLAIMED, number))
-
-    async def claimed_of(self, numbers: Collection[int]) -> dict[int, int]:
-        """`claimed` of many rollup blocks, by number, in threads of its own."""
-        call = partial(read_claimed, self._web3, self.deployment.vault, numbers)
-        return await self._run(call, threads=self._claimed_threads)
 
     async def approve(self, token: int, units: int) -> Receipt:
         """Let the vault take `units` of an ERC-20 token from this chain's account."""
@@ -525,56 +279,3 @@ class Chain:
             replaced=sender.replaced if sender else 0,
             threads=self._threads.borrowed_tokens,
         )
-
-    # inside
-
-    @property
-    def sender(self) -> Sender:
-        """What keeps the key's nonces in order. Errors: `ReadOnlyChain`."""
-        if self._sender is None:
-            raise ReadOnlyChain
-        return self._sender
-
-    async def _transact_vault(self, name: str, *arguments: Any) -> Receipt:
-        data = self._vault.calldata(name, *arguments)
-        return await self._transact(self.deployment.vault_bytes, data)
-
-    async def _transact(
-        self, to: bytes | None, data: bytes, value: int = 0, gas: int = 0
-    ) -> Receipt:
-        writer = self.sender
-        async with self._sending:
-            # Whatever it takes: to leave it halfway would be not to know whether it was sent.
-            sent = await self._run(partial(writer.submit, to, data, value, gas), math.inf)
-        return await writer.outcome(sent, self._run, self._sending)
-
-    async def _run(
-        self, work: Callable[[], T], deadline_s: float = CALL_DEADLINE_S, threads: _Threads = None
-    ) -> T:
-        """Run `work` in a thread; whatever web3 makes of an answer becomes one of our faults."""
-        try:
-            with trio.fail_after(deadline_s):
-                return await trio.to_thread.run_sync(  # type: ignore[call-arg]
-                    work, limiter=threads or self._threads, abandon_on_cancel=True
-                )
-        except trio.TooSlowError:
-            raise ChainUnreachable(f"no answer within {deadline_s:.0f} s") from None
-        except ChainContradiction:
-            self._nonsense += 1
-            raise
-        except ContractLogicError as error:
-            raise TransactionReverted(reason_of(error)) from None
-        except Web3RPCError as error:
-            self._nonsense += 1
-            raise ChainContradiction(f"the endpoint refused: {error.message}") from None
-        except _ANSWER_FAULTS as error:
-            self._nonsense += 1
-            log.warning("answer_unusable", fault=repr(error))
-            raise ChainContradiction(
-                f"it has another form than expected ({type(error).__name__})"
-            ) from None
-
-    async def _ask(self, function: str, *arguments: Any, at: str = "latest") -> Any:
-        """What a view of the vault answers."""
-        vault = self.deployment.vault
-        return await self._run(partial(view, self._web3, vault, function, *arguments, at=at))

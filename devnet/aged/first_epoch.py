@@ -23,7 +23,7 @@ from outcry.node.execution.executor import ExecutedBlock, Execution
 from outcry.node.execution.state import State, write_state
 from outcry.node.genesis.document import agreement
 from outcry.node.keys import NodeKeys
-from outcry.node.settlement.rollups import rollup_statement
+from outcry.node.settlement.pending import rollup_statement
 from outcry.node.settlement.signers import first_signers
 from outcry.node.sync.snapshots.contents import Head, parts
 from outcry.node.sync.snapshots.history import history_up_to

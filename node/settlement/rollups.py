@@ -15,38 +15,31 @@ of all together.
 """
 
 import math
-import random
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 import structlog
 import trio
 
 from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Accusation, SignedRollup
-from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS, ROLLUP_KIND
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.view import JournalAccess
 from outcry.node.reading import read
+from outcry.node.settlement.pending import PendingRollup, rollup_statement
 from outcry.node.settlement.recalled import Recalled
 from outcry.node.settlement.signers import Signers, decode_signers, first_signers
 from outcry.node.sync.wire import (
-    PROTOCOL_ROLLUPS,
     ROLLUP_SIGNATURE_BYTES_MAX,
-    ROLLUP_SIGNATURES_BYTES_MAX,
     SIGNED_ROLLUPS_ITEMS_MAX,
     NodeKind,
     RollupSignature,
-    RollupSignatures,
-    RollupWanted,
 )
 from outcry.node.telemetry.repetition import Repeated
 from outcry.primitives import bls, codec
 from outcry.primitives.evm import anchors
-from outcry.primitives.faults import RemoteFault
-from outcry.primitives.runtime.ticks import next_tick
 from outcry.settlement import RollupStatement
 from outcry.storage import Index, RollupRow
 
@@ -56,49 +49,10 @@ STEP_MS = 1_000  # a checkpoint that came before its height was executed is chec
 CHECKPOINTS_WAITING_MAX = 64  # more are left out: others follow every few heights
 EARLY_NUMBERS_MAX = 64  # signatures of rollup blocks further ahead of ours are dropped
 SETTLED_ITEMS_MAX = 64  # that can be sent again, should the chain take them back
-COLLECT_MS = 2_000  # signatures that lack for so long are asked for
-COLLECT_PEERS_MAX = 4  # who are asked at once; chance chooses them
-REQUEST_MS_MAX = 2_000
-REQUESTS_PER_SECOND = 5.0  # of one peer
 ROWS_PER_READ = 256
 RECALL_NUMBERS_MAX = 128  # the newest, in which it is looked up what a validator signed; older ones
 #                         are left out: thousands may wait for a chain that is away
 _NUMBER_BYTES = 8
-
-
-@dataclass(eq=False)
-class PendingRollup:
-    """A rollup block that may not be on the EVM chain yet.
-
-    `signers` are those whose signatures count, `signatures` those that were checked, by position
-    among them, and `others` what they signed that says something else. It is complete, since
-    `complete_s`, when `row` has the signature of all together.
-    """
-
-    row: RollupRow
-    statement: RollupStatement
-    signers: Signers
-    signatures: dict[int, bytes] = field(default_factory=dict)
-    others: dict[int, SignedRollup] = field(default_factory=dict)
-    refused: set[int] = field(default_factory=set)
-    is_considered: bool = False
-    complete_s: float | None = None
-
-    def __post_init__(self) -> None:
-        self.content, self.digest = self.statement.content(), self.statement.digest()
-
-    def put(self, place: int, signature: bytes) -> None:
-        """Count a signature that was checked, for all who have this key."""
-        key, _ = self.signers[place]
-        for other, (theirs, _) in enumerate(self.signers):
-            if theirs == key:
-                self.signatures[other] = signature
-
-    @property
-    def has_quorum(self) -> bool:
-        """Whether more than two thirds of the power have signed."""
-        power = sum(self.signers[place][1] for place in self.signatures)
-        return is_quorum(power, sum(power for _, power in self.signers))
 
 
 @dataclass(frozen=True)
@@ -115,25 +69,6 @@ class RollupsStatistics:
     complete: int
     signed: int
     refused: int
-
-
-def rollup_statement(
-    genesis: NetworkGenesis, row: RollupRow, following: Signers
-) -> RollupStatement:
-    """Return what is signed of a rollup block; `following` are the signers of the next one."""
-    return RollupStatement(
-        genesis.exchange.chain_id,
-        genesis.vault,
-        row.number,
-        row.height,
-        row.root,
-        row.balance_root,
-        row.withdrawal_root,
-        row.entries,
-        row.accumulator,
-        row.data_hash,
-        anchors.signers_hash(following),
-    )
 
 
 class Rollups:
@@ -328,7 +263,7 @@ class Rollups:
             meant = self._pending.get(number) or self._done.get(number)
             if signed is None or meant is None or sender in meant.refused:
                 continue  # while others were checked the chain may have got it: see `settle`
-            if await self._count(meant, signed):
+            if await self.count(meant, signed):
                 continue
             meant.refused.add(sender)
             self._refusals.log(sender, validator=sender, number=number)
@@ -380,7 +315,7 @@ class Rollups:
                 return True
         return False
 
-    async def _count(self, item: PendingRollup, signed: RollupSignature) -> bool:
+    async def count(self, item: PendingRollup, signed: RollupSignature) -> bool:
         """Whether a signature is right; one that is of no use any more is not checked."""
         is_same, place = signed.content == item.content, signed.signer
         is_known = item.complete_s is not None or place in item.signatures
@@ -434,36 +369,22 @@ class Rollups:
         await trio.to_thread.run_sync(self._index.sign_rollup, item.row.number, absent, signature)
         self._completed.set()
 
-    # Asking others
+    # What peers ask for, and are asked for
 
-    def serve(self) -> None:
-        """Answer who asks for signatures from now on."""
-        self._network.serve(
-            PROTOCOL_ROLLUPS,
-            self._answer,
-            request_bytes_max=ROLLUP_SIGNATURE_BYTES_MAX,
-            response_bytes_max=ROLLUP_SIGNATURES_BYTES_MAX,
-            per_second=REQUESTS_PER_SECOND,
-        )
+    def incomplete(self) -> list[PendingRollup]:
+        """The rollup blocks that may be signed, and lack a quorum."""
+        return [
+            item
+            for item in self._pending.values()
+            if item.complete_s is None and item.row.height <= self._confirmed
+        ]
 
-    async def _answer(self, _peer: str, request: bytes) -> bytes:
-        """Everybody's signatures of a rollup block, those that are at hand.
-
-        From: any node.
-        Checks: shape.
-        Effects: none.
-        Errors: `Malformed`, `Oversized`.
-        """
-        wanted = codec.decode(RollupWanted, request, bytes_max=ROLLUP_SIGNATURE_BYTES_MAX)
-        item = self._pending.get(wanted.number)
+    def signatures(self, number: int) -> list[RollupSignature]:
+        """The checked signatures of a pending rollup block."""
+        item = self._pending.get(number)
         if item is None:
-            return codec.encode([])
-        return codec.encode(
-            [
-                RollupSignature(wanted.number, item.content, *held)
-                for held in item.signatures.items()
-            ]
-        )
+            return []
+        return [RollupSignature(number, item.content, *held) for held in item.signatures.items()]
 
     def signed_by(self, keys: Collection[bytes]) -> list[RollupSignature]:
         """What the holders of these anchor keys signed of the newest rollup blocks."""
@@ -477,47 +398,6 @@ class Rollups:
                 if signed is not None and key in keys:
                     found.append(RollupSignature(number, signed.content, place, signed.signature))
         return found[-SIGNED_ROLLUPS_ITEMS_MAX:]
-
-    async def collect(self) -> None:
-        """Ask for signatures that rollup blocks have lacked for a while, for ever."""
-        missing: list[PendingRollup] = []
-        while True:
-            await next_tick(COLLECT_MS / 1_000)
-            missing = [item for item in missing if item.complete_s is None]
-            if missing:
-                await self._ask_for(random.choice(missing))
-            missing = [
-                item
-                for item in self._pending.values()
-                if item.complete_s is None and item.row.height <= self._confirmed
-            ]
-
-    async def _ask_for(self, item: PendingRollup) -> None:
-        connected = [peer.peer_id for peer in self._network.peers() if peer.connected]
-        async with trio.open_nursery() as nursery:
-            for peer in random.sample(connected, min(COLLECT_PEERS_MAX, len(connected))):
-                nursery.start_soon(self._ask, peer, item)
-
-    async def _ask(self, peer: str, item: PendingRollup) -> None:
-        """Count what a peer has, up to the first signature that is wrong."""
-        try:
-            answer = await self._network.request(
-                peer,
-                PROTOCOL_ROLLUPS,
-                codec.encode(RollupWanted(item.row.number)),
-                deadline_ms=REQUEST_MS_MAX,
-                response_bytes_max=ROLLUP_SIGNATURES_BYTES_MAX,
-            )
-            found: list[RollupSignature] = codec.decode(
-                RollupSignatures, answer, bytes_max=ROLLUP_SIGNATURES_BYTES_MAX
-            )
-        except RemoteFault as fault:
-            log.debug("rollup_signatures_refused", peer=peer, code=fault.code)
-            return
-        for signed in found:
-            if not await self._count(item, signed):
-                self._refusals.log(peer, peer=peer, number=item.row.number)
-                return
 
     def statistics(self) -> RollupsStatistics:
         complete = sum(item.complete_s is not None for item in self._pending.values())

@@ -4,6 +4,7 @@ from types import SimpleNamespace
 
 from outcry.node.agreement.flush import ROLLUP_KIND
 from outcry.node.keys import create_keys
+from outcry.node.settlement.collector import SignatureCollector
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.settlement.signers import encode_signers
 from outcry.node.sync.wire import NodeKind, RollupSignature
@@ -55,6 +56,7 @@ class House:
             once=[ROLLUP_KIND],
         )
         self.rollups = Rollups(genesis, self.index, self)
+        self.collector = SignatureCollector(self.rollups, self)
         self.keys = keys
 
     async def start(self):
@@ -94,4 +96,4 @@ class House:
         return [SimpleNamespace(peer_id=other, connected=True) for other in self.others]
 
     async def request(self, peer, _protocol, payload, **_limits):
-        return await peer.rollups._answer("somebody", payload)
+        return await peer.collector._answer("somebody", payload)

@@ -8,7 +8,8 @@ import trio
 
 from outcry.features.tokens.rules.proposals import Proposal
 from outcry.features.tokens.service import trials
-from outcry.settlement.chain import THREADS_MAX, Chain
+from outcry.settlement.access.connection import THREADS_MAX
+from outcry.settlement.chain import Chain
 from tests.features.tokens.test_rules import PROPOSE
 
 

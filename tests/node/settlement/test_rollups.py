@@ -7,6 +7,7 @@ import trio
 
 from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS, ROLLUP_KIND
 from outcry.node.keys import create_keys
+from outcry.node.settlement import collector
 from outcry.node.settlement import rollups as module
 from outcry.node.sync.wire import SIGNED_ROLLUPS_ITEMS_MAX, RollupSignature
 from outcry.primitives import bls, codec
@@ -126,7 +127,7 @@ async def test_a_restart_knows_its_signatures_and_signs_nothing_else(open_house)
     await again.rollups.step()
     assert again.signed == [2]
     (held,) = codec.decode(
-        list[RollupSignature], await again.rollups._answer("", codec.encode([1])), bytes_max=999
+        list[RollupSignature], await again.collector._answer("", codec.encode([1])), bytes_max=999
     )
     assert codec.encode(held) == wire
 
@@ -294,7 +295,7 @@ async def test_signatures_that_come_early_wait_for_the_cut(open_house):
 
 
 async def test_what_did_not_arrive_is_asked_for(open_house, monkeypatch):
-    monkeypatch.setattr(module, "COLLECT_MS", 20)
+    monkeypatch.setattr(collector, "COLLECT_MS", 20)
     houses = [open_house(place) for place in range(4)]
     for house in houses:
         await house.start()
@@ -303,7 +304,7 @@ async def test_what_did_not_arrive_is_asked_for(open_house, monkeypatch):
         await house.rollups.step()
     houses[0].others = houses[1:]
     async with trio.open_nursery() as nursery:
-        nursery.start_soon(houses[0].rollups.collect)
+        nursery.start_soon(houses[0].collector.run)
         with trio.fail_after(PATIENCE_S):
             await houses[0].rollups.wait_completed()
         nursery.cancel_scope.cancel()

@@ -1,0 +1,1 @@
+"""The parts of `settlement.Chain`: its connection, and its calls by subject."""
