@@ -8,7 +8,7 @@ from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.exits import StateExit
 from outcry.features.states.holder.faults import ExitKeyMissing
 from outcry.features.states.holder.link import OperatorLink
-from outcry.features.states.types.slots import Slot, Target, account_key
+from outcry.features.states.types.slots import Target, account_key
 
 
 class ProvenOwner(StateOwner):
@@ -29,8 +29,8 @@ class ProvenOwner(StateOwner):
 
     def deposit_once(self, token: int, units: int, records: Path) -> int:
         """Deposit, unless the folder `records` has that transaction, and open the account if there
-        is none. Return the index of the account's last inbox entry."""
-        self.sync()
+        is none. Return the index of the deposit's inbox entry."""
+        self._read_accounts()
         record, amount = records / "open.json", self.tokens.amount(token, units)
         if record.exists() or not self.has_account:
             call = self.state.open(account_key(self._own_key(0, 0).public), token, units)
@@ -38,18 +38,16 @@ class ProvenOwner(StateOwner):
             record = records / "deposit.json"
             call = self.state.deposit(self.account, self.wallet.address, token, units)
         self._prepare_deposit(str(token), amount, None, record)
-        return self._send_entry(call, record)
+        return self._send_entry(call, record)[0]
 
     def is_withdrawn(self, account: int, rank: int, token: int, units: int) -> bool:
         """Whether a final block has this withdrawal."""
-
-        def is_it(slot: Slot) -> bool:
-            found = slot.account, slot.rank, slot.target, slot.buys
-            return slot.is_order and found == wanted and slot.got >= units
-
-        history, wanted = self.sync(), (account, rank, Target.WALLET, token)
-        final = reversed(history.blocks[: history.final])
-        return any(is_it(slot) for logged in final for slot, _ in logged.block.slots())
+        final = self.sync().final_slots({account})
+        slots = [slot for slot in final if slot.is_order and slot.rank == rank]
+        if not slots:
+            return (self.sold_unseen(account, rank, 0) or 0) >= units
+        wanted = Target.WALLET, token
+        return any((slot.target, slot.buys) == wanted and slot.got >= units for slot in slots)
 
     def claim(self) -> list[str]:
         """Claim the wallet's final payouts, and say what has become of each."""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.options import endpoints
-from outcry.cli.output import counted, instant, waiting_may_end
+from outcry.cli.output import counted, instant, say, waiting_may_end
 from outcry.features.states.cli.options import StateOptions, address_in
 
 if TYPE_CHECKING:
@@ -84,16 +84,23 @@ class OperatorOptions(KeptOptions):
 
     @contextmanager
     def holder(self, account: int | None = None) -> "Iterator[StateHolder]":
-        """The wallet in the state, with all logs read."""
+        """The wallet in the state, with its history up to the chain's newest block."""
+        with self.unsynced_holder(account) as holder:
+            with reading() as on_progress:
+                holder.sync(on_progress)
+            for reason in holder.follower.refused:
+                say(f"a snapshot was ignored: {reason}")
+            yield holder
+
+    @contextmanager
+    def unsynced_holder(self, account: int | None = None) -> "Iterator[StateHolder]":
+        """The wallet in the state, before it has read any log."""
         url, secret = self.operator_url(), self.secret()
         with self.open_state(secret) as state, waiting_may_end("the same command"):
             from outcry.features.states.holder.holder import StateHolder
             from outcry.primitives.secp256k1 import EvmKey
 
-            holder = StateHolder(state, EvmKey(secret), self.files(state), url, account)
-            with reading() as on_progress:
-                holder.sync(on_progress)
-            yield holder
+            yield StateHolder(state, EvmKey(secret), self.files(state), url, account)
 
 
 @dataclass(frozen=True)

@@ -47,7 +47,7 @@ def deposit(
     """
     if new_account and options.account is not None:
         raise typer.BadParameter("give either --account or --new-account")
-    with options.holder(options.account) as holder:
+    with options.unsynced_holder(options.account) as holder:
         send = holder.open_account if new_account else holder.deposit
         with progress("keeping the exit's key, and depositing"):
             deadline_s = send(token, amount, exit_key)

@@ -44,13 +44,14 @@ def status(options: OperatorOptions) -> None:
     """Show a state's blocks, deadlines and tokens, and its operator's markets."""
     url = options.operator_url()
     with options.open_state() as state:
+        from outcry.features.states.holder.follower import WalletFollower
         from outcry.features.states.holder.link import OperatorLink
         from outcry.features.states.holder.tokens import StateTokens
-        from outcry.features.states.settlement.follower import StateFollower
 
-        logs = options.files(state).logs
+        folder = options.files(state).path
+        follower = WalletFollower(state, folder if folder.exists() else None)
         with reading() as on_progress:
-            history = StateFollower(state, logs if logs.exists() else None).sync(on_progress)
+            history = follower.sync(on_progress)
         tokens, standing = StateTokens(state.tokens()), state.standing()
         deadlines = [slot.number for slot, _ in history.inbox[history.finally_consumed :]]
         proof_s = state.block(history.final + 1).deadline_s if history.pending else 0
@@ -63,7 +64,7 @@ def status(options: OperatorOptions) -> None:
         "final_blocks": history.final,
         "pending_blocks": len(history.pending),
         "proof_due": time_text(proof_s) if proof_s else None,
-        "reverts": history.reverts,
+        "reverts": None if history.is_copied else history.reverts,
         "waiting_entries": len(deadlines),
         "entry_due": time_text(min(deadlines)) if deadlines and not history.is_closed else None,
         "inbox_fee": format_units(standing.fee, COIN_DECIMALS),

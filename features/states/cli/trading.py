@@ -19,6 +19,7 @@ from outcry.features.states.cli.shared_options import (
 
 if TYPE_CHECKING:
     from outcry.features.states.holder.holder import HeldOrder, StateHolder
+    from outcry.features.states.types.slots import Slot
 
 app = App()
 
@@ -68,8 +69,7 @@ def orders(options: HolderOptions, limit: LimitOption = 20) -> None:
     with options.holder(options.account) as holder:
         found, slots, rows = holder.orders(limit), holder.slots(), []
         for held in found:
-            got = sum(slot.got for is_final, slot in slots.get(held.order.head, ()) if is_final)
-            final = holder.tokens.text(held.order.buys, got)
+            final = _final_text(holder, held, slots.get(held.order.head, []))
             rows.append(
                 _facts(holder, held) | {"final": final, "ended": holder.has_ended(held.order)}
             )
@@ -115,6 +115,14 @@ def show_order(options: HolderOptions, holder: "StateHolder", held: "HeldOrder")
     options.show({name: fact for name, fact in facts.items() if fact or options.as_json})
     if held.is_repeated:
         say("you have sent this before, and it is executed only once")
+
+
+def _final_text(holder: "StateHolder", held: "HeldOrder", slots: "list[tuple[bool, Slot]]") -> str:
+    """What an order has finally got. Fills that only the ledger shows count at its limit price."""
+    order, final = held.order, [slot for is_final, slot in slots if is_final]
+    unseen = holder.sold_unseen(order.account, order.rank, sum(slot.sold for slot in final))
+    got = sum(slot.got for slot in final) + (unseen or 0) * order.least // max(1, order.most)
+    return ("" if unseen == 0 else "at least ") + holder.tokens.text(order.buys, got)
 
 
 def _facts(holder: "StateHolder", held: "HeldOrder") -> dict[str, Any]:

@@ -3,7 +3,7 @@
 from bisect import bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
-from typing import NamedTuple, Self
+from typing import Final, NamedTuple, Self
 
 from outcry.client.amounts import Amount
 from outcry.client.store import RecordStore
@@ -14,6 +14,7 @@ from outcry.features.states.holder.faults import (
     StateRequestInvalid,
 )
 from outcry.features.states.holder.folder import StateFolder, kept_states
+from outcry.features.states.holder.follower import WalletFollower
 from outcry.features.states.holder.link import OperatorLink
 from outcry.features.states.holder.signing import derived_key, own_key
 from outcry.features.states.holder.tokens import StateTokens
@@ -21,12 +22,13 @@ from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.deployment import Progress
 from outcry.features.states.settlement.faults import StateCallUnfunded, StateLogsIncomplete
-from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.settlement.history import StateHistory
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.types.slots import Slot, Target, account_key
 from outcry.primitives.bn254.babyjubjub import JubjubKey, Point, is_key
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
+
+GUESSED_KEYS: Final = 8  # generations that are tried before the whole inbox is read
 
 
 class ChainBalance(NamedTuple):
@@ -54,8 +56,8 @@ class StateOwner:
     ) -> None:
         self.state, self.wallet, self.folder, self._account = state, wallet, folder, account
         self.operator, self.tokens = OperatorLink(state, operator), StateTokens([])
-        self._follower = StateFollower(state, folder.logs)
-        self.history = self._follower.history
+        self.follower = WalletFollower(state, folder.path)
+        self.history, self._owners = self.follower.history, list[bytes]()
 
     @classmethod
     def connect(
@@ -78,10 +80,22 @@ class StateOwner:
 
     def sync(self, on_progress: Progress | None = None) -> StateHistory:
         """Bring `history` and `tokens` up to the chain's newest block."""
-        self.history = self._follower.sync(on_progress)
-        if len(self.tokens.listed) != len(ids := self.history.token_ids):
-            self.tokens.listed = [*map(self.state.chain.token, ids)]
+        self.history = self.follower.sync(on_progress)
+        self._owners = self.history.owners
+        self._list_tokens(self.history.token_ids)
+        given = [] if self._account is None else [self._account]
+        accounts = {*self.history.accounts_of(self.wallet.address), *given}
+        self.follower.prune(self.history.final, accounts)
         return self.history
+
+    def snapshot(self, on_progress: Progress | None = None) -> bytes:
+        """A snapshot of the state, for an exit kit. It has no secret."""
+        self.sync(on_progress)
+        return self.follower.export()
+
+    def offer_snapshot(self, content: bytes) -> None:
+        """Let the next `sync` begin from this snapshot, if that saves work and it is valid."""
+        self.follower.sources.append(lambda: content)
 
     @property
     def has_account(self) -> bool:
@@ -100,7 +114,7 @@ class StateOwner:
     def find_account(self, name: str) -> int:
         """The account with this number, or the only one of this address. Errors: `InvalidKey`."""
         if name.isdecimal():
-            if int(name) >= len(self.history.owners):
+            if int(name) >= len(self._owners):
                 raise StateAccountMissing(f"the state has no account {name}")
             return int(name)
         found = self.history.accounts_of(owner := parse_address(name))
@@ -108,7 +122,7 @@ class StateOwner:
             raise StateAccountMissing("that address has several accounts; give the number of one")
         if not found:
             raise StateAccountMissing(f"{checksum_address(owner)} has no account in this state")
-        self._follower.check_owner(found[0])
+        self.follower.check_owner(found[0])
         return found[0]
 
     def balances(self) -> list[ChainBalance]:
@@ -134,28 +148,44 @@ class StateOwner:
 
     def unclaimed(self, is_wanted: Callable[[Slot], bool]) -> Iterator[tuple[Slot, StateCall]]:
         """Final payouts that are not paid. Each has its own call, because another may fail."""
-        for logged in self.history.blocks[: self.history.final]:
-            slots = enumerate(map(Slot.of, logged.payouts))
-            wanted = {at: slot for at, slot in slots if slot.got and is_wanted(slot)}
-            for at in self.state.unpaid(logged.number, logged.payouts) if wanted else ():
-                if at in wanted:
-                    yield wanted[at], self.state.claim(logged.number, logged.payouts, [at])
+        wanted = {
+            number: words
+            for number, words in self.history.final_payouts().items()
+            if any(map(is_wanted, map(Slot.of, words)))
+        }
+        for number, indexes in self.state.all_unpaid(wanted).items():
+            for at in indexes:
+                if (slot := Slot.of(wanted[number][at])).got and is_wanted(slot):
+                    yield slot, self.state.claim(number, wanted[number], [at])
+
+    def sold_unseen(self, account: int, rank: int, seen: int) -> int | None:
+        """The units that an order has finally sold beyond those `seen` in `history.final_slots`.
+
+        None if that is unknown, because a later order has taken its place in the ledger.
+        """
+        if self.follower.base.ledger.account(account).order_at(rank)[0] < rank:
+            return 0
+        newest, sold = self.history.ledger.account(account).order_at(rank)
+        return sold - seen if newest == rank else None
 
     def deposit(self, token: str, amount: Amount, exit_key: Path | None = None) -> int:
         """Deposit, and open the account if there is none. After a kill, a repetition pays once.
 
         Errors: `StateCallUnfunded`, and those of `StateFolder.prepare_exit`; nothing is sent then.
         """
-        self.sync()
+        self._read_accounts()
         if not self.has_account or self.folder.opening(len(self._own_accounts()) - 1).exists():
-            return self.open_account(token, amount, exit_key)
+            return self._open_account(token, amount, exit_key)
         record = self.folder.path / "deposit.json"
         funds = self._prepare_deposit(token, amount, exit_key, record)
         return self._enter(self.state.deposit(self.account, self.wallet.address, *funds), record)
 
     def open_account(self, token: str, amount: Amount, exit_key: Path | None = None) -> int:
         """Deposit to a new account with keys of its own, and use that. Errors: as `deposit`."""
-        self.sync()
+        self._read_accounts()
+        return self._open_account(token, amount, exit_key)
+
+    def _open_account(self, token: str, amount: Amount, exit_key: Path | None) -> int:
         earlier = len(self._own_accounts())
         if self.folder.opening(earlier - 1).exists():  # interrupted, but mined
             earlier -= 1
@@ -183,19 +213,25 @@ class StateOwner:
         return derived_key(self.wallet, self.state.domain, "broker")
 
     def account_keys(self) -> list[int]:
-        """All keys that the account was given, the newest last."""
-        wanted = self.account, Target.REKEY
-        return [key for slot, key in self.history.inbox if (slot.account, slot.target) == wanted]
+        """All keys that the account was given, the newest last.
+
+        A snapshot could omit one, so the entries before it are read from the contract.
+        """
+        wanted, (first, entries) = (self.account, Target.REKEY), self.history.inbox.kept
+        old = enumerate(map(Slot.of, self.state.read_all("entries", range(first))))
+        indexes = [at for at, slot in old if (slot.account, slot.target) == wanted]
+        newer = [key for slot, key in entries if (slot.account, slot.target) == wanted]
+        return self.state.read_all("entry_keys", indexes) + newer
 
     def signing_key(self, target: int = Target.OWN) -> JubjubKey:
         """The account's newest key, if it may sign for this target. Errors: `StateKeyForeign`."""
-        keys = self.account_keys()
-        if keys[-1:] == [account_key(self.broker_key.public, may_move=False)]:
+        newest = self._newest_key()
+        if newest == account_key(self.broker_key.public, may_move=False):
             if target != Target.OWN:
                 raise StateKeyForeign("a broker's key moves no money; have the owner do it")
             return self.broker_key
-        for generation in reversed(range(len(keys))):
-            if account_key((key := self._own_key(generation)).public) == keys[-1]:
+        for generation in self._generations():
+            if account_key((key := self._own_key(generation)).public) == newest:
                 return key
         raise StateKeyForeign(f"account {self.account} has no key of this wallet")
 
@@ -215,6 +251,26 @@ class StateOwner:
     def remove_key(self) -> int:
         """Let no key sign for the account."""
         return self._rekey(0)
+
+    def _newest_key(self) -> int:
+        history, account = self.history, self.account
+        for slot, key in reversed(history.inbox[history.finally_consumed :]):
+            if (slot.account, slot.target) == (account, Target.REKEY):
+                return key
+        return history.ledger.account(account).key
+
+    def _generations(self) -> Iterator[int]:
+        yield from range(GUESSED_KEYS)
+        yield from reversed(range(GUESSED_KEYS, len(self.account_keys())))
+
+    def _read_accounts(self) -> None:
+        """Read the owners and the tokens from the contract, which is all that a deposit needs."""
+        self._owners = self.state.owners()
+        self._list_tokens(self.state.token_ids())
+
+    def _list_tokens(self, ids: list[int]) -> None:
+        if len(self.tokens.listed) != len(ids):
+            self.tokens.listed = [*map(self.state.chain.token, ids)]
 
     def _rekey(self, key: int) -> int:
         self.sync()
@@ -238,7 +294,8 @@ class StateOwner:
 
     def _own_accounts(self) -> list[int]:
         """The accounts that the wallet has opened, which the fee account is not."""
-        return [number for number in self.history.accounts_of(self.wallet.address) if number]
+        address = self.wallet.address
+        return [at for at, owner in enumerate(self._owners) if at and owner == address]
 
     def _own_key(self, generation: int, earlier: int | None = None) -> JubjubKey:
         """A key of the account in use, or of the one that follows so many `earlier` ones."""
@@ -247,14 +304,19 @@ class StateOwner:
         return own_key(self.wallet, self.state.domain, earlier, generation)
 
     def _enter(self, call: StateCall, once: Path | None = None) -> int:
-        index = self._send_entry(call, once)
+        _, slot = self._send_entry(call, once)
         if once:
             self.folder.store.remove(once.name)
-        return self.history.inbox[index].slot.number
+        return slot.number
 
-    def _send_entry(self, call: StateCall, once: Path | None) -> int:
-        """The index of the account's last entry after the call."""
-        if self.state.chain.send(call, once).block > self.sync().head.number:
+    def _send_entry(self, call: StateCall, once: Path | None) -> tuple[int, Slot]:
+        """Return the index and slot of the call's last entry. A history in use is synced."""
+        receipt = self.state.chain.send(call, once)
+        if self.history.head.hash:
+            head = self.sync().head
+        else:
+            head = self.state.chain.head()
+            self._owners = self._owners + self.state.owners(len(self._owners))
+        if receipt.block > head.number:
             raise StateLogsIncomplete("the endpoint does not show your transaction's block yet")
-        account, inbox = self.account, self.history.inbox
-        return next(at for at in reversed(range(len(inbox))) if inbox[at].slot.account == account)
+        return self.state.chain.entered_by(receipt)

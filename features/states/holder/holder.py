@@ -189,12 +189,12 @@ class StateHolder(StateOwner):
         return None
 
     def slots(self) -> dict[int, list[tuple[bool, Slot]]]:
-        """The committed slots of the account's orders by head, each with whether it is final."""
+        """The known slots of the account's orders by head, each with whether it is final."""
         account, found = self.account, dict[int, list[tuple[bool, Slot]]]()
-        for logged in self.history.blocks:
-            for slot, _ in logged.block.slots():
+        pending = (slot for logged in self.history.pending for slot, _ in logged.block.slots())
+        for is_final, slots in (True, self.history.final_slots({account})), (False, pending):
+            for slot in slots:
                 if slot.is_order and slot.account == account:
-                    is_final = logged.number <= self.history.final
                     found.setdefault(pack(slot, HEAD), []).append((is_final, slot))
         return found
 
@@ -269,6 +269,10 @@ class StateHolder(StateOwner):
             name = f"your payment {order.number} of {self.tokens.text(order.buys, order.least)}"
             if any(is_final for is_final, _ in slots.get(order.head, ())):
                 raise StatePaymentRepeated(f"{name} to this receiver is made, and final")
+            if self.sold_unseen(order.account, order.rank, 0) != 0:
+                raise StatePaymentRepeated(
+                    f"{name} to this receiver may have been made: a final block has used its number"
+                )
             if order.head in slots or not self.has_ended(order):
                 if order.least != units:
                     raise StatePaymentRepeated(f"{name} to this receiver can still be made")

@@ -11,7 +11,7 @@ from typing import Final, Literal, NamedTuple
 
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.history import StateHistory
-from outcry.features.states.types.slots import Target
+from outcry.features.states.types.slots import Source, Target
 
 DUST_DECIMALS: Final = 6  # a millionth of a token, or less, is dust
 
@@ -37,14 +37,18 @@ def is_dust(units: int, decimals: int) -> bool:
 def tokens_chosen_by(owner: bytes, history: StateHistory) -> set[int]:
     """Return the tokens of an owner's final orders, and of the deposits that opened its accounts.
 
-    The logs do not say who has paid for a later deposit, and pending blocks may be false.
+    The logs do not say who has paid for a later deposit, and pending blocks may be false. Another's
+    snapshot cannot prove who has chosen what, so only the blocks after it count.
     """
     accounts, chosen = set(history.accounts_of(owner)), set[int]()
-    for logged in history.blocks[: history.final]:
-        for slot, _ in logged.block.slots():
-            if slot.is_order and slot.account in accounts:
-                chosen |= {slot.sells, slot.buys}
-    entries = (slot for slot, _ in history.inbox if slot.account in accounts)
+    entries = []
+    for slot in history.final_slots(accounts):
+        if slot.is_order:
+            chosen |= {slot.sells, slot.buys}
+        elif slot.source == Source.INBOX:
+            entries.append(slot)
+    waiting = history.inbox[history.finally_consumed :]
+    entries += [slot for slot, _ in waiting if slot.account in accounts]
     for before, slot in pairwise(entries):
         came_together = slot.number == before.number + 1  # each entry adds a second to the deadline
         if came_together and (before.target, slot.target) == (Target.REKEY, Target.OWN):

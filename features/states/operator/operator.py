@@ -89,7 +89,10 @@ class StateOperator(Closing):
         self.desk = OperatorDesk(self.store, self.now_s)
         self.history = StateHistory(state.domain)
         self._calls = OperatorCalls(state, wallet, folder)
-        self._follower = StateFollower(state, folder / "logs", snapshot=folder / "snapshot")
+        self.snapshot_file = folder / "snapshot"
+        self._follower = StateFollower(
+            state, folder / "logs", snapshot=self.snapshot_file, reads_all=True
+        )
         self._ledger = StateLedger()  # after all built blocks
         self._head, self._read_s, self._final = self.history.head, time.monotonic(), 0
         self._obstacle, self._is_turn_ending, self._breaks = "", False, (0, False)

@@ -1,12 +1,13 @@
 """What all proven states of a deployment share: the registries of states and tokens, the burner."""
 
 from collections.abc import Sequence
-from typing import NamedTuple, Self
+from typing import Any, NamedTuple, Self
 
 import msgspec
 
 from outcry.features.states.settlement.connection import BoundContract, EvmConnection, StateCall
 from outcry.features.states.settlement.deployment import StatesDeployment, verify_states
+from outcry.features.states.types.slots import Slot
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.deploying.discovery import described_token
 from outcry.settlement.deployment import TokenDeployment
@@ -16,6 +17,7 @@ from outcry.settlement.sender import Receipt
 from outcry.settlement.signing import TransactionKey
 
 OPENED = Event("AccountOpened(uint256 indexed,address indexed,uint256)")
+ENTERED = Event("Entered(uint256 indexed,uint256,uint256,uint256)")
 
 
 class StateTerms(NamedTuple):
@@ -94,16 +96,24 @@ class StatesChain(EvmConnection):
 
     def opened_by(self, receipt: Receipt) -> tuple[int, int]:
         """The numbers of the state and the account that a transaction has opened."""
+        state, _, account = self._last_event(receipt, OPENED, "account")
+        return state, account
+
+    def entered_by(self, receipt: Receipt) -> tuple[int, Slot]:
+        """The index and the slot of a transaction's last inbox entry."""
+        _, index, word, _ = self._last_event(receipt, ENTERED, "inbox entry")
+        return index, Slot.of(word)
+
+    def _last_event(self, receipt: Receipt, event: Event, what: str) -> tuple[Any, ...]:
         try:
             found = ask(self.web3, "eth_getTransactionReceipt", ["0x" + receipt.tx.hex()], _Logs)
         except RpcRefused as fault:
             raise ChainContradiction(f"it does not show a receipt: {fault}") from None
-        for log in found.logs:
+        for log in reversed(found.logs):
             is_own = log.address[2:].lower() == self.states.address.hex()
-            if is_own and log.topics[:1] == [OPENED.topic]:
-                state, _, account = OPENED.read(log)
-                return state, account
-        raise ChainContradiction("the receipt names no account")
+            if is_own and log.topics[:1] == [event.topic]:
+                return event.read(log)
+        raise ChainContradiction(f"the receipt names no {what}")
 
     def token(self, token_id: int) -> TokenDeployment:
         """A registered token; its decimals are those of a unit. Its symbol proves nothing."""

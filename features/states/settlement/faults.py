@@ -1,6 +1,6 @@
 """The errors of proven states' contracts. Each refusal is a `TransactionReverted`."""
 
-from outcry.primitives.faults import LocalFault
+from outcry.primitives.faults import LocalFault, RemoteFault
 from outcry.settlement.faults import ChainFault, TransactionReverted
 
 
@@ -20,6 +20,12 @@ class StateLogsIncomplete(ChainFault, code="E764"):
     """The endpoint's logs do not give the roots and counts that the contracts have."""
 
     advice = "repeat this, with another endpoint if it happens again"
+
+
+class StateSnapshotInvalid(RemoteFault, code="E024"):
+    """A snapshot of a proven state is damaged, or the chain does not confirm it."""
+
+    advice = "use another snapshot, or none: the chain's logs are enough"
 
 
 class StateNotFound(ChainFault, code="E765"):

@@ -3,7 +3,7 @@
     follower = StateFollower(state, cache=folder / "logs")
     history = follower.sync(on_progress)
 
-Operators and validators need no old blocks, so they replace old logs with a snapshot:
+A reader that needs no old blocks replaces old logs with a snapshot:
 
     follower = StateFollower(state, folder / "logs", snapshot=folder / "snapshot")
     follower.require_after(done)
@@ -14,7 +14,7 @@ The contracts do not count registered orders, so an endpoint can leave one out u
 """
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from time import monotonic
@@ -25,23 +25,25 @@ from outcry.features.states.settlement.deployment import Progress
 from outcry.features.states.settlement.faults import StateLogsIncomplete
 from outcry.features.states.settlement.history import EVENTS, LoggedBlock, StateHistory, expect
 from outcry.features.states.settlement.messages import running_hash
-from outcry.features.states.settlement.snapshot import StateSnapshot
+from outcry.features.states.settlement.snapshot import PaidBlocks, StateSnapshot
 from outcry.features.states.settlement.state import StateContract
 from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement.faults import ChainContradiction
+from outcry.settlement.faults import ChainContradiction, ChainFault
 from outcry.settlement.inbox import Confirmations
 from outcry.settlement.reading import BlockId, Log, LogReader, read_block
 
 ATTEMPTS_MAX = 4  # of one sync, while the chain moves under it; then E703
 FAILED_CHECKS_MAX = 2  # in a row; after more, the logs before the snapshot are read again too
 RECENT_BLOCKS = 64  # after reading more, the head is read again: endpoints forget older states
-BLOCKS_PER_HEAD = 32  # likewise after checking so many blocks of the state
+BLOCKS_PER_HEAD = 96  # likewise after checking so many blocks of the state
 REPLAY_S_MAX = 5.0  # and after replaying logs for longer
 QUIET_BLOCKS_MAX = 1_000  # so many without a log are saved as read
+QUIET_PAGES = 32  # after so many without a log, the contracts are asked whether any is left
 SNAPSHOT_DEPTH_BLOCKS = 96  # of the chain; after a deeper reorganisation all logs are read again
 SNAPSHOT_LOG_BYTES = 256 << 10  # of the cache, about 4,000 slots; fewer are not worth a snapshot
+SNAPSHOT_AGE_BLOCKS = 2_000  # unless they span so many blocks, which its readers would search
 
 
 class _Span(msgspec.Struct, frozen=True):
@@ -61,6 +63,9 @@ class StateFollower:
 
     With a `cache` file, a new follower goes on where the last one has ended. It can be deleted,
     as can the `snapshot` file, which `prune` writes.
+
+    Unless it `reads_all` blocks, it skips a long stretch before the head in which the contracts'
+    counts do not change. It then misses the registered orders and reverted blocks of that stretch.
     """
 
     def __init__(
@@ -69,14 +74,15 @@ class StateFollower:
         cache: Path | None = None,
         confirmations: Confirmations = 0,
         snapshot: Path | None = None,
+        *,
+        reads_all: bool = False,
     ) -> None:
         self._state, self._cache, self._confirmations = state, cache, confirmations
         self._web3, self._first = state.chain.web3, state.chain.deployment.block
         contracts = state.chain.states, state.chain.blocks
         self._reader = LogReader(self._web3, [checksum_address(one.address) for one in contracts])
-        self._snapshot_file = snapshot
+        self._snapshot_file, self._reads_all = snapshot, reads_all
         stored = StateSnapshot.read(snapshot, state.domain) if snapshot else None
-        self._snapshot = stored or self._empty_snapshot()
         self._spans: list[_Span] = []  # after the snapshot
         self._finals: list[int] = []  # the count of final blocks after each applied span
         self._failures = 0  # of checks, in a row
@@ -84,7 +90,11 @@ class StateFollower:
         self._trusted = self._checked = 0  # spans, final blocks
         self._topics: list[str | list[str]] = [[*EVENTS], f"0x{state.number:064x}"]
         self._peeked = 0  # the last block in which `has_new_logs` has found nothing
-        self.history = self._snapshot.resumed()
+        self._resume(stored or self._empty_snapshot())
+
+    def _resume(self, snapshot: StateSnapshot) -> None:
+        self._snapshot: StateSnapshot = snapshot
+        self.history: StateHistory = snapshot.resumed()
         self._load()
 
     @property
@@ -104,7 +114,10 @@ class StateFollower:
                 return self.history  # also if the endpoint lags
             self.history.head = BlockId(known.number, b"")
             self._undo_forks(head)
-            is_long = self._read(head, on_progress) > RECENT_BLOCKS and attempt == 0
+            is_long = head.number - self._last_read > RECENT_BLOCKS and attempt == 0
+            for quiet_pages in self._read(head, on_progress):
+                if is_long and quiet_pages == QUIET_PAGES and self._skip_to_head():
+                    break
             if is_long or not self._is_canonical(head, head):
                 continue
             with self._dropping_wrong_logs():
@@ -123,24 +136,46 @@ class StateFollower:
         if self.base.final > final:
             self._forget_all()
 
-    def prune(self, final: int) -> None:
-        """Move old logs into the snapshot, if that is due, but at most so many final blocks."""
+    def prune(self, final: int, accounts: Collection[int] = ()) -> None:
+        """Move old logs into the snapshot, if that is due, but at most so many final blocks.
+
+        The slots of these `accounts` are kept.
+        """
         deepest = self.history.head.number - SNAPSHOT_DEPTH_BLOCKS
         deep = bisect_right(self._spans, deepest, key=lambda span: span.head.number)
         count = min(deep, self._trusted, bisect_right(self._finals, final))
         old = self._spans[:count]
-        if not self._snapshot_file or sum(len(_line(span)) for span in old) < SNAPSHOT_LOG_BYTES:
+        if not (self._snapshot_file and old):
             return
-        self._snapshot.advance(
-            (log for span in old for log in span.logs), old[-1].last, old[-1].head
-        )
+        is_recent = old[-1].last - self._snapshot.last < SNAPSHOT_AGE_BLOCKS
+        if is_recent and sum(len(_line(span)) for span in old) < SNAPSHOT_LOG_BYTES:
+            return
+        logs = (log for span in old for log in span.logs)
+        self._snapshot.advance(logs, old[-1].last, old[-1].head, accounts)
         del self._spans[:count], self._finals[:count]
         self._trusted -= count
-        self.history.prune(self.base.final)
+        with suppress(ChainFault):  # then the next snapshot drops them
+            paid = PaidBlocks(self.history.head.number, self._paid_blocks(self.base))
+            self._snapshot.drop_paid(paid, deepest)
+        self.history.prune(self.base.final, accounts)
+        self.history.old_payouts = dict(self.base.old_payouts)
         self.history.ledger.accounts.pack()
-        with suppress(OSError):  # then the cache keeps its logs until the next snapshot
-            self._snapshot.write(self._snapshot_file)
-            self._rewrite_cache()
+        self._store_snapshot()
+
+    def export(self) -> bytes:
+        """A snapshot for others, of what `sync` has checked. Errors: `ChainFault`.
+
+        It leaves out the newest logs, which a reorganisation could undo.
+        """
+        last = max(self._snapshot.last, self.history.head.number - SNAPSHOT_DEPTH_BLOCKS)
+        snapshot = StateSnapshot(self._snapshot.resumed(), last)
+        logs = (log for span in self._spans for log in span.logs if log.block <= last)
+        snapshot.advance(logs, last, self.history.head)
+        snapshot.history.old_slots = []
+        recent = self.history.payouts  # their claims could be undone too
+        for number in self._paid_blocks(snapshot.history).difference(recent):
+            del snapshot.history.old_payouts[number]
+        return snapshot.encode()
 
     def has_new_logs(self, height: int) -> bool:
         """Whether there are logs up to this height that `sync` has not read. Errors: `ChainFault`.
@@ -162,6 +197,20 @@ class StateFollower:
         if not is_right:
             self._forget_all()
         expect("owners", is_right)
+
+    def _paid_blocks(self, history: StateHistory) -> frozenset[int]:
+        unpaid = self._state.all_unpaid(history.old_payouts)
+        return frozenset(number for number, indexes in unpaid.items() if not indexes)
+
+    def _store_snapshot(self) -> None:
+        if self._snapshot_file:
+            with suppress(OSError):  # then the cache keeps its logs until the next snapshot
+                self._snapshot.write(self._snapshot_file)
+                self._rewrite_cache()
+
+    @property
+    def _last_read(self) -> int:
+        return (self._tip or self._snapshot).last
 
     def _head(self) -> BlockId:
         if self._confirmations == "finalized":
@@ -188,16 +237,33 @@ class StateFollower:
         else:
             self._keep(bisect_left(self._spans, True, key=is_undone))
 
-    def _read(self, head: BlockId, on_progress: Progress | None) -> int:
-        """Fetch the logs up to the head, and return of how many blocks."""
-        first = (self._tip or self._snapshot).last + 1
+    def _read(self, head: BlockId, on_progress: Progress | None) -> Iterator[int]:
+        """Fetch the logs up to the head. After each page, yield how many in a row were empty."""
+        first, quiet_pages = self._last_read + 1, 0
         for last, logs in self._reader.spans(self._topics, first, head.number):
             self._tip = self._span(last, head, logs)
             if logs or last - self._tip.first >= QUIET_BLOCKS_MAX:
                 self._save(self._tip)
             if on_progress:
                 on_progress(last - first + 1, head.number - first + 1)
-        return head.number - first + 1
+            quiet_pages = 0 if logs else quiet_pages + 1
+            yield quiet_pages
+
+    def _skip_to_head(self) -> bool:
+        """Count all further blocks as read, if the logs so far give what the contracts have."""
+        if self._reads_all:
+            return False
+        with self._dropping_wrong_logs():
+            root, head = self._replay(), self._head()
+        if head.number <= self._last_read:
+            return False
+        try:
+            self._check_state(head, root)
+        except StateLogsIncomplete:
+            return False
+        self._tip = self._span(head.number, head, [])
+        self._save(self._tip)
+        return True
 
     @contextmanager
     def _dropping_wrong_logs(self) -> Iterator[None]:
@@ -231,16 +297,14 @@ class StateFollower:
         expect("blocks", len(history.blocks) == state.last(head))
         expect("proofs", history.final == state.final(head))
         expect("balances", root == state.final_root(head))
-        if history.pending:
-            self._check_block(history.pending[-1], head)
+        self._check_blocks(history.pending[-1:], head)
 
     def _check_final_blocks(self, head: BlockId, on_progress: Progress | None) -> None:
         """Their records never change, so a long check moves on to newer heads, and is saved."""
         first, final, newest = self._checked, self.history.final, head
         while self._checked < final:
             end = min(self._checked + BLOCKS_PER_HEAD, final)
-            for logged in self.history.blocks[self._checked : end]:
-                self._check_block(logged, newest)
+            self._check_blocks(self.history.blocks[self._checked : end], newest)
             self._checked = end
             self._save(self._span(head.number, head, []))
             if end < final:
@@ -248,10 +312,12 @@ class StateFollower:
                 if on_progress:
                     on_progress(end - first, final - first)
 
-    def _check_block(self, logged: LoggedBlock, head: BlockId) -> None:
-        record, block = self._state.block(logged.number, head), logged.block
-        expect("blocks", (block.root, block.time_s) == (record.root, record.time_s))
-        expect("payouts", running_hash(logged.payouts) == record.payouts)
+    def _check_blocks(self, blocks: list[LoggedBlock], head: BlockId) -> None:
+        records = self._state.block_records([logged.number for logged in blocks], head)
+        for logged, record in zip(blocks, records, strict=True):
+            block = logged.block
+            expect("blocks", (block.root, block.time_s) == (record.root, record.time_s))
+            expect("payouts", running_hash(logged.payouts) == record.payouts)
 
     def _keep(self, count: int) -> None:
         """Forget all but the first spans."""

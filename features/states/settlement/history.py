@@ -1,10 +1,11 @@
 """A proven state as its logs give it. No I/O."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field
+from itertools import chain
 from typing import Final, NamedTuple
 
-from outcry.features.states.settlement.chain import OPENED
+from outcry.features.states.settlement.chain import ENTERED, OPENED
 from outcry.features.states.settlement.faults import StateLogsIncomplete
 from outcry.features.states.types.blocks import AuthorizedSlot, StateBlock
 from outcry.features.states.types.ledger import StateLedger
@@ -13,7 +14,9 @@ from outcry.features.states.types.slots import Slot, Source, StateOrder, Target
 from outcry.settlement.reading import BlockId, Event, Log, decoded
 
 PAYING_BLOCKS_MAX: Final = 64  # validators leave payouts of older final blocks to their receivers
+OLD_SLOTS_MAX: Final = 10_000  # of a wallet's own accounts; older ones are forgotten
 
+COMMITTED: Final = Event("Committed(uint256 indexed,uint256 indexed,address indexed,bytes)")
 _BLOCK = "uint256", "uint256", "uint256", "uint256[]", "uint256[]", "uint256[2][]"
 
 
@@ -36,6 +39,7 @@ class LoggedBlock:
     """A committed block, with which so many inbox entries are `consumed` in all.
 
     A payout is the word of a credit to an account's owner; with another target it is the burner's.
+    `height` is the chain's block with the commit.
     """
 
     number: int
@@ -44,6 +48,7 @@ class LoggedBlock:
     payouts: list[int] = field(default_factory=list)
     committer: bytes = b""
     prover: bytes = b""
+    height: int = 0
 
     @property
     def is_proved(self) -> bool:
@@ -65,6 +70,10 @@ class StateHistory:
     reverts    how many there were
 
     If its follower takes snapshots, it lacks old blocks, their entries, and expired orders.
+
+    old_payouts  of dropped blocks, by number, unless all are known to be claimed
+    old_slots    words of dropped blocks that name a wallet's own accounts; the list is shared
+    is_copied    whether it began from another's snapshot, and so has not counted all reverts
     """
 
     def __init__(self, domain: int) -> None:
@@ -77,7 +86,9 @@ class StateHistory:
         self.payouts: dict[int, list[int]] = {}
         self.ledger = StateLedger()
         self.final = self.reverts = 0
-        self.is_closed = False
+        self.old_payouts: dict[int, list[int]] = {}
+        self.old_slots: list[int] = []
+        self.is_closed = self.is_copied = False
 
     @property
     def pending(self) -> list[LoggedBlock]:
@@ -104,17 +115,42 @@ class StateHistory:
         replay(ledger, self.pending)
         return ledger
 
-    def prune(self, final: int) -> None:
-        """Drop the blocks before the final one of this number, and the entries up to its last."""
-        if final:
-            self.inbox.drop_before(self.blocks[final - 1].consumed)
-            self.blocks.drop_before(final - 1)
+    def final_payouts(self) -> dict[int, list[int]]:
+        """The payouts of all final blocks that may have unclaimed ones, by number."""
+        blocks = self._kept_before(self.final)
+        return self.old_payouts | {one.number: one.payouts for one in blocks if one.payouts}
+
+    def final_slots(self, accounts: Collection[int]) -> Iterator[Slot]:
+        """The final slots of these accounts that are still known, the oldest first."""
+        words = chain(self.old_slots, *(one.block.words for one in self._kept_before(self.final)))
+        return (slot for slot in map(Slot.of, words) if slot.account in accounts)
+
+    def prune(self, final: int, accounts: Collection[int] = ()) -> None:
+        """Drop the blocks before the final one of this number, and the entries up to its last.
+
+        Their payouts stay, as do the slots of these `accounts`.
+        """
+        if not final:
+            return
+        dropped = self._kept_before(final - 1)
+        self.old_payouts |= {one.number: one.payouts for one in dropped if one.payouts}
+        if accounts:
+            words = (word for one in dropped for word in one.block.words)
+            own = [word for word in words if word and Slot.of(word).account in accounts]
+            self.old_slots = (self.old_slots + own)[-OLD_SLOTS_MAX:]
+        self.inbox.drop_before(self.blocks[final - 1].consumed)
+        self.blocks.drop_before(final - 1)
 
     def apply(self, log: Log) -> None:
         """Take the state's next log. Errors: `StateLogsIncomplete`, `ChainContradiction`."""
         expect("events", bool(log.topics) and log.topics[0] in EVENTS)
         event, handle = EVENTS[log.topics[0]]
         handle(self, *event.read(log)[1:])
+        if event is COMMITTED:
+            self.blocks[-1].height = log.block
+
+    def _kept_before(self, index: int) -> list[LoggedBlock]:
+        return self.blocks[self.blocks.kept[0] : index]
 
     def _on_token(self, _token: int, token_id: int) -> None:
         self.token_ids.append(token_id)
@@ -183,12 +219,10 @@ def replay(ledger: StateLedger, blocks: list[LoggedBlock]) -> None:
 _HANDLERS: dict[Event, Callable[..., None]] = {
     Event("TokenListed(uint256 indexed,uint256,uint256)"): StateHistory._on_token,
     OPENED: StateHistory._on_account,
-    Event("Entered(uint256 indexed,uint256,uint256,uint256)"): StateHistory._on_entry,
+    ENTERED: StateHistory._on_entry,
     Event("OrderRegistered(uint256 indexed,uint256,uint256,uint256)"): StateHistory._on_order,
     Event("Closed(uint256 indexed)"): StateHistory._on_closed,
-    Event(
-        "Committed(uint256 indexed,uint256 indexed,address indexed,bytes)"
-    ): StateHistory._on_committed,
+    COMMITTED: StateHistory._on_committed,
     Event("Payout(uint256 indexed,uint256)"): StateHistory._on_payout,
     Event("Proved(uint256 indexed,uint256,uint256,address)"): StateHistory._on_proved,
     Event("Reverted(uint256 indexed,uint256,address)"): StateHistory._on_reverted,

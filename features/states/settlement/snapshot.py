@@ -1,16 +1,19 @@
 """A proven state without its old blocks, from which a follower resumes, and its file.
 
 The file is a CRC-32 and a `_Stored` in msgpack. Loading it decodes and hashes no account.
+Operators and nodes serve it as it is; `snapshot_checks` has what a reader must check.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Final, Self
+from typing import Final, NamedTuple, Self
 from zlib import crc32
 
 import msgspec
 
+from outcry.features.states.settlement.faults import StateSnapshotInvalid
 from outcry.features.states.settlement.history import LoggedBlock, StateEntry, StateHistory
 from outcry.features.states.types.blocks import AGE_S_MAX
 from outcry.features.states.types.ledger import StateLedger
@@ -21,7 +24,7 @@ from outcry.primitives.codec import UNDECODABLE
 from outcry.primitives.runtime.durable import replacing
 from outcry.settlement.reading import BlockId, Log
 
-FORMAT: Final = "outcry/states/snapshot/1"
+FORMAT: Final = "outcry/states/snapshot/2"
 _CHECKSUM_BYTES: Final = 4
 
 
@@ -39,6 +42,9 @@ class _HistoryRecord(msgspec.Struct):
     final: int
     reverts: int
     is_closed: bool
+    old_payouts: dict[int, list[int]]
+    old_slots: list[int]
+    is_copied: bool
 
     @classmethod
     def of(cls, history: StateHistory) -> Self:
@@ -55,6 +61,9 @@ class _HistoryRecord(msgspec.Struct):
             final=history.final,
             reverts=history.reverts,
             is_closed=history.is_closed,
+            old_payouts=history.old_payouts,
+            old_slots=history.old_slots,
+            is_copied=history.is_copied,
         )
 
     def restored(self, accounts: dict[int, bytes]) -> StateHistory:
@@ -67,7 +76,19 @@ class _HistoryRecord(msgspec.Struct):
         history.payouts = dict(self.payouts)
         history.ledger = StateLedger.restored(self.tree, accounts)
         history.final, history.reverts, history.is_closed = self.final, self.reverts, self.is_closed
+        history.old_payouts, history.old_slots = dict(self.old_payouts), self.old_slots
+        history.is_copied = self.is_copied
         return history
+
+
+class PaidBlocks(NamedTuple):
+    """All payouts of the blocks with these `numbers` were claimed at this `height` of the chain."""
+
+    height: int = 0
+    numbers: frozenset[int] = frozenset()
+
+
+_NONE_PAID: Final = PaidBlocks()
 
 
 class _Stored(msgspec.Struct):
@@ -78,6 +99,7 @@ class _Stored(msgspec.Struct):
     head: BlockId
     history: bytes
     accounts: dict[int, bytes]
+    paid: PaidBlocks
 
 
 @dataclass
@@ -90,48 +112,68 @@ class StateSnapshot:
     history: StateHistory
     last: int
     head: BlockId | None = None
+    paid: PaidBlocks = _NONE_PAID
 
     def resumed(self) -> StateHistory:
         """A copy of the history, to which later logs can be applied."""
         return _HistoryRecord.of(self.history).restored(self.history.ledger.accounts.pack())
 
-    def advance(self, logs: Iterable[Log], last: int, head: BlockId) -> None:
+    def advance(
+        self, logs: Iterable[Log], last: int, head: BlockId, accounts: Collection[int] = ()
+    ) -> None:
         """Apply the next logs, which must have been checked, and drop what is over."""
         history = self.history
         for log in logs:
             history.apply(log)
-        history.prune(history.final)
+        history.prune(history.final, accounts)
         earliest_s = head.time_s - AGE_S_MAX  # the time of any block that can still be committed
         history.orders = {at: one for at, one in history.orders.items() if one.until >= earliest_s}
         self.last, self.head = last, head
 
-    def write(self, path: Path) -> None:
-        """Replace the file, and remove what killed writers have left. Errors: `OSError`."""
+    def drop_paid(self, paid: PaidBlocks, deepest: int) -> None:
+        """Drop the payouts that are `paid` now, and were so at the height `deepest` or before.
+
+        A reorganisation can undo a newer claim.
+        """
+        if self.paid.height <= deepest:
+            for number in paid.numbers & self.paid.numbers:
+                del self.history.old_payouts[number]
+            self.paid = PaidBlocks(paid.height, paid.numbers - self.paid.numbers)
+
+    def encode(self) -> bytes:
+        """The content of its file."""
         assert self.head is not None, "an empty snapshot has no file"
         record = msgspec.json.encode(_HistoryRecord.of(self.history))
         accounts = self.history.ledger.accounts.pack()
-        wire = msgspec.msgpack.encode(_Stored(FORMAT, self.last, self.head, record, accounts))
+        stored = _Stored(FORMAT, self.last, self.head, record, accounts, self.paid)
+        wire = msgspec.msgpack.encode(stored)
+        return crc32(wire).to_bytes(_CHECKSUM_BYTES) + wire
+
+    @classmethod
+    def decode(cls, content: bytes, domain: int) -> Self:
+        """The unchecked snapshot in a file's content. Errors: `StateSnapshotInvalid`."""
+        wire = memoryview(content)[_CHECKSUM_BYTES:]
+        if crc32(wire) != int.from_bytes(content[:_CHECKSUM_BYTES]):
+            raise StateSnapshotInvalid("the file is damaged, or is not a snapshot")
+        with suppress(ValueError, *UNDECODABLE):
+            stored = msgspec.msgpack.decode(wire, type=_Stored)
+            record = msgspec.json.decode(stored.history, type=_HistoryRecord)
+            if (stored.format, record.domain) == (FORMAT, domain):
+                return cls(record.restored(stored.accounts), stored.last, stored.head, stored.paid)
+        raise StateSnapshotInvalid("the snapshot belongs to another state or release")
+
+    def write(self, path: Path) -> None:
+        """Replace the file, and remove what killed writers have left. Errors: `OSError`."""
+        path.parent.mkdir(parents=True, exist_ok=True)
         for unfinished in path.parent.glob(f".{path.name}.*.new"):
             unfinished.unlink()
         with replacing(path) as file:
-            file.write(crc32(wire).to_bytes(_CHECKSUM_BYTES))
-            file.write(wire)
+            file.write(self.encode())
 
     @classmethod
     def read(cls, path: Path, domain: int) -> Self | None:
         """The snapshot in a file; None if it is missing, damaged, or of another state or format."""
         try:
-            content = memoryview(path.read_bytes())
-        except OSError:
+            return cls.decode(path.read_bytes(), domain)
+        except (OSError, StateSnapshotInvalid):
             return None
-        checksum, wire = content[:_CHECKSUM_BYTES], content[_CHECKSUM_BYTES:]
-        if crc32(wire) != int.from_bytes(checksum):
-            return None
-        try:
-            stored = msgspec.msgpack.decode(wire, type=_Stored)
-            record = msgspec.json.decode(stored.history, type=_HistoryRecord)
-        except UNDECODABLE:
-            return None
-        if (stored.format, record.domain) != (FORMAT, domain):
-            return None
-        return cls(record.restored(stored.accounts), stored.last, stored.head)

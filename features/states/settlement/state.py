@@ -4,9 +4,11 @@ A method that returns a `StateCall` sends nothing: give the call to `StatesChain
 Any method that reads can raise a `ChainFault`.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from itertools import compress, starmap
 from typing import Any, NamedTuple
 
+from outcry.features.states.settlement.bulk import read_many
 from outcry.features.states.settlement.chain import StatesChain, StateTerms
 from outcry.features.states.settlement.connection import COIN, StateCall
 from outcry.features.states.settlement.deployment import words_of
@@ -18,6 +20,8 @@ from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.reading import BlockId
 
 _STORED = {"time_s": 32, "deadline_s": 32, "consumed": 32, "operator": 160}
+_STORED_WORDS = 4  # of a block
+_WORD_BITS = 256
 
 
 class StateStanding(NamedTuple):
@@ -116,6 +120,15 @@ class StateContract:
         """An account's owner; zero if it is not open."""
         return bytes(self._states.read("owners", self.number, account))
 
+    def owners(self, first: int = 0) -> list[bytes]:
+        """The owners of all accounts from the `first` on."""
+        words = self.read_all("owners", range(first, self.standing().accounts))
+        return [one.to_bytes(32)[-20:] for one in words]
+
+    def read_all(self, mapping: str, keys: Iterable[int], at: BlockId | None = None) -> list[int]:
+        """This state's words in a mapping of the contract `States`, hundreds in a request."""
+        return read_many(self._states, mapping, [(self.number, key) for key in keys], at)
+
     def entry(self, index: int) -> int:
         """An inbox entry's word; 0 once it is refunded."""
         return int(self._states.read("entries", self.number, index))
@@ -138,18 +151,39 @@ class StateContract:
 
     def block(self, number: int, at: BlockId | None = None) -> BlockRecord:
         """The record of a block up to the `last`."""
-        root, claims, payouts, packed = self._blocks.read("blocks", self.number, number, at=at)
-        fields = unpack(packed, _STORED)
-        operator = fields.pop("operator").to_bytes(20)
-        return BlockRecord(root, claims, payouts, operator, **fields)
+        return self.block_records([number], at)[0]
+
+    def block_records(self, numbers: Sequence[int], at: BlockId | None = None) -> list[BlockRecord]:
+        """The records of several blocks."""
+        rows = [(self.number, number) for number in numbers]
+        words = read_many(self._blocks, "blocks", rows, at, _STORED_WORDS)
+        starts = range(0, len(words), _STORED_WORDS)
+        return [_record(*words[start : start + _STORED_WORDS]) for start in starts]
 
     def unpaid(self, number: int, payouts: Sequence[int]) -> list[int]:
         """The indexes of a block's payouts that nobody has claimed."""
-        paid = sum(
-            self._states.read("claimed", self.number, number, first // 256) << first
-            for first in range(0, len(payouts), 256)
-        )
-        return [index for index in range(len(payouts)) if not paid >> index & 1]
+        return self.all_unpaid({number: payouts})[number]
+
+    def all_unpaid(
+        self, payouts: Mapping[int, Sequence[int]], at: BlockId | None = None
+    ) -> dict[int, list[int]]:
+        """The indexes of the unclaimed payouts of several blocks, by their numbers."""
+        rows = [
+            (self.number, number, first // _WORD_BITS)
+            for number, words in payouts.items()
+            for first in range(0, len(words), _WORD_BITS)
+        ]
+        paid, claimed = dict.fromkeys(payouts, 0), read_many(self._states, "claimed", rows, at)
+        for (_, number, part), bits in zip(rows, claimed, strict=True):
+            paid[number] |= bits << part * _WORD_BITS
+        return {
+            number: [index for index in range(len(words)) if not paid[number] >> index & 1]
+            for number, words in payouts.items()
+        }
+
+    def all_exited(self, balances: Sequence[tuple[int, int]], at: BlockId) -> set[tuple[int, int]]:
+        """Those of these pairs of account and token that `exit` has paid."""
+        return set(compress(balances, self.read_all("has_exited", starmap(_place, balances), at)))
 
     def has_exited(self, account: int, token: int) -> bool:
         """Whether `exit` has paid this balance."""
@@ -301,6 +335,12 @@ class StateContract:
 
     def _order(self, order: StateOrder) -> tuple[int, int, int]:
         return order.head, order.terms, order.hash(self.domain)
+
+
+def _record(root: int, claims: int, payouts: int, packed: int) -> BlockRecord:
+    fields = unpack(packed, _STORED)
+    operator = fields.pop("operator").to_bytes(20)
+    return BlockRecord(root, claims.to_bytes(32), payouts.to_bytes(32), operator, **fields)
 
 
 def _place(account: int, token: int) -> int:

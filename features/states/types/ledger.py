@@ -6,7 +6,7 @@
 It checks nothing: the circuit says which slots are allowed.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Final, NamedTuple, Self
 
 import msgspec
@@ -132,6 +132,29 @@ class StateLedger:
     def copy(self) -> Self:
         """An independent ledger. Both share the memory of accounts that neither changes."""
         return self.restored(self.tree.stored(), self.accounts.pack())
+
+    def rehashed(self, on_progress: Callable[[int, int], None] | None = None) -> Self:
+        """A copy that relies on no stored hash. Errors: ValueError, one of `UNDECODABLE`."""
+        tree, packed = StateLedger().tree, dict[int, bytes]()
+        for number, given in self.accounts.items():
+            account = LedgerAccount()
+            account.key, account.fence = given.key, given.fence
+            account.balances.fill(given.balances.leaves)
+            account.history.fill(given.history.leaves)
+            tree.fill({number: account.leaf})
+            packed[number] = account.encode()
+            if on_progress:
+                on_progress(len(packed), len(self.accounts))
+        return self.restored(tree.stored(), packed)
+
+    def balances(self) -> dict[tuple[int, int], int]:
+        """All balances but the empty ones, by account and token."""
+        return {
+            (number, token): units
+            for number, account in self.accounts.items()
+            for token, units in account.balances.leaves.items()
+            if units
+        }
 
     @property
     def tree(self) -> SparseTree:

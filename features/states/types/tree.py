@@ -60,6 +60,14 @@ class SparseTree:
         if len(levels) == 1:
             self._changed.update(self.leaves)
 
+    def fill(self, leaves: dict[int, int]) -> None:
+        """Set these leaves. Errors: ValueError for a place that the root does not cover."""
+        places = range(CHILDREN ** (len(self._levels) - 1))
+        for place, leaf in leaves.items():
+            if place not in places:
+                raise ValueError(f"the tree has no place {place}")
+            self[place] = leaf
+
     def _children(self, level: int, parent: int) -> list[int]:
         nodes, empty = self._levels[level], self._empty[level]
         return [nodes.get(CHILDREN * parent + child, empty) for child in range(CHILDREN)]

@@ -60,7 +60,9 @@ class StateMirror:
 
     def __init__(self, setup: MirrorSetup) -> None:
         state = StateContract(StatesChain(setup.endpoints, setup.deployment), setup.state)
-        self._follower = StateFollower(state, setup.cache, setup.confirmations, setup.snapshot)
+        self._follower = StateFollower(
+            state, setup.cache, setup.confirmations, setup.snapshot, reads_all=True
+        )
         self._builder = ProvenBuilder(state.domain, setup.deployment.plan.keys)
         self._drafts: dict[int, BlockDraft] = {}
         self._payouts: dict[int, list[int]] = {}

@@ -99,16 +99,16 @@ def test_an_old_state_is_left_through_an_endpoint_without_old_states(world, tmp_
 
 
 def test_an_interrupted_check_of_final_blocks_is_resumed(world, tmp_path, monkeypatch):
-    def block(number, at):
-        asked.append(number)
-        if len(asked) == 4:
+    def block_records(numbers, at):
+        asked.extend(numbers)
+        if numbers and len(asked) == 4:
             raise KeyboardInterrupt
-        return StateContract.block(world.state, number, at)
+        return StateContract.block_records(world.state, numbers, at)
 
     asked = []
     add_empty_blocks(world, 5)
     monkeypatch.setattr(follower, "BLOCKS_PER_HEAD", 2)
-    monkeypatch.setattr(world.state, "block", block)
+    monkeypatch.setattr(world.state, "block_records", block_records)
     with pytest.raises(KeyboardInterrupt):
         follower.StateFollower(world.state, tmp_path / "logs").sync()
     assert follower.StateFollower(world.state, tmp_path / "logs").sync().final == 5
