@@ -16,13 +16,14 @@ from outcry.cli.option_groups import App
 
 if TYPE_CHECKING:
     from outcry.cli.doctor.findings import Finding
-    from outcry.cli.exits.holdings import ExitRequest, Holdings
+    from outcry.cli.exits.holdings import ExitRequest, Holdings, PoolHoldings
     from outcry.cli.export.ledger import History, Owner
     from outcry.cli.wallet.other_chains import ChainTransfer, TransferOptions
     from outcry.client import Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
     from outcry.node.config import Config
     from outcry.node.directory import ListedChain
+    from outcry.settlement import Exits
     from outcry.settlement.pool_exit import PoolExit
 
 F = TypeVar("F", bound=Callable[..., object])
@@ -78,10 +79,12 @@ page_listings: "Hook[Callable[[Path, Path | None], list[ListedChain]]]" = Hook("
 """The other chains that `outcry page` offers, given `--wallet` and `--chains`."""
 doctor_checks: "Hook[Callable[[Config, NetworkGenesis | None], Iterator[Finding]]]" = Hook("doctor")
 """The checks of `outcry doctor`."""
-exit_holdings: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
+exit_holdings: "Hook[Callable[[ExitRequest], Iterator[PoolHoldings]]]" = Hook("exits")
 """The holdings that `outcry exit` and `outcry exit-offer` take out of the vault's pool."""
-exit_remarks: "Hook[Callable[[Path], Iterator[str]]]" = Hook("exits")
-"""The remarks of `outcry exit` on money that is not in the vault, given `--wallet`."""
+exit_ledgers: "Hook[Callable[[ExitRequest], Iterator[Holdings]]]" = Hook("exits")
+"""The holdings that `outcry exit` takes out of other contracts. They record their own errors."""
+exit_kit_ledgers: "Hook[Callable[[Exits, Path, Path], None]]" = Hook("exits")
+"""The writers of what a kit needs for those, given the vault, `--wallet` and the folder."""
 exit_kit_files: "Hook[Callable[[PoolExit, Path | None, Path], None]]" = Hook("exits")
 """The writers of further files for `outcry exit-kit`, given the pool, `--keys` and the folder."""
 export_histories: "Hook[Callable[[Owner], Iterator[History]]]" = Hook("export")

@@ -17,6 +17,7 @@ LocalFault
   RequestOutdated    E724  the request is too old, or other keys were registered since
   NoPage             E428  this installation was made without the trading page
   PagePortTaken      E427  the port for the trading page cannot be used
+  KitUnusable        E090  an exit kit is damaged, or belongs to another vault
   PathUnusable       E760  the operating system refuses a file or folder
   CommandFailed      E761  the command has ended with an unexpected error
   SwapIncomplete     E953  a swap has ended before all of its amount traded
@@ -158,6 +159,12 @@ class PagePortTaken(LocalFault, code="E427"):
 
     def __init__(self, port: int, reason: str) -> None:
         super().__init__(f"port {port} cannot be used: {reason}")
+
+
+class KitUnusable(LocalFault, code="E090"):
+    """An exit kit is damaged, or belongs to another vault."""
+
+    advice = "use another copy of the kit, or give --vault instead of --kit"
 
 
 class PathUnusable(LocalFault, code="E760"):

@@ -9,10 +9,10 @@ Synchronous: run it in a thread. Anybody may send the calls; the vault pays the 
 """
 
 import time
-from collections.abc import Iterable, Iterator, Sequence
+from collections import Counter
+from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import ExitStack
-from itertools import chain, groupby, zip_longest
-from typing import Any, Literal
+from typing import Any, Literal, Protocol, TypeVar
 
 import msgspec
 
@@ -27,11 +27,13 @@ from outcry.settlement.deploying.discovery import discover, later_token
 from outcry.settlement.deployment import TokenDeployment
 from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import PaymentUnknown
+from outcry.settlement.inbox import VAULT_HEAD
 from outcry.settlement.pool import OPEN, TAKE, Pool, pool_address
 from outcry.settlement.reading import read_balance, read_block, view
 from outcry.settlement.rebuild import Rebuild
 from outcry.settlement.rollups import LAST_ROLLUP
 
+DUST_DECIMALS = 6  # a millionth of a token, or less, is dust
 DEPOSIT_KIND = 0
 EXIT_OFFER = TypedMessage(
     "Exit", (("uint256", "account"), ("uint256", "token"), ("uint256", "fee"))
@@ -70,6 +72,35 @@ class Payment(msgspec.Struct, frozen=True):
     fee: int = 0
     to: bytes | None = None
     payee: bytes | None = None
+
+
+class _Amount(Protocol):
+    @property
+    def token(self) -> int: ...
+
+    @property
+    def units(self) -> int: ...
+
+
+A = TypeVar("A", bound=_Amount)
+
+
+def is_dust(units: int, decimals: int) -> bool:
+    """Whether an amount is too small to be worth a transaction, whatever the token."""
+    return decimals >= DUST_DECIMALS and units <= 10 ** (decimals - DUST_DECIMALS)
+
+
+def by_priority(payments: Iterable[A], chosen: Container[int] = ()) -> list[A]:
+    """Return the largest payment of each token, then the second largest, and so on.
+
+    In each round the `chosen` tokens come first, and then those that were listed earliest.
+    """
+    counts, rounds = Counter[int](), []
+    for payment in sorted(payments, key=lambda one: -one.units):
+        token = payment.token
+        rounds.append((counts[token], token not in chosen, token, payment))
+        counts[token] += 1
+    return [payment for *_, payment in sorted(rounds)]
 
 
 class Standing(msgspec.Struct, frozen=True):
@@ -160,6 +191,15 @@ class Exits(Closing):
         _, _, _, root, *_ = self._view(LAST_ROLLUP)
         return bytes(root)
 
+    def head(self) -> tuple[int, int, str]:
+        """The vault's count of entries, its last rollup block, and that block's root in hex.
+
+        While these stay the same, so does all that it owes. Errors: those of `standing`.
+        """
+        entries, *_ = self._view(VAULT_HEAD)
+        number, _, _, root, *_ = self._view(LAST_ROLLUP)
+        return entries, number, bytes(root).hex()
+
     def held(self, token: int) -> int:
         """The whole units of a token that the owner has on the chain. Errors: as `standing`."""
         plan, owner = self.deployment.tokens[token], self._owner or _NOBODY
@@ -202,25 +242,45 @@ class Exits(Closing):
         yield from self._refunds()
         yield from self._claims()
 
+    def unpaid(self, calls: Iterable[bytes]) -> list[Payment]:
+        """The owner's unpaid payments among saved calls, in the order of `payments`.
+
+        It needs no logs, and checks no proofs. Errors: those of `payments`.
+        """
+        found = [read_payment(data) for data in dict.fromkeys(calls) if self._is_owed(data)]
+        tokens = self.tokens(one.token for one in found)
+        found = [one for one in found if one.token in tokens]
+        claims = by_priority(one for one in found if one.way == "claim")
+        return [one for one in found if one.way != "claim"] + claims
+
+    def _is_owed(self, data: bytes) -> bool:
+        if found := arguments(CLAIM, data):
+            number, index, payee, *_ = found
+            is_paid = self._view("is_claimed(uint256,uint256)(bool)", number, index)
+        elif found := arguments(EXIT, data):
+            index, payee, _, token, _ = found
+            is_paid = self._view("is_exited(uint256,uint256)(bool)", index, token)
+        elif found := arguments(REFUND, data):
+            index, account, *_ = found
+            return self._is_refundable(index, bytes.fromhex(account[2:]))
+        else:
+            return False
+        return bytes.fromhex(payee[2:]) == self._owner and not is_paid
+
+    def _is_refundable(self, index: int, account: bytes) -> bool:
+        """Whether the owner has paid for a deposit to this account, and has not got it back."""
+        payer = bytes.fromhex(self._view("payer(uint256)(address)", index)[2:])
+        receiver = account if payer == _NOBODY else payer
+        return receiver == self._owner and not self._view("is_refunded(uint256)(bool)", index)
+
     def _claims(self) -> Iterator[Payment]:
-        payouts = sorted(self._rebuild.payouts, key=lambda one: (one.token, -one.units))
+        payouts = self._rebuild.payouts
         claimed = read_claimed(self.web3, self.deployment.vault, {one.number for one in payouts})
-        unpaid = (one for one in payouts if not claimed[one.number] >> one.index & 1)
-        by_token = [list(some) for _, some in groupby(unpaid, key=lambda one: one.token)]
-        for one in chain.from_iterable(zip_longest(*by_token)):
-            if one is not None:
-                data = calldata(
-                    CLAIM,
-                    one.number,
-                    one.index,
-                    checksum_address(one.account),
-                    one.token,
-                    one.units,
-                    one.fee,
-                    one.proof,
-                )
-                source = f"withdrawal {one.index} of rollup block {one.number}"
-                yield Payment("claim", source, one.token, one.units, data, one.fee)
+        for one in by_priority(one for one in payouts if not claimed[one.number] >> one.index & 1):
+            leaf = one.number, one.index, checksum_address(one.account), one.token, one.units
+            data = calldata(CLAIM, *leaf, one.fee, one.proof)
+            source = f"withdrawal {one.index} of rollup block {one.number}"
+            yield Payment("claim", source, one.token, one.units, data, one.fee)
 
     def _exits(self, offering: tuple[EvmKey, int] | None) -> Iterator[Payment]:
         if self._owner is None:
@@ -242,13 +302,7 @@ class Exits(Closing):
 
     def _refunds(self) -> Iterator[Payment]:
         for entry in self._rebuild.waiting:
-            if entry.kind != DEPOSIT_KIND:
-                continue
-            payer = bytes.fromhex(self._view("payer(uint256)(address)", entry.index)[2:])
-            receiver = entry.account if payer == _NOBODY else payer
-            if receiver == self._owner and not self._view(
-                "is_refunded(uint256)(bool)", entry.index
-            ):
+            if entry.kind == DEPOSIT_KIND and self._is_refundable(entry.index, entry.account):
                 data = calldata(
                     REFUND,
                     entry.index,

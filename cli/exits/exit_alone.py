@@ -15,7 +15,7 @@ How it works: the vault's logs contain what each rollup block published: its wit
 balances that changed. All changes together give all balances. Their Merkle root must be the root in
 the vault, and a path to that root proves a balance to the vault.
 
-Private notes are not found here, because that needs your key: see the text `NOTES` below.
+Private notes and proven balances need Outcry's prover: see the texts `NOTES` and `PROVEN` below.
 """
 
 import json
@@ -55,6 +55,10 @@ out you need your wallet, the network's file of proving keys, and Outcry:
    outcry exit --rpc URL --vault {vault} --keys FILE
 
 If the chain has dropped its old logs, add --kit with the folder of a kit from after the end."""
+PROVEN = """
+Money in proven states is not in the vault. To take it out you need your wallet, and Outcry:
+
+   outcry exit --rpc URL --kit FOLDER_OF_THIS_KIT"""
 
 Payment = tuple[str, int, int, str]  # source, token, units, data to send
 Steps = list[tuple[str, str]]  # description, data to send
@@ -341,6 +345,8 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
     show(steps, vault, address, owner)
     if has_pool:
         print(NOTES.format(vault=address))
+    if KIT.with_name("proven.states").is_dir():
+        print(PROVEN)
 
 
 if __name__ == "__main__":

@@ -80,7 +80,7 @@ def offer(
             if item.way == "claim" or is_stopped
         ]
         if is_stopped:
-            payments += _of_pool(ExitRequest(exits, opened, recipient, keys), ppm)
+            payments += _of_pool(ExitRequest(exits, rpc, opened, recipient, keys), ppm)
         if not payments:
             say("the exchange owes you nothing that could be offered")
         print_json(
@@ -94,7 +94,10 @@ def offer(
 
 
 def _of_pool(request: ExitRequest, ppm: int) -> "list[Payment]":
-    request.find_holdings()
+    from outcry.settlement.pool_exit import LastPool
+
+    request.find_holdings(LastPool.of(request.exits.balances))
+    request.raise_failure()
     payments = [item for holdings in request.holdings for item in holdings.offered(ppm)]
     opening = request.pool.opening() if request.pool and payments else None
     return [opening, *payments] if opening else payments

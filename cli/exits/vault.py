@@ -15,7 +15,7 @@ from outcry.primitives.amounts import format_units
 
 if TYPE_CHECKING:
     from outcry.client import Wallet
-    from outcry.settlement import Chain, Exits, Payment, TokenDeployment
+    from outcry.settlement import Chain, ChainFault, Exits, Payment, TokenDeployment
     from outcry.settlement.pool_exit import LastPool, PoolExit
 
 OPENING_GAS_MAX = 3_000_000  # if somebody else offers the call; enough for 64 funds
@@ -131,11 +131,16 @@ def folder_of(kit: Path) -> Path:
     return kit.parent if kit.is_file() else kit
 
 
+def pool_file(kit: Path) -> Path:
+    """The pool's log in a kit, or the file that is named in place of a kit."""
+    return kit if kit.is_file() and kit.suffix != ".json" else folder_of(kit) / POOL_FILE
+
+
 def saved_pool(kit: Path) -> "LastPool":
     """The pool's log in a kit. Errors: `typer.BadParameter`, `PoolOutdated`."""
     from outcry.settlement.pool_exit import POOL_BYTES_MAX, LastPool
 
-    path = kit if kit.is_file() else kit / POOL_FILE
+    path = pool_file(kit)
     try:
         is_too_long = path.stat().st_size > POOL_BYTES_MAX
         return LastPool.decode(b"" if is_too_long else path.read_bytes())
@@ -157,21 +162,31 @@ def send(exits: "Exits", rpc: str, wallet: "Wallet", work: "Callable[[Chain], Aw
     return run(connected)
 
 
+def _reraise(fault: "ChainFault") -> None:
+    raise fault
+
+
 async def pay(
-    chain: "Chain", payments: "Sequence[Payment]", gas_max: int | None = None, wei: int = 0
+    chain: "Chain",
+    payments: "Sequence[Payment]",
+    gas_max: int | None = None,
+    wei: int = 0,
+    on_fault: "Callable[[ChainFault], None]" = _reraise,
 ) -> "dict[Payment, dict[str, Any]]":
     """Send all payments. One that a token's contract refuses, or that needs more than `gas_max`,
     does not stop the others. Each brings the given `wei`.
 
     `gas_max` is at the prices of Prague, and rises with this chain's price of new state.
+    With `on_fault`, other errors go there. After a payment that the wallet cannot afford, the next
+    one is tried; after a failure of the chain, the rest stays unsent.
     """
     from outcry.primitives.evm.gas import state_factor
-    from outcry.settlement import TransactionReverted
+    from outcry.settlement import ChainFault, TransactionReverted
     from outcry.settlement.faults import TransactionRefused
 
     if gas_max is not None:
         gas_max *= state_factor(await chain.probe_gas())
-    done = {}
+    done = dict.fromkeys(payments, UNSENT)
     with counted("withdrawing", len(payments)) as advance:
         for count, payment in enumerate(payments, 1):
             try:
@@ -185,8 +200,11 @@ async def pay(
             except TransactionRefused as fault:  # also if a later token burns all gas
                 is_later = payment.token > len(chain.deployment.tokens)
                 if not is_later or "insufficient funds" in fault.sentence.lower():
-                    raise
+                    on_fault(fault)
                 done[payment] = {"tx": None, "refused": fault.sentence}
+            except ChainFault as fault:
+                on_fault(fault)
+                break
             advance(count)
     return done
 

@@ -26,7 +26,7 @@ class FundExit:
         self._web3, self._vault = way.exits.web3, way.exits.deployment.vault
         self._last, self._leaf, self._id = last, leaf, leaf.opening.fund
         self._tokens = leaf.opening.base, leaf.opening.quote
-        self._source = f"fund {self._id}"
+        self.source = f"fund {self._id}"
 
     @classmethod
     def all_of(cls, way: PoolExit) -> dict[int, Self]:
@@ -40,15 +40,15 @@ class FundExit:
         last, leaf = self._last, self._leaf
         if not self._is_deployed():
             data = calldata("deploy(uint256)", self._id)
-            yield Payment("open", self._source, 0, 0, data, to=leaf.opening.factory)
+            yield Payment("open", self.source, 0, 0, data, to=leaf.opening.factory)
         if not is_registered(self._web3, self._vault, self._id):
             place = [token.id for token in last.tokens].index(self._id)
             data = register_call(last.annex, last.accounts_root, last.tokens, place)
-            yield Payment("open", self._source, 0, 0, data)
+            yield Payment("open", self.source, 0, 0, data)
         for token in self._tokens:
             if units := self._in_vault(token):
                 data = calldata(EXIT, leaf.index, leaf.owner, leaf.units, token, leaf.proof)
-                yield Payment("exit", self._source, token, units, data)
+                yield Payment("exit", self.source, token, units, data)
 
     def collections(self, holder: bytes, coming: int = 0) -> Iterator[Payment]:
         """What a holder can collect, once the fund is prepared and `coming` shares are taken."""
@@ -58,7 +58,7 @@ class FundExit:
             owed = self._view("owed(address,uint256)(uint256)", holder, token) if shares else 0
             if units := owed + later // self._last.annex.hidden[self._id]:
                 data = calldata(COLLECT, holder, token)
-                yield Payment("collect", self._source, token, units, data, 0, self._leaf.owner)
+                yield Payment("collect", self.source, token, units, data, 0, self._leaf.owner)
 
     def _is_deployed(self) -> bool:
         return bool(read_code(self._web3, self._leaf.owner))

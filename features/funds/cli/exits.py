@@ -2,20 +2,23 @@
 
 from collections import Counter
 from collections.abc import Iterator
-from functools import partial
 from typing import Any
 
-from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
-from outcry.cli.exits.vault import UNSENT, pay
+from outcry.cli.exits.holdings import ExitRequest, Outcomes, PoolHoldings
+from outcry.cli.exits.vault import UNSENT
 from outcry.cli.extensions import exit_holdings
 from outcry.settlement.exits import Payment
 from outcry.settlement.funds.exit import FundExit
 
 
-class FundHoldings(Holdings):
+class FundHoldings(PoolHoldings):
     """A wallet's part of one fund. Its notes give the shares, and this makes tokens of them."""
 
+    command = "outcry fund redeem"
+
     def __init__(self, request: ExitRequest, fund: FundExit, in_notes: int) -> None:
+        super().__init__(request)
+        self.name = fund.source
         self._fund, self._recipient, self._account = fund, request.recipient, request.wallet.account
         self._outcomes = dict.fromkeys(self._collections(in_notes), UNSENT)
         self._refused = Outcomes()
@@ -23,14 +26,17 @@ class FundHoldings(Holdings):
     def payments(self) -> list[tuple[Payment, dict[str, Any]]]:
         return list(self._outcomes.items())
 
-    def prepare(self, send: Send) -> None:
+    def planned(self) -> list[Payment]:
+        return [*self._fund.preparations(), *self._outcomes] if self._outcomes else []
+
+    def prepare(self) -> None:
         if self._outcomes and (calls := list(self._fund.preparations())):
-            done = send(partial(pay, payments=calls))
+            done = self._request.pay(self.name, calls)
             self._refused = {call: done[call] for call in self._fund.preparations()}
 
-    def take_out(self, send: Send) -> None:
+    def take_out(self) -> None:
         if self._outcomes and (owed := self._collections()):
-            self._outcomes = send(partial(pay, payments=owed))
+            self._outcomes = self._request.pay(self.name, owed)
 
     def offered(self, _ppm: int, /) -> list[Payment]:
         """Nothing: the sender of the notes prepares the fund, and collects for their owner."""
@@ -38,7 +44,7 @@ class FundHoldings(Holdings):
 
     def for_people(self) -> Iterator[str]:
         for call, outcome in self._refused.items():
-            yield f"{call.source} is not ready: {outcome['refused']}"
+            yield f"{call.source} is not ready: {outcome['refused'] or 'a call was not sent'}"
 
     def _collections(self, coming: int = 0) -> list[Payment]:
         holders = {self._account: 0, self._recipient: coming}
@@ -46,7 +52,7 @@ class FundHoldings(Holdings):
 
 
 @exit_holdings.add
-def find_shares(request: ExitRequest) -> Iterator[Holdings]:
+def find_shares(request: ExitRequest) -> Iterator[PoolHoldings]:
     """The wallet's part of each fund."""
     in_notes = Counter[int]()
     for holdings in request.holdings:

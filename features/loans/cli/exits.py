@@ -8,7 +8,7 @@ from typing import Any, Final
 
 import typer
 
-from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
+from outcry.cli.exits.holdings import REPEAT, ExitRequest, Outcomes, PoolHoldings
 from outcry.cli.exits.vault import UNSENT, amount_text, money_text, open_pool, pay
 from outcry.cli.extensions import exit_holdings
 from outcry.cli.output import progress, say
@@ -18,7 +18,7 @@ from outcry.features.notes.lib.positions import OwnPosition
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain, Payment, TransactionReverted
 from outcry.settlement.faults import DebtUncovered
-from outcry.settlement.loan_exit import LoanExit, Locked
+from outcry.settlement.loan_exit import LENT, LoanExit, Locked
 
 ALL: Final = "all"
 
@@ -44,13 +44,17 @@ class LockedPosition:
         return self.locked.due > 0 and not self.is_repaid
 
 
-class LoanHoldings(Holdings):
+class LoanHoldings(PoolHoldings):
     """A wallet's loan holdings in an emergency exit: its `positions`, and what it has lent.
 
     Errors of all methods: those of the chain.
     """
 
+    name = LENT
+    command = "outcry lend redeem, or outcry loan take-out"
+
     def __init__(self, request: ExitRequest, notes: NoteHoldings, loans: LoanExit) -> None:
+        super().__init__(request)
         exits, note_exit, recipient = request.exits, notes.leaving, request.recipient
         self._exits, self._leaving, self._loans = exits, note_exit, loans
         self._notes, self._recipient, self._repay = notes, recipient, request.repay
@@ -65,26 +69,26 @@ class LoanHoldings(Holdings):
 
     # ---- sending ------------------------------------------------------------------------------
 
-    def take_out(self, send: Send) -> None:
+    def take_out(self) -> None:
         """Collect, and then unlock: a position with a debt only if the user wants to repay it.
 
         Errors: `DebtUncovered`, after all that can be done; those of `find_keys`.
         """
-        if self.positions and (refusal := open_pool(self._loans.way, send)):
+        if self.positions and (refusal := open_pool(self._loans.way, self._request.send)):
             for one in self.positions:
                 one.outcomes = dict.fromkeys(self._unproven(one), refusal)
         elif self._loans.way.pool.is_open():
-            self._collect(send)
-            self._unlock_all(send)
+            self._collect()
+            self._unlock_all()
 
-    def _collect(self, send: Send) -> None:
+    def _collect(self) -> None:
         """Have the lenders' part paid, for the shares that have left their notes."""
         self._waiting = self._collections()
         if self._waiting:
-            self._collected += send(partial(pay, payments=self._waiting)).items()
+            self._collected += self._request.pay(self.name, self._waiting).items()
             self._waiting = []
 
-    def _unlock_all(self, send: Send) -> None:
+    def _unlock_all(self) -> None:
         missing, proofs = 0, 0
         for one in self.positions:
             if proofs == PROOFS_MAX or (one.is_owing and not self._is_wanted(one, self._repay)):
@@ -94,10 +98,10 @@ class LoanHoldings(Holdings):
                 missing += one.locked.due
                 continue
             proofs += 1
-            one.outcomes = send(partial(self._unlock, one, self._proven(one)))
+            one.outcomes = self._request.send(partial(self._unlock, one, self._proven(one)))
             one.is_repaid = one.is_owing and any(outcome["tx"] for outcome in one.outcomes.values())
         if self._shares and any(one.is_repaid for one in self.positions):
-            self._collect(send)
+            self._collect()
         if missing:
             held = self._exits.held(self._loans.terms.token)
             address = checksum_address(self._leaving.account)
@@ -171,6 +175,11 @@ class LoanHoldings(Holdings):
             outcomes += (one.outcomes or dict.fromkeys(self._unproven(one), UNSENT)).items()
         return outcomes
 
+    def advice(self) -> str:
+        if self._request.has_ended and any(one.is_owing for one in self.positions):
+            return f"to pay a debt and get its collateral, {REPEAT} with --repay POSITION"
+        return super().advice()
+
     def for_programs(self) -> dict[str, Any]:
         """The wallet's shares, and the debts that it had when the command began."""
         debts = [
@@ -218,7 +227,7 @@ class LoanHoldings(Holdings):
 
 
 @exit_holdings.add
-def find_loans(request: ExitRequest) -> Iterator[Holdings]:
+def find_loans(request: ExitRequest) -> Iterator[PoolHoldings]:
     """The wallet's positions and shares, if anybody has lent.
 
     Errors: `NoSuchPosition` unless the wallet has all positions that it is to repay.
@@ -227,7 +236,7 @@ def find_loans(request: ExitRequest) -> Iterator[Holdings]:
     if notes and (loans := LoanExit.of(notes.leaving.way)):
         yield LoanHoldings(request, notes, loans)
     known = {ALL, *(str(own.number) for own in (notes.leaving.positions if notes else ()))}
-    if unknown := sorted({*request.repay} - known):
+    if (unknown := sorted({*request.repay} - known)) and (notes or not request.failures):
         raise NoSuchPosition(
             f"the wallet has no position {unknown[0]}; see outcry exit --dry-run, and name one of "
             "those with --repay"

@@ -1,14 +1,14 @@
 """The emergency exit of a wallet's notes from the vault, for `outcry exit` and `exit-offer`."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any, Final
 
-from outcry.cli.exits.holdings import ExitRequest, Holdings, Outcomes, Send
-from outcry.cli.exits.vault import KEYS_FILE, UNSENT, pay_notes
+from outcry.cli.exits.holdings import ExitRequest, Outcomes, PoolHoldings
+from outcry.cli.exits.vault import KEYS_FILE, UNSENT, open_pool
 from outcry.cli.extensions import exit_holdings, exit_kit_files
 from outcry.cli.output import counted, progress, say
 from outcry.client import Wallet
@@ -60,6 +60,14 @@ class NoteExit:
         """What each step would pay. Without a proof there is nothing to send yet."""
         return [Payment("notes", NOTES, step.token, self._out(step), b"") for step in self.steps]
 
+    def skip(self, is_skipped: Callable[[Payment], bool]) -> list[Payment]:
+        """Leave out the steps of some payments, and return those payments."""
+        owed = self.owed()
+        self.steps = [
+            step for step, one in zip(self.steps, owed, strict=True) if not is_skipped(one)
+        ]
+        return list(filter(is_skipped, owed))
+
     def prove(self, keys: ProvingKeys, recipient: bytes, offered_ppm: int) -> list[Payment]:
         """The payments for the first steps, of which their sender gets the part that is offered.
 
@@ -88,22 +96,31 @@ class NoteExit:
         return sum(self._units[place] for place in step.places)
 
 
-class NoteHoldings(Holdings):
+class NoteHoldings(PoolHoldings):
     """The private notes of a wallet in an emergency exit."""
 
+    name = NOTES
+    command = "outcry private withdraw"
+
     def __init__(self, request: ExitRequest, leaving: NoteExit) -> None:
-        self._request, self.leaving = request, leaving
+        super().__init__(request)
+        self.leaving, self._dust = leaving, leaving.skip(request.skips)
         self._owed = leaving.owed()
         self._done = Outcomes()
 
     def payments(self) -> list[tuple[Payment, dict[str, Any]]]:
         return [(item, self._done.get(item, UNSENT)) for item in self._owed]
 
-    def take_out(self, send: Send) -> None:
+    def planned(self) -> list[Payment]:
+        return self._owed[:PROOFS_MAX]
+
+    def take_out(self) -> None:
         if proven := self.offered(0):
             self._owed[: len(proven)] = proven
-            opening = self.leaving.way.opening()
-            self._done = send(lambda chain: pay_notes(chain, opening, proven))
+            if refusal := open_pool(self.leaving.way, self._request.send):
+                self._done = dict.fromkeys(proven, refusal)
+            else:
+                self._done = self._request.pay(self.name, proven)
 
     def offered(self, ppm: int) -> list[Payment]:
         return self.leaving.prove(self.keys, self._request.recipient, ppm) if self._owed else []
@@ -116,7 +133,7 @@ class NoteHoldings(Holdings):
 
 
 @exit_holdings.add
-def find_notes(request: ExitRequest) -> Iterator[Holdings]:
+def find_notes(request: ExitRequest) -> Iterator[PoolHoldings]:
     """The wallet's notes, if the vault has a pool. Errors: those of `NoteExit`."""
     if request.pool:
         yield NoteHoldings(request, NoteExit(request.pool, request.wallet))

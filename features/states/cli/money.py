@@ -155,7 +155,8 @@ def leave(
     kinds = {step.kind for step in steps}
     left = kinds & {"failed", "deferred", "waiting"}
     if options.as_json:
-        print_json({"done": not left, "steps": [step._asdict() for step in steps]})
+        rows = [{"kind": one.kind, "text": one.text, "until_s": one.until_s} for one in steps]
+        print_json({"done": not left, "steps": rows})
     if kinds & {"failed", "deferred", "skipped"} and not tokens:
         say("to insist on a token, name it: outcry state exit --token TOKEN")
     if left:

@@ -70,7 +70,7 @@ class StateOwner:
         """The wallet of this `file` or store in the state with this chain id, contract and number.
         The contracts are verified unless it has kept them. Close `state.chain` afterwards."""
         for kept in kept_states(file):
-            if (kept.deployment.chain_id, kept.deployment.address(), kept.number) == place:
+            if kept.place == place:
                 chain = StatesChain(endpoints, kept.deployment, wallet.secret)
                 break
         else:

@@ -14,12 +14,7 @@ from typing import Final, Literal, NamedTuple
 
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.faults import ExitKeyMissing, StateAccountMissing
-from outcry.features.states.holder.payments import (
-    ExitPayment,
-    by_priority,
-    is_dust,
-    tokens_chosen_by,
-)
+from outcry.features.states.holder.payments import ExitPayment, tokens_chosen_by
 from outcry.features.states.lib.faults import StateKeyNotStored, StateKeyUnusable
 from outcry.features.states.lib.keys import load_key
 from outcry.features.states.lib.statements import EXIT, ExitClaim
@@ -28,7 +23,8 @@ from outcry.features.states.settlement.quorum import closing_after_stop
 from outcry.features.states.types.slots import Slot, Target
 from outcry.primitives.text.wording import duration_text
 from outcry.privacy.groth16.prover import Prover
-from outcry.settlement.faults import TransactionRefused, TransactionReverted
+from outcry.settlement.exits import by_priority, is_dust
+from outcry.settlement.faults import ChainFault, TransactionRefused, TransactionReverted
 
 STRANGER_GAS_MAX: Final = 3_000_000  # of a payment for all, or in a token that was not chosen
 UNCHOSEN_ITEMS_MAX: Final = 4  # of such tokens: payments in a run, and forced withdrawals that wait
@@ -48,17 +44,24 @@ _Kind = Literal[
 
 
 class ExitStep(NamedTuple):
-    """Something done, failed, or waited for: `until_s` on the chain, if there is a deadline."""
+    """Something done, failed, or waited for: `until_s` on the chain, if there is a deadline.
+
+    A call has its `payment`, if any, and its `tx` or the `fault` with which the chain refused it.
+    """
 
     kind: _Kind
     text: str
     until_s: int | None = None
+    payment: ExitPayment | None = None
+    tx: bytes | None = None
+    fault: ChainFault | None = None
 
 
 class StateExit:
     """The exit of one `owner`, or with None of all. The `sender` pays the gas.
 
     If `tokens` are named, only those are taken out, however small or expensive their payments are.
+    Unless it `may_force` withdrawals, it leaves the balances in an open state.
     """
 
     def __init__(
@@ -67,10 +70,26 @@ class StateExit:
         owner: bytes | None,
         key: Path | None = None,
         tokens: Sequence[str] = (),
+        *,
+        takes_dust: bool = False,
+        may_force: bool = True,
     ) -> None:
         self._sender, self._owner, self._key_file = sender, owner, key
         self._state, self._chain = sender.state, sender.state.chain
-        self._token_names = tokens
+        self._token_names, self._takes_dust, self._may_force = tokens, takes_dust, may_force
+
+    def owed(self) -> tuple[list[ExitPayment], list[ExitPayment]]:
+        """What a closed state would pay, and what would be skipped. Errors: as `steps`."""
+        self._read()
+        wanted, skipped = list[ExitPayment](), list[ExitPayment]()
+        for one in by_priority([*self._claims(), *self._refunds(), *self._exits()]):
+            (wanted if self._is_wanted(one.token, one.units) else skipped).append(one)
+        return wanted, skipped
+
+    def can_close(self) -> bool:
+        """Whether an inbox entry was overdue at the last reading, so that `steps` closes it."""
+        entry = self._first_due()
+        return entry is not None and self._history.head.time_s > entry[0]
 
     def steps(self) -> Iterator[ExitStep]:
         """Do all that is possible now. Unless a step has failed, is deferred or waits, only what
@@ -78,16 +97,14 @@ class StateExit:
 
         Errors: `ChainFault`, and those of `StateFolder.exit_key` and `StateTokens.find`.
         """
-        self._history = self._sender.sync()
-        self._named = set(map(self._sender.tokens.find, self._token_names))
-        if self._owner is not None and self._owner not in self._history.owners:
-            raise StateAccountMissing("the owner has no account here; check --state and --wallet")
+        self._read()
         if self._has_money():
             yield from self._enforce_deadlines()
         if self._history.is_closed and not self._history.pending:
             yield from self._leave_closed_state()
             return
-        may_force = not self._history.is_closed and self._owner == self._sender.wallet.address
+        is_own = self._owner == self._sender.wallet.address
+        may_force = self._may_force and is_own and not self._history.is_closed
         must_wait = self._has_money()
         yield from self._pay([*self._claims(), *(self._withdrawals() if may_force else ())])
         if must_wait:
@@ -99,6 +116,12 @@ class StateExit:
         self._history = self._sender.sync()
         send = partial(self._send, "claimed", is_capped=self._owner is None)
         return (send(self._text(one), one.call()) for one in self._claims())
+
+    def _read(self) -> None:
+        self._history = self._sender.sync()
+        self._named = set(map(self._sender.tokens.find, self._token_names))
+        if self._owner is not None and self._owner not in self._history.owners:
+            raise StateAccountMissing("the owner has no account here; check --state and --wallet")
 
     def _enforce_deadlines(self) -> Iterator[ExitStep]:
         """Close first: otherwise the operator could commit again after the revert."""
@@ -164,10 +187,11 @@ class StateExit:
                 reason = "its token was not named" if self._named else "it is dust"
                 yield ExitStep("skipped", f"skipped {what}: {reason}")
             elif token in chosen:
-                yield self._attempt(kind, what, payment.call())
+                yield self._attempt(kind, what, payment.call())._replace(payment=payment)
             elif used[budget] < UNCHOSEN_ITEMS_MAX or self._owner is None:
                 used[budget] += 1
-                yield self._attempt(kind, what, payment.call(), is_capped=budget == "gas")
+                step = self._attempt(kind, what, payment.call(), is_capped=budget == "gas")
+                yield step._replace(payment=payment)
             else:
                 reason = f"somebody else may have sent token {token} to waste your {budget}"
                 yield ExitStep("deferred", f"deferred {what}: {reason}")
@@ -193,7 +217,7 @@ class StateExit:
         try:
             return self._send(kind, what, call, is_capped=is_capped)
         except TransactionRefused as fault:
-            return _failed(kind, what, f"{fault.what} ({fault.code})")
+            return _failed(kind, what, f"{fault.what} ({fault.code})", fault)
 
     def _send(self, kind: _Kind, what: str, call: StateCall, *, is_capped: bool) -> ExitStep:
         try:
@@ -201,10 +225,10 @@ class StateExit:
                 call = call._replace(gas=self._chain.gas_of(call))
                 if call.gas > STRANGER_GAS_MAX:
                     return _failed(kind, what, f"it takes {call.gas:,} gas")
-            self._chain.send(call)
+            receipt = self._chain.send(call)
         except TransactionReverted as fault:
-            return _failed(kind, what, fault.sentence)
-        return ExitStep(kind, f"{kind} {what}")
+            return _failed(kind, what, fault.sentence, fault)
+        return ExitStep(kind, f"{kind} {what}", tx=receipt.tx)
 
     @cached_property
     def _prover(self) -> Prover:
@@ -221,7 +245,7 @@ class StateExit:
     def _is_wanted(self, token: int, units: int) -> bool:
         if self._named:
             return token in self._named
-        return not is_dust(units, self._sender.tokens.token(token).decimals)
+        return self._takes_dust or not is_dust(units, self._sender.tokens.token(token).decimals)
 
     def _has_money(self) -> bool:
         pending = (slot for logged in self._history.pending for slot, _ in logged.block.slots())
@@ -277,5 +301,5 @@ class StateExit:
         return f"{amount} for {receiver}"
 
 
-def _failed(kind: _Kind, what: str, reason: str) -> ExitStep:
-    return ExitStep("failed", f"not {kind}: {what}: {reason}")
+def _failed(kind: _Kind, what: str, reason: str, fault: ChainFault | None = None) -> ExitStep:
+    return ExitStep("failed", f"not {kind}: {what}: {reason}", fault=fault)

@@ -11,7 +11,7 @@ from outcry.client.store import RecordStore, wallet_store
 from outcry.features.states.holder.faults import ExitKeyMissing, StateFolderUnusable
 from outcry.features.states.holder.link import NO_ANSWER, OperatorLink
 from outcry.features.states.lib.faults import StateKeyUnusable
-from outcry.features.states.lib.keys import keep_key, key_path, load_key
+from outcry.features.states.lib.keys import has_key, keep_key, key_path, load_key
 from outcry.features.states.settlement.deployment import StatesDeployment, verify_states
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.types.keys import StatementKey
@@ -23,6 +23,11 @@ class KeptState(msgspec.Struct, frozen=True, tag="outcry/states/kept/1"):
 
     deployment: StatesDeployment
     number: int
+
+    @property
+    def place(self) -> tuple[int, bytes, int]:
+        """The chain's id, the contract, and the state's number."""
+        return self.deployment.chain_id, self.deployment.address(), self.number
 
 
 def _states_store(wallet: RecordStore | Path | str) -> RecordStore:
@@ -40,18 +45,46 @@ def kept_states(wallet: RecordStore | Path | str) -> Iterator[KeptState]:
                 yield kept
 
 
+def damaged_states(wallet: RecordStore | Path | str) -> list[Path]:
+    """The folders that `kept_states` leaves out because of their records."""
+    readable = {StateFolder.of_kept(wallet, kept).path for kept in kept_states(wallet)}
+    records = _states_store(wallet).path().glob("*/state.json")
+    return sorted({record.parent for record in records} - readable)
+
+
 class StateFolder:
     """The files in `path`. None has a secret."""
 
     def __init__(self, path: Path) -> None:
         self.path, self.logs, self.journal = path, path / "logs", path / "signed.db"
-        self.store, self._key = RecordStore.of_files(path, StateFolderUnusable), path / "exit.key"
+        self.store = RecordStore.of_files(path, StateFolderUnusable)
+        self._key = path / "exit.key"
 
     @classmethod
     def beside(cls, wallet: RecordStore | Path | str, state: StateContract) -> Self:
         """The folder that the commands use for the wallet in this file."""
-        contract = checksum_address(state.chain.states.address)
-        return cls(_states_store(wallet).path(f"{state.chain.chain_id}-{contract}-{state.number}"))
+        return cls.of_kept(wallet, KeptState(state.chain.deployment, state.number))
+
+    @classmethod
+    def of_kept(cls, wallet: RecordStore | Path | str, kept: KeptState) -> Self:
+        """The folder of `beside`, without a connection."""
+        chain_id, contract, number = kept.place
+        return cls(_states_store(wallet).path(f"{chain_id}-{checksum_address(contract)}-{number}"))
+
+    def kept_key(self, key: StatementKey) -> Path | None:
+        """The file of the exit's proving key, if this folder has it undamaged."""
+        return self._key if has_key(key, self._key) else None
+
+    def copy_from(self, source: "StateFolder", kept: KeptState) -> bool:
+        """Keep a state and its exit key, and return whether the key was found.
+
+        Errors: `StateFolderUnusable`, OSError.
+        """
+        self.store.put("state.json", kept)
+        key = kept.deployment.plan.keys.exit
+        if not self.kept_key(key) and has_key(key, file := source.kept_key(key) or key_path(key)):
+            self.store.write(self._key.name, file.read_bytes())
+        return self.kept_key(key) is not None
 
     def opening(self, earlier: int) -> Path:
         """The record of the transaction that opens an account after so many `earlier` ones."""

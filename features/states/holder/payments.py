@@ -1,19 +1,16 @@
-"""Which payments of an exit are worth their gas, and in which order. No I/O.
+"""The payments of an exit, and the tokens that come first. No I/O.
 
 Anybody can put tokens into an account, and the chain knows no prices. So an exit goes by what only
 the owner can cause: it has *chosen* the tokens that it has traded or deposited itself.
 """
 
-from collections import Counter
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable
 from itertools import pairwise
-from typing import Final, Literal, NamedTuple
+from typing import Literal, NamedTuple
 
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.history import StateHistory
 from outcry.features.states.types.slots import Source, Target
-
-DUST_DECIMALS: Final = 6  # a millionth of a token, or less, is dust
 
 
 class ExitPayment(NamedTuple):
@@ -27,11 +24,6 @@ class ExitPayment(NamedTuple):
     token: int
     units: int
     call: Callable[[], StateCall]
-
-
-def is_dust(units: int, decimals: int) -> bool:
-    """Whether an amount is too small to be worth a transaction, whatever the token."""
-    return decimals >= DUST_DECIMALS and units <= 10 ** (decimals - DUST_DECIMALS)
 
 
 def tokens_chosen_by(owner: bytes, history: StateHistory) -> set[int]:
@@ -54,16 +46,3 @@ def tokens_chosen_by(owner: bytes, history: StateHistory) -> set[int]:
         if came_together and (before.target, slot.target) == (Target.REKEY, Target.OWN):
             chosen.add(slot.buys)
     return chosen
-
-
-def by_priority(payments: Iterable[ExitPayment], chosen: Container[int]) -> list[ExitPayment]:
-    """Return the largest payment of each token, then the second largest, and so on.
-
-    In each round the `chosen` tokens come first, and then those that were listed earliest.
-    """
-    counts, rounds = Counter[int](), []
-    for payment in sorted(payments, key=lambda one: -one.units):
-        token = payment.token
-        rounds.append((counts[token], token not in chosen, token, payment))
-        counts[token] += 1
-    return [payment for *_, payment in sorted(rounds)]

@@ -28,7 +28,7 @@ from outcry.settlement.artifacts import QUORUM
 from outcry.settlement.deploying.discovery import later_token
 from outcry.settlement.deploying.inspection import creation_block
 from outcry.settlement.faults import ChainContradiction, TransactionRefused, TransactionReverted
-from outcry.settlement.reading import BlockId, view_if_there
+from outcry.settlement.reading import BlockId, read_code, view_if_there
 from outcry.settlement.rollups import Signer, VaultRollup
 
 INBOX_FEE_WEI_MAX = 2 * 10**16  # as in `States.vy`; more: refused with E792
@@ -147,6 +147,14 @@ class QuorumContract:
     def close(self) -> StateCall:
         """Close the state, because the vault has stopped."""
         return self._own.call("close")
+
+
+def follows_vault(state: StateContract, vault: bytes) -> bool:
+    """Predict whether a state can be closed once this vault has stopped. It verifies nothing.
+
+    The operators' contract has no view of its vault, but has the address in its code.
+    """
+    return word(int.from_bytes(vault)) in read_code(state.chain.web3, state.standing().terms.owner)
 
 
 def closing_after_stop(state: StateContract) -> StateCall | None:

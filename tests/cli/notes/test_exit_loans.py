@@ -264,6 +264,7 @@ def test_a_debt_in_the_coin_of_the_chain_comes_with_the_first_pledge(vault_of):
 def test_an_owner_without_money_pays_with_pledges_by_a_kit(vault_of, outcry, monkeypatch):
     vault, kit = vault_of().end(), ("--kit", "outcry-exit")
     assert outcry("exit-kit", "--wallet", "bob.json").code == 0
+    assert outcry("exit-kit", "--wallet", "lea.json", "--directory", "lea").code == 0
     assert "not stopped" in vault.run("bob", "exit-settle").out
     vault.bench.send("stop", 0)
     monkeypatch.delattr("outcry.settlement.rebuild.Rebuild.follow")
@@ -273,6 +274,7 @@ def test_an_owner_without_money_pays_with_pledges_by_a_kit(vault_of, outcry, mon
     assert len(vault.told("bob", "exit-settle", *kit)["debts"]) == 1
     assert vault.told("bob", "exit-settle", "--own", *kit)["debts"][0]["tx"]
     assert vault.paid("bob", "exit", *kit, "--notes-to", ELSEWHERE)[-1] == ("ETH", "position 1")
+    kit = "--kit", "lea"
     assert vault.paid("lea", "exit", *kit, "--notes-to", ELSEWHERE)[-1] == ("ETH", "loans")
     assert "same --notes-to" in vault.run("lea", "exit", *kit, "--notes-to", ELSEWHERE).out
     assert [vault.held(who, ETH_TOKEN) for who in ("bob", "lea")] == [0, 0]

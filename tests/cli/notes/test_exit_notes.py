@@ -21,6 +21,7 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.privacy.keys import ProvingKeys, kept_at
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.pool import pool_address
+from tests.cli.exits.chains import drop_logs
 from tests.privacy.wallet.log import FEE, Log, Person
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
@@ -172,7 +173,7 @@ def test_a_kit_pays_accounts_by_its_program_and_notes_by_its_log(
         )
     assert exchange.held(ANN.account) == [IN_ACCOUNT, 0]
 
-    monkeypatch.delattr("outcry.settlement.rebuild.Rebuild.follow")
+    drop_logs(monkeypatch)
     assert "E735" in outcry("exit", "--kit", "old").err
     (tmp_path / "old" / "pool.bin").write_bytes(b"damaged")
     assert "E735" in outcry("exit", "--kit", "old").err

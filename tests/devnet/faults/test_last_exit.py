@@ -82,7 +82,7 @@ def run_exit(cluster, directory, secret):
         Wallet.from_hex(secret).save(wallet, "secret", light=True)
     place = ["--rpc", cluster.state.evm, "--vault", cluster.state.vault, "--wallet", str(wallet)]
     ran = subprocess.run(
-        [sys.executable, "-m", "outcry.cli.main", "exit", "--json", *place],
+        [sys.executable, "-m", "outcry.cli.main", "exit", "--dust", "--json", *place],
         env=os.environ | {"OUTCRY_PASSPHRASE": "secret"},
         capture_output=True,
         text=True,

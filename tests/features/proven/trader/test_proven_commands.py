@@ -101,12 +101,11 @@ def test_a_trader_moves_once_despite_crashes_trades_and_leaves_without_nodes(
         vault = run("status").partition("vault")[2].split()[0]
     with local_chain(node.layout.evm) as evm, DevChain(evm) as chain:
         monkeypatch.setenv("OUTCRY_EVM", evm)
-        assert "outcry state exit --contract" in run(f"exit --vault {vault} --rpc {evm} --dry-run")
+        assert "add --force" in run(f"exit --vault {vault} --rpc {evm} --dry-run")
         assert "wait up to" in run("state exit", 3)
         chain.keep_ahead(2 * 86_400)
-        left = run("state exit")
-    assert "exited 17.89 USD" in left
-    assert "exited 1.996 XOM" in left
+        left = run(f"exit --vault {vault} --rpc {evm}")
+    assert all(text in left for text in ("17.89", "1.996", "nothing is left"))
 
 
 def test_refusals_name_a_step_that_fits_the_proven_ledger(

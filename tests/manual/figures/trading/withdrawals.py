@@ -1,6 +1,6 @@
 """Limits and defaults in docs/trading/withdrawals.md."""
 
-from outcry.cli.exits.commands import CLAIMS_ITEMS_MAX
+from outcry.cli.exits.accounts import CLAIMS_ITEMS_MAX
 from outcry.cli.registry import all_commands
 from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS

@@ -1,0 +1,19 @@
+"""What the tests of `outcry exit` do to a chain, and ask of it."""
+
+from outcry.settlement.faults import ChainContradiction
+
+
+def drop_logs(monkeypatch):
+    """Let every reading of the vault's logs fail."""
+
+    def follow(*_):
+        raise ChainContradiction("the logs are gone")
+
+    monkeypatch.setattr("outcry.settlement.rebuild.Rebuild.follow", follow)
+    monkeypatch.setattr("outcry.cli.exits.vault.TRY_PAUSE_S", 0)
+
+
+def gas_since(web3, first):
+    """The gas of all blocks after this one."""
+    numbers = range(first + 1, web3.eth.block_number + 1)
+    return sum(web3.eth.get_block(number)["gasUsed"] for number in numbers)
