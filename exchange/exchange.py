@@ -57,6 +57,7 @@ from outcry.exchange.money.conservation import Conservation
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.sequences import BoundedSequences
 from outcry.exchange.money.signed_withdrawals import SignedWithdrawals
@@ -158,6 +159,7 @@ class Exchange(Queries):
             context.the(Fees),
             context.the(Rollups),
         )
+        self._rollup_schedule = context.get(LightRollups) or self.rollups
         self.triggers = context.the(Triggers)
 
     go_over_to = upgrade_to  # its released name
@@ -211,7 +213,7 @@ class Exchange(Queries):
             self.triggers.follow()  # orders that wait still learn what has traded or ended
         balances = self._money.check(hooks.count_held)
         self.rollups.note()
-        rollup = self.rollups.cut() if self.rollups.is_due() or block.epoch is not None else None
+        rollup = self._rollup_schedule.cut_if_due(begins_epoch=block.epoch is not None)
         leaves = {account.index: context.accounts.leaf(account) for account in context.touched}
         events = context.engine.drain()
         for after_block in hooks.after_block:
@@ -223,7 +225,7 @@ class Exchange(Queries):
         self.root = digest(_STATE, self.network, *self.root_parts)
         names = tuple(item.accumulator for item in requests if item.kind is EntryKind.ACT)
         waiting, resumed, carried = scheduler.end_block()
-        askers = () if rollup is None else tuple(context.the(WithdrawalQueue).askers)
+        askers = () if rollup is None else tuple(self.rollups.askers)
         details = waiting, resumed, balances, names, askers, carried
         return BlockResult(block.height, events, self.root, rollup, *details)
 

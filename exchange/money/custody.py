@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.money.valuation import Valuation, add_units
 
 
 class Custodian(Feature, ABC):
@@ -18,9 +19,26 @@ class Custodian(Feature, ABC):
     def holdings(self, account: Account) -> dict[int, int]:
         """The units by token that an account would get of it if the network ended now."""
 
+    def holders(self) -> Iterable[Account]:
+        """The accounts that may have holdings, each once."""
+        return self.context.accounts.by_index
+
+    def add_holdings(self, valuation: Valuation) -> None:
+        """Add the `holdings` of all accounts in a valuation to it."""
+        for account in self.holders():
+            if account in valuation:
+                add_units(valuation[account], self.holdings(account))
+
     @abstractmethod
     def revalued(self) -> Iterable[Account]:
-        """The accounts whose holdings can change although nothing touches them."""
+        """The accounts whose holdings can change although nothing touches them.
+
+        From version 8 on they must follow from the state alone, and not from a cache.
+        """
+
+    def count_positions(self) -> int:
+        """The number of positions for which accounts are `revalued`; asked in every block."""
+        return 0
 
     @abstractmethod
     def wants_rollup(self) -> bool:

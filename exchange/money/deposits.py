@@ -18,6 +18,8 @@ class Deposits(Feature):
 
     on_credited: Callable[[Account, int, int], None] | None = None
     """Hears of the account, token and units of each deposit; set by the allowances."""
+    on_consumed: Callable[[Entry, Account | None], None] | None = None
+    """Hears of each deposit, with the account if one was credited; set by `LightRollups`."""
 
     def credit(self, deposit: Entry) -> None:
         """Credit a consumed deposit.
@@ -25,12 +27,17 @@ class Deposits(Feature):
         One of a token that the network lacks, or that would bring more units into the
         exchange than an amount can say, is consumed without credit: the running hash goes on.
         """
+        account = self._credit(deposit)
+        if self.on_consumed is not None:
+            self.on_consumed(deposit, account)
+
+    def _credit(self, deposit: Entry) -> Account | None:
         context, token, units = self.context, deposit.token, deposit.units
         supply, waiting = context.supply, context.the(WithdrawalQueue).units
         if token not in context.tokens or not context.accounts.can_open(deposit.account):
-            return
+            return None
         if supply[token] + waiting[token] + units > AMOUNT_MAX:
-            return
+            return None
         account = context.accounts.open(deposit.account)
         context.money.give(account, token, units)
         supply[token] += units
@@ -39,3 +46,4 @@ class Deposits(Feature):
             self.on_credited(account, token, units)
         if context.registry is not None:
             context.registry.credited(account, token, units)
+        return account

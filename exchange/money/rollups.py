@@ -1,7 +1,7 @@
 """Rollup blocks: what the chain learns of the exchange, so that nobody needs a validator's help.
 
     rollups.note()                                           # at the end of each block
-    if rollups.is_due(): rollup = rollups.cut()
+    rollup = rollups.cut_if_due(begins_epoch=False)
 
 Each one brings withdrawals to the chain, and the balances of all accounts: the root of their tree,
 and the bytes that say what has changed since the one before. An owner who has read all of them can
@@ -13,6 +13,7 @@ waits for money or many accounts have changed, but not too often, as each costs 
 change for nothing; and after a while: the vault takes a long silence for the end of the exchange.
 Who withdraws without the fee that the network asks for waits for one of these. While the chain
 lacks several, none but those of epochs are added: they would only make the others late.
+From version 8 on, `exchange.money.light_rollups` decides which of them value the accounts anew.
 
 A leaf counts what an account has free, reserved, staked and with custodians, and what it withdraws
 with a later rollup block. So all of them add up to what the vault owes besides. The money of a
@@ -27,7 +28,6 @@ overwritten before anybody asks. It is not the tree of the state root, whose pro
 vault four times as much input.
 """
 
-from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import zip_longest
 from operator import add
@@ -41,25 +41,21 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.rollup_draft import Contents, Draft
 from outcry.exchange.money.system_accounts import (
     fee_collector_address,
     pool_address,
     reserve_address,
 )
+from outcry.exchange.money.valuation import Valuation, add_units, value_wallets
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.types.block import Rollup
+from outcry.exchange.types.block import Rollup, Withdrawal
 from outcry.exchange.types.events import RollupCut
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import withdrawal_leaf
-from outcry.primitives.evm.balances import (
-    Leaf,
-    balance_leaf,
-    balance_root,
-    encode_changes,
-    leaf_units,
-)
+from outcry.primitives.evm.balances import Leaf, balance_leaf, balance_root, leaf_units
 from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.primitives.evm.pool_commitment import (
     NOTHING,
@@ -71,7 +67,7 @@ from outcry.primitives.evm.pool_commitment import (
 )
 from outcry.primitives.sections import Form
 
-CHANGED_ITEMS_MAX = 10_000  # more wait no longer than withdrawals do
+CHANGED_ITEMS_MAX = 10_000  # up to version 7, more wait no longer than withdrawals do
 SILENCE_MS_MAX = 6 * 3_600_000  # likewise when the last one is so old, in block time
 UNSETTLED_ITEMS_MAX = 4  # that the vault may lack, as far as validators say, before none is added
 
@@ -132,6 +128,13 @@ class Rollups(Feature):
         self.on_published: Callable[[list[Account]], None] | None = None
         """Hears of the accounts that a rollup block has valued anew; set by the allowances."""
         self.number = 0
+        self.askers: list[bytes] = []
+        """The owners who have asked for the withdrawals of the one that was just cut."""
+        self.draft: Draft | None = None
+        """While there is one, the leaves and the commitment are those of no rollup block."""
+        self.valued_height = 0
+        """The height at which the accounts were last valued."""
+        self.counts_changes = True
 
     def add_token(self) -> None:
         self.context.widen(self._owed)
@@ -193,26 +196,58 @@ class Rollups(Feature):
         """Remember who was touched in this block."""
         self._changed.update([account.index for account in self.context.engine.touched])
 
+    def published_units(self, account: Account) -> Sequence[int]:
+        """An account's units by token in the newest rollup block, or in the draft."""
+        drafted = None if self.draft is None else self.draft.valuation.get(account)
+        return drafted or account.published[1]
+
+    def payee(self, account: Account) -> Account:
+        """Who may take an account's money out of the vault."""
+        return self.context.accounts.fees if account.address in self._nobodys else account.owner
+
+    # ---- the schedule -------------------------------------------------------------------------
+
+    def cut_if_due(self, *, begins_epoch: bool) -> Rollup | None:
+        """The rollup block of this block, if it has one. Effects and errors: those of `cut`."""
+        return self.cut() if self.is_due() or begins_epoch else None
+
     def is_due(self) -> bool:
         """Whether this block has to cut one, even if it begins no epoch."""
         time_ms = self.context.time_ms
         if self._last_ms is None:
             self._last_ms = max(0, time_ms - self._interval_ms)  # nothing is too soon after genesis
-        return self._is_allowed and time_ms >= self.due_ms()
+        return not self.is_vault_behind and time_ms >= self.due_ms()
+
+    def postpone(self) -> None:
+        """Let the interval until the next one begin now."""
+        self._last_ms = self.context.time_ms
 
     @property
-    def _is_allowed(self) -> bool:
-        return self.number - self.context.the(Inbox).settled <= UNSETTLED_ITEMS_MAX
+    def is_vault_behind(self) -> bool:
+        """Whether the vault lacks so many that further ones would only make them late."""
+        return self.number - self.context.the(Inbox).settled > UNSETTLED_ITEMS_MAX
 
     def due_ms(self) -> int:
-        if self._last_ms is None or not self._is_allowed:
+        if self._last_ms is None or self.is_vault_behind:
             return NEVER
-        is_urgent = self.context.the(WithdrawalQueue).urgent > 0
-        is_wanted = is_urgent or len(self._changed) > CHANGED_ITEMS_MAX
-        is_wanted = is_wanted or len(self.named) < len(self.context.later_tokens)
-        is_wanted = is_wanted or any(item.wants_rollup() for item in self._custodians)
-        is_wanted = is_wanted or (self._keeper is not None and self._keeper.wants_rollup())
+        is_wanted = self.context.the(WithdrawalQueue).urgent > 0 or self.needs_valuation()
         return self._last_ms + min(SILENCE_MS_MAX, self._interval_ms if is_wanted else NEVER)
+
+    def needs_valuation(self) -> bool:
+        """Whether the exchange has moved so far from the last full block that another is due."""
+        return (
+            (self.counts_changes and len(self._changed) > CHANGED_ITEMS_MAX)
+            or len(self.named) < len(self.context.later_tokens)
+            or any(item.wants_rollup() for item in self._custodians)
+            or (self._keeper is not None and self._keeper.wants_rollup())
+        )
+
+    def count_outdated(self) -> int:
+        """An upper bound on the traders' accounts that a full block would value."""
+        positions = sum(item.count_positions() for item in self._custodians)
+        return min(len(self._changed) + positions, len(self.context.accounts.by_index))
+
+    # ---- the steps of a rollup block ----------------------------------------------------------
 
     def cut(self) -> Rollup:
         """The next rollup block, with what the exchange is after this block.
@@ -220,48 +255,92 @@ class Rollups(Feature):
         Effects: `RollupCut`.
         Errors: `StateCorrupt` when the balances do not add up to what the vault owes.
         """
-        inbox, self._last_ms = self.context.the(Inbox), self.context.time_ms
-        self.number += 1
-        withdrawals = self.context.the(WithdrawalQueue).take()
-        self.note()
-        changes = self._publish() + self._publish_commitment()
-        self._check_owed()
-        leaves = [
-            withdrawal_leaf(self.number, index, item.account, item.token, item.units, item.fee)
-            for index, item in enumerate(withdrawals)
-        ]
-        root, entries = keccak_tree.root(leaves), inbox.next_index
-        self.context.engine.emit(
-            RollupCut(self.number, len(withdrawals), root, entries, self.balance_root)
-        )
-        return Rollup(
-            self.number,
-            self.context.height,
-            withdrawals,
-            root,
-            entries,
-            inbox.accumulator,
-            self.balance_root,
-            changes,
-        )
+        self.begin_full()
+        return self.finish({})
 
-    def _publish(self) -> bytes:
-        """Bring the leaves and their tree up to date; the bytes that say what has changed."""
-        waiting = self.context.the(WithdrawalQueue).by_account()
+    def begin_full(self) -> None:
+        """Begin a draft with what the exchange is after this block."""
+        context, inbox = self.context, self.context.the(Inbox)
+        withdrawals = context.the(WithdrawalQueue).take()
+        self.note()
+        valuation = self._value(map(context.accounts.by_index.__getitem__, self._outdated()))
+        self._changed.clear()
+        self.valued_height = context.height
+        update = self._publish_commitment()
+        self._begin(valuation, withdrawals, inbox.next_index, inbox.accumulator, update)
+
+    def begin_light(
+        self, valuation: Valuation, withdrawals: list[Withdrawal], entries: int, accumulator: bytes
+    ) -> None:
+        """Begin a draft that changes only these balances, and repeats the pool commitment."""
+        indexes = {account.index for account in valuation}
+        indexes.update(range(len(self._tree), max(indexes, default=0)))  # the tree has no gaps
+        self.note()
+        self._changed.update(indexes)
+        accounts = map(self.context.accounts.by_index.__getitem__, sorted(indexes))
+        ordered = {one: valuation.get(one) or list(one.published[1]) for one in accounts}
+        update = b"" if self.commitment is None else encode_pool_update(self.commitment, [], None)
+        self._begin(ordered, withdrawals, entries, accumulator, update)
+
+    def _begin(
+        self,
+        valuation: Valuation,
+        withdrawals: list[Withdrawal],
+        entries: int,
+        accumulator: bytes,
+        pool_update: bytes,
+    ) -> None:
+        askers = self.context.the(WithdrawalQueue).askers
+        contents = Contents(withdrawals, askers, entries, accumulator, pool_update)
+        self.draft = Draft(contents, valuation)
+        self.postpone()
+
+    def publish_leaves(self, count: int | None = None) -> None:
+        """Put the draft's next `count` leaves into the tree, or all that remain."""
+        assert self.draft is not None
         changed: list[tuple[int, Leaf, Leaf]] = []
-        outdated = [self.context.accounts.by_index[index] for index in sorted(self._outdated())]
-        for account in outdated:
-            before, now = account.published, self._leaf(account, waiting)
+        valuation = self.draft.take(count)
+        for account, units in valuation.items():
+            before, now = account.published, self._leaf(account, units)
             if now != before:
                 account.published = now
                 changed.append((account.index, before, now))
                 for token, (old, new) in enumerate(zip_longest(before[1], now[1], fillvalue=0)):
                     self._owed[token] += new - old
-        self._changed.clear()
         if self.on_published is not None:
-            self.on_published(outdated)
+            self.on_published(list(valuation))
         self._tree.update({index: balance_leaf(index, *now) for index, _, now in changed})
-        return encode_changes(changed, len(self.context.genesis.tokens))
+        self.draft.append(changed, len(self.context.genesis.tokens))
+
+    def finish(self, unconsumed: Mapping[int, int]) -> Rollup:
+        """Cut the draft. `unconsumed` are the credited deposits that it leaves out, by token.
+
+        Effects and errors: those of `cut`.
+        """
+        assert self.draft is not None
+        self.publish_leaves()
+        contents, changes, self.draft = self.draft.contents, bytes(self.draft.changes), None
+        self.number += 1
+        self.askers = contents.askers
+        self._check_owed(unconsumed)
+        leaves = [
+            withdrawal_leaf(self.number, index, item.account, item.token, item.units, item.fee)
+            for index, item in enumerate(contents.withdrawals)
+        ]
+        root = keccak_tree.root(leaves)
+        self.context.engine.emit(
+            RollupCut(self.number, len(leaves), root, contents.entries, self.balance_root)
+        )
+        return Rollup(
+            self.number,
+            self.context.height,
+            contents.withdrawals,
+            root,
+            contents.entries,
+            contents.accumulator,
+            self.balance_root,
+            changes + contents.pool_update,
+        )
 
     def _publish_commitment(self) -> bytes:
         """Update the pool commitment; return its encoding, which is empty before there is one."""
@@ -274,9 +353,10 @@ class Rollups(Feature):
         listed = self.vault_tokens if self.shares and self._tokens_hash != before else None
         return encode_pool_update(self.commitment, entries, listed)
 
-    def _check_owed(self) -> None:
+    def _check_owed(self, unconsumed: Mapping[int, int]) -> None:
         """Raise `StateCorrupt` if the published balances differ from what the vault owes."""
         owed = list(map(add, self.context.supply, self.context.the(WithdrawalQueue).units))
+        add_units(owed, {token: -units for token, units in unconsumed.items()})
         hidden = [] if self.commitment is None else self.commitment.hidden
         without_shares = hidden[: len(self.context.genesis.tokens)]
         published = self._sums([self._owed, without_shares])
@@ -294,23 +374,25 @@ class Rollups(Feature):
                 sums[token] += units
         return sums
 
-    def _outdated(self) -> set[int]:
-        """The indexes of all accounts whose leaves may have to change."""
+    def _outdated(self) -> list[int]:
+        """The indexes of all accounts whose leaves may have to change, ascending."""
         revalued = [account.index for item in self._custodians for account in item.revalued()]
-        return self._changed.union(revalued)
+        return sorted(self._changed.union(revalued))
 
-    def _leaf(self, account: Account, waiting: dict[Account, Counter[int]]) -> Leaf:
-        """What there is to say of an account now."""
-        units = [wallet.free + wallet.reserved for wallet in account.wallets.up_to_last_held()]
-        if self._stake_token is not None:
-            units[self._stake_token] += account.bonded + account.unbonding
-        if account in waiting:
-            _add_units(units, waiting[account])
+    def _value(self, accounts: Iterable[Account]) -> Valuation:
+        """What these accounts would get if the exchange ended now."""
+        valuation = value_wallets(accounts, self._stake_token)
+        for account, waiting in self.context.the(WithdrawalQueue).by_account().items():
+            if account in valuation:
+                add_units(valuation[account], waiting)
         for custodian in self._custodians:
-            if held := custodian.holdings(account):
-                _add_units(units, held)
-        payee = self.context.accounts.fees if account.address in self._nobodys else account.owner
-        return payee.address, leaf_units(units, account.genesis_tokens)
+            custodian.add_holdings(valuation)
+        return valuation
+
+    def _leaf(self, account: Account, units: Sequence[int]) -> Leaf:
+        return self.payee(account).address, leaf_units(units, account.genesis_tokens)
+
+    # ---- stored state -------------------------------------------------------------------------
 
     def replant(self) -> None:
         """Make the tree anew from what was published."""
@@ -333,22 +415,14 @@ class Rollups(Feature):
 
     def audit(self) -> None:
         """Raise `StateCorrupt` if the leaves do not add up or a balance change was missed."""
-        accounts, waiting = (
-            self.context.accounts.by_index,
-            self.context.the(WithdrawalQueue).by_account(),
-        )
-        published = [account.published[1] for account in accounts]
-        if self._owed != self._sums(published):
+        accounts = self.context.accounts.by_index
+        if self._owed != self._sums(account.published[1] for account in accounts):
             raise StateCorrupt("the published balances do not add up to what the vault owed")
-        outdated = self._outdated()
-        for account in accounts:
-            is_current = account.published == self._leaf(account, waiting)
-            if not is_current and account.index not in outdated:
+        outdated = set(self._outdated())
+        drafted = {} if self.draft is None else self.draft.valuation
+        for account, units in self._value(accounts).items():
+            newest = (
+                self._leaf(account, drafted[account]) if account in drafted else account.published
+            )
+            if newest != self._leaf(account, units) and account.index not in outdated:
                 raise StateCorrupt(f"no rollup block would tell what account {account.index} has")
-
-
-def _add_units(units: list[int], added: Mapping[int, int]) -> None:
-    """Add to a list of units by token, and extend it as far as necessary."""
-    for token, more in added.items():
-        units.extend([0] * (token + 1 - len(units)))
-        units[token] += more

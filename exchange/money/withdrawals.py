@@ -10,6 +10,7 @@ many do, they do not keep out the others.
 """
 
 from collections import Counter, deque
+from collections.abc import Callable, Iterable
 from itertools import chain
 from typing import TypeAlias
 
@@ -30,6 +31,9 @@ ROLLUP_WITHDRAWALS_MAX = 2**WITHDRAWAL_TREE_DEPTH_MAX  # the rest waits for the 
 WITHDRAWALS_PER_OWNER_MAX = 64  # one more, while these wait, is refused with E210
 DUST_VOID_BONDS = 50  # a void bond is about a cent, and the gas of a claim is worth so many
 DUST_TOKEN_PARTS = 10_000  # of a token that has neither a payout fee nor a void bond
+
+Spend: TypeAlias = Callable[[Account, int, int], bool]
+"""Takes units of a token from an account's published balance, and says whether it could."""
 
 _Queue: TypeAlias = dict[Account, deque[tuple[Account, Withdrawal]]]  # by owner, whose turn is next
 
@@ -132,19 +136,26 @@ class WithdrawalQueue(Feature):
                 f"{waiting} withdrawals wait for the next rollup block; repeat this after it"
             )
 
-    def take(self) -> list[Withdrawal]:
-        """Those that the next rollup block brings to the chain; they wait no more."""
+    def take(self, spend: Spend = lambda *_: True) -> list[Withdrawal]:
+        """Those that the next rollup block brings to the chain; they wait no more.
+
+        It takes only those for which it can `spend`. The others keep their places.
+        """
         chosen: list[Withdrawal] = []
         self.askers = []
-        while self._count and len(chosen) < ROLLUP_WITHDRAWALS_MAX:
-            turn = self._insisting, self._waiting
-            queue = turn[len(chosen) % 2] or turn[1 - len(chosen) % 2]
-            owner = next(iter(queue))
-            waiting = queue.pop(owner)
-            account, withdrawal = waiting.popleft()
+        queues = self._insisting, self._waiting
+        turns = [deque(queue) for queue in queues]
+        while any(turns) and len(chosen) < ROLLUP_WITHDRAWALS_MAX:
+            side = len(chosen) % 2 if turns[len(chosen) % 2] else 1 - len(chosen) % 2
+            queue, owner = queues[side], turns[side].popleft()
+            if (found := _first_paid(queue[owner], spend)) is None:
+                continue
+            waiting, (account, withdrawal) = queue.pop(owner), found
+            waiting.remove(found)
             self.urgent -= queue is self._insisting or self._pays(withdrawal)
             if waiting:
                 queue[owner] = waiting  # behind all others
+                turns[side].append(owner)
             self._count -= 1
             account.withdrawals -= 1
             self.units[withdrawal.token] -= withdrawal.units
@@ -152,6 +163,16 @@ class WithdrawalQueue(Feature):
             chosen.append(withdrawal)
             self.askers.append(owner.address)
         return chosen
+
+    def has_urgent(self, spend: Spend) -> bool:
+        """Whether a rollup block could `spend` for any of the `urgent` ones."""
+        waiting = chain.from_iterable(self._waiting.values())
+        paying = (item for item in waiting if self._pays(item[1]))
+        return _first_paid(chain(*self._insisting.values(), paying), spend) is not None
+
+    def of_owner(self, owner: Account) -> list[tuple[Account, Withdrawal]]:
+        """An owner's withdrawals, each with the account that it left."""
+        return [*self._insisting.get(owner, ()), *self._waiting.get(owner, ())]
 
     def by_account(self) -> dict[Account, Counter[int]]:
         """How much waits, by account and token."""
@@ -221,6 +242,13 @@ class DustAwaitsRollups(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         context.the(WithdrawalQueue).defer_dust()
+
+
+def _first_paid(
+    waiting: Iterable[tuple[Account, Withdrawal]], spend: Spend
+) -> tuple[Account, Withdrawal] | None:
+    paid = ((account, one) for account, one in waiting if spend(account, one.token, one.units))
+    return next(paid, None)
 
 
 def dust_units(token: Token) -> int:

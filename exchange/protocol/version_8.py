@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.withdrawals import DustAwaitsRollups
 from outcry.exchange.orders.together import CheckedPartners
 from outcry.exchange.pauses import PausesByCause, Releases
@@ -45,6 +46,7 @@ RULES: Final = Rules(
     "lenders wait after a pause of loans; "
     "no bid for seized collateral displaces another; "
     "initial margin and a cap on open interest follow the insurance fund; "
+    "a large exchange cuts light rollup blocks between hourly full ones; "
     "locks ask for no rollup blocks; "
     "dust of a token without a payout fee causes no rollup block; "
     "deposits of later tokens outrank no others in pools; "
@@ -55,6 +57,7 @@ RULES: Final = Rules(
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
     (
+        LightRollups,
         Allowances,
         CarryOver,
         ProvenAllowances,

@@ -175,6 +175,19 @@ class Withdraw(Action, tag=5):
     fee: Unsigned = 0
 
 
+class RequestFullRollup(Action, tag=190):
+    """Pay up to `fee_max` units of `token` for a full rollup block, which publishes all trades.
+
+    See `exchange.money.light_rollups`.
+    """
+
+    scope = Scope.WITHDRAW
+    weight = 10
+
+    token: TokenId
+    fee_max: Unsigned
+
+
 class Commit(Action, tag=11):
     """Take part in the next auction with an order of which only the hash is known.
 

@@ -1,12 +1,13 @@
 """The rule that work is charged to its owner's allowance, and what refills the allowances.
 
-An owner's money is what the last rollup block has published, and its deposits since. A rollup block
+An owner's money is what rollup blocks have published, and its deposits since. A full rollup block
 values all accounts at one instant, with stakes, margins and liquidity, so money that is passed from
 owner to owner never counts twice.
 """
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from itertools import chain
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
@@ -15,10 +16,11 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.fees import Fees
+from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.parents import Parents
 from outcry.exchange.pauses import Pauses
-from outcry.exchange.types.events import Event
+from outcry.exchange.types.events import Event, RollupCut
 from outcry.exchange.work.allowance import Allowance, AllowanceTable
 from outcry.exchange.work.billing import Billing
 from outcry.exchange.work.bucket import Bucket
@@ -48,6 +50,7 @@ class AllowancesRecord(Record):
     owners: list[AllowanceRecord]
     buckets: Levels
     awake_until_ms: Unsigned
+    other_funds: list[tuple[Unsigned, Unsigned]]
 
 
 class Allowances(Feature):
@@ -61,11 +64,12 @@ class Allowances(Feature):
         tokens = range(len(context.genesis.tokens))
         self.table = AllowanceTable([context.size_units(token) for token in tokens])
         self.billing = Billing(self.table, context.engine.meter)
+        self._other_funds: Counter[Account] = Counter()  # by owner
         self.on_pauses_changed()
         if context.height:  # otherwise nothing is published yet, or `restore` follows
             self._count_published(context.accounts.by_index)
         context.the(Rollups).on_published = self._count_published
-        context.the(Deposits).on_credited = self.count_deposit
+        context.the(Deposits).on_credited = self._add_funds
         context.the(Fees).on_collected = self.billing.credit_fee
         context.the(Parents).is_overdrawn = self.is_overdrawn
 
@@ -88,33 +92,44 @@ class Allowances(Feature):
 
     def _count_published(self, accounts: Iterable[Account]) -> None:
         """Take the money of these accounts' owners from the last rollup block."""
-        others = self._other_funds()
-        for owner in dict.fromkeys(account.owner for account in (*accounts, *others)):
-            leaves = (one.published for one in (owner, *owner.subaccounts.values()))
+        rollups, deposits = (
+            self.context.the(Rollups),
+            self.context.the(LightRollups).unpublished.deposits,
+        )
+        for owner in dict.fromkeys(account.owner for account in accounts):
             funds = sum(
                 self.table.value(token, units)
-                for payee, balances in leaves
-                if payee == owner.address  # else it is an account of the system
-                for token, units in enumerate(balances)
+                for one in (owner, *owner.subaccounts.values())
+                if rollups.payee(one) is owner  # else it is an account of the system
+                for token, units in chain(enumerate(rollups.published_units(one)), deposits(one))
             )
-            self._set_funds(owner, funds + others[owner])
+            self._set_funds(owner, funds + self._other_funds[owner])
             for one in owner.subaccounts.values():
                 # A deposit that came before the subaccount was opened has counted on its own.
                 if (former := self.table.by_owner.pop(one.index, None)) is not None:
                     self.table.funds -= former.funds
 
-    def _other_funds(self) -> Counter[Account]:
-        """The value of the `other_funds` of all features that run, by owner."""
+    def _count_other_funds(self) -> None:
+        """Value the `other_funds` of all features that run anew."""
         context, found = self.context, Counter[Account]()
         paused = context.the(Pauses).features
         for feature in (one for one in context.features.values() if one not in paused):
             for address, token, units in feature.other_funds():
                 if (account := context.accounts.get(address)) is not None:
-                    found[account.owner] += self.table.value(token, units)
-        return found
+                    self._add_value(found, account, token, units)
+        before, self._other_funds = self._other_funds, +found
+        self._count_published(one for one in {**before, **found} if before[one] != found[one])
 
     def count_deposit(self, account: Account, token: int, units: int) -> None:
-        """Let money that has just come in count before the next rollup block."""
+        """Let `other_funds` that have just come in count before the next rollup block."""
+        self._add_value(self._other_funds, account, token, units)
+        self._add_funds(account, token, units)
+
+    def _add_value(self, funds: Counter[Account], account: Account, token: int, units: int) -> None:
+        owner = account.owner
+        funds[owner] = min(funds[owner] + self.table.value(token, units), AMOUNT_MAX)
+
+    def _add_funds(self, account: Account, token: int, units: int) -> None:
         self._set_funds(account, self.table.of(account).funds + self.table.value(token, units))
 
     def _set_funds(self, account: Account, funds: int) -> None:
@@ -124,6 +139,8 @@ class Allowances(Feature):
 
     def after_block(self, events: Sequence[Event]) -> None:
         context = self.context
+        if events and type(events[-1]) is RollupCut:
+            self._count_other_funds()
         self.table.credit_trades(events, context.accounts, context.engine.books, context.time_ms)
 
     # ---- stored state -------------------------------------------------------------------------
@@ -138,10 +155,13 @@ class Allowances(Feature):
             if one.is_used  # a query on one node alone may have added the others
         ]
         shared = _levels(table.bursts, table.exits)
-        return AllowancesRecord(owners, shared, self.billing.awake_until_ms)
+        others = [(one.index, funds) for one, funds in self._other_funds.items()]
+        return AllowancesRecord(owners, shared, self.billing.awake_until_ms, others)
 
     def restore(self, record: AllowancesRecord) -> None:
         table, self.billing.awake_until_ms = self.table, record.awake_until_ms
+        accounts = self.context.accounts.by_index
+        self._other_funds = Counter({accounts[index]: funds for index, funds in record.other_funds})
         table.by_owner.clear()
         for kept in record.owners:
             one = table.by_owner[kept.owner] = Allowance(table)

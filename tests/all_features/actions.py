@@ -307,6 +307,11 @@ def _pay(draw: Draw) -> Action:
     return core.Pay(token := draw.token(), draw.units(token), draw.address())
 
 
+@generates(core.RequestFullRollup, "money", 1)
+def _request_full_rollup(draw: Draw) -> Action:
+    return core.RequestFullRollup(token := draw.token(), draw.units(token))
+
+
 generates(core.Refer, "money", 1, "owner")(lambda draw: core.Refer(draw.address()))
 generates(core.CloseAccount, "money", 0.3)(lambda _: core.CloseAccount())
 generates(TakeName, "people")(lambda draw: TakeName(draw.one("", "ann", "bob", "cyd")))

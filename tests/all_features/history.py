@@ -22,9 +22,10 @@ from tests.all_features.ledger import Ledger
 from tests.all_features.ledgers import margin_ledger  # noqa: F401  # enters its rules
 from tests.all_features.ledgers.proven_ledger import ProvenAccounting
 from tests.all_features.proven_blocks import RestatedBlocks
-from tests.all_features.readers import Recorder, RollupReader, Streams, recording
+from tests.all_features.readers import Recorder, Streams, recording
 from tests.all_features.released_faults import known_fault, negative_sizes
 from tests.all_features.rest import check_rest
+from tests.all_features.rollups import RollupReader
 from tests.all_features.scenario import HISTORY_BLOCKS, Scenario, scenario_of
 from tests.all_features.values import Draw
 from tests.all_features.work import Endless, Proportion, counting_steps, measured
@@ -79,7 +80,9 @@ class History:
         self._proven = ProvenAccounting(exchange, chain, proven, self.outcome.seen)
         self._proportion = Proportion(exchange) if scenario.has_small_limits else None
         self._recorder, self._streams = recorder, Streams(exchange)
-        self._rollups = RollupReader(self._ledger)
+        self._rollups = RollupReader(
+            self._ledger, self._blocks.traffic.inbox.entries, self.outcome.seen
+        )
         self._rng = Random(f"snapshots {scenario.seed}")
         self._twin: Exchange | None = None
         self._twin_until = 0

@@ -17,7 +17,7 @@ from functools import cache
 from outcry.exchange import Admitted, BlockInput, BlockResult, Entry, EntryKind, Void
 from outcry.exchange.admission import by_rules_of, scope_needed, unsigned
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope, SignedWithdrawal
-from outcry.exchange.money.system_accounts import burn_address
+from outcry.exchange.money.system_accounts import burn_address, pool_address
 from outcry.exchange.types import actions as core
 from outcry.exchange.types.events import ActionRejected, Authorized, Rejected
 from outcry.exchange.types.faults import (
@@ -228,6 +228,9 @@ class Mandates:
                 yield ("transfer", action.token), action.units
             case core.Pay():
                 yield ("pay", action.token, action.to), action.units
+            case core.RequestFullRollup():
+                payee = pool_address(self._network) if genesis.staking else genesis.fee_account
+                yield ("pay", action.token, payee), action.fee_max
             case core.CloseAccount():
                 yield ("close positions",), ALL
                 for token in self._tokens:

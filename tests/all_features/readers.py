@@ -1,10 +1,8 @@
-"""The readers of executed blocks: the node's recorder, its streams, and the rollup blocks."""
+"""The readers of executed blocks: the node's recorder and its streams."""
 
-from collections import Counter
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import fields
-from itertools import zip_longest
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from types import SimpleNamespace
@@ -12,8 +10,7 @@ from types import SimpleNamespace
 import msgspec
 
 from outcry.consensus import Block
-from outcry.exchange import BlockInput, BlockResult, Exchange, Rollup
-from outcry.exchange.types.events import Withdrawn
+from outcry.exchange import BlockInput, BlockResult, Exchange
 from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
@@ -23,14 +20,10 @@ from outcry.node.execution.feed import BlockUpdate
 from outcry.node.execution.recording import chain_record, refused_whole
 from outcry.node.tables import feature_tables
 from outcry.primitives import codec
-from outcry.primitives.evm.balances import Balances
-from outcry.primitives.evm.pool_commitment import tokens_hash
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.storage import ChainRecord, Index
 from tests.all_features.findings import require
-from tests.all_features.ledger import Ledger
 from tests.all_features.scenario import XOM
-from tests.all_features.values import PROVERS
 
 MEMORY = Path("/dev/shm")  # files there are written without waiting for a disk
 RECORDS_ITEMS_MAX = 10  # in one transaction, as when a node's execution is behind
@@ -126,51 +119,3 @@ class Streams:
 
 def _decode(data: msgspec.Struct) -> None:
     msgspec.json.decode(msgspec.json.encode(data), type=type(data))
-
-
-class RollupReader:
-    """Knows balances from rollup blocks alone, and compares them with those of the ledger."""
-
-    def __init__(self, ledger: Ledger) -> None:
-        self._ledger = ledger
-        self._balances = Balances(len(ledger.supply))
-        self._waiting: Counter[tuple[bytes, bytes, int, int]] = Counter()
-
-    def check(self, result: BlockResult) -> None:
-        """Raise `Violation` if a rollup block disagrees with the ledger."""
-        owner_of = self._ledger.mandates.owner_of
-        for event in result.events:
-            if type(event) is Withdrawn:
-                self._waiting[
-                    owner_of(event.account), event.recipient, event.token, event.units
-                ] += 1
-        if result.rollup is not None:
-            for owner, one in zip(result.askers, result.rollup.withdrawals, strict=True):
-                self._waiting[owner, one.account, one.token, one.units] -= 1
-            require(min(self._waiting.values(), default=0) >= 0, "it pays what nobody withdrew")
-            self._waiting = +self._waiting
-            self._compare(result.rollup)
-
-    def _compare(self, rollup: Rollup) -> None:
-        """Each owner has in the vault what the ledger says, and the withdrawals that still wait."""
-        ledger, missing = self._ledger, Counter[tuple[bytes, int]]()
-        require(self._balances.apply(rollup.changes) == rollup.balance_root, "its root is wrong")
-        for fund, shares in ledger.funds.shares.items():
-            require(self._balances.annex.hidden[fund] == shares, f"it miscounts fund {fund}")
-            named = tokens_hash(self._balances.named)
-            require(named == self._balances.annex.tokens, "no holder could register the shares")
-        for (owner, _, token, units), count in self._waiting.items():
-            missing[owner, token] += units * count
-        missing.update(ledger.locks.claims())
-        for (address, token), units in (ledger.liquidity.claims() + ledger.shop.claims()).items():
-            missing[ledger.mandates.owner_of(address), token] += units
-        nobodys = ledger.fee_collector, ledger.pool, ledger.reserve, ledger.insurance, PROVERS
-        for account in ledger.exchange.accounts.by_index:
-            address, (payee, units) = account.address, self._balances.leaf(account.index)
-            owner = ledger.mandates.owner_of(address)
-            if address not in (*nobodys, ledger.liquidity.address, ledger.shop.address):
-                require(payee in (address, owner), f"another one can take {address.hex()}")
-                for token, held in zip_longest(range(len(ledger.supply)), units, fillvalue=0):
-                    missing[owner, token] += ledger.owned(address, token) - held
-        for (owner, token), units in missing.items():
-            require(not units, f"it gives {owner.hex()} {-units:+} units of token {token}")

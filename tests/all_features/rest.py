@@ -6,6 +6,7 @@ from outcry.exchange.hooks import SCHEDULED
 from outcry.exchange.matching.halts import Halts
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.volumes import Volumes
 from outcry.exchange.orders.parents import Parents
@@ -70,6 +71,8 @@ def _switch_off(exchange: Exchange, feature: Feature) -> None:
         methods[:] = [method for method in methods if method.__self__ is not feature]
     if isinstance(feature, CarryOver):
         feature.replace([])
+    if isinstance(feature, LightRollups):
+        feature.cut_if_due = lambda **_: None
     if isinstance(feature, PauseVotes):
         exchange.pauses.scheduled = list
     if type(feature) in CALLED_BY_OTHERS:

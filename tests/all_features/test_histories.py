@@ -32,6 +32,8 @@ WANTED = {
     *(f"event {name}" for name in ("Slashed", "Jailed", "Released", "Liquidating", "RollupCut")),
     "upgrade",
     "restore",
+    "light withdrawal",
+    "spread rollup",
     "event TokenAdmitted",
     "event PerpetualListed",
     "event TicketFilled",

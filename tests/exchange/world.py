@@ -218,7 +218,7 @@ class World:
         self.exchange.audit()
         if result.rollup is not None:
             assert self.balances.apply(result.rollup.changes) == result.rollup.balance_root
-            accounts = self.exchange.accounts.by_index
+            accounts = [item for item in self.exchange.accounts.by_index if item.published[0]]
             assert [self.balances.leaf(item.index) for item in accounts] == [
                 item.published for item in accounts
             ]

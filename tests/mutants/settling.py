@@ -103,8 +103,8 @@ def forget_what_waits() -> AbstractContextManager[None]:
 def name_the_account_itself() -> AbstractContextManager[None]:
     leaf = Rollups._leaf
 
-    def leaf_of_its_own(self, account, waiting):
-        return account.address, leaf(self, account, waiting)[1]
+    def leaf_of_its_own(self, account, units):
+        return account.address, leaf(self, account, units)[1]
 
     return patched((Rollups, "_leaf", leaf_of_its_own))
 

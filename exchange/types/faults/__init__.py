@@ -49,6 +49,7 @@ from outcry.exchange.types.faults.local import SnapshotUnreadable as SnapshotUnr
 from outcry.exchange.types.faults.local import StateCorrupt as StateCorrupt
 from outcry.exchange.types.faults.money import EntryMismatch as EntryMismatch
 from outcry.exchange.types.faults.money import FeeTooHigh as FeeTooHigh
+from outcry.exchange.types.faults.money import FullRollupRefused as FullRollupRefused
 from outcry.exchange.types.faults.money import TooManyWithdrawals as TooManyWithdrawals
 from outcry.exchange.types.faults.money import UnknownToken as UnknownToken
 from outcry.exchange.types.faults.offers import OfferTooSmall as OfferTooSmall

@@ -4,6 +4,7 @@ ActionFault
   UnknownToken            E202
   TooManyWithdrawals      E210
   FeeTooHigh              E212
+  FullRollupRefused       E006
 RemoteFault
   EntryMismatch           E220
 """
@@ -28,6 +29,12 @@ class FeeTooHigh(ActionFault, code="E212"):
     """The fee for the payout is more than half of the withdrawal."""
 
     advice = "offer a smaller fee, or withdraw more at once"
+
+
+class FullRollupRefused(ActionFault, code="E006"):
+    """A full rollup block cannot be had for this fee now."""
+
+    advice = "offer the price that the message names, or wait for the next full rollup block"
 
 
 class EntryMismatch(RemoteFault, code="E220"):

@@ -105,6 +105,11 @@ class Custody:
         """Whether an account has any cover, free or set aside."""
         return any(self._cover.get(sponsor, Counter()).values())
 
+    def holders(self) -> set[Account]:
+        """The pools' own account, and all that have a claim or cover."""
+        claimants = (account for account, claims in self._claims.items() if claims)
+        return {self.account, *claimants, *filter(self.has_cover, self._cover)}
+
     # ---- values -------------------------------------------------------------------------------
 
     def visit(self, pool: Pool, tick: int) -> None:

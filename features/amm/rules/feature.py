@@ -8,9 +8,10 @@ from outcry.exchange.due import NOW
 from outcry.exchange.matching.book import BookSide
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
+from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
-from outcry.exchange.types.events import NO_SOURCE, Event, RollupCut
+from outcry.exchange.types.events import NO_SOURCE, Event
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.amm.rules.cover import Cover
 from outcry.features.amm.rules.custody import Custody
@@ -145,9 +146,9 @@ class Amm(Custodian):
             self.cover.offer(sponsor, pool, 0, NO_SOURCE)
         pool.book.pool = None
 
-    def after_block(self, events: Sequence[Event]) -> None:
+    def after_block(self, _events: Sequence[Event]) -> None:
         self.guard.review()
-        if events and type(events[-1]) is RollupCut:
+        if self.context.the(Rollups).valued_height == self.context.height:
             self.custody.note_published()
 
     # ---- as a custodian -----------------------------------------------------------------------
@@ -155,8 +156,15 @@ class Amm(Custodian):
     def holdings(self, account: Account) -> dict[int, int]:
         return self.custody.holdings(account)
 
+    def holders(self) -> Iterable[Account]:
+        return self.custody.holders()
+
     def revalued(self) -> Iterable[Account]:
-        return self.custody.revalued()
+        outdated = self.custody.revalued()  # a restart adds to these
+        return outdated if self.context.get(LightRollups) is None else self.holders()
+
+    def count_positions(self) -> int:
+        return sum(len(pool.positions) for pool in self.pools.values())
 
     def wants_rollup(self) -> bool:
         return False

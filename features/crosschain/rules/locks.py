@@ -15,6 +15,7 @@ from outcry.exchange.counting import count
 from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
+from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
@@ -140,6 +141,10 @@ class Locks(StakedFeature, Custodian):
         changes_leaf = change in ("confirmed", "taken_back" if is_confirmed else "taken")
         if changes_leaf and context.get(LocksAwaitRollups) is None:
             self._wanted_rollup = context.the(Rollups).number + 1
+        if changes_leaf and (light := context.get(LightRollups)):
+            owner, payer = map(context.accounts.known, (lock.terms.owner, lock.terms.payer))
+            sides = (payer, owner) if change == "taken_back" else (owner, payer)
+            light.unpublished.add_payment(*sides, lock.terms.token, lock.terms.units)
         for address in lock.terms.owner, lock.terms.payer:
             context.touched.add(context.accounts.known(address))
             fields = lock.id, change, lock.share or b"", penalty
@@ -169,6 +174,9 @@ class Locks(StakedFeature, Custodian):
     def holdings(self, account: Account) -> dict[int, int]:
         """A confirmed lock counts as the payer's."""
         return dict(self.table.shifted.get(account.address, {}))
+
+    def holders(self) -> Iterable[Account]:
+        return map(self.context.accounts.known, self.table.shifted)
 
     def revalued(self) -> Iterable[Account]:
         return ()

@@ -143,6 +143,9 @@ class Marketplace(StakedFeature, Custodian):
     def holdings(self, account: Account) -> dict[int, int]:
         return dict(self.custody.shares.get(account.address, {}))
 
+    def holders(self) -> Iterable[Account]:
+        return map(self.context.accounts.known, self.custody.shares)
+
     def revalued(self) -> Iterable[Account]:
         return ()
 

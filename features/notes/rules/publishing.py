@@ -74,7 +74,8 @@ class Publisher:
             )
         if fresh:
             self.published = len(log.entries)
-            self.unsettled = [*self._lacking(), (self._context.the(Rollups).number, len(fresh))]
+            number = self._context.the(Rollups).number + 1
+            self.unsettled = [*self._lacking(), (number, len(fresh))]
         return fresh
 
     def restore(

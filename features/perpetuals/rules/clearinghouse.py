@@ -19,6 +19,7 @@ from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.gains import Gains
 from outcry.features.perpetuals.rules.margin import SCALE, Contract, Margin
+from outcry.features.perpetuals.rules.valuation import settled_pot
 from outcry.features.perpetuals.types.events import FundingSettled, PositionChanged
 from outcry.primitives.codec import AMOUNT_MAX
 
@@ -205,10 +206,7 @@ class Clearinghouse:
 
     def pots(self) -> int:
         """What would be in all of them if everybody's funding was settled."""
-        return sum(
-            contract.pot + sum(held.due(contract.funding) for held in contract.holders.values())
-            for contract in self.contracts.values()
-        )
+        return sum(map(settled_pot, self.contracts.values()))
 
     # ---- what must hold -----------------------------------------------------------------------
 

@@ -23,11 +23,12 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.system_accounts import insurance_address
+from outcry.exchange.money.valuation import Valuation, add_units
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.orders.triggers import Triggers
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
-from outcry.exchange.types.events import NO_SOURCE, Event, RollupCut
+from outcry.exchange.types.events import NO_SOURCE, Event
 from outcry.exchange.types.faults import AccountBound, ActionFault, StateCorrupt
 from outcry.exchange.types.genesis import (
     DEVELOPMENT_CHAINS,
@@ -60,6 +61,7 @@ from outcry.features.perpetuals.rules.queries import PerpetualQueries, check_lev
 from outcry.features.perpetuals.rules.records import PerpetualsRecord
 from outcry.features.perpetuals.rules.requirements import exposures, free
 from outcry.features.perpetuals.rules.terms import Terms, terms_of
+from outcry.features.perpetuals.rules.valuation import add_plain_margins, position_holders
 from outcry.features.perpetuals.types.actions import (
     AddMargin,
     Backstop,
@@ -216,9 +218,9 @@ class Perpetuals(PerpetualQueries, Custodian):
         if self._isolation.accounts:
             self._isolation.end_block()
 
-    def after_block(self, events: Sequence[Event]) -> None:
+    def after_block(self, _events: Sequence[Event]) -> None:
         """Note the marks at which a rollup block has valued the positions."""
-        if events and isinstance(events[-1], RollupCut):
+        if self.context.the(Rollups).valued_height == self.context.height:
             for market in self._markets.values():
                 market.published = market.guard.mark
 
@@ -312,10 +314,18 @@ class Perpetuals(PerpetualQueries, Custodian):
             raise StateCorrupt(f"account {account.index} would have less than nothing in the vault")
         return found
 
+    def add_holdings(self, valuation: Valuation) -> None:
+        clearing = self.clearing
+        for account in add_plain_margins(
+            valuation, clearing.margins, clearing.token, clearing.insurance
+        ):
+            add_units(valuation[account], self.holdings(account))
+
     def revalued(self) -> Iterable[Account]:
-        yield self.clearing.insurance
-        for contract in self.clearing.contracts.values():
-            yield from (margin.account for margin in contract.holders)
+        return [self.clearing.insurance, *position_holders(self.clearing.margins)]
+
+    def count_positions(self) -> int:
+        return sum(len(contract.holders) for contract in self.clearing.contracts.values())
 
     def wants_rollup(self) -> bool:
         return any(

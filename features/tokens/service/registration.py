@@ -72,7 +72,7 @@ class Registration:
     def _proof(self) -> _Proof | None:
         """Keep that of the newest rollup block, and find that of the vault's last one."""
         rollups, proofs = self._node.exchange.rollups, self._proofs
-        is_new = not proofs or proofs[-1].number != rollups.number
+        is_new = rollups.draft is None and (not proofs or proofs[-1].number != rollups.number)
         if is_new and (tokens := rollups.vault_tokens) and (commitment := rollups.commitment):
             proofs.append(_Proof(rollups.number, commitment, rollups.accounts_root, tokens))
         return next((one for one in proofs if one.number == self._anchor.committed), None)
