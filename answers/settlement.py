@@ -32,9 +32,14 @@ class RollupView(msgspec.Struct, frozen=True):
 
 
 class Rollups(msgspec.Struct, frozen=True):
-    """Rollup blocks, newest first. For older ones, ask again with `before` = the last number."""
+    """Rollup blocks, newest first. For older ones, ask again with `before` = the last number.
+
+    The vault has those up to the height `committed`, and for good up to `final`.
+    """
 
     rollups: list[RollupView]
+    committed: Number = 0
+    final: Number = 0
 
 
 class LeafView(msgspec.Struct, frozen=True):

@@ -12,6 +12,8 @@ from random import Random
 from statistics import median
 from time import process_time
 
+from msgspec.structs import replace
+
 from benchmarks.rows import Row, report
 from outcry.exchange import BlockInput, Exchange, Reported
 from outcry.exchange.types.genesis import ExchangeGenesis, Market, Token
@@ -41,8 +43,8 @@ _GENESIS = ExchangeGenesis(
 class Holders:
     """An exchange with so many accounts, whose positions are entered without orders."""
 
-    def __init__(self, accounts: int) -> None:
-        self.exchange = Exchange(_GENESIS, b"n" * 32)
+    def __init__(self, accounts: int, **genesis: int) -> None:
+        self.exchange = Exchange(replace(_GENESIS, **genesis), b"n" * 32)
         self.prices = dict(PRICES)
         self._draw = Random(SEED)
         for _ in range(5):
@@ -71,10 +73,14 @@ class Holders:
         said = Reported(0, time_ms, [Price(*price, 0, 3) for price in self.prices.items()])
         exchange.apply(BlockInput(exchange.height + 1, time_ms, (), version=3, prices=(said,)))
 
-    def usual(self) -> None:
-        """One in which all prices have moved a little."""
+    def move_prices(self) -> None:
+        """Let all prices move a little."""
         for market, first in PRICES.items():
             self.prices[market] = first + first * self._draw.randint(-STEP_PPM, STEP_PPM) // 10**6
+
+    def usual(self) -> None:
+        """A block in which all prices have moved a little."""
+        self.move_prices()
         self.update()
 
     def all_at_once(self) -> None:

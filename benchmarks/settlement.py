@@ -22,6 +22,7 @@ from statistics import median
 
 import httpx
 import trio
+from web3 import Web3
 
 from benchmarks.engine import OurExchange
 from benchmarks.rows import Row, show, write
@@ -59,8 +60,7 @@ def measure() -> list[Row]:
     """All rows; every process that was started is stopped at the end."""
     quiet_logs()
     data = _published()
-    receipt = trio.run(_commit, data)
-    per_trade, size = receipt.gas / TRADES, len(data) / TRADES
+    per_trade, size = trio.run(gas_of, [data]) / TRADES, len(data) / TRADES
     rows = [
         _row("published for one trade", size, "Loopring", LOOPRING_BYTES, "bytes"),
         _row("gas for one trade", per_trade, "Loopring", LOOPRING_GAS, "gas"),
@@ -95,8 +95,8 @@ def _published() -> bytes:
     return data
 
 
-async def _commit(data: bytes) -> settlement.Receipt:
-    """Send it to a new vault on a new chain; the receipt of the second rollup block."""
+async def gas_of(parts: list[bytes]) -> int:
+    """The gas of all transactions that bring a rollup block with these parts to a vault."""
     keys = [bls.AnchorKey(bytes([number]) * 32) for number in range(SIGNERS)]
     signers = [(key.public, 1) for key in keys]
     with tempfile.TemporaryDirectory() as name:
@@ -113,7 +113,8 @@ async def _commit(data: bytes) -> settlement.Receipt:
                 ]
                 deployment = await trio.to_thread.run_sync(deployer.deploy, signers, plans)
             chain = settlement.Chain([url], deployment, key=settlement.dev_key(0))
-            for number in (1, 2):  # the first one pays for storage that later ones find in use
+            blocks = []
+            for number, data in (1, parts[-1:]), (2, parts):  # the first one pays for new storage
                 statement = settlement.RollupStatement(
                     CHAIN_ID,
                     deployment.vault_bytes,
@@ -124,15 +125,22 @@ async def _commit(data: bytes) -> settlement.Receipt:
                     bytes(32),
                     0,
                     bytes(32),
-                    anchors.data_hash([data]),
+                    anchors.data_hash(data),
                     anchors.signers_hash(signers),
                 )
                 signature = bls.aggregate([key.sign(statement.digest()) for key in keys])
-                receipt = await chain.post_rollup(statement, [data], signers, 0, signature)
+                blocks.append(
+                    (await chain.post_rollup(statement, data, signers, 0, signature)).block
+                )
+            gas = await chain.inspect(partial(_gas_used, range(blocks[0] + 1, blocks[1] + 1)))
             chain.close()
             process.terminate()
             nursery.cancel_scope.cancel()
-    return receipt
+    return gas
+
+
+def _gas_used(blocks: range, web3: Web3) -> int:
+    return sum(web3.eth.get_block(number)["gasUsed"] for number in blocks)
 
 
 def _balances(accounts: int = ACCOUNTS) -> list[Row]:

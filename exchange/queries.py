@@ -14,6 +14,7 @@ from outcry.exchange.money.accounts import Account, Accounts
 from outcry.exchange.money.conservation import Conservation
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.commitments import Commitments
@@ -207,6 +208,11 @@ class Queries:
         """Whether an operator has a validator that cannot be elected until it is admitted."""
         admission = self.context.get(ValidatorAdmission)
         return admission is not None and admission.is_awaited_by(operator)
+
+    def included_height(self, height: int) -> int:
+        """The height up to which the rollup block that was cut at `height` includes all trades."""
+        light = self.context.get(LightRollups)
+        return height if light is None else light.included_height(height)
 
     def statistics(self) -> ExchangeStatistics:
         """Counts after the last block."""

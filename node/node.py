@@ -302,7 +302,7 @@ class Node:
 
         Peers may hide what is new. The chain shows up to which height there is more.
         """
-        behind = max(self.replica.height, self.settled.committed) - self.ledger.height
+        behind = max(self.replica.height, self.anchored.committed) - self.ledger.height
         return not self._recovered or behind > CATCHING_UP_HEIGHTS
 
     @property
@@ -338,7 +338,12 @@ class Node:
 
     @property
     def settled(self) -> Settled:
-        """What of the history the chain has."""
+        """The heights up to which an emergency exit would include everything."""
+        return Settled(*map(self.exchange.included_height, self.anchored))
+
+    @property
+    def anchored(self) -> Settled:
+        """The heights at which the vault's rollup blocks were cut, light ones included."""
         if self.anchor is None:
             return Settled()
         return Settled(self.anchor.committed_height, self.anchor.final_height)

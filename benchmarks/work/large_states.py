@@ -108,6 +108,7 @@ def deep_book(world: LargeWorld) -> Iterator[Sample]:
     world.build(owner, [stop] * 50)
     yield world.repeat(owner, core.CancelAll(BTC))
     yield world.repeat(owner, core.Withdraw(USD_TOKEN, USD, owner.address))
+    yield world.repeat(owner, core.RequestFullRollup(USD_TOKEN, 0))
 
 
 def many_markets(world: LargeWorld) -> Iterator[Sample]:

@@ -62,7 +62,11 @@ class NodeInterface(Protocol):
 
     @property
     def settled(self) -> Settled:
-        """What of the history the chain has."""
+        """The heights up to which an emergency exit would include everything."""
+
+    @property
+    def anchored(self) -> Settled:
+        """The heights at which the vault's rollup blocks were cut, light ones included."""
 
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The validators' signatures under the state root at a height, if they were seen lately."""

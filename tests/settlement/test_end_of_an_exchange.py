@@ -1,9 +1,11 @@
 """A whole exchange ends: with its orders, stakes, subaccounts and waiting withdrawals."""
 
 from fractions import Fraction
+from random import Random
 
 import pytest
 
+from outcry.exchange.money import light_rollups
 from outcry.exchange.types.actions import Transfer, Withdraw
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.subaccounts import subaccount_address
@@ -63,6 +65,10 @@ class WithShop(Settled, Shop):
     pass
 
 
+class WithLightBlocks(Settled):
+    version = 8
+
+
 def pay_everybody(world):
     """Let the validators fall silent, and each owner use the emergency exit; the ways they took."""
     bench = world.bench
@@ -103,6 +109,34 @@ def test_when_an_exchange_ends_everything_in_its_vault_is_paid_out(make_bench):
     # Never consumed, and nobody has a key for that address.
     world.deposit([world.chain.add(subaccount_address(NETWORK, saver.address, 1), QUOTE, 5)])
     assert pay_everybody(world) == {"claim", "exit", "refund"}
+    assert held(bench, bench.deployment.vault_bytes) == [0, 0]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("blocks", [6, 11, 17])
+def test_the_vault_ends_empty_after_light_blocks_and_within_a_full_one(
+    make_bench, monkeypatch, blocks
+):
+    monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 1)
+    monkeypatch.setattr(light_rollups, "LEAVES_PER_BLOCK_MAX", 2)
+    bench = make_bench(silence_s=SILENCE_S)
+    bench.fund()
+    world, rng = WithLightBlocks(bench), Random(blocks)
+    world.begin()
+    for block in range(blocks):
+        seller, buyer = rng.sample(world.outsiders, 2)
+        withdrawal = Withdraw(rng.choice([BASE, QUOTE]), rng.randint(200, 900), buyer.address)
+        world.run(
+            seller.envelope(sell(10, 5)),
+            buyer.envelope(buy(10, 5), withdrawal),
+            report=[world.chain.add(rng.randbytes(20), QUOTE, 7)],
+            time_ms=world.exchange.time_ms + 1_000,
+        )
+        if block == 8:
+            world.begin()
+    last = world.bench.ask("last_rollup")[1]
+    assert world.exchange.included_height(last) < last
+    assert pay_everybody(world) >= {"claim", "exit"}
     assert held(bench, bench.deployment.vault_bytes) == [0, 0]
 
 

@@ -47,7 +47,7 @@ def rollup_view(row: RollupRow) -> RollupView:
 async def list_rollups(call: Call[RollupsQuery, Nothing]) -> Rollups:
     query = call.parameters
     rows = await call.services.read(call.node.index.rollups, query.limit, query.before)
-    return Rollups([rollup_view(row) for row in rows])
+    return Rollups([rollup_view(row) for row in rows], *call.node.anchored)
 
 
 async def read_rollup(call: Call[RollupQuery, Nothing]) -> RollupDetail:

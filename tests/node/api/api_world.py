@@ -143,7 +143,7 @@ class LocalNode:
         self.stalled_s = 0
         self.wishes = 0
         self.epoch_ends_ms = 2**62
-        self.settled = Settled()
+        self.settled = self.anchored = Settled()
         self.vault = Vault()
         self.unsealing = Crowd(keys)
         self.batches = Batches(self.mempool, self.unsealing, genesis.domain())

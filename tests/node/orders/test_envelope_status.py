@@ -5,6 +5,7 @@ from types import SimpleNamespace
 
 from outcry.node.node import Node
 from outcry.storage import Index, TransactionStatus
+from tests.exchange.world import World
 from tests.storage.chain_writer import record_of
 
 
@@ -17,6 +18,7 @@ async def test_an_envelope_is_committed_with_the_block_that_carried_out_its_last
     anchor = SimpleNamespace(committed_height=0, final_height=0)
     node = Node.__new__(Node)
     node.index, node.anchor = index, anchor
+    node.exchange = World().exchange
     node._waker = SimpleNamespace(envelope_found=lambda _name: None)
     found = [await Node.envelope(node, waiting.source)]
     resumed = [TransactionStatus(waiting.source, "executed", 1)]

@@ -46,7 +46,7 @@ export function NetworkPage() {
       {state.value?.listing && <Takeover />}
       <div class="network-pair">
         <Blocks progress={progress} />
-        <Rollups progress={progress} />
+        <Rollups />
       </div>
       <FeeFlow columns={network.hasPerpetuals ? 2 : 3} />
       {network.hasPerpetuals && <Insurance />}

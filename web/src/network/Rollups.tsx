@@ -1,7 +1,6 @@
 // The rollup blocks that bring the exchange's state to the EVM chain.
 
 import type { Rollups as Listed, RollupView } from "@outcry/protocol";
-import { type Signal, useComputed } from "@preact/signals";
 import { api } from "../app/connection.ts";
 import { NOTHING } from "../market/figures.ts";
 import { Address } from "../ui/Address.tsx";
@@ -9,28 +8,26 @@ import { grouped } from "../ui/format.ts";
 import { Loaded, useLoaded } from "../ui/loading.tsx";
 import { Card } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
-import { type Progress, ROWS } from "./Blocks.tsx";
+import { ROWS } from "./Blocks.tsx";
 import { t } from "./texts.ts";
 
 const REFRESH_MS = 3_000;
 
-export function Rollups({ progress }: { progress: Signal<Progress> }) {
+export function Rollups() {
   const read = () => api.get<Listed>("/v1/rollups", { limit: ROWS });
   const listed = useLoaded(read, [], { everyMs: REFRESH_MS });
-  const committed = useComputed(() => progress.value.committed).value;
-  const final = useComputed(() => progress.value.final).value;
-  const state = ({ height, signature }: RollupView) => {
+  const state = ({ height, signature }: RollupView, { committed, final }: Listed) => {
     if (height <= committed) return height <= final ? "final" : "committed";
     return signature === "0x" ? "signing" : "signed";
   };
-  const columns: Column<RollupView>[] = [
+  const columns = (all: Listed): Column<RollupView>[] => [
     { title: t("network.number"), cell: ({ number }) => grouped(String(number)) },
     { title: t("network.height"), cell: ({ height }) => grouped(String(height)) },
     {
       title: t("network.state"),
       cell: (rollup) => (
-        <span class={`network-state ${state(rollup) === "final" ? "up" : "warning"}`}>
-          {t(`network.rollup.${state(rollup)}`)}
+        <span class={`network-state ${state(rollup, all) === "final" ? "up" : "warning"}`}>
+          {t(`network.rollup.${state(rollup, all)}`)}
         </span>
       ),
     },
@@ -43,11 +40,11 @@ export function Rollups({ progress }: { progress: Signal<Progress> }) {
   return (
     <Card title={t("network.rollups")}>
       <Loaded from={listed}>
-        {({ rollups }) => (
+        {(all) => (
           <Table
             label={t("network.rollups")}
-            columns={columns}
-            rows={rollups.slice(0, ROWS)}
+            columns={columns(all)}
+            rows={all.rollups.slice(0, ROWS)}
             keyOf={({ number }) => number}
             empty={t("network.rollups.none")}
           />
