@@ -8,12 +8,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
+from outcry.exchange.money.daily_limits import Day
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.void_bonds import VoidBonds
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.rules.feature import check_form, check_scalars
-from outcry.features.notes.rules.limits import Day, Rate
+from outcry.features.notes.rules.limits import Rate
 from outcry.features.notes.rules.proofs import Check
 from outcry.features.notes.rules.publishing import Publisher
 from outcry.features.notes.rules.verifying import Verifier
@@ -142,7 +143,7 @@ STORIES = [  # name, the mistake, the test, and what is changed
 
 ACCOUNTING = [  # name, the mistake, and what is changed
     ("quarter-rounded-up", "The daily limit is rounded in favour of who takes out.",
-     (Day.next, "units // DAY_PARTS", "-(-units // DAY_PARTS)")),
+     (Day.next, "units // parts", "-(-units // parts)")),
     ("fees-use-up-the-day", "The usual fees count for the daily limit.",
      (Notes.pay_fee, "exempt(fee, network_fee)", "0")),
     ("fee-paid-twice", "The carrier also gets the network's part of the fee.",

@@ -22,6 +22,7 @@ from typing import Final
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Admitted, Refused
 from outcry.exchange.governance.resolutions import PoolMotions
+from outcry.exchange.money.daily_limits import Day
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
@@ -29,7 +30,7 @@ from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import ActionFault, StateCorrupt, UnknownRecipient, UnknownToken
 from outcry.exchange.types.genesis import ExchangeGenesis, PoolTerms
 from outcry.exchange.views import PoolView
-from outcry.features.notes.rules.limits import Day, Rate, exempt
+from outcry.features.notes.rules.limits import DAY_PARTS, Rate, exempt
 from outcry.features.notes.rules.log import Log, LogRecord, LogSummary, Roots
 from outcry.features.notes.rules.long_log import LongLog
 from outcry.features.notes.rules.proofs import Check
@@ -164,7 +165,7 @@ class Notes(PoolMotions):
         """Take notes from now on. Errors: `TermsRefused`; then nothing changed."""
         self.check_terms(terms)
         self._adopt(terms)
-        self._day = self._day.next(self.context.time_ms, self._held(), terms.day_units)
+        self._day = self._day.next(self.context.time_ms, self._held(), terms.day_units, DAY_PARTS)
 
     def _adopt(self, terms: PoolTerms | None) -> None:
         self.terms = terms
@@ -190,7 +191,7 @@ class Notes(PoolMotions):
         """Let a new day have its limit."""
         time_ms = self.context.time_ms
         if self.terms is not None and self._day.is_over(time_ms):
-            self._day = self._day.next(time_ms, self._held(), self.terms.day_units)
+            self._day = self._day.next(time_ms, self._held(), self.terms.day_units, DAY_PARTS)
 
     def act(self, request: ActionContext) -> None:
         """Execute a `Shield` or a `Spend`. Errors: those of `_shield` and `_spend`."""
