@@ -75,6 +75,33 @@ class SettlementView(msgspec.Struct, frozen=True):
     evm: EvmView
 
 
+class OutflowLimitView(msgspec.Struct, frozen=True):
+    """Today's limit on a token's net outflow, in units.
+
+    Of `day_units`, `available` are left. Beyond that each owner can withdraw `small_units`, while
+    the reserve for small withdrawals lasts. Held withdrawals still need room for `queued` units.
+    """
+
+    day_units: Number
+    available: Number
+    small_units: Number
+    queued: Number
+
+
+class WithdrawalWait(msgspec.Struct, frozen=True):
+    """An estimate of how much longer than usual a withdrawal would wait, from block time `time_ms`.
+
+    `wait_ms` is the whole delay, and 0 if the next rollup block could take the withdrawal.
+    `limit_wait_ms` is the delay by the token's `limit`, which is null if all of it may leave today.
+    """
+
+    height: Number
+    time_ms: Number
+    wait_ms: Number
+    limit_wait_ms: Number
+    limit: OutflowLimitView | None
+
+
 class ClaimView(msgspec.Struct, frozen=True):
     """A withdrawal, and what is needed to claim it on the chain.
 

@@ -2,6 +2,7 @@
 
 import os
 from contextlib import nullcontext
+from functools import partial
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
@@ -25,11 +26,12 @@ from outcry.cli.wallet.other_chains import (
     check_for_vault,
     swap_with_chain,
 )
+from outcry.cli.wallet.withdrawal_waits import announce_wait, preview_lines
 from outcry.cli.whole_balance import free_amount, is_all, left_behind
 
 if TYPE_CHECKING:
     from outcry.answers.settlement import ClaimView
-    from outcry.client import Trader
+    from outcry.client import Trader, Wallet
     from outcry.exchange.types.actions import Withdraw
 
 _AFTER_INTERRUPTION = (
@@ -92,6 +94,7 @@ def withdraw(
     """Withdraw tokens to the chain. They are paid out after the next rollup block.
 
     From version 6 of the protocol on, you can repeat an interrupted command: it withdraws once.
+    It warns you first if the withdrawal will wait; --dry-run only shows that, and the daily limit.
     With --to-chain it shows a solver's quote first, and must run until the money has arrived.
     """
     from outcry.cli.running import run
@@ -103,6 +106,9 @@ def withdraw(
     check_for_vault(options, "--to-chain", {"--asset": asset is not None})
     if recipient is not None:
         check_who(recipient)
+    if options.dry_run:
+        run(partial(_preview, options, open_wallet(options.wallet), token, amount, evm))
+        return
     if receive:
         _check_receiving(evm, wait=options.wait)
     opened = open_wallet(options.wallet)
@@ -117,6 +123,7 @@ def withdraw(
                     "--receive works only for the wallet's own address; leave out --receive or --to"
                 )
             withdrawal = trader.withdrawal(token, units, to, fee=fee)
+            wait_ms = await announce_wait(trader, token, units, yes=options.yes)
             sending = (
                 nullcontext(await trader.withdraw(token, units, to, fee=fee))
                 if is_all(amount)  # a repetition takes what is free then, so it needs no note
@@ -125,7 +132,7 @@ def withdraw(
             async with sending as sent:
                 result = await finish(trader, sent, wait=options.wait)
                 result |= {"amount": units, "sent_by_validators": trader.is_sent(withdrawal)}
-                result["begun_ms"] = sent.begun_ms
+                result |= {"begun_ms": sent.begun_ms, "wait_ms": wait_ms}
                 if sent.begun_ms is not None and sent.receipt is None:  # it was executed earlier
                     before = _without_claim(before, withdrawal, result["state"])
                 if receive:
@@ -138,6 +145,18 @@ def withdraw(
         print_json(result)
     else:
         _say_withdrawn(result, token)
+
+
+async def _preview(
+    options: TransferOptions, wallet: "Wallet", token: str, amount: str, evm: str
+) -> None:
+    """Print how long a withdrawal would wait."""
+    async with open_trader(options.node, wallet, evm, account=options.account) as trader:
+        wait = await trader.withdrawal_wait(token, await free_amount(trader, token, amount))
+    if options.as_json:
+        print_json(wait)
+    else:
+        typer.echo("\n".join(preview_lines(wait, trader.known_tokens.find(token)[1])))
 
 
 def _check_receiving(evm: str, *, wait: bool) -> None:
@@ -184,12 +203,13 @@ def _say_withdrawn(result: dict[str, Any], token: str) -> None:
     if result["begun_ms"] is not None:
         typer.echo(f"this is the withdrawal that was started at {instant(result['begun_ms'])}")
         typer.echo("no second withdrawal was made; to make one, repeat the command")
+    when = "after that wait" if result["wait_ms"] else "after the next rollup block"
     if result.get("paid"):
         typer.echo("paid in " + ", ".join(result["paid"]))
     elif result.get("received"):
         typer.echo("paid; the endpoint does not say in which transaction")
     elif result["sent_by_validators"]:
-        typer.echo("validators send it after the next rollup block")
+        typer.echo(f"validators send it {when}")
     else:
         where = "" if "OUTCRY_EVM" in os.environ else " --evm URL"
-        typer.echo(f"claim it after the next rollup block: outcry wallet claim{where}")
+        typer.echo(f"claim it {when}: outcry wallet claim{where}")

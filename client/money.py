@@ -4,7 +4,7 @@ from abc import abstractmethod
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 
-from outcry.answers.settlement import ClaimView
+from outcry.answers.settlement import ClaimView, WithdrawalWait
 from outcry.client import amounts
 from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
@@ -199,6 +199,17 @@ class Money(Withdrawing):
         receiver = recipient or self.wallet.account
         check_receiver(self.genesis, receiver, self.known_tokens)
         return Withdraw(number, units, receiver, offered)
+
+    async def withdrawal_wait(self, token: str, amount: Amount | None = None) -> WithdrawalWait:
+        """Estimate how much longer than usual a withdrawal would wait, without sending it.
+
+        The result also has the token's daily limit on outflow. Without an `amount`, the estimate is
+        for the owner's withdrawals that this limit holds already.
+        """
+        number, parameters = self.known_tokens.find(token)
+        units = 0 if amount is None else amounts.units(amount, parameters)
+        path = f"/v1/accounts/0x{self.address.hex()}/withdrawal-wait"
+        return await self._nodes.get(path, WithdrawalWait, token=number, units=units)
 
     def is_sent(self, item: Withdraw | ClaimView) -> bool:
         """Return whether a withdrawal's fee is high enough for validators to pay it out."""

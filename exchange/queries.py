@@ -15,6 +15,7 @@ from outcry.exchange.money.conservation import Conservation
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.light_rollups import LightRollups
+from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.withdrawals import WithdrawalQueue
 from outcry.exchange.orders.commitments import Commitments
@@ -216,6 +217,7 @@ class Queries:
 
     def statistics(self) -> ExchangeStatistics:
         """Counts after the last block."""
+        limits = self.context.get(OutflowLimits)
         return ExchangeStatistics(
             self.height,
             len(self.accounts),
@@ -231,6 +233,7 @@ class Queries:
             None if self.leases is None else self.leases.statistics(),
             len(self.context.the(Rooms)),
             len(self.pauses.in_force),
+            0 if limits is None else limits.count,
         )
 
     @property

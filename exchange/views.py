@@ -219,6 +219,7 @@ class ExchangeStatistics:
     `deadlines` are the times at which orders end by themselves or accounts count as silent; some
     have lost their meaning. `waiting_orders` do so outside the books. `leases` are files that
     validators keep, `rooms` those of communities. `pauses` are in force after blocks have failed.
+    `held_withdrawals` exceed the daily limit of their token.
     """
 
     height: int
@@ -235,6 +236,7 @@ class ExchangeStatistics:
     leases: LeaseStatistics | None = None
     rooms: int = 0
     pauses: int = 0
+    held_withdrawals: int = 0
 
 
 def book_view(book: Book, depth: int, closed: bool, step: int = 1) -> BookView:

@@ -56,6 +56,7 @@ EXCEPTIONS = {
     *(("PledgeView", name) for name in ("add_surcharge", "take_out_surcharge")),
     *(("SaleView", name) for name in ("claim", "rewards", "surplus")),
     *(("SaleView", name) for name in ("reserve_loss", "lenders_loss")),
+    *(("OutflowLimitView", name) for name in ("day_units", "available", "small_units", "queued")),
     ("SeizedView", "price"),
     ("RoundView", "debt"),
 }

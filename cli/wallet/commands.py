@@ -177,7 +177,7 @@ def deposit(
     if chain is not None:
         swap_with_chain(options, ChainTransfer("deposit", token, amount, chain, another), evm, {})
         return
-    check_for_vault(options, "--from", {})
+    check_for_vault(options, "--from", {"--dry-run": options.dry_run, "--yes": options.yes})
     opened = open_wallet(options.wallet)
 
     async def work() -> dict[str, Any]:
@@ -297,7 +297,7 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
         print_json({"withdrawals": rows, "waiting": waiting})
         return
     if waiting:
-        typer.echo(f"{waiting} more wait for the next rollup block")
+        typer.echo(f"{waiting} more wait for a rollup block")
     if rows:
         shown = [[*list(row.values())[:-1], _WITHDRAWAL_STATES[str(row["state"])]] for row in rows]
         print_table(

@@ -38,9 +38,14 @@ class _SolverOptions:
         ),
     ] = None
     dry_run: Annotated[
-        bool, typer.Option("--dry-run", help="With another chain: only show the quote.")
+        bool,
+        typer.Option(
+            "--dry-run", help="Only show a solver's quote, or how long a withdrawal would wait."
+        ),
     ] = False
-    yes: Annotated[bool, typer.Option("--yes", help="With another chain: do not ask.")] = False
+    yes: Annotated[
+        bool, typer.Option("--yes", help="With another chain or a held withdrawal: do not ask.")
+    ] = False
 
 
 @dataclass(frozen=True)
@@ -81,8 +86,6 @@ def check_for_vault(options: TransferOptions, chain_option: str, given: Mapping[
         "--solver": options.solver is not None,
         "--price": options.price is not None,
         "--max-cost": options.max_cost is not None,
-        "--dry-run": options.dry_run,
-        "--yes": options.yes,
     }
     _refuse({**given, **shared}, f"needs another chain; add {chain_option} CHAIN, or leave it out")
 

@@ -186,6 +186,15 @@ groups:
           description: >-
             The rest of the exchange goes on. Run outcry status to see what is paused, and report
             block_failed if the node's log has it. docs/operations/recovery.md says how a pause ends.
+      - alert: OutcryWithdrawalsHeld
+        expr: outcry_exchange_held_withdrawals > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }}: withdrawals exceed a token's daily limit"
+          description: >-
+            A large owner is leaving, or somebody exploits a defect. More is released at midnight
+            UTC, so find out which before then: see docs/operations/recovery.md.
       - alert: OutcryMissesVotes
         expr: >-
           quantile by (job, validator) (0.5,
@@ -522,6 +531,15 @@ groups:
             In a small fund one owner can do that. In a large one somebody may forge proofs:
             compare the redemptions in /v1/pool/entries with the purchases, and tell the other
             operators.
+      - alert: OutcryFundLimitReached
+        expr: max by (fund) (outcry_funds_limit_percent) >= 90
+        labels:
+          severity: critical
+        annotations:
+          summary: "Redemptions have nearly used up the daily limit of fund {{ $labels.fund }}"
+          description: >-
+            If you suspect forged proofs, vote to pause the feature notes before midnight UTC: see
+            docs/operations/recovery.md.
       - alert: OutcryTreasuryEmpty
         expr: max(outcry_funds_treasury_empty) == 1
         labels:

@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterable
 from itertools import chain
 from typing import TypeAlias
 
+from outcry.exchange import counting
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
@@ -55,7 +56,8 @@ class WithdrawalsRecord(Record):
 class WithdrawalQueue(Feature):
     """The withdrawals that wait for a rollup block.
 
-    `units` are their sums by token, which are not in the `supply` of the exchange any more.
+    `units` are their sums by token, which are not in the `supply` of the exchange any more. They
+    include those that `exchange.money.outflow` holds, which no rollup block takes yet.
 
     For `urgent` of them a rollup block is made: what was asked for through the vault, or pays the
     fee of its token. See also `DustAwaitsRollups`.
@@ -72,6 +74,9 @@ class WithdrawalQueue(Feature):
         self._insisting: _Queue = {}
         self._waiting: _Queue = {}
         self._count = 0
+        self._held: Counter[tuple[Account, int]] = Counter()  # units, by account and token
+        self.hold: Callable[[Account, Withdrawal, bool], bool] | None = None
+        """Hears of each withdrawal and whether it insists, and may hold it; set by the limits."""
         self.units = [0] * len(context.supply)
         self.askers: list[bytes] = []  # who asked for those that `take` gave last, by their owners
 
@@ -127,13 +132,23 @@ class WithdrawalQueue(Feature):
         assert isinstance(request.action, Withdraw)
         self._put(self._insisting, request, request.action)
 
+    def count_held_units(self, account: Account, token: int, units: int) -> None:
+        """Count the units of a held withdrawal as its account's, or below 0 stop doing so."""
+        counting.count(self._held, (account, token), units)
+        self.units[token] += units
+
+    def release(self, account: Account, withdrawal: Withdrawal, *, is_insisting: bool) -> None:
+        """Let a held withdrawal wait for a rollup block."""
+        self.count_held_units(account, withdrawal.token, -withdrawal.units)
+        self._enter(self._insisting if is_insisting else self._waiting, account, withdrawal)
+
     def check_room(self, account: Account, count: int) -> None:
         """Raise `TooManyWithdrawals` if `count` more would exceed the owner's limit."""
         owner = account.owner
         waiting = sum(item.withdrawals for item in (owner, *owner.subaccounts.values()))
         if waiting + count > WITHDRAWALS_PER_OWNER_MAX:
             raise TooManyWithdrawals(
-                f"{waiting} withdrawals wait for the next rollup block; repeat this after it"
+                f"{waiting} withdrawals wait for a rollup block; repeat this when one is paid"
             )
 
     def take(self, spend: Spend = lambda *_: True) -> list[Withdrawal]:
@@ -180,6 +195,8 @@ class WithdrawalQueue(Feature):
         queues = chain(self._insisting.values(), self._waiting.values())
         for account, withdrawal in chain.from_iterable(queues):
             found.setdefault(account, Counter())[withdrawal.token] += withdrawal.units
+        for (account, token), units in self._held.items():
+            found.setdefault(account, Counter())[token] += units
         return found
 
     def defer_dust(self) -> None:
@@ -200,9 +217,11 @@ class WithdrawalQueue(Feature):
     def _put(self, queue: _Queue, request: ActionContext, action: Withdraw) -> None:
         account, token, units = request.account, action.token, action.units
         self.context.money.take(account, token, units)
+        withdrawal = Withdrawal(action.recipient, token, units, action.fee)
+        if self.hold is None or not self.hold(account, withdrawal, queue is self._insisting):
+            self._enter(queue, account, withdrawal)
         self.context.supply[token] -= units
         account.withdrawals += 1
-        self._enter(queue, account, Withdrawal(action.recipient, token, units, action.fee))
         fields = request.source, account.address, token, units, action.recipient
         self.context.engine.emit(Withdrawn(*fields))
 

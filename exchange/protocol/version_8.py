@@ -3,6 +3,7 @@
 from typing import Final
 
 from outcry.exchange.money.light_rollups import LightRollups
+from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.money.withdrawals import DustAwaitsRollups
 from outcry.exchange.orders.together import CheckedPartners
 from outcry.exchange.pauses import PausesByCause, Releases
@@ -15,8 +16,10 @@ from outcry.features.amm.rules.safeguards import (
     PaidDisplacement,
     SeparateLaterTokens,
 )
+from outcry.features.crosschain.rules.limits import LockLimits
 from outcry.features.crosschain.rules.locks import LocksAwaitRollups
 from outcry.features.funds.rules.fund import RedeemableShares
+from outcry.features.funds.rules.limits import FundLimits
 from outcry.features.funds.rules.queues import FirmTickets
 from outcry.features.loans.rules.deals import LastMinuteInterest, WaitAfterPauses
 from outcry.features.loans.rules.sale import FirmBids
@@ -50,6 +53,7 @@ RULES: Final = Rules(
     "locks ask for no rollup blocks; "
     "dust of a token without a payout fee causes no rollup block; "
     "deposits of later tokens outrank no others in pools; "
+    "the net outflow of each token and each fund has a daily limit; "
     "no ticket for a fund displaces another; "
     "a repayment includes interest for its minute; "
     "bids for collateral and allocations can be ended during a pause; "
@@ -76,6 +80,9 @@ RULES: Final = Rules(
         LocksAwaitRollups,
         DustAwaitsRollups,
         SeparateLaterTokens,
+        OutflowLimits,
+        LockLimits,
+        FundLimits,
         FirmTickets,
         LastMinuteInterest,
         Releases,

@@ -37,6 +37,7 @@ from tests.all_features.values import Draw, within
 from tests.exchange.staking.staking_world import VAULT
 from tests.exchange.world import DOMAIN
 
+DAY_BLOCKS = 25  # in histories about money with small limits, so that withdrawals reach theirs
 QUIET_BLOCKS = 15  # after a flood nobody sends anything, so that its lasting cost shows
 
 
@@ -98,6 +99,9 @@ class Blocks:
             return draw.one(3, 14, 30) * DAY_MS
         if self._scenario.topics[0] == "funds" and draw.chance(0.02):
             return draw.one(60_000, 60_000, 3_600_000)
+        has_days = self._scenario.topics[0] == "money" and self._scenario.has_small_limits
+        if has_days and self._exchange.height % DAY_BLOCKS == DAY_BLOCKS - 1:
+            return DAY_MS
         if draw.chance(0.005):
             return draw.one(4_000, 15_000, DAY_MS, 31 * DAY_MS, 10_000 * DAY_MS)
         return draw.one(0, 1, 300, 1_000, 1_000, 1_000, 1_000, 2_500)

@@ -10,6 +10,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from random import Random
 
 from outcry.exchange import Admitted, BlockInput, BlockResult, EntryKind, Exchange
+from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.events import ActionRejected, Deposited, Rejected
 from outcry.primitives import codec
@@ -87,6 +88,7 @@ class History:
         self._twin: Exchange | None = None
         self._twin_until = 0
         self._check = ""
+        self._held_withdrawals = 0
 
     def _make_blocks(self, scenario: Scenario, exchange: Exchange) -> Blocks:
         return Blocks(Draw(scenario, exchange))
@@ -191,6 +193,10 @@ class History:
         """Count the events, and the actions, transactions and entries that have succeeded."""
         seen, events = self.outcome.seen, result.events
         seen.update(f"event {type(event).__name__}" for event in events)
+        if limits := self._exchange.context.get(OutflowLimits):
+            seen["withdrawal held"] += limits.count > self._held_withdrawals
+            seen["withdrawal released"] += limits.count < self._held_withdrawals
+            self._held_withdrawals = limits.count
         failed = {(one.source, one.position) for one in events if type(one) is ActionRejected}
         undone = {one.source for one in events if type(one) is Rejected} | result.waiting
         for item in block.transactions:

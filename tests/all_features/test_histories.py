@@ -26,6 +26,7 @@ ROUNDS_MAX = 60
 LONG_FIRST_SEED = 1_000
 KINDS_OF_TRANSACTIONS = {*get_args(Transaction), Refused, Void}
 PROVEN = ("proven trades", "proven reverts", "provers' pay", "event ProvenConditionChanged")
+OUTFLOW = ("withdrawal held", "withdrawal released")
 WANTED = {
     *(kind.__name__ for kind in (*SINCE, *KINDS_OF_TRANSACTIONS)),
     *(f"entry {kind.name}" for kind in EntryKind),
@@ -39,6 +40,7 @@ WANTED = {
     "event TicketFilled",
     "event TicketSponsored",
     *PROVEN,
+    *OUTFLOW,
     "event Paused",
     "event Resumed",
 }
@@ -64,6 +66,7 @@ def test_everything_succeeds_in_some_history_and_no_check_fails():
     seen, topics = Counter(), {kind.__name__: row.topic for kind, row in ACTIONS.items()}
     topics |= dict.fromkeys(("event TicketFilled", "event TicketSponsored"), "funds")
     topics |= dict.fromkeys(PROVEN, "proven")
+    topics |= dict.fromkeys(OUTFLOW, "money")
     for seed in range(ROUNDS_MAX * len(TOPICS)):
         main = TOPICS[seed % len(TOPICS)]
         is_promising = any(topics.get(name, main) == main for name in WANTED - seen.keys())

@@ -40,6 +40,7 @@ WHY_IT_ENDS = {
     "features/states/rules/sequencer.py advance": "each step closes orders",
     "features/listings/rules.py owners_in": "raises if a step leaves the first order there",
     "exchange/money/inbox.py agreed": "each step consumes a reported entry",
+    "exchange/money/outflow.py wait_ms": "each day lets a tenth leave, and at least the floor",
     "exchange/money/volumes.py _forget": "each step removes a volume or a day",
     "exchange/money/withdrawals.py take": "counts up to a bound",
     "exchange/orders/together.py best_key": "each step advances an iterator over a book",

@@ -2,6 +2,7 @@
 
 table     all locks, their indexes and their Merkle tree
 solvers   bonds, records and quotes
+limits    what a solver may pay out in a day
 locks     the feature that keeps both, and carries out takes
 feature   the feature of all other actions, and of the clock
 """

@@ -10,6 +10,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.service_prices import DOLLAR
+from outcry.features.crosschain.rules.limits import LockLimits
 from outcry.features.crosschain.rules.locks import CLOSED_KEPT_MS, Locks
 from outcry.features.crosschain.types.actions import (
     LockStep,
@@ -128,7 +129,7 @@ class Crosschain(StakedFeature):
     def _check_terms(self, terms: LockTerms, solver: bytes) -> None:
         """Check that a solver can open a lock on these terms now.
 
-        Errors: `UnknownToken`, `LockTermsRefused`, `LockAboveCap`.
+        Errors: `UnknownToken`, `LockTermsRefused`, `LockAboveCap`, `LockAboveLimit`.
         """
         context, table, advice = self.context, self._locks.table, LockTermsRefused.advice
         context.check_token(terms.token)
@@ -150,6 +151,8 @@ class Crosschain(StakedFeature):
             raise LockAboveCap(
                 f"a trader can have {OPEN_LOCKS_ITEMS_MAX} open locks; run outcry crosschain resume"
             )
+        if limits := context.get(LockLimits):
+            limits.check(terms, table.leaving[solver, terms.token])
 
     def _is_proven(self, action: OpenLock) -> bool:
         """Whether each side has its own share. Errors: ValueError if the points cancel."""

@@ -21,6 +21,7 @@ from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.faults import AccountBound, ActionFault, StateCorrupt
+from outcry.features.crosschain.rules.limits import LockLimits
 from outcry.features.crosschain.rules.solvers import Solvers, SwapOutcome
 from outcry.features.crosschain.rules.table import LockTable
 from outcry.features.crosschain.types.actions import TakeLock
@@ -165,6 +166,8 @@ class Locks(StakedFeature, Custodian):
         if lock.status == "taken":
             owner, payer = map(context.accounts.known, (terms.owner, terms.payer))
             context.the(Transfers).move(owner, payer, terms.token, terms.units, source)
+            if limits := context.get(LockLimits):
+                limits.note_taken(terms)
         solvers.count(lock, outcome)
         if penalty:
             solvers.penalize(lock, penalty, source)

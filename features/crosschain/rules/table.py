@@ -23,6 +23,7 @@ class LockTable:
     pending   the ids of the locks for which an account may still have to act
     open      the number of open locks, by trader
     bound     the units of each solver's bond that its locks bind
+    leaving   the units of open withdrawals, by solver and token
     shifted   by account and token, what confirmed locks add to its rollup leaf or take from it
     expiries  the slots of ended locks, by the time at which they are forgotten
     """
@@ -35,6 +36,7 @@ class LockTable:
         self.pending: dict[bytes, Counter[bytes]] = {}
         self.open: Counter[bytes] = Counter()
         self.bound: Counter[bytes] = Counter()
+        self.leaving: Counter[tuple[bytes, int]] = Counter()
         self.shifted: dict[bytes, Counter[int]] = {}
         self.expiries = Deadlines()
         self._free = [slot for slot, lock in enumerate(slots) if lock is None]
@@ -109,6 +111,8 @@ class LockTable:
             (expiries.add if sign > 0 else expiries.remove)((lock.kept_until_ms, slot))
             return
         count(self.open, terms.trader, sign)
+        if terms.direction == "withdrawal":
+            count(self.leaving, (terms.solver, terms.token), sign * terms.units)
         if lock.decision == "confirmed":
             for account, units in (terms.owner, -terms.units), (terms.payer, terms.units):
                 count(self.shifted.setdefault(account, Counter()), terms.token, sign * units)

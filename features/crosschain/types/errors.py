@@ -9,6 +9,7 @@ ActionFault
   LockStepRefused   E036
   SolverBondShort   E037
   QuotesRefused     E038
+  LockAboveLimit    E255
 """
 
 from outcry.exchange.types.faults import ActionFault
@@ -60,3 +61,9 @@ class QuotesRefused(ActionFault, code="E038"):
     """The quotes are another solver's, or expire too late."""
 
     advice = "check the machine's clock, and publish them with outcry solver run"
+
+
+class LockAboveLimit(ActionFault, code="E255"):
+    """The solver's withdrawals to other chains would exceed the token's daily limit on outflow."""
+
+    advice = "swap less, try again after midnight UTC, or withdraw to the vault's chain"

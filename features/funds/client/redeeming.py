@@ -18,6 +18,7 @@ from outcry.features.funds.lib.drafts import Outlay, draft_redemption
 from outcry.features.funds.lib.planning import redemption_parts
 from outcry.features.funds.types.actions import RedeemShares
 from outcry.features.funds.types.assets import Pair
+from outcry.features.funds.types.errors import FundLimitReached
 from outcry.features.funds.types.responses import FundView
 from outcry.features.funds.types.terms import ROOT_AGE_MS_MIN
 from outcry.features.notes.client.faults import Overtaken
@@ -62,7 +63,7 @@ class ShareRedeemer(Shareholder):
         fee, with a random pause of up to `pause_s` seconds between parts. `fee_max` and `approve`
         work as in `buy_shares`. This call is safe to retry.
 
-        Errors: any error from `pay`; `UnknownFund`, `SharesUnfit`, `Overtaken`.
+        Errors: any error from `pay`; `UnknownFund`, `SharesUnfit`, `FundLimitReached`, `Overtaken`.
         """
         wanted = None if str(shares).strip().lower() == "all" else read_shares(shares)
         pause_ms = amounts.milliseconds(pause_s)
@@ -101,7 +102,10 @@ class ShareRedeemer(Shareholder):
         return [moved.entry for moved in done]
 
     async def _parts_of(self, fund: FundView, wanted: int | None, fees: Pair) -> list[int]:
-        """The sizes for some shares, or for all that are worth a fee. Errors: `SharesUnfit`."""
+        """The sizes for some shares, or for all that are worth a fee.
+
+        Errors: `SharesUnfit`, `FundLimitReached`.
+        """
         async with self._holdings.newest(RECENT_S) as wallet:
             notes = wallet.notes(fund.fund)
         held = sum(note.units for note in notes)
@@ -111,6 +115,8 @@ class ShareRedeemer(Shareholder):
         parts = [size for size in sizes if _fee_side(fund, size, fees) is not None]
         if not parts or (wanted and parts != sizes):
             raise SharesUnfit(f"a part of {sizes[-1]} shares would bring less than its fee")
+        if fund.redeemable is not None and sum(parts) > fund.redeemable:
+            raise FundLimitReached(f"only {fund.redeemable} shares of the fund may leave now")
         return parts
 
     async def _place_for(self, fund: int, shares: int, begun: Begun[_Redemption]) -> int:

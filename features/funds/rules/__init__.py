@@ -1,6 +1,7 @@
 """The rules of funds; docs/internals/funds.md gives the reasons.
 
 fund      one fund: its position, its idle earnings and its shares
+limits    how many shares may be redeemed in a day
 feature   all funds, and their part of rollup blocks
 trades    purchases from notes, and redemptions
 tickets   the tickets of all queues, and which of them make a batch

@@ -11,6 +11,7 @@ from contextlib import suppress
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.feature import Feature
+from outcry.exchange.money.daily_limits import Limit
 from outcry.exchange.money.transfers import Transfers
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.events import NO_SOURCE
@@ -18,9 +19,15 @@ from outcry.exchange.types.faults import ActionFault, StateCorrupt
 from outcry.features.amm.rules import Amm
 from outcry.features.amm.rules.claims import Position
 from outcry.features.amm.rules.deposits import check_addition, check_size
+from outcry.features.funds.rules.limits import FundLimits
 from outcry.features.funds.types.actions import RedeemShares
 from outcry.features.funds.types.assets import FundAssets, Pair
-from outcry.features.funds.types.errors import CostAboveBound, FundUnavailable, SharesNotStandard
+from outcry.features.funds.types.errors import (
+    CostAboveBound,
+    FundLimitReached,
+    FundUnavailable,
+    SharesNotStandard,
+)
 from outcry.features.funds.types.events import SharesTraded
 from outcry.features.funds.types.terms import REINVESTMENT_TICKS_MAX, fund_address, is_standard
 from outcry.primitives.codec import AMOUNT_MAX
@@ -75,6 +82,11 @@ class Fund:
         base, quote = idle.values()
         return FundAssets(root, *self._range, self.shares, liquidity, (base, quote))
 
+    def limit(self) -> Limit | None:
+        """Today's limit on redemptions, in shares; None if all may be redeemed."""
+        limits = self._context.get(FundLimits)
+        return None if limits is None else limits.limit(self.opening, self.assets())
+
     # ---- checks -------------------------------------------------------------------------------
 
     def check_purchase(self, shares: int, buyers: int = 1) -> Pair:
@@ -97,6 +109,11 @@ class Fund:
         check_addition(pool, *self._range, assets.bought(shares * buyers).liquidity)
         return cost
 
+    def check_limit(self, shares: int) -> None:
+        """Check that this many shares may be redeemed now. Errors: `FundLimitReached`."""
+        if (limit := self.limit()) is not None and shares > limit.largest:
+            raise FundLimitReached(f"only {limit.largest} shares of fund {self.id} may leave now")
+
     def check_offer(self, cost: Pair, offer: Pair) -> None:
         """Check that an offer covers a cost. Errors: `CostAboveBound`."""
         for token, due, most in zip(self.tokens, cost, offer, strict=True):
@@ -117,6 +134,7 @@ class Fund:
     def issue(self, shares: int, buyers: int, source: bytes) -> None:
         """Receive the cost of `shares` from each buyer. Effects: `SharesTraded`."""
         assets = self._collect(source)
+        self._note_trade(assets, shares * buyers)
         added, (base, quote) = assets.bought(shares * buyers), assets.cost(shares)
         self._receive(shares, buyers, (base * buyers, quote * buyers), source)
         self._change(added.liquidity, *added.idle, source)
@@ -124,6 +142,7 @@ class Fund:
     def redeem(self, shares: int, source: bytes) -> Pair:
         """Give up the proceeds of shares, for the caller to pay. Effects: `SharesTraded`."""
         assets = self._collect(source)
+        self._note_trade(assets, -shares)
         taken, (base, quote) = assets.redeemed(shares), assets.proceeds(shares)
         self._change(-taken.liquidity, -taken.idle[BASE], -taken.idle[QUOTE], source)
         self._receive(-shares, 1, (-base, -quote), source)
@@ -159,6 +178,10 @@ class Fund:
         if self.position is not None:
             self._amm.positions.collect(self.position, source)
         return assets
+
+    def _note_trade(self, assets: FundAssets, shares: int) -> None:
+        if limits := self._context.get(FundLimits):
+            limits.note_trade(self.opening, assets, shares)
 
     def _receive(self, shares: int, count: int, units: Pair, source: bytes) -> None:
         self.shares += shares * count

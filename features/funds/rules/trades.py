@@ -139,6 +139,7 @@ class FundTrades(FundFeature):
         notes.check_unspent(redemption.root, redemption.nullifiers)
         if shares > fund.shares:
             raise PoolShort(f"notes hold only {fund.shares} shares; {PoolShort.advice}")
+        fund.check_limit(shares)
         proceeds = fund.assets().proceeds(shares)[fund.tokens.index(token)]
         if fee > proceeds:
             raise PoolFeeWrong(

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 import trio
 
 from outcry.exchange.money.conservation import DAY_MS
+from outcry.exchange.money.daily_limits import Limit
 from outcry.features.funds.rules import FundQueues, Treasury
 from outcry.features.funds.rules.tickets import QueueId
 from outcry.features.funds.service.history import FundHistory, FundHistoryRecord
@@ -44,6 +45,7 @@ class FundStatistics:
     expired_tickets  tickets that expired in the last hour
     rare_sizes       sizes that were bought, but fewer than 10 times
     outflow_percent  part of the shares that was redeemed in the last hour
+    limit_percent    part of this fund's daily limit on redemptions that is used
     treasury_units   free and allocated units of this token in the treasury
     treasury_empty   1 if the treasury cannot pay one fee, or has no dollars
     """
@@ -54,6 +56,7 @@ class FundStatistics:
     expired_tickets: dict[int, int]
     rare_sizes: dict[int, int]
     outflow_percent: dict[int, int]
+    limit_percent: dict[int, int]
     treasury_units: dict[str, int]
     treasury_empty: bool
 
@@ -70,7 +73,15 @@ class FundStatistics:
             yield FundAlert("treasury_empty", None, 0)
 
 
-_BY_FUND: Final = "shares", "tickets", "batches", "expired_tickets", "rare_sizes", "outflow_percent"
+_BY_FUND: Final = (
+    "shares",
+    "tickets",
+    "batches",
+    "expired_tickets",
+    "rare_sizes",
+    "outflow_percent",
+    "limit_percent",
+)
 FUNDS_SHOWN: Final = Shown(labels=dict.fromkeys(_BY_FUND, "fund") | {"treasury_units": "token"})
 
 
@@ -152,6 +163,7 @@ class FundMonitor(Service):
                 fund: 100 * redeemed[fund] // max(1, left + redeemed[fund])
                 for fund, left in shares.items()
             },
+            limit_percent={fund.id: _used_percent(fund.limit()) for fund in all_funds(context)},
             treasury_units={context.tokens[token].symbol: treasury[token] for token in treasury},
             treasury_empty=bool(shares) and any(starmap(self._is_short, treasury.items())),
         )
@@ -179,6 +191,10 @@ class FundMonitor(Service):
             name: getattr(found, name) or {"": 0} for name in FUNDS_SHOWN.labels
         }
         yield from from_statistics("outcry_funds", replace(found, **filled), FUNDS_SHOWN)
+
+
+def _used_percent(limit: Limit | None) -> int:
+    return 0 if limit is None else max(0, 100 - 100 * limit.room // max(1, limit.units))
 
 
 SERVICES = [FundMonitor]

@@ -24,7 +24,7 @@ def all_funds(context: ExchangeContext) -> list[Fund]:
 
 def fund_view(context: ExchangeContext, fund: Fund) -> responses.FundView:
     """A fund with its earnings up to the newest block."""
-    opening, assets = fund.opening, fund.assets()
+    opening, assets, limit = fund.opening, fund.assets(), fund.limit()
     pool = context.the(Amm).pools.get(opening.market)
     base, quote = assets.proceeds(assets.shares) if assets.shares else (0, 0)
     idle_base, idle_quote = assets.idle
@@ -50,6 +50,7 @@ def fund_view(context: ExchangeContext, fund: Fund) -> responses.FundView:
         quote_size_units=context.size_units(opening.quote),
         factory=hexed(opening.factory),
         address=hexed(fund.account.address),
+        redeemable=None if limit is None else min(limit.largest, assets.shares),
     )
 
 

@@ -1,6 +1,7 @@
 """The errors with which funds, their queues and the treasury refuse actions.
 
 ActionFault
+  FundLimitReached    E254
   UnknownFund         E965
   FundRefused         E966
   FundUnavailable     E967
@@ -14,6 +15,12 @@ ActionFault
 """
 
 from outcry.exchange.types.faults import ActionFault
+
+
+class FundLimitReached(ActionFault, code="E254"):
+    """The redemption would exceed the fund's daily limit."""
+
+    advice = "redeem fewer shares now, and the rest after midnight UTC"
 
 
 class UnknownFund(ActionFault, code="E965"):

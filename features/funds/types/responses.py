@@ -15,7 +15,8 @@ class FundView(msgspec.Struct, frozen=True):
     They own `liquidity` and `idle` earnings (base, quote), both in 2^-32 units. That is `base` and
     `quote` whole units, of whose value `idle_ppm` is idle. The pool is at `root` and `tick`, and
     its mean price at `mean_tick`. The `factory` deploys the exit contract at `address`. A
-    purchase needs 1,000 multiples of `base_size_units` and `quote_size_units` together.
+    purchase needs 1,000 multiples of `base_size_units` and `quote_size_units` together. The daily
+    limit allows a redemption of `redeemable` shares now, or of all if that is null.
     """
 
     fund: Number
@@ -37,6 +38,7 @@ class FundView(msgspec.Struct, frozen=True):
     quote_size_units: Number
     factory: Hex20
     address: Hex20
+    redeemable: Number | None = None
 
     def assets(self) -> FundAssets:
         """The assets from which the exchange computes costs and proceeds."""

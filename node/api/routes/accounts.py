@@ -24,7 +24,7 @@ from outcry.answers.orders import (
 )
 from outcry.answers.parameters import AccountQuery, GivenHex20, GivenNumber, GivenSymbol, Limit
 from outcry.answers.queries import Nothing
-from outcry.answers.settlement import Claims
+from outcry.answers.settlement import Claims, WithdrawalWait
 from outcry.exchange import Exchange
 from outcry.exchange import OrderView as OpenOrder
 from outcry.exchange.types.actions import Side
@@ -41,6 +41,7 @@ from outcry.node.api.routes.account_state import (
 from outcry.node.api.routes.allowances import read_allowance
 from outcry.node.api.routes.markets import market_id, quote_units, side_text
 from outcry.node.api.routes.offers import offers, private_trade
+from outcry.node.api.routes.withdrawal_waits import WithdrawalQuery, read_withdrawal_wait
 from outcry.node.api.texts import hexed, unhexed
 from outcry.node.settlement.claims import WITHDRAWALS_ITEMS_MAX, Page
 from outcry.storage import OrderRow, TradeRow
@@ -264,6 +265,14 @@ ACCOUNT_ROUTES = [
         read_allowance,
         AllowanceView,
         AccountQuery,
+    ),
+    Route(
+        "GET",
+        _ACCOUNT + "/withdrawal-wait",
+        "How long a withdrawal would wait, and its token's daily limit",
+        read_withdrawal_wait,
+        WithdrawalWait,
+        WithdrawalQuery,
     ),
     Route(
         "GET",

@@ -6,6 +6,8 @@ On a copy of the exchange, it tries a withdrawal by an envelope and one through 
 from dataclasses import replace
 
 from outcry.exchange import BlockInput, BlockResult, EntryKind, EpochInput, Observation
+from outcry.exchange.money.conservation import DAY_MS
+from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.recovery import possible_pauses
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.block import ENTRIES_PER_OBSERVATION_ITEMS_MAX
@@ -78,7 +80,10 @@ class ExitTrial:
         return self._block()
 
     def _block(self) -> BlockInput:
-        """A block in which no time passes, and all validators see the whole inbox."""
+        """A block in which all validators see the whole inbox.
+
+        Time passes only while the daily limit holds a withdrawal of the owner.
+        """
         exchange, inbox, entries = self._exchange, self._exchange.inbox, self._inbox.entries
         fresh = entries[inbox.next_index :][:ENTRIES_PER_OBSERVATION_ITEMS_MAX]
         chain = len(entries), entries[-1].accumulator, fresh, exchange.rollups.number
@@ -86,5 +91,7 @@ class ExitTrial:
         reports = tuple((place, seen) for place, power in enumerate(inbox.powers) if power)
         members = list(inbox.holders), list(inbox.powers)
         epoch = EpochInput(exchange.staking.epoch + 1, [], [], [], *members, bytes(32))
-        moment = exchange.height + 1, exchange.time_ms
+        limits = exchange.context.get(OutflowLimits)
+        is_held = limits is not None and limits.wait_ms(self._account, self._token, 0) > 0
+        moment = exchange.height + 1, exchange.time_ms + (DAY_MS if is_held else 0)
         return BlockInput(*moment, (), reports, epoch, exchange.version, proofs=Verdicts())

@@ -93,6 +93,7 @@ def examples(api):
         "/v1/accounts/{address}/parent-orders": f"/v1/accounts/{alice}/parent-orders",
         "/v1/accounts/{address}/trades": f"/v1/accounts/{bob}/trades?market={MARKET}",
         "/v1/accounts/{address}/withdrawals": f"/v1/accounts/{bob}/withdrawals",
+        "/v1/accounts/{address}/withdrawal-wait": f"/v1/accounts/{bob}/withdrawal-wait?token=0",
         "/v1/accounts/{address}/proof": f"/v1/accounts/{alice}/proof",
         "/v1/accounts/{address}/signed-proof": f"/v1/accounts/{alice}/signed-proof",
         "/v1/owners/{address}/accounts": f"/v1/owners/{alice}/accounts",

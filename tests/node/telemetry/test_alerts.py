@@ -65,6 +65,10 @@ CASES: dict[str, tuple[Values, Values]] = {
         {"ledger_protocol_known_faults": "2+0"},
         {"ledger_protocol_known_faults": "0+0"},
     ),
+    "OutcryWithdrawalsHeld": (
+        {"exchange_held_withdrawals": "1+0"},
+        {"exchange_held_withdrawals": "0+0"},
+    ),
     "OutcryPaused": ({"exchange_pauses": "1+0"}, {"exchange_pauses": "0+0"}),
     "OutcryMissesVotes": (
         {"validator_missed_votes_total": "0+5", "consensus_rounds_certified_total": "0+20"},
@@ -123,6 +127,7 @@ CASES: dict[str, tuple[Values, Values]] = {
     "OutcryProvenDutiesFail": ({"proven_troubles": "1+0"}, {"proven_troubles": "0+0"}),
     "OutcryTicketsExpire": ({"funds_expired_tickets": "1+0"}, {"funds_expired_tickets": "0+0"}),
     "OutcryFundSizeRare": ({"funds_rare_sizes": "1+0"}, {"funds_rare_sizes": "0+0"}),
+    "OutcryFundLimitReached": ({"funds_limit_percent": "90+0"}, {"funds_limit_percent": "89+0"}),
     "OutcryFundDrains": ({"funds_outflow_percent": "10+0"}, {"funds_outflow_percent": "9+0"}),
     "OutcryTreasuryEmpty": ({"funds_treasury_empty": "1+0"}, {"funds_treasury_empty": "0+0"}),
     "OutcryPositionsLate": ({"watch_late": "1+0"}, {"watch_late": "0+0"}),

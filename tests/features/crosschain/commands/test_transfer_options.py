@@ -8,7 +8,7 @@ from tests.still_node import still_node
 @pytest.mark.parametrize(
     ("line", "option"),
     [
-        ("withdraw USD 1 --dry-run", "--dry-run"),
+        ("wallet deposit USD 1 --dry-run", "--dry-run"),
         ("withdraw USD 1 --asset USDC", "--asset"),
         ("withdraw USD 1 --to-chain base --fee 0", "--fee"),
         ("withdraw USD 1 --to-chain base --no-wait", "--no-wait"),

@@ -74,6 +74,8 @@ FIGURES = [
         "OutcryUnsafeProtocol",
         "the version in force has a [known theft](upgrading.md#unsafe-versions)",
     ),
+    row("OutcryWithdrawalsHeld", "withdrawals exceed a token's daily limit"),
+    row("OutcryFundLimitReached", "90% of a fund's daily limit on redemptions is used"),
     row("OutcryPaused", "a part of the exchange is paused after a block has failed"),
     row("OutcryMissesVotes", "a validator misses more than {:.0%} of the certified rounds"),
     row("OutcryPassedOver", "a leader is passed over"),

@@ -6,6 +6,8 @@ from outcry.client._withdrawing import WITHDRAWAL_LIFETIME_MS
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.client.evm.rpc import ATTEMPT_S_MAX, CALL_S_MAX
 from outcry.client.pending import KEPT_MS
+from outcry.exchange.money.daily_limits import FLOOR_SIZES, RESERVE_PARTS, SMALL_PARTS
+from outcry.exchange.money.outflow import TOKEN_DAY_PARTS
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.withdrawals import (
     DUST_TOKEN_PARTS,
@@ -23,6 +25,10 @@ assert SILENCE_S == DEADLINE_S == 86_400
 _INSISTING = [f"`{name}`" for name, one in sorted(all_commands().items()) if one.through_vault]
 
 FIGURES = [
+    f"only {100 // TOKEN_DAY_PARTS}% of each token",
+    f"at least about ${FLOOR_SIZES // 100:,}",
+    f"1/{SMALL_PARTS:,} of the limit",
+    f"exceeded the limit by {100 // RESERVE_PARTS}%",
     f"{DUST_VOID_BONDS} times its `void_bond`",
     f"has neither, than 1/{DUST_TOKEN_PARTS:,}",
     "If they leave that out for a day",

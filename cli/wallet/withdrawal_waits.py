@@ -1,0 +1,57 @@
+"""What `outcry withdraw` says about the wait of a withdrawal before it sends one."""
+
+import sys
+from collections.abc import Iterator
+from typing import TYPE_CHECKING
+
+from outcry.cli.output import confirm, instant, warn
+
+if TYPE_CHECKING:
+    from outcry.answers.settlement import WithdrawalWait
+    from outcry.client import Trader
+    from outcry.exchange.types.genesis import Token
+
+
+async def announce_wait(trader: "Trader", token: str, amount: str, *, yes: bool) -> int:
+    """Warn if a withdrawal would wait longer than usual, and return that delay in milliseconds.
+
+    At a terminal it asks before the daily limit holds one. Errors: Abort.
+    """
+    from outcry.client.faults import ClientFault
+
+    try:
+        wait = await trader.withdrawal_wait(token, amount)
+    except ClientFault:  # an older or unwilling node must not prevent a withdrawal
+        return 0
+    warn(list(_delays(wait, trader.known_tokens.find(token)[1])))
+    if wait.limit_wait_ms and not yes and sys.stdin.isatty():
+        confirm("A withdrawal cannot be cancelled. Send it?")
+    return wait.wait_ms
+
+
+def preview_lines(wait: "WithdrawalWait", token: "Token") -> Iterator[str]:
+    """The token's limit, and when a withdrawal would be paid."""
+    from outcry.client import text
+
+    if (limit := wait.limit) is None:
+        yield f"all {token.symbol} may leave the exchange today"
+    else:
+        yield (
+            f"daily limit on outflow: {text(limit.day_units, token)} {token.symbol}, of which "
+            f"{text(limit.available, token)} are left; {text(limit.queued, token)} wait for room"
+        )
+    yield from _delays(wait, token)
+    if not wait.wait_ms:
+        yield "this withdrawal would be paid after the next rollup block"
+
+
+def _delays(wait: "WithdrawalWait", token: "Token") -> Iterator[str]:
+    """One line for each reason to wait."""
+    from outcry.client import text
+
+    if wait.limit_wait_ms and wait.limit is not None:
+        yield (
+            f"only {text(wait.limit.available, token)} {token.symbol} are left of today's limit on "
+            f"outflow, so this withdrawal is held until about "
+            f"{instant(wait.time_ms + wait.limit_wait_ms)}"
+        )
