@@ -15,7 +15,11 @@ class ProvenOwner(StateOwner):
     """A `StateOwner` whose caller keeps the record of what is under way."""
 
     def prepare_exit(self, nodes: Sequence[str]) -> None:
-        """Keep what an exit needs, with the key of any node. Errors: as `StateFolder`'s."""
+        """Keep what an exit needs, with the key of any node.
+
+        Errors: `CeremonyUnverified`, and those of `StateFolder`.
+        """
+        self._check_ceremony()
         *links, last = (OperatorLink(self.state, url, "/v1/proven") for url in nodes)
         for link in links:
             with suppress(ExitKeyMissing):

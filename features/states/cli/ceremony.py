@@ -152,6 +152,8 @@ def verify(
 
     Anybody who had the file could have dropped contributions from its end. So name your own
     account, and others that you trust, with --contributor.
+
+    Before your first deposit into a proven state, run this with --contract.
     """
     from outcry.client import parse_address
     from outcry.features.states.lib import ceremony as states
@@ -217,6 +219,7 @@ def _compare_states(
 ) -> dict[str, str]:
     """Check that a folder, deployed contracts or both have the keys of a ceremony."""
     from outcry.features.states.lib import ceremony as states
+    from outcry.features.states.lib.verified_keys import record_verified
     from outcry.privacy.ceremony import files
     from outcry.privacy.ceremony.faults import NotItsVerifier
 
@@ -230,6 +233,13 @@ def _compare_states(
         if deployed != made:
             raise NotItsVerifier(f"the keys of {contracts} are not the result of this ceremony")
         facts["contract"] = contracts
+        try:
+            facts["record"] = str(record_verified(made))
+        except OSError as error:
+            say(
+                f"warning: deposits need a record of this, which cannot be written ({error}); "
+                "set XDG_CACHE_HOME to a writable folder, and repeat this"
+            )
     return facts
 
 

@@ -9,6 +9,7 @@ from outcry.client.amounts import Amount
 from outcry.client.store import RecordStore
 from outcry.client.wallet import parse_address
 from outcry.features.states.holder.faults import (
+    CeremonyUnverified,
     StateAccountMissing,
     StateKeyForeign,
     StateRequestInvalid,
@@ -18,6 +19,7 @@ from outcry.features.states.holder.follower import WalletFollower
 from outcry.features.states.holder.link import OperatorLink
 from outcry.features.states.holder.signing import derived_key, own_key
 from outcry.features.states.holder.tokens import StateTokens
+from outcry.features.states.lib.verified_keys import is_verified
 from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.connection import StateCall
 from outcry.features.states.settlement.deployment import Progress
@@ -171,7 +173,8 @@ class StateOwner:
     def deposit(self, token: str, amount: Amount, exit_key: Path | None = None) -> int:
         """Deposit, and open the account if there is none. After a kill, a repetition pays once.
 
-        Errors: `StateCallUnfunded`, and those of `StateFolder.prepare_exit`; nothing is sent then.
+        Errors: `StateCallUnfunded`, `CeremonyUnverified`, and those of `StateFolder.prepare_exit`;
+            nothing is sent then.
         """
         self._read_accounts()
         if not self.has_account or self.folder.opening(len(self._own_accounts()) - 1).exists():
@@ -288,9 +291,26 @@ class StateOwner:
                 f"this takes {text(number, units)}, and "
                 f"{checksum_address(self.wallet.address)} has {text(number, held)}"
             )
+        self._check_ceremony()
         self.folder.prepare_exit(self.state, self.operator, exit_key)
         self.folder.note_deposit(number)
         return number, units
+
+    def _check_ceremony(self) -> None:
+        """Refuse a first deposit under keys that only claim a ceremony.
+
+        `StatesChain` decides about development keys. Errors: `CeremonyUnverified`.
+        """
+        plan, contract = self.state.chain.plan, checksum_address(self.state.chain.states.address)
+        if plan.has_development_keys or is_verified(plan.keys):
+            return
+        self._read_accounts()
+        if not self._own_accounts():
+            raise CeremonyUnverified(
+                f"the state's keys name the ceremony 0x{plan.keys.ceremony.hex()}, which you have "
+                "not verified; get its file, and run: outcry ceremony verify FILE "
+                f"--contract {contract} --contributor ADDRESS"
+            )
 
     def _own_accounts(self) -> list[int]:
         """The accounts that the wallet has opened, which the fee account is not."""

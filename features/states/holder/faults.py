@@ -15,6 +15,12 @@ class ExitKeyMissing(LocalFault, code="E868"):
     advice = "give the ceremony's file with --exit-key, or an operator that has it with --operator"
 
 
+class CeremonyUnverified(LocalFault, code="E752"):
+    """You have not verified that the proven state's keys come from the ceremony that they name."""
+
+    advice = "get the ceremony's file, and check it with outcry ceremony verify --contract"
+
+
 class StateAccountMissing(RemoteFault, code="E869"):
     """The chain shows no such account in the proven state, or several."""
 

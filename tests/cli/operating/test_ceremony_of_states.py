@@ -7,9 +7,11 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.client import Wallet
+from outcry.features.states.holder.faults import CeremonyUnverified
 from outcry.features.states.lib import ceremony as states
 from outcry.features.states.lib.keys import keep_key, load_key, statement_of
 from outcry.features.states.lib.statements import ExitClaim
+from outcry.features.states.lib.verified_keys import is_verified
 from outcry.features.states.settlement.connection import EvmConnection, StateCall
 from outcry.features.states.settlement.deployment import creation_code
 from outcry.features.states.types.keys import StateKeys
@@ -40,7 +42,8 @@ def tiny_statement(size):
 
 
 @pytest.fixture
-def tiny(monkeypatch):
+def tiny(monkeypatch, tmp_path):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setattr(states, "statement_of", tiny_statement)
 
 
@@ -141,11 +144,35 @@ def test_a_contributor_finds_its_contribution_in_deployed_keys(ceremony, outcry,
 
 
 @pytest.mark.usefixtures("tiny")
+def test_a_first_deposit_needs_the_verified_ceremony(ceremony, outcry, tmp_path):
+    keys = finished(ceremony, "11")
+    with (
+        local_chain(tmp_path / "chain") as url,
+        deployed_world(url, tmp_path / "sent", keys) as world,
+    ):
+        Wallet.from_hex(dev_key(0).hex()).save("trader", "secret", light=True)
+        place = "--contract", checksum_address(world.deployment.address()), "--evm", world.url
+        options = f"--state {world.state.number} --wallet trader --exit-key {FOLDER}/exit.key"
+        deposit = "state", "deposit", "USD", "1", *place, *options.split()
+        ceremony("verify", *place, "--contributor", checksum_address(EVE.address), code=1)
+        refused = outcry(*deposit)
+        assert CeremonyUnverified.code in refused.err
+        assert keys.ceremony.hex() in refused.err
+        assert world.state.held(USD) == 0
+        record = Path(ceremony("verify", *place, "--json")["record"])
+        assert not is_verified(replace(keys, large=keys.exit))
+        assert (done := outcry(*deposit)).code == 0, done.err
+        record.unlink()
+        assert outcry(*deposit).code == 0
+
+
+@pytest.mark.usefixtures("tiny")
 def test_deployed_keys_that_only_name_the_ceremony_are_refused(ceremony, monkeypatch):
     keys = finished(ceremony, "11")
     forged = replace(keys, large=replace(keys.large, verifying=keys.exit.verifying))
     monkeypatch.setattr("outcry.features.states.cli.ceremony._deployed_keys", lambda *_: forged)
     assert "E822" in ceremony("verify", "--contract", "0x" + "11" * 20, code=1).err
+    assert not is_verified(forged)
 
 
 @pytest.mark.full
