@@ -28,6 +28,7 @@ from outcry.features.perpetuals.rules.safeguards import OpenInterestLimits
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
 from outcry.features.proven.rules.allowances import ProvenAllowances
+from outcry.features.proven.rules.head import ProvenHead
 from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.pause_votes import PauseVotes
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
@@ -46,6 +47,7 @@ RULES: Final = Rules(
     "an arbiter's bond is older than its cases and unbonds slowly, each review is paid for, "
     "and no purchase is released before it is shipped; "
     "funds reinvest near the index, and sell no shares while redemptions are paused; "
+    "proved blocks leave the backlog of proven markets, and provers are paid by turns; "
     "lenders wait after a pause of loans; "
     "no bid for seized collateral displaces another; "
     "initial margin and a cap on open interest follow the insurance fund; "
@@ -65,6 +67,7 @@ RULES: Final = Rules(
         Allowances,
         CarryOver,
         ProvenAllowances,
+        ProvenHead,
         GuardedQuotes,
         PausesByCause,
         PauseVotes,

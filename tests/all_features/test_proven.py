@@ -62,7 +62,7 @@ def cancels_signed_orders(follow, proven, ledger, powers):
 
 
 def pays_for_commits_only(count, rewards, block):
-    with patch.object(block, "senders", block.senders[:1]):
+    with patch.object(block, "senders", (block.senders[0], bytes(20))):
         count(rewards, block)
 
 

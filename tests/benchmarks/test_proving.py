@@ -27,3 +27,14 @@ def test_every_row_of_starts_has_a_figure():
 
     rows = measure(Sizes(slots=5_000, accounts=4, recent=10, starts=1))
     assert [row.ours > 0 for row in rows] == [True] * 7
+
+
+@pytest.mark.long
+def test_finality_holds_up_trades_only_under_version_7(monkeypatch):
+    from benchmarks.states import finality
+
+    monkeypatch.setattr(finality, "PROVED_SLOTS_MAX", 2_000)
+    sizes = finality.Sizes(offers=(1,), epochs=3, accounts=20, block_slots=20, backlog_slots=200)
+    rate, backlog, *_ = finality.measure(sizes)
+    assert rate.ours == 1 > 4 * rate.peer_value
+    assert backlog.ours > 2_000

@@ -44,11 +44,13 @@ def status(options: QueryOptions) -> None:
         return
     fees = (" ".join(money(state, one.token, one.fee_units)) for one in state.tokens)
     oldest = "".join(f", the oldest of {instant(one.time_ms)}" for one in state.pending[:1])
+    unproved = state.pending_slots - state.proved_slots
+    proved = f"; {state.proved_slots} proved ones await finality" if state.proved_slots else ""
     lines = {
         "markets": f"WAIT, because {state.waiting}" if state.waiting else "take orders",
         "contract": f"{state.contract}, state {state.state}, on chain {state.chain_id}",
         "blocks": f"{state.final_blocks} final, {state.pending_blocks} not yet{oldest}",
-        "backlog": f"{state.pending_slots} of {state.backlog_slots} slots",
+        "backlog": f"{unproved} of {state.backlog_slots} slots{proved}",
         "payments": f"cost {' or '.join(fees)}",
     }
     for name, line in lines.items():

@@ -6,6 +6,7 @@ tally    what validators have reported, until a quorum agrees
 rewards  the provers' pay
 motions  the checks of a resolution's terms
 feature  who may ask for what, and when
+head     what counts before the chain has confirmed it
 """
 
 from outcry.features.proven.rules.feature import Proven as Proven

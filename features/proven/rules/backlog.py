@@ -1,7 +1,8 @@
 """The blocks of the proven ledger that are not final."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Self
 
 from outcry.exchange.due import NEVER
@@ -58,20 +59,35 @@ class BacklogRecord(Record):
 
 @dataclass(eq=False)
 class PendingBlock:
-    """A block with the `senders` of its commit and its proof, as far as they are agreed."""
+    """A block with the `senders` of its commit and its proof, as far as they are agreed.
+
+    It gets its `records` when it is cut, so that a snapshot need not pack the whole backlog.
+    """
 
     serial: int
     draft: BlockDraft
     state: ProvenBlockState = "matched"
     senders: tuple[bytes, ...] = ()
+    records: list[SlotRecord] | None = None
+
+    @cached_property
+    def slots_by_account(self) -> dict[int, list[Slot]]:
+        """The slots of a block that is cut."""
+        found: dict[int, list[Slot]] = {}
+        for one in self.draft.slots:
+            found.setdefault(one.slot.account, []).append(one.slot)
+        return found
 
 
 class Backlog:
-    """The blocks after the `final` ones: those that are `cut`, and the `open` one, maybe empty."""
+    """The blocks after the `final` ones: those that are `cut`, and the `open` one, maybe empty.
+
+    Those up to `proved_serial` are proved at the chain's head, and have `proved_slots` in all.
+    """
 
     def __init__(self, netting: Netting, emit: Callable[[Event], None]) -> None:
         self._netting, self._emit = netting, emit
-        self.final = self._cut_slots = 0
+        self.final = self._cut_slots = self.proved_serial = self.proved_slots = 0
         self.cut: list[PendingBlock] = []
         self.open = PendingBlock(1, netting.draft)
 
@@ -84,6 +100,18 @@ class Backlog:
     def slots(self) -> int:
         """How many slots are not final."""
         return self._cut_slots + len(self.open.draft.slots)
+
+    @property
+    def unproved_slots(self) -> int:
+        """How many slots a revert can undo without a reorganisation."""
+        return self.slots - self.proved_slots
+
+    def slots_of(self, accounts: Collection[int]) -> Iterator[Slot]:
+        """The slots of some accounts, without a pass over those of all others."""
+        for block in self.cut:
+            for account in accounts:
+                yield from block.slots_by_account.get(account, ())
+        yield from (one.slot for one in self.open.draft.slots if one.slot.account in accounts)
 
     def age_s(self, now_s: int) -> int:
         """How long the oldest slot has waited."""
@@ -107,6 +135,7 @@ class Backlog:
             self._netting.cut()
         for draft in self._netting.drain():
             if draft is not self.open.draft:
+                self.open.records = _records_of(self.open)
                 self.cut.append(self.open)
                 self._cut_slots += len(self.open.draft.slots)
                 self.change(self.open, "matched")
@@ -118,6 +147,11 @@ class Backlog:
         fields = block.serial, block.draft.number, state, len(block.draft.slots)
         self._emit(ProvenBlockChanged(NO_SOURCE, NOBODY, *fields))
 
+    def mark_proved(self, serial: int) -> None:
+        """Count the blocks up to this serial as proved at the head, and no later one."""
+        self.proved_serial = serial
+        self.proved_slots = _slots_in([block for block in self.cut if block.serial <= serial])
+
     def finalize(self) -> list[PendingBlock]:
         """Remove the blocks that are proved with all before them."""
         final = []
@@ -126,6 +160,7 @@ class Backlog:
             self.change(final[-1], "final")
             self.final += 1
         self._cut_slots -= _slots_in(final)
+        self.mark_proved(self.proved_serial)
         return final
 
     def drop(self, first: PendingBlock) -> list[PendingBlock]:
@@ -133,6 +168,7 @@ class Backlog:
         place = first.draft.number - self.final - 1
         void, self.cut = self.blocks[place:], self.cut[:place]
         self._cut_slots = _slots_in(self.cut)
+        self.mark_proved(self.proved_serial)
         for block in void:
             self.change(block, "void")
         self.open = PendingBlock(void[-1].serial + 1, BlockDraft(first.draft.number))
@@ -145,7 +181,7 @@ class Backlog:
             PendingBlockRecord(
                 block.serial,
                 block.draft.time_s,
-                [SlotRecord.of(one) for one in block.draft.slots],
+                block.records or _records_of(block),
                 block.state,
                 list(block.senders),
             )
@@ -158,11 +194,17 @@ class Backlog:
         self.final = record.final
         for number, block in enumerate(record.blocks, record.final + 1):
             draft = BlockDraft(number, block.time_s, [one.authorized() for one in block.slots])
-            self.cut.append(PendingBlock(block.serial, draft, block.state, tuple(block.senders)))
+            fields = block.state, tuple(block.senders), block.slots
+            self.cut.append(PendingBlock(block.serial, draft, *fields))
         self.open = self.cut.pop()
+        self.open.records = None
         self._cut_slots = _slots_in(self.cut)
         self._netting.restore(self.open.draft, record.netted)
 
 
 def _slots_in(blocks: list[PendingBlock]) -> int:
     return sum(len(block.draft.slots) for block in blocks)
+
+
+def _records_of(block: PendingBlock) -> list[SlotRecord]:
+    return [SlotRecord.of(one) for one in block.draft.slots]

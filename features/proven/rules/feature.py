@@ -38,6 +38,7 @@ from outcry.features.proven.types.errors import (
 )
 from outcry.features.proven.types.reports import (
     ENTRIES_AHEAD_MAX,
+    HEAD_REPORTS,
     ProvenBlockReport,
     ProvenConditionReport,
     ProvenEntry,
@@ -119,6 +120,8 @@ class Proven(StakedFeature):
 
     def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Note a validator's report, unless it is out of date or too far ahead."""
+        if isinstance(report, HEAD_REPORTS):  # no news in version 7, whose nodes cannot decode them
+            return
         ledger, holders = self.ledger, self.context.the(Inbox).holders
         if ledger is None or validator >= len(holders) or not (operator := holders[validator]):
             return
@@ -134,6 +137,10 @@ class Proven(StakedFeature):
                         self.blocks.add(block.serial, operator, report)
             case ProvenConditionReport(location=ledger.terms.location):
                 self.conditions.add(CONDITION, operator, report.condition)
+
+    def note_news(self) -> None:
+        """Have this block look at the waiting reports, because the backlog may have room."""
+        self._has_news = True
 
     def begin_block(self) -> None:
         """Move the ledger's time on, and carry out what a quorum has reported."""
@@ -273,6 +280,7 @@ class Proven(StakedFeature):
         if old is not None and old.terms.location == motion.terms.location:
             old.clear_books("new terms", source)
             new.restore(old.record())
+            new.backlog.mark_proved(old.backlog.proved_serial)
         else:
             self.entries, self.conditions = PendingReports(), PendingReports()
         new.advance(self.context.time_ms)

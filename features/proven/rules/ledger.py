@@ -22,7 +22,12 @@ from outcry.features.proven.types.events import (
     ProvenVoided,
 )
 from outcry.features.proven.types.reports import ProvenEntry
-from outcry.features.proven.types.terms import WAITING_S_MAX, ProvenCondition, ProvenTerms
+from outcry.features.proven.types.terms import (
+    PROVED_SLOTS_MAX,
+    WAITING_S_MAX,
+    ProvenCondition,
+    ProvenTerms,
+)
 from outcry.features.states.rules.accounts import TakenOrder
 from outcry.features.states.rules.netting import Netting
 from outcry.features.states.rules.sequencer import Sequencer, StateTrade
@@ -82,8 +87,11 @@ class ProvenLedger:
 
     @property
     def is_full(self) -> bool:
-        """Whether the backlog has more slots than the terms allow."""
-        return self.backlog.slots > self.terms.backlog_slots
+        """Whether the backlog has too many unproved slots, or too many that await confirmation."""
+        return (
+            self.backlog.unproved_slots > self.terms.backlog_slots
+            or self.backlog.proved_slots > PROVED_SLOTS_MAX
+        )
 
     def waiting(self, now_s: int) -> str:
         """Why it takes no orders; or empty."""
@@ -91,8 +99,10 @@ class ProvenLedger:
             return "the state is closed"
         if self.condition == "foreign_block":
             return "the chain has a block that the exchange has not made"
+        if self.backlog.proved_slots > PROVED_SLOTS_MAX:
+            return f"{self.backlog.proved_slots} proved slots wait for the chain's finality"
         if self.is_full:
-            return f"{self.backlog.slots} slots wait for proofs"
+            return f"{self.backlog.unproved_slots} slots wait for proofs"
         if (age_s := self.backlog.age_s(now_s)) > WAITING_S_MAX:
             return f"a block has waited {age_s // 60} minutes to become final"
         return ""

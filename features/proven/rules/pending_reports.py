@@ -38,6 +38,10 @@ class PendingReports(Generic[T]):
         """Drop all reports on a subject."""
         self._votes.pop(subject, None)
 
+    def retain(self, subjects: Collection[int]) -> None:
+        """Drop the reports on all other subjects."""
+        self._votes = {at: votes for at, votes in self._votes.items() if at in subjects}
+
     def among(self, operators: Collection[bytes]) -> "PendingReports[T]":
         """The reports of these operators."""
         return PendingReports(vote for vote in self.votes() if vote[1] in operators)

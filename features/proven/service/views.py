@@ -60,6 +60,7 @@ def status_view(exchange: Exchange, time_ms: int) -> responses.ProvenStatus:
         final_blocks=ledger.backlog.final,
         pending_blocks=len(pending),
         pending_slots=ledger.backlog.slots,
+        proved_slots=ledger.backlog.proved_slots,
         pending=[_block_view(one) for one in pending[:SHOWN_BLOCKS_MAX]],
     )
     return responses.ProvenStatus(exchange.height, time_ms, operated)
@@ -88,13 +89,12 @@ def book_view(exchange: Exchange, symbol: str, depth: int) -> responses.ProvenBo
 def account_views(
     ledger: ProvenLedger, accounts: Sequence[int]
 ) -> list[responses.ProvenAccountView]:
-    """Accounts that the ledger has. Their final balances take one pass over the backlog."""
+    """Accounts that the ledger has."""
     final = {account: ledger.balances(account) for account in accounts}
-    for slot in (one.slot for block in ledger.backlog.blocks for one in block.draft.slots):
-        if slot.account in final:
-            final[slot.account][slot.sells] += slot.sold
-            if slot.target == Target.OWN:
-                final[slot.account][slot.buys] -= slot.got
+    for slot in ledger.backlog.slots_of(final):
+        final[slot.account][slot.sells] += slot.sold
+        if slot.target == Target.OWN:
+            final[slot.account][slot.buys] -= slot.got
     return [_account_view(ledger, account, final[account]) for account in accounts]
 
 

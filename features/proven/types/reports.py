@@ -1,6 +1,7 @@
-"""What validators report of their proven state, from confirmed blocks of the chain.
+"""What validators report of their proven state.
 
-A fact counts once validators with more than two thirds of the power report the same.
+A fact counts once validators with more than two thirds of the power report the same. All but
+the `HEAD_REPORTS` are from confirmed blocks of the chain.
 """
 
 from typing import Annotated, Final, Literal, Self
@@ -15,6 +16,8 @@ from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 
 REPORTED_ENTRIES_MAX: Final = 10  # more do not fit into one report
 ENTRIES_AHEAD_MAX: Final = 200  # of the next to be consumed; reports of later ones are ignored
+
+ProvenCall = Literal["commit", "prove"]
 
 
 class ProvenEntry(Record):
@@ -66,3 +69,23 @@ class ProvenConditionReport(ValidatorReport, tag="outcry/proven/condition/1"):
 
     location: ProvenLocation
     condition: ProvenCondition
+
+
+class ProvenHeadReport(ValidatorReport, tag="outcry/proven/head/1"):
+    """At the chain's head, the blocks up to the serial `block` are proved; 0 if only final ones.
+
+    After a reorganisation, a lower serial replaces the report.
+    """
+
+    block: Unsigned
+
+
+class ProvenTurnReport(ValidatorReport, tag="outcry/proven/turn/1"):
+    """The `call` for the serial `block` reached the chain's head in the turn of `sender`."""
+
+    block: Unsigned
+    call: ProvenCall
+    sender: Bytes20
+
+
+HEAD_REPORTS: Final = (ProvenHeadReport, ProvenTurnReport)

@@ -63,7 +63,8 @@ class ProvenStateView(msgspec.Struct, frozen=True):
     """State number `state` of the contracts `States` at `contract`, and `Blocks` at `blocks`.
 
     Orders sign its `domain`. A block is cut with `block_slots`, or after `block_s`. `waiting` says
-    why markets take no orders, or is empty; they wait if `pending_slots` exceed `backlog_slots`.
+    why markets take no orders, or is empty; they wait if `pending_slots` exceed `backlog_slots`,
+    not counting the `proved_slots` that only await the chain's finality.
     `pending` has the oldest 100 of the `pending_blocks`, which follow the `final_blocks`. The
     ledger has consumed so many `entries` of the inbox.
     """
@@ -85,6 +86,7 @@ class ProvenStateView(msgspec.Struct, frozen=True):
     pending_blocks: Number
     pending_slots: Number
     pending: list[ProvenBlockView]
+    proved_slots: Number = 0
 
 
 class ProvenStatus(msgspec.Struct, frozen=True):

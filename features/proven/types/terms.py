@@ -20,6 +20,7 @@ TOKENS_ITEMS_MAX: Final = 256
 BLOCK_S_MAX: Final = 600
 BLOCK_SLOTS_MAX: Final = 752
 BACKLOG_SLOTS_MAX: Final = 12_000
+PROVED_SLOTS_MAX: Final = 64_000  # that await confirmation; more: orders are refused with E788
 WAITING_S_MAX: Final = 2_400  # of a block that is not final; longer: orders are refused with E788
 OPERATED: Final = "outcry/proven/1"  # stands before the `ProvenLocation` in the root's counters
 
@@ -66,7 +67,7 @@ class ProvenTerms(Record):
     """The `tokens` by their numbers in the state, and its `markets`.
 
     A block is cut with `block_slots`, or after `block_s`. Markets wait while more than
-    `backlog_slots` are not final.
+    `backlog_slots` are unproved; before version 8, while so many are not final.
     """
 
     location: ProvenLocation

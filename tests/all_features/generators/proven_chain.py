@@ -15,7 +15,9 @@ from outcry.features.proven.types.reports import (
     ProvenBlockReport,
     ProvenConditionReport,
     ProvenEntry,
+    ProvenHeadReport,
     ProvenInboxReport,
+    ProvenTurnReport,
 )
 from outcry.features.states.types.blocks import EXTRAS_MAX
 from outcry.features.states.types.slots import Slot, Source, Target
@@ -27,6 +29,11 @@ from tests.all_features.values import Draw
 LIARS = OWNERS[:2]  # they agree on their lies, unless they are a quorum
 STRANGER = b"\x58" * 20  # has no account in the signed ledger
 AGE_S_MAX = 3_600  # of a block at its commit
+
+
+def turn_of(serial: int, call: str) -> bytes | None:
+    """The address in whose turn a call is mined; None if validators cannot tell."""
+    return OWNERS[serial % len(OWNERS)] if serial % (2 if call == "commit" else 3) == 0 else None
 
 
 class StateChain:
@@ -134,10 +141,24 @@ class StateChain:
             for state in "committed", "proved", "void":
                 if sender := self.senders.get((block.serial, state)):
                     yield ProvenBlockReport(block.serial, state, sender)
+        yield from self._at_head(ledger.backlog.cut)
+
+    def _at_head(self, blocks: list[PendingBlock]) -> Iterator[ValidatorReport]:
+        """A head that goes forward and back, and the turns of all calls."""
+        serials = [0, *(block.serial for block in blocks)]
+        yield ProvenHeadReport(serials[self._draw.exchange.height // 3 % len(serials)])
+        for block in blocks:
+            for call in "commit", "prove":
+                if sender := turn_of(block.serial, call):
+                    yield ProvenTurnReport(block.serial, call, sender)
 
     def _lie(self, report: ValidatorReport) -> ValidatorReport:
         """Something else about the same subject, or the same about one that there is not."""
         draw = self._draw
+        if isinstance(report, ProvenHeadReport):
+            return ProvenHeadReport(report.block + 1)
+        if isinstance(report, ProvenTurnReport):
+            return replace(report, block=AMOUNT_MAX)
         if isinstance(report, ProvenInboxReport):
             stretched = replace(report, entries=[draw.stretched(one) for one in report.entries])
             return draw.one(stretched, stretched, replace(report, first=AMOUNT_MAX))

@@ -13,10 +13,11 @@ from outcry.exchange.snapshots import sections_of, take
 from outcry.exchange.types.actions import Side
 from outcry.exchange.types.events import Event, Transferred
 from outcry.features.proven.rules import Proven
+from outcry.features.proven.rules.head import ProvenHead
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.rules.rewards import PAID_CALLS_ITEMS_MAX
 from outcry.features.proven.types import events
-from outcry.features.proven.types.reports import ProvenBlockReport
+from outcry.features.proven.types.reports import ProvenBlockReport, ProvenTurnReport
 from outcry.features.states.rules.netting import BlockDraft
 from outcry.features.states.types.blocks import state_domain
 from outcry.features.states.types.slots import Target
@@ -57,6 +58,8 @@ class ProvenAccounting:
         self._orders: dict[tuple[int, int], tuple[events.ProvenPlaced, int]] = {}  # with lots left
         self._work: list[tuple[bytes, int]] = []
         self._is_running, self._final, self._slots_max = True, 0, 0
+        self._witnesses: defaultdict[tuple[int, str], set[bytes]] = defaultdict(set)
+        self._payees: dict[tuple[int, str], bytes] = {}  # both by serial and call
         self._funds: list[int] = []
         self._snapshot = b""
 
@@ -76,6 +79,7 @@ class ProvenAccounting:
         self._check_pay(block, result)
         if (ledger := self._ledger) is None:
             return
+        self._count_turns(block)
         self._drafts |= {one.serial: one.draft for one in ledger.backlog.blocks}
         self._slots_max = max(self._slots_max, ledger.terms.block_slots)  # of old and new terms
         sent = (one for one in block.transactions if isinstance(one, Admitted))
@@ -169,7 +173,7 @@ class ProvenAccounting:
         elif event.state == "final":
             self._final += 1
             require(event.number == self._final, "a block is final before an earlier one")
-            calls = (senders[event.block, state] for state in ("committed", "proved"))
+            calls = self._earners(event.block)
             self._work += [(one, event.slots) for one in calls if self._is_validator(one)]
         elif event.state == "void":
             if (event.block, "void") in senders:  # the others follow it
@@ -177,6 +181,28 @@ class ProvenAccounting:
                 seen["proven reverts"] += 1
         else:
             require((event.block, event.state) in senders, f"the chain has not {event.state} it")
+
+    def _count_turns(self, block: BlockInput) -> None:
+        rules, inbox = self._exchange.context.get(ProvenHead), self._exchange.inbox
+        if rules is None or rules in self._exchange.pauses.features:
+            return
+        powers = dict(zip(inbox.holders, inbox.powers, strict=True))
+        for witnesses in self._witnesses.values() if block.epoch else ():
+            witnesses.intersection_update(powers)
+        for place, report in block.reports:
+            operator = inbox.holders[place] if place < len(inbox.holders) else b""
+            if isinstance(report, ProvenTurnReport) and operator:
+                witnesses = self._witnesses[report.block, report.call]
+                power = sum(powers.get(one, 0) for one in {*witnesses, operator})
+                if operator not in witnesses and 3 * power > 2 * sum(powers.values()):
+                    self._payees[report.block, report.call] = report.sender
+                witnesses.add(operator)
+
+    def _earners(self, serial: int) -> list[bytes]:
+        committer, prover = (self._chain.senders[serial, one] for one in ("committed", "proved"))
+        first = self._payees.get((serial, "commit"), committer)
+        second = self._payees.get((serial, "prove"), prover)
+        return [first, first if second == committer else second]
 
     def _is_validator(self, address: bytes) -> bool:
         """In all histories, an operator's address is also that of its node."""
@@ -214,6 +240,9 @@ class ProvenAccounting:
         require(stored == self._balances, "the trees have other balances than the events say")
         waiting = sum(len(one.draft.slots) for one in ledger.backlog.blocks)
         require(ledger.backlog.slots == waiting, "the backlog miscounts its slots")
+        later = (one for one in ledger.backlog.blocks if one.serial > ledger.backlog.proved_serial)
+        unproved = sum(len(one.draft.slots) for one in later)
+        require(ledger.backlog.unproved_slots == unproved, "the backlog miscounts unproved slots")
 
     def _compare_orders(self) -> None:
         sequencer, needed = self._ledger.sequencer, Counter[tuple[int, int]]()
@@ -238,7 +267,7 @@ class ProvenAccounting:
         twin.apply(replace(block, reports=others))
         pairs = zip(sections_of(twin), sections_of(self._exchange), strict=True)
         changed = {one.name for one, other in pairs if one != other}
-        changed -= {"proven", "time", "allowances"}
+        changed -= {"proven", "proven_head", "time", "allowances"}
         require(not changed, f"a revert has changed {sorted(changed)}")
 
 

@@ -49,12 +49,15 @@ def size(
     The figures are extrapolated from docs/benchmarks.md. They are for the whole network, without
     deposits, payouts or any reserve. Each validator posts the whole bond.
     """
-    from outcry.features.proven.cli.operators.sizing import needs_of
+    from outcry.features.proven.cli.operators.sizing import finality_s, needs_of
 
     needs = needs_of(trades, block_seconds, validators)
     bond = ceil(needs.trades_at_risk * value * move / 100)
     show_facts(needs._asdict() | {"bond": bond}, as_json=as_json)
-    say(f"markets wait unless a block is final and confirmed within {needs.backlog_s:,} seconds")
+    say(
+        f"markets wait unless a block is proved within {needs.backlog_s:,} seconds, "
+        f"and confirmed within {finality_s(trades):,} seconds"
+    )
 
 
 @app.command(

@@ -3,7 +3,12 @@
 from math import ceil
 from typing import Final, NamedTuple
 
-from outcry.features.proven.types.terms import BACKLOG_SLOTS_MAX, BLOCK_SLOTS_MAX, WAITING_S_MAX
+from outcry.features.proven.types.terms import (
+    BACKLOG_SLOTS_MAX,
+    BLOCK_SLOTS_MAX,
+    PROVED_SLOTS_MAX,
+    WAITING_S_MAX,
+)
 from outcry.features.states.types.blocks import LARGE_PIECE, SMALL_PIECE
 
 SLOTS_PER_TRADE: Final = 1.06  # after netting
@@ -16,7 +21,7 @@ _DAY_S: Final = 86_400
 class ProvingNeeds(NamedTuple):
     """The cores and memory that keep up without any reserve, and gas at Prague's prices.
 
-    If nothing becomes final, markets wait after `backlog_s`, with `trades_at_risk`.
+    If nothing is proved, markets wait after `backlog_s`, with `trades_at_risk`.
     """
 
     cores: int
@@ -35,6 +40,11 @@ def block_gas(pieces: int, size: int) -> int:
 def quorum_gas(validators: int) -> int:
     """The gas that a quorum adds to a commit."""
     return 196_000 + 12_300 * validators
+
+
+def finality_s(trades_per_s: float) -> int:
+    """How long proved blocks can await the chain's finality before markets wait."""
+    return int(min(WAITING_S_MAX, PROVED_SLOTS_MAX / SLOTS_PER_TRADE / trades_per_s))
 
 
 def needs_of(trades_per_s: float, block_s: int, validators: int) -> ProvingNeeds:

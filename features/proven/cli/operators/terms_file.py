@@ -30,7 +30,7 @@ FILE_BYTES_MAX: Final = 65_536  # a longer file: E793
 _REMARKS: Final = {
     "block_s": "a block is cut after so many seconds",
     "block_slots": "or with so many slots",
-    "backlog_slots": "markets wait while more slots are not final",
+    "backlog_slots": "markets wait while more slots are unproved",
     "fee": "for a withdrawal or transfer; choose one that covers its gas",
     "minimum": "the least value of an order, in the quote token",
 }

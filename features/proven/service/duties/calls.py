@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from contextlib import suppress
+from threading import Lock
 from typing import Final
 
 from outcry.features.proven.service.duties.views import HeadView, StateOutline, UnprovedCommit
@@ -22,6 +23,8 @@ class ValidatorCalls(StateUpkeep):
         super().__init__(quorum.state)
         self._quorum, self.address = quorum, quorum.chain.sender.address
         self._seen: tuple[BlockId, HeadView] | None = None
+        self._bonded: tuple[object, list[bytes]] = None, []
+        self._reading_bonds = Lock()
 
     def head(self) -> HeadView:
         """The state now. That takes one request if the chain has no new block."""
@@ -31,9 +34,12 @@ class ValidatorCalls(StateUpkeep):
         return self._seen[1]
 
     def bonded(self, senders: Sequence[bytes]) -> list[bytes]:
-        """Those of the senders that have posted the bond."""
-        bond = self._state.standing().terms.bond
-        return [sender for sender in senders if self._state.bond(sender) >= bond]
+        """Those of the senders that have posted the bond. They are read once for each head."""
+        with self._reading_bonds:
+            if self._bonded[0] != (asked := (self._seen, [*senders])):
+                bond = self._state.standing().terms.bond
+                self._bonded = asked, [one for one in senders if self._state.bond(one) >= bond]
+            return self._bonded[1]
 
     def digest(self, commits: bytes, block_hash: bytes) -> bytes:
         """What validators sign. It asks no endpoint."""

@@ -13,8 +13,16 @@ from outcry.features.proven.service.duties.views import (
 from outcry.features.states.types.blocks import PROVING_S
 
 OWN_UNPROVED_BLOCKS_MAX: Final = 2  # then others commit, so that slow provers do not cost the bond
+CHECKED_BLOCKS_MAX: Final = 3  # after the last commit; later ones are not checked yet
 TURNS_S_MAX: Final = 600  # turns are shortened so that all validators have one in this time
 TAKEOVERS_S_MAX: Final = PROVING_S // 2  # likewise for proofs, from the commit on
+
+
+@dataclass(frozen=True)
+class CheckJob:
+    """Check a block against the circuit, so that its commit need not wait for that."""
+
+    block: BuiltHeader
 
 
 @dataclass(frozen=True)
@@ -52,7 +60,7 @@ class CloseJob:
     """Close the state, because the vault has stopped."""
 
 
-ChainJob = CommitJob | ProveJob | RevertJob | PayJob | CloseJob
+ChainJob = CheckJob | CommitJob | ProveJob | RevertJob | PayJob | CloseJob
 
 
 def next_commit(head: HeadView, built: Sequence[BuiltHeader]) -> CommitJob | None:
@@ -85,6 +93,13 @@ def proving_jobs(head: HeadView, built: Sequence[BuiltHeader], own: bytes) -> It
         yield job
 
 
+def checks_due(head: HeadView, built: Sequence[BuiltHeader]) -> Iterator[CheckJob]:
+    """A job for each of the next blocks, if this validator can commit."""
+    for block in built if head.has_bond and not head.outline.is_closed else ():
+        if 0 < block.number - head.outline.last <= CHECKED_BLOCKS_MAX:
+            yield CheckJob(block)
+
+
 def is_own_proof(job: ChainJob, own: bytes) -> bool:
     """Whether the bond of `own` depends on a job, which it therefore does even outside the set."""
     return isinstance(job, ProveJob) and job.commit.committer == own
@@ -107,8 +122,12 @@ def turn_wait_s(senders: Sequence[bytes], own: bytes, number: int, turn_s: float
 def takeover_wait_s(
     senders: Sequence[bytes], own: bytes, commit: UnprovedCommit, turn_s: float, now_s: int
 ) -> float:
-    """How long `own` leaves a proof to its committer, and to those that follow it."""
+    """How long `own` leaves a proof to its committer, and to those that follow it.
+
+    The committer's turn is never shortened, because its pay depends on finishing within it.
+    """
     ring = sorted({own, commit.committer, *senders})
     before = (ring.index(own) - ring.index(commit.committer)) % len(ring)
-    wait_s = before * min(turn_s, TAKEOVERS_S_MAX / max(1, len(ring) - 1))
+    later_s = min(turn_s, (TAKEOVERS_S_MAX - turn_s) / max(1, len(ring) - 2))
+    wait_s = turn_s + (before - 1) * later_s if before else 0
     return max(0, commit.deadline_s - PROVING_S + wait_s - now_s)

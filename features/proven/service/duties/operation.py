@@ -9,15 +9,17 @@ import trio
 
 from outcry.evm.polling import POLL_S, IdleBackoff
 from outcry.features.proven.rules import Proven
+from outcry.features.proven.rules.head import ProvenHead
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.service.duties import jobs
 from outcry.features.proven.service.duties.calls import ValidatorCalls
 from outcry.features.proven.service.duties.faults import FinalBlockMissing
 from outcry.features.proven.service.duties.health import DutyHealth
 from outcry.features.proven.service.duties.proving import ValidatorProvers
-from outcry.features.proven.service.duties.reports import reports_due
+from outcry.features.proven.service.duties.reports import head_reports_due, reports_due
 from outcry.features.proven.service.duties.sending import JobRunner
 from outcry.features.proven.service.duties.signatures import CommitSignatures
+from outcry.features.proven.service.duties.turns import TurnWitness
 from outcry.features.proven.service.duties.views import ConfirmedView, HeadView, LedgerPosition
 from outcry.features.proven.service.duties.worker import MirrorSetup, MirrorWorker, open_worker
 from outcry.features.proven.types.terms import provers_address
@@ -88,20 +90,24 @@ class StateOperation:
             nursery.start_soon(self.provers.run)
             parts = calls, worker, self.provers, self._signatures, self._health
             runner = JobRunner(node, *parts, nursery)
+            witness = TurnWitness(runner.turn_s, runner.takeover_s, self._poll_s)
             while True:
                 try:
                     if not node.is_behind and self._is_step_due():
-                        await self._step(calls, worker, runner)
+                        await self._step(calls, worker, runner, witness)
                         await self.check_terms()
                         self._health.clear(self)
                 except (ChainFault, FinalBlockMissing) as fault:
                     self._health.fail(self, fault)
                 await next_tick(self._poll_s)
 
-    async def _step(self, calls: ValidatorCalls, worker: MirrorWorker, runner: JobRunner) -> None:
+    async def _step(
+        self, calls: ValidatorCalls, worker: MirrorWorker, runner: JobRunner, witness: TurnWitness
+    ) -> None:
         node = self._node
         self._backoff.note_poll(trio.current_time())
         head = self.head = await in_thread(calls.head)
+        read_s = trio.current_time()
         if head.has_bond and not self._quorum.chain.plan.has_development_keys:
             self.provers.wanted.set()  # large keys take longer to load than a turn lasts
         if self._has_news(head):
@@ -110,15 +116,19 @@ class StateOperation:
         proven = node.exchange.context.the(Proven)
         if (confirmed := self.confirmed) is None or proven.ledger is not self._ledger:
             return
+        runner.retain(confirmed.built)
         if not self.has_fit_terms:  # bonds still depend on the proofs
             proofs = jobs.proofs_due(head, confirmed.built) if self.provers.is_enabled else ()
             runner.assign([*proofs], head.time_s)
             return
-        if operator := node.reports.operator:
-            for report in reports_due(proven, operator, confirmed):
-                node.reports.send(report)
         cut = LedgerPosition.of(self._ledger).serials
         built = [block for block in confirmed.built if block.serial in cut]
+        rules = node.exchange.context.get(ProvenHead)
+        turns = witness.observe(head, built, read_s)
+        if operator := node.reports.operator:
+            at_head = head_reports_due(rules, operator, head, built, turns) if rules else []
+            for report in at_head + reports_due(proven, operator, confirmed):
+                node.reports.send(report)
         if commit := jobs.next_commit(head, built):
             digest = calls.digest(commit.commits, commit.block.hash)
             await self._signatures.sign(digest, node.rollups.keys)
@@ -127,11 +137,16 @@ class StateOperation:
         due = [*jobs.upkeep_jobs(head, confirmed)]
         if self.provers.is_enabled:
             due += jobs.proving_jobs(head, built, calls.address)
+            due += jobs.checks_due(head, built)
         if node.anchor and node.anchor.is_stopped and not head.outline.is_closed:
             due.append(jobs.CloseJob())
         if not node.members.is_member:
             due = [job for job in due if jobs.is_own_proof(job, calls.address)]
         runner.assign(due, head.time_s)
+        if rules and witness.is_new_call:
+            senders = runner.senders()
+            bonded = await in_thread(calls.bonded, senders)
+            witness.schedule(head, senders, bonded, trio.current_time())
 
     def _check_final(self) -> None:
         """Check that the chain lacks no final block for long. Errors: `FinalBlockMissing`."""

@@ -1,18 +1,26 @@
-"""Decides what a validator reports: what the confirmed chain has, and the exchange lacks."""
+"""Decides what a validator reports: what the chain has, and the exchange lacks."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import Final
 
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.proven.rules.feature import CONDITION, NEXT_STATES, Proven
-from outcry.features.proven.service.duties.views import ConfirmedView, LedgerPosition
+from outcry.features.proven.rules.head import ProvenHead
+from outcry.features.proven.service.duties.views import (
+    BuiltHeader,
+    ConfirmedView,
+    HeadView,
+    LedgerPosition,
+)
 from outcry.features.proven.types.reports import (
     REPORTED_ENTRIES_MAX,
     ProvenBlockReport,
     ProvenConditionReport,
+    ProvenHeadReport,
     ProvenInboxReport,
+    ProvenTurnReport,
 )
 from outcry.features.proven.types.terms import ProvenCondition
 
@@ -27,6 +35,20 @@ def reports_due(proven: Proven, operator: bytes, chain: ConfirmedView) -> list[V
         for kind in kinds
         for report in islice(kind(proven, operator, chain), REPORTS_ITEMS_MAX)
     ]
+
+
+def head_reports_due(
+    rules: ProvenHead,
+    operator: bytes,
+    head: HeadView,
+    built: Sequence[BuiltHeader],
+    turns: Sequence[ProvenTurnReport],
+) -> list[ValidatorReport]:
+    """The reports about the chain's head that the exchange has not got from this operator yet."""
+    final = head.outline.final, head.outline.roots[0]
+    proved = next((block.serial for block in built if (block.number, block.root) == final), 0)
+    facts: list[ProvenHeadReport | ProvenTurnReport] = [ProvenHeadReport(proved), *turns]
+    return [*islice((one for one in facts if rules.lacks(operator, one)), REPORTS_ITEMS_MAX)]
 
 
 def _condition(chain: ConfirmedView) -> ProvenCondition:

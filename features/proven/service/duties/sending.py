@@ -19,9 +19,11 @@ from outcry.features.proven.service.duties.faults import CommitUnsigned, GasRese
 from outcry.features.proven.service.duties.health import DutyHealth
 from outcry.features.proven.service.duties.proving import ValidatorProvers
 from outcry.features.proven.service.duties.signatures import CommitSignatures
+from outcry.features.proven.service.duties.views import BuiltHeader
 from outcry.features.proven.service.duties.worker import MirrorWorker, StateMirror
 from outcry.features.proven.service.settings import ProvenSection
 from outcry.features.states.settlement.faults import StateBlockOutdated, StateCallEarly
+from outcry.features.states.types.blocks import StateBlock
 from outcry.node.node import Node
 from outcry.primitives.faults import Fault
 from outcry.primitives.runtime.threads import in_thread
@@ -41,7 +43,7 @@ T = TypeVar("T")
 
 
 class JobRunner:
-    """A task in the `nursery` for each job that is due."""
+    """A task in the `nursery` for each job that is due. Turns last `turn_s` or `takeover_s`."""
 
     def __init__(
         self,
@@ -56,9 +58,11 @@ class JobRunner:
         self._node, self._calls, self._worker, self._provers = node, calls, worker, provers
         self._signatures, self._health, self._nursery = signatures, health, nursery
         settings = node.config.section(ProvenSection)
-        self._turn_s = (settings.turn_ms or node.config.evm.turn_ms) / 1_000
-        self._takeover_s = settings.takeover_ms / 1_000
+        self.turn_s = (settings.turn_ms or node.config.evm.turn_ms) / 1_000
+        self.takeover_s = settings.takeover_ms / 1_000
         self._running: dict[jobs.ChainJob, trio.CancelScope] = {}
+        self._checked, self._checking = dict[BuiltHeader, StateBlock](), trio.Lock()
+        self._proofs: dict[BuiltHeader, Callable[[], None]] = {}  # the calls that send them
         self._paying, self._forwarded_s = trio.Lock(), -math.inf
 
     def assign(self, due: Collection[jobs.ChainJob], chain_time_s: int) -> None:
@@ -70,32 +74,54 @@ class JobRunner:
                 self._running[job] = trio.CancelScope()
                 self._nursery.start_soon(self._run, job, chain_time_s, self._running[job])
 
+    def retain(self, built: Collection[BuiltHeader]) -> None:
+        """Forget the checks and proofs of all other blocks, which are confirmed or void."""
+        self._checked = {block: self._checked[block] for block in built if block in self._checked}
+        self._proofs = {block: self._proofs[block] for block in built if block in self._proofs}
+
     async def _run(self, job: jobs.ChainJob, chain_time_s: int, scope: trio.CancelScope) -> None:
         with scope:
             match job:
+                case jobs.CheckJob(block):
+                    await self._check_ahead(block)
                 case jobs.CommitJob():
                     await self._commit(job)
                 case jobs.ProveJob():
                     await self._prove(job, chain_time_s)
                 case jobs.RevertJob(number):
-                    await trio.sleep(self._turn_s)  # after an outage, a late proof goes first
-                    await self._wait_turn(self._senders(), number)
+                    await trio.sleep(self.turn_s)  # after an outage, a late proof goes first
+                    await self._wait_turn(self.senders(), number)
                     revert = partial(self._calls.revert_overdue, number, chain_time_s)
                     await self._repeat(partial(self._send, "revert", number, revert))
                 case jobs.PayJob(number):
-                    await self._wait_turn(self._senders(), number)
+                    await self._wait_turn(self.senders(), number)
                     await self._retry(partial(self._claim, number))
                     await self._retry(partial(self._forward, trio.current_time()))
                 case jobs.CloseJob():
-                    await self._wait_turn(self._senders(), 0)
+                    await self._wait_turn(self.senders(), 0)
                     await self._repeat(partial(in_thread, self._calls.close_state))
+
+    async def _check_ahead(self, header: BuiltHeader) -> None:
+        """Check a block at which this validator has the first turn."""
+        bonded = await self._retry(partial(in_thread, self._calls.bonded, self.senders()))
+        if not jobs.turn_wait_s(bonded, self._calls.address, header.number, self.turn_s):
+            await self._retry(partial(self._check, header))
+
+    async def _check(self, header: BuiltHeader) -> StateBlock:
+        """The block, checked only once. Errors: those of `StateMirror.checked`."""
+        if header not in self._checked:
+            async with self._checking:
+                if header not in self._checked:
+                    block, _ = await self._worker.call(StateMirror.checked, header)
+                    self._checked[header] = block
+        return self._checked[header]
 
     async def _commit(self, job: jobs.CommitJob) -> None:
         calls, rollups = self._calls, self._node.rollups
-        bonded = await self._retry(partial(in_thread, calls.bonded, self._senders()))
+        bonded = await self._retry(partial(in_thread, calls.bonded, self.senders()))
         await self._wait_turn(bonded, job.block.number)
         self._provers.wanted.set()
-        block, _ = await self._retry(partial(self._worker.call, StateMirror.checked, job.block))
+        block = await self._retry(partial(self._check, job.block))
         digest = calls.digest(job.commits, job.block.hash)
 
         async def attempt() -> None:
@@ -109,13 +135,18 @@ class JobRunner:
         await self._repeat(attempt)
 
     async def _prove(self, job: jobs.ProveJob, chain_time_s: int) -> None:
-        turns = self._senders(), self._calls.address, job.commit, self._takeover_s
+        """Prove a block. If a reorganisation has undone that, send the same proofs at once."""
+        prove = self._proofs.get(job.block) or await self._make_proofs(job, chain_time_s)
+        self._proofs[job.block] = prove
+        await self._repeat(partial(self._send, "prove", job.block.number, prove))
+
+    async def _make_proofs(self, job: jobs.ProveJob, chain_time_s: int) -> Callable[[], None]:
+        turns = self.senders(), self._calls.address, job.commit, self.takeover_s
         await trio.sleep(jobs.takeover_wait_s(*turns, chain_time_s))
         provers, number = await self._retry(self._provers.ready), job.block.number
         block, pieces = await self._retry(partial(self._worker.call, StateMirror.built, job.block))
         proofs = await self._retry(partial(provers.prove, await in_thread(block.claims), pieces))
-        prove = partial(self._calls.prove, number, block, proofs)
-        await self._repeat(partial(self._send, "prove", number, prove))
+        return partial(self._calls.prove, number, block, proofs)
 
     async def _claim(self, number: int) -> None:
         async with self._paying:
@@ -146,13 +177,13 @@ class JobRunner:
 
         await in_thread(count_sent)
 
-    def _senders(self) -> list[bytes]:
+    def senders(self) -> list[bytes]:
         """The gas accounts of the validators."""
         found = self._node.members.set
         return [decode_node_record(one.node).evm for one in found.members] if found else []
 
     async def _wait_turn(self, senders: list[bytes], number: int) -> None:
-        await trio.sleep(jobs.turn_wait_s(senders, self._calls.address, number, self._turn_s))
+        await trio.sleep(jobs.turn_wait_s(senders, self._calls.address, number, self.turn_s))
 
     async def _repeat(self, send: Callable[[], Awaitable[None]]) -> None:
         while True:

@@ -15,6 +15,7 @@ from outcry.features.proven.service.duties.health import RESTART_PAUSE_S, DutyHe
 from outcry.features.proven.service.duties.signatures import CommitSignatures
 from outcry.features.proven.service.views import ledger_of
 from outcry.features.proven.types.errors import NoProvenState
+from outcry.features.proven.types.terms import PROVED_SLOTS_MAX
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric, Shown, from_statistics
 from outcry.primitives.faults import LocalFault
@@ -38,7 +39,7 @@ class ProvenStatistics:
 
     final_blocks     blocks that are final
     backlog_slots    slots that are not final
-    backlog_share    their share of what the terms allow
+    backlog_share    the unproved or the proved ones as a share of their limit, whichever is more
     backlog_ms       how long the oldest of them has waited
     foreign_block    1 while the chain has a block that the exchange has not made
     closed           1 if the state is closed
@@ -120,7 +121,10 @@ class ProvenDuties(Service):
         return ProvenStatistics(
             final_blocks=backlog.final,
             backlog_slots=backlog.slots,
-            backlog_share=backlog.slots / ledger.terms.backlog_slots,
+            backlog_share=max(
+                backlog.unproved_slots / ledger.terms.backlog_slots,
+                backlog.proved_slots / PROVED_SLOTS_MAX,
+            ),
             backlog_ms=1_000 * backlog.age_s(now_s),
             foreign_block=ledger.condition == "foreign_block",
             closed=ledger.condition == "closed",

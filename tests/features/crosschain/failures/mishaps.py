@@ -27,7 +27,7 @@ def fork_point(chain):
     def fork():
         chain.finality_s = math.inf
         if is_evm:
-            _rewind(chain.chain, point)
+            rewind(chain.chain, point)
         else:
             chain.ledger._final = point
             chain.ledger.drop_unfinalized()
@@ -36,7 +36,8 @@ def fork_point(chain):
     return fork
 
 
-def _rewind(embedded, header):
+def rewind(embedded, header):
+    """Undo the blocks of an embedded chain after this header, and mine another."""
     with embedded._lock, embedded.store._lock:
         for table in "blocks", "transactions", "logs":
             embedded.store._database.execute(

@@ -5,10 +5,17 @@ import trio
 
 from outcry.exchange.types.scopes import NOBODY
 from outcry.features.proven.rules import Proven
+from outcry.features.proven.rules.head import ProvenHead
 from outcry.features.proven.service.duties import jobs, views, worker
 from outcry.features.proven.service.duties.builder import ProvenBuilder
-from outcry.features.proven.service.duties.reports import reports_due
-from outcry.features.proven.types.reports import ProvenBlockReport, ProvenConditionReport
+from outcry.features.proven.service.duties.reports import head_reports_due, reports_due
+from outcry.features.proven.service.duties.turns import TurnWitness
+from outcry.features.proven.types.reports import (
+    ProvenBlockReport,
+    ProvenConditionReport,
+    ProvenHeadReport,
+    ProvenTurnReport,
+)
 from outcry.features.states.settlement.history import LoggedBlock, StateHistory
 from outcry.features.states.types.blocks import AGE_S_MAX, PROVING_S
 from outcry.features.states.types.keys import development_state_keys
@@ -181,6 +188,56 @@ def test_a_block_is_reverted_only_after_its_deadline(world):
     assert due == [[], [jobs.RevertJob(1)]]
 
 
+def test_the_head_is_reported_once_and_taken_back_after_a_reorganisation(world):
+    def due(chain):
+        rules, operator = world.exchange.context.the(ProvenHead), world.exchange.inbox.holders[0]
+        return head_reports_due(rules, operator, chain, list(world.builder.built), [])
+
+    world.version = 8
+    world.run()
+    first, second = (block.root for block in world.cut)
+    assert due(head(0, first, second)) == due(head(9, final=2)) == []
+    assert due(head(second, final=2)) == [ProvenHeadReport(2)]
+    world.report(ProvenHeadReport(2), [0])
+    assert due(head(second, final=2)) == []
+    assert due(head(first, second, final=1)) == [ProvenHeadReport(1)]
+    assert due(head(0)) == [ProvenHeadReport(0)]
+
+
+def witnessed(before, after, mined_s):
+    """The reports about block 1 among four validators, of whom the last has no bond."""
+    witness = TurnWitness(60, 600, 4)
+    for chain, now_s in (before, 0), (before, mined_s - 4), (after, mined_s):
+        reports = witness.observe(chain, BUILT[:1], now_s)
+        if witness.is_new_call:
+            witness.schedule(chain, SENDERS[:4], SENDERS[:3], now_s)
+    assert witness.observe(after, [], mined_s) == []
+    return reports
+
+
+@pytest.mark.parametrize(
+    ("mined_s", "places"), [(12, [1]), (72, [2]), (58, []), (62, []), (200, [])]
+)
+def test_a_commit_belongs_to_the_turn_in_which_it_is_mined_whoever_sends_it(mined_s, places):
+    reports = witnessed(head(0), head(0, 1, committer=OWN), mined_s)
+    assert reports == [ProvenTurnReport(1, "commit", SENDERS[at]) for at in places]
+
+
+@pytest.mark.parametrize(("mined_s", "places"), [(400, [0]), (550, [1]), (1_800, [])])
+def test_the_turns_at_a_proof_count_from_its_commit(mined_s, places):
+    reports = witnessed(head(0, 1, time_s=100), head(1, final=1), mined_s)
+    assert reports == [ProvenTurnReport(1, "prove", SENDERS[at]) for at in places]
+
+
+def test_a_commit_that_is_undone_is_not_taken_for_a_proof():
+    assert witnessed(head(0, 1), head(0), 12) == []
+
+
+def test_a_validator_with_a_bond_checks_blocks_before_their_commits_are_due():
+    assert [job.block.number for job in jobs.checks_due(head(0, 1), BUILT)] == [2, 3]
+    assert not [*jobs.checks_due(head(0, has_bond=False), BUILT)]
+
+
 def test_turns_rotate():
     three = SENDERS[:3]
     waits = [[jobs.turn_wait_s(three, own, number, 60) for own in three] for number in (3, 4)]
@@ -192,6 +249,7 @@ def test_each_of_many_validators_steps_in_alone_and_in_time(committer):
     commit = views.UnprovedCommit(1, committer, PROVING_S)
     waits = {jobs.takeover_wait_s(SENDERS, own, commit, 600, 0) for own in SENDERS}
     assert (len(waits), max(waits)) == (32, pytest.approx(PROVING_S / 2))
+    assert min(waits - {0}) == 600
     assert (0 in waits) == (committer in SENDERS)
     assert jobs.takeover_wait_s(SENDERS, OWN, commit, 600, PROVING_S) == 0
     assert max(jobs.turn_wait_s(SENDERS, own, 1, 60) for own in SENDERS) < jobs.TURNS_S_MAX

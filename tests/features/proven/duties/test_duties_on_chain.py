@@ -23,6 +23,7 @@ from outcry.features.proven.service.duties.faults import (
     FinalBlockMissing,
     GasReserved,
 )
+from outcry.features.proven.service.duties.sending import JobRunner
 from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.features.proven.types.actions import OperateState
 from outcry.features.states.settlement.chain import StatesChain
@@ -37,8 +38,11 @@ from outcry.node.config import load_config
 from outcry.node.keys import load_keys
 from outcry.node.settlement.signers import first_signers
 from outcry.primitives.bls import AnchorKey
+from outcry.settlement import evm
+from outcry.settlement.embedded.chain import EmbeddedChain
 from outcry.testing import _node
 from tests.devnet.test_operations import OF_PROVEN_MARKETS, queries
+from tests.features.crosschain.failures.mishaps import rewind
 from tests.features.proven.nodes import proven_copy
 from tests.waiting import WAIT_S, wait_until
 
@@ -189,25 +193,41 @@ def test_the_state_of_a_stopped_vault_is_closed_and_its_uncommitted_block_is_voi
     own.reach("backlog_slots", 0)
 
 
-@pytest.mark.full
 @pytest.mark.endpoint(empty_block_s=None)
-def test_a_block_is_proved_at_once_and_final_only_after_its_confirmations(operate, monkeypatch):
+def test_a_proved_block_is_sent_again_after_a_fork_and_final_once_confirmed(operate, monkeypatch):
+    chains, proved, make_proofs = [], [], JobRunner._make_proofs
+
+    def kept_chain(*arguments):
+        chains.append(EmbeddedChain(*arguments))
+        return chains[-1]
+
+    def counted(runner, job, chain_time_s):
+        proved.append(job.block.number)
+        return make_proofs(runner, job, chain_time_s)
+
     def patient(path):
         config = load_config(path)
-        return replace(config, evm=replace(config.evm, confirmations=5))
+        return replace(config, evm=replace(config.evm, confirmations=10))
 
     def confirm():
         with DevChain(own.node.evm) as chain:
-            for _ in range(5):
+            for _ in range(10):
                 chain.rpc("evm_mine")
 
     monkeypatch.setattr(_node, "load_config", patient)
+    monkeypatch.setattr(evm, "EmbeddedChain", kept_chain)
+    monkeypatch.setattr(JobRunner, "_make_proofs", counted)
     own = operate()
     own.chain.send(own.state.open(KEY))
     confirm()
     own.reach("backlog_slots", 1)
+    before = chains[0]._head
     own.node.advance(1)
     own.reach('sent_total{call="prove"}', 1)
+    wait_until(lambda: int(own.http.get("/v1/proven").json()["operated"]["proved_slots"]) == 1)
+    rewind(chains[0], before)
+    own.reach('sent_total{call="prove"}', 2)
+    assert proved == [1]
     own.reach("deadline_seconds", PROVING_S)
     assert (own.state.final(), own.metric("final_blocks")) == (1, 0)
     confirm()

@@ -5,7 +5,6 @@ import os
 import signal
 import sys
 from contextlib import suppress
-from functools import partial
 from unittest.mock import patch
 
 import pytest
@@ -61,9 +60,12 @@ async def test_traders_deposit_trade_and_withdraw_and_provers_are_paid(network):
 
         fees = await until(lambda: dollars(bob, network.pay))
         network.advance(EPOCH_S)
-        workers = {one.prover for one in network.history().blocks}
-        paid = [await until(partial(dollars, bob, one)) for one in workers]
-        assert sum(paid) > fees - len(workers)
+
+        async def are_paid():
+            paid = [await dollars(bob, one) or 0 for one in network.provers]
+            return sum(paid) > fees - len(paid)
+
+        await until(are_paid)
 
 
 def account_of(network, trader):

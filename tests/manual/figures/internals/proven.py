@@ -11,6 +11,7 @@ FIGURES = [
     f"fewer than {feature.ASSURED_ORDERS_MAX} can add",
     f"for up to {terms.BLOCK_S_MAX // 60} minutes",
     f"at most {terms.BACKLOG_SLOTS_MAX:,}, or one",
+    f"over {terms.PROVED_SLOTS_MAX:,} proved slots",
     f"has waited for {terms.WAITING_S_MAX // 60} minutes",
     f"the last {rewards.PAID_CALLS_ITEMS_MAX} commits and proofs",
     f"fewer than {jobs.OWN_UNPROVED_BLOCKS_MAX} of its commits",

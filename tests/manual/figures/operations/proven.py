@@ -2,8 +2,10 @@
 
 from outcry.features.proven.cli.operators.sizing import SLOTS_PER_TRADE, needs_of
 from outcry.features.proven.service.duties.sending import RESERVED_ROLLUPS_MIN
-from outcry.features.proven.types.terms import BACKLOG_SLOTS_MAX
+from outcry.features.proven.types.terms import PROVED_SLOTS_MAX
 from outcry.features.states.types.blocks import CLAIM_PAYOUTS_MAX
+
+FINALITY_S = 3 * 32 * 12  # at most three epochs
 
 
 def _row(rate):
@@ -17,5 +19,6 @@ FIGURES = [
     f"about {round(needs_of(0.001, 60, 5).gas_per_trade, -4):,} gas with five",
     f"up to {CLAIM_PAYOUTS_MAX} receivers",
     f"instead of {SLOTS_PER_TRADE}",
-    f"about {int(BACKLOG_SLOTS_MAX / SLOTS_PER_TRADE / (13 * 60))} trades a second",
+    f"about {int(PROVED_SLOTS_MAX / SLOTS_PER_TRADE / FINALITY_S)} trades a second",
+    f"up to {FINALITY_S // 60} minutes",
 ]
