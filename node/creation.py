@@ -39,7 +39,7 @@ INITIAL_SETTINGS: Final[Settings] = {
     "p2p.bootstrap": [],
     "api.listen": API_DEFAULT,
     "evm.endpoints": [EVM_DEFAULT],
-    "evm.confirmations": 12,
+    "evm.confirmations": "finalized",
     "storage.keep": "auto",
     "storage.ipfs": IPFS_DEFAULT,
 }
@@ -48,6 +48,7 @@ INITIAL_SETTINGS: Final[Settings] = {
 _HEADING = "# A node of an Outcry network. Paths are relative to this file.\n"
 _COMMENTS = {
     "p2p.bootstrap": 'Addresses of other nodes: "/ip4/203.0.113.7/tcp/4001/p2p/12D3KooW..."',
+    "evm.confirmations": 'When a deposit counts: "finalized", or 0 on a development chain.',
     "storage.keep": 'How much history to keep: "auto" (what fits), "100 GB", "30 days" or "all".',
     "storage.ipfs": '"embedded", or the RPC address of an IPFS daemon that copies all blocks.',
 }

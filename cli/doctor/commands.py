@@ -104,6 +104,7 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
         of_chain += vault_checks.check_capabilities(genesis, evm.endpoints, evm.confirmations)
         of_chain += vault_checks.check_vault(genesis, evm.endpoints)
     if genesis is not None:
+        of_chain += vault_checks.check_finality(genesis.exchange.chain_id, config.evm.confirmations)
         of_chain += directory_checks.check_directory(directory.chain, genesis.exchange.chain_id)
     return [
         ok("config", f"{config.node.role} {config.node.name}"),

@@ -9,6 +9,7 @@ from outcry.client import text
 from outcry.evm import needs
 from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.money.system_accounts import reserve_address
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.settlement.signers import first_signers
 from outcry.primitives.evm.anchors import signers_hash
@@ -41,6 +42,13 @@ def check_capabilities(
     wanted = needs.to_follow(checksum_address(genesis.vault), confirmations)
     with closing(Endpoints(endpoints)) as opened:
         return [blamed("evm", fault) for fault in opened.check(wanted).faults]
+
+
+def check_finality(chain_id: int, confirmations: int | str) -> Iterator[Finding]:
+    """Warn if a node on a public chain counts deposits before they are final."""
+    if confirmations != "finalized" and chain_id not in DEVELOPMENT_CHAINS:
+        what = f"a reorganisation of more than {confirmations} blocks can end the network"
+        yield warn("finality", what, 'set confirmations = "finalized" in [evm]')
 
 
 def check_vault(genesis: NetworkGenesis, endpoints: Sequence[str]) -> Iterator[Finding]:

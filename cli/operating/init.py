@@ -207,6 +207,7 @@ def make_node(
         raise NodeExists(existing[0], leftovers=leftovers)
     given = passphrase(confirm=True)
 
+    from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
     from outcry.node.genesis.document import save_genesis
     from outcry.primitives.text import document
 
@@ -214,7 +215,10 @@ def make_node(
         keys = create_keystore(directory, given, light=light)
     if genesis is not None:
         save_genesis(directory / GENESIS_NAME, genesis)
-    write_config(config, plan.settings())
+    settings = dict(plan.settings())
+    if genesis is not None and genesis.exchange.chain_id in DEVELOPMENT_CHAINS:
+        settings["evm.confirmations"] = 0  # it mines on demand, so nothing would become final
+    write_config(config, settings)
     print_json(document.render(keys.public(plan.name, plan.power)))
     typer.echo(f"wrote {config} and {keystore}", err=True)
 

@@ -17,7 +17,7 @@ from tests.rehearsal.internet import Internet, start_nginx
 from tests.settlement.manners import Ordinary
 
 CHAIN_ID = 1  # Ethereum's, so that nothing treats it as a development chain
-SLOTS_PER_EPOCH = 32  # a block is final after two epochs, as on Ethereum
+SLOTS_PER_EPOCH = 6  # nodes wait two epochs for finality; shortened as the network's epochs are
 CHAIN_DOMAIN = "rpc.example.org"
 CHAIN_URL = f"https://{CHAIN_DOMAIN}"
 _ANVIL_URL = "http://127.0.0.1:8545"

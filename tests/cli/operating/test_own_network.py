@@ -181,7 +181,7 @@ def test_founders_start_a_network_that_takes_their_stakes(outcry, founders, monk
             shutil.copy("genesis.json", name)
             config = Path(name, "node.toml")
             text = config.read_text().replace("bootstrap = []", f"bootstrap = {peers}")
-            config.write_text(text.replace("confirmations = 12", "confirmations = 0"))
+            config.write_text(text.replace('confirmations = "finalized"', "confirmations = 0"))
             running.enter_context(node(config))
         monkeypatch.setenv("OUTCRY_NODE", f"http://127.0.0.1:{founders['ann']}")
         wait_ready(founders["ann"])
