@@ -41,11 +41,23 @@ class CheckpointView(msgspec.Struct, frozen=True):
     root: str
 
 
+class UnpayableToken(msgspec.Struct, frozen=True):
+    """A token that `is_frozen` in the vault, or else of which the vault holds less than it owes.
+
+    `trouble` says so, with a next step after a semicolon.
+    """
+
+    token: int
+    is_frozen: bool
+    trouble: str
+
+
 class EvmView(msgspec.Struct, frozen=True):
     """The EVM chain, as this node knows it.
 
     `entries_seen` counts the deposits and requests in the vault's inbox, and `entries_consumed`
     those that the exchange has processed. A vault that has `stopped` takes no more rollup blocks.
+    If a rollup block is overdue or refused, `trouble` says so, with a next step after a semicolon.
     """
 
     reachable: bool
@@ -53,6 +65,8 @@ class EvmView(msgspec.Struct, frozen=True):
     entries_seen: int
     entries_consumed: int
     stopped: bool
+    trouble: str = ""
+    unpayable: list[UnpayableToken] = []
 
 
 class ProtocolView(msgspec.Struct, frozen=True):

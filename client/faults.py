@@ -26,6 +26,7 @@ RemoteFault
     Unmined             E453  a transaction was not mined within the deadline
     Replaced            E414  another transaction was mined instead of the one that was sent
     NotCredited         E456  a deposit was not credited within the deadline
+    TokenUnpayable      E334  the vault could not pay out a token
     PaidToNobody        E426  money would go to an address that nobody has the key of
     AmountOffGrid       E460  a number does not fit the steps of its market or token
     UnknownSymbol       E461  the network has no such token or market
@@ -203,6 +204,12 @@ class NotCredited(ClientFault, code="E456"):
             "validators wait until enough blocks follow; do not deposit again, but look at the "
             "balance later: outcry account"
         )
+
+
+class TokenUnpayable(ClientFault, code="E334"):
+    """The vault could not pay out the token, so the deposit or withdrawal was not sent."""
+
+    advice = "ask the token's issuer, and repeat this when it allows the payment"
 
 
 class ForgedMessage(ClientFault, code="E457"):

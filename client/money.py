@@ -10,6 +10,7 @@ from outcry.client._withdrawing import Withdrawing
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.evm.chain import BROKEN_TOKEN_FAULTS, Chain, Mined
+from outcry.client.evm.payable import check_deposit, check_withdrawal
 from outcry.client.faults import (
     ChainRefused,
     ChainUnreachable,
@@ -33,7 +34,7 @@ from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 
 log = get_logger(__name__)
 
-CREDITED_DEADLINE_S = 300.0  # a deposit waits for the confirmed depth of the EVM chain
+CREDITED_DEADLINE_S = 1_800.0  # a deposit waits for finality, about 20 minutes on Ethereum
 RECEIVED_DEADLINE_S = 120.0  # a withdrawal waits for the next rollup block
 PAYOUT_S = 15.0  # what validators have not sent by then is claimed by the wallet
 
@@ -67,7 +68,8 @@ class Money(Withdrawing):
         that deposit instead of sending a new one. Pass `another=True` to send a new one anyway. If
         `until_credited` is true, this protection lasts until `wait_credited` has seen the deposit.
 
-        Errors: `InsufficientFunds`; `UnknownRecipient` for a subaccount that is not open.
+        Errors: `InsufficientFunds`; `UnknownRecipient` for a subaccount that is not open;
+        `TokenUnpayable` if the vault could not pay the token back.
         """
         number, parameters = self.known_tokens.find(token)
         units = amounts.units(amount, parameters)
@@ -78,6 +80,8 @@ class Money(Withdrawing):
             )
         if another or not self.chain.has_begun(number, units, self.address):
             await self._check_owned(number, units)
+            back = Withdraw(number, units, self.wallet.account, 0)
+            await check_deposit(self.chain, await self.status(), back, parameters.symbol)
         return await self.chain.deposit(
             number, units, self.address, another=another, until_credited=until_credited
         )
@@ -145,10 +149,11 @@ class Money(Withdrawing):
 
         Every call makes a new withdrawal. Use `withdrawing` if you need to retry safely.
 
-        Errors: `PaidToNobody`.
+        Errors: `PaidToNobody`; `TokenUnpayable` if the token's issuer has frozen the payment.
         """
         action = self.withdrawal(token, amount, recipient, fee=fee)
         status = await self._status_for_signing(action)
+        await self._check_payable(action, status)
         if status is None or not _has_signed_withdrawals(status):
             return await self.batch([action])
         return await self._send_withdrawal(self._sign_new_withdrawal(action, status), action)
@@ -169,11 +174,19 @@ class Money(Withdrawing):
         """
         status = await self._status_for_signing(action)
         is_begun = self.wallet.withdrawals.has(self._purpose(action))  # whatever a node says now
+        if another or not is_begun:
+            await self._check_payable(action, status)
         if status is None or not (is_begun or _has_signed_withdrawals(status)):
             yield await self.batch([action])
             return
         async with self._withdrawing_signed(action, status, another=another) as sent:
             yield sent
+
+    async def _check_payable(self, action: Withdraw, status: Status | None) -> None:
+        """Raise `TokenUnpayable` for a frozen token. No node can stop a request to the vault."""
+        if not self._is_insisting and action.token in self.known_tokens.contracts:
+            symbol = self.known_tokens[action.token].symbol
+            await check_withdrawal(self._chain, status or await self.status(), action, symbol)
 
     async def _status_for_signing(self, action: Withdraw) -> Status | None:
         """Check a withdrawal, and get the network's status; None if this trader signs none."""

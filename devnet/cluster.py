@@ -25,6 +25,7 @@ from outcry.devnet import chains, processes
 from outcry.devnet.faults import ClusterRunning, OutsidePoolsFailed, ProcessDied, UnknownNode
 from outcry.devnet.layout import SERVICES, ClusterState, Layout, NodeState
 from outcry.devnet.wiring import DIRECT, Wiring, forced_processes, write_configs
+from outcry.node.faults import SettlementFailing
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
 from outcry.primitives.runtime.footprint import descendants_bytes
 from outcry.settlement import EvmKind, evm_command
@@ -448,4 +449,4 @@ def _answers_node(url: str) -> bool:
         reply = _probe("GET", f"{url}/v1/health")
     except httpx.HTTPError:
         return False
-    return reply.status_code == httpx.codes.OK
+    return reply.status_code == httpx.codes.OK or SettlementFailing.code in reply.text

@@ -14,6 +14,7 @@ RemoteFault
     FileDiffers       E418  the bytes of a file are not those that were signed
     FilesFull         E419  this node has no room for more files
     VaultStopped      E420  the vault has stopped for good, and new trades do not count
+    SettlementFailing E332  a rollup block is overdue, or the vault refuses it
     TooManyRequests   E429  a client or account sends more than it may
     HistoryPruned     E493  a peer asks for blocks that this node has removed
     NotReady          E494  the node cannot take this request now, and did nothing
@@ -225,6 +226,13 @@ class ShareWaits(RequestFault, code="E498"):
             "and put several actions into one envelope"
         )
         self.retry_after_s = retry_after_s
+
+
+class SettlementFailing(RequestFault, code="E332"):
+    """A rollup block is overdue or the vault refuses it, so recent trades may be undone."""
+
+    status = 503
+    advice = "do what outcry status advises, as a restart does not help"
 
 
 class VaultStopped(RequestFault, code="E420"):

@@ -68,6 +68,7 @@ from outcry.storage.faults import HISTORY_FAILURES
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.node.settlement.anchor import Anchor
+    from outcry.node.settlement.health import SettlementHealth
 
 log = structlog.get_logger(__name__)
 
@@ -83,6 +84,7 @@ class Node:
     anchor: "Anchor | None" = None
     observer: Observer | None = None
     gas_account: GasAccount | None = None
+    settlement: "SettlementHealth | None" = None
     rotation: Rotation | None = None
     _pulse: Pulse | None = None
     _recovered = False
@@ -242,7 +244,7 @@ class Node:
     async def _start_execution(self, nursery: trio.Nursery) -> None:
         """What needs the exchange as storage left it."""
         if self.config.evm.endpoints:  # `outcry.testing` can do without a chain
-            self.anchor, self.observer, self.gas_account = await open_bridge(
+            self.anchor, self.observer, self.gas_account, self.settlement = await open_bridge(
                 self, self.keys, nursery
             )
         for service in self.services.values():
@@ -261,7 +263,7 @@ class Node:
         nursery.start_soon(report_catching_up, self.ledger, self.clock.now_ms())
         nursery.start_soon(self._waker.run)
         self.want_blocks()  # new links let it compare its clock
-        for part in (self._mirror, self.observer, self.anchor, self.gas_account):
+        for part in (self._mirror, self.observer, self.anchor, self.gas_account, self.settlement):
             if part is not None:
                 nursery.start_soon(part.run)
         for service in self.services.values():
@@ -309,6 +311,11 @@ class Node:
     def stalled_s(self) -> int:
         """See `node.api.node_interface`."""
         return 0 if self._pulse is None else self._pulse.stalled_s
+
+    @property
+    def settlement_trouble(self) -> str:
+        """See `node.api.node_interface`."""
+        return "" if self.settlement is None else self.settlement.trouble
 
     async def submit(self, wires: list[bytes]) -> list[Receipt | RemoteFault]:
         """Take envelopes from a client; a signed receipt or a fault for each, in order."""
@@ -369,6 +376,7 @@ class Node:
             "rollups": self.rollups,
             "anchor": self.anchor,
             "gas": self.gas_account,
+            "settlement": self.settlement,
         }
         folder = self.config.path(self.config.node.data)
         found = [*vitals.of_node(self, parts, await self.agreement.status())]

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from outcry.consensus import Observed
 from outcry.exchange import Entry, EntryKind, Observation
+from outcry.exchange.money.overdue import OverdueRollups
 from outcry.node.api.server import open_port
 from outcry.node.config import Config, split_listen
 from outcry.node.directory import DIRECTORY_NAME, load_directory
@@ -41,6 +42,7 @@ class Validator:
             while (left_ms := end_ms - self._clock.now_ms()) > 0:
                 await self._step(min(left_ms, step_ms))
             await self._observe([])
+            await self._settle_without_vault()
 
     async def follow_machine(self) -> None:
         """Move the clock as the machine's moves, until cancelled."""
@@ -51,6 +53,7 @@ class Validator:
                 ms = int((trio.current_time() - began_s) * 1_000) - moved_ms
                 moved_ms += ms
                 await self._step(ms)
+                await self._settle_without_vault()
 
     async def report_deposits(self, deposits: Sequence[tuple[bytes, int, int]]) -> None:
         """Report (account, token, units) as if a vault had them; until they are credited."""
@@ -69,15 +72,23 @@ class Validator:
         await self._until(lambda: self.node.exchange.inbox.next_index >= entries)
         await self._wait_recorded()
 
-    async def _observe(self, entries: list[Entry]) -> None:
-        """Report entries of the inbox, and wait for their block.
+    async def _settle_without_vault(self) -> None:
+        """If there is no vault, report overdue rollup blocks as if one had them."""
+        exchange = self.node.exchange
+        rollups = exchange.context.get(OverdueRollups)
+        if self.node.anchor is None and rollups is not None and rollups.is_any_overdue():
+            await self._observe([], exchange.rollups.number)
+
+    async def _observe(self, entries: list[Entry], rollup: int = 0) -> None:
+        """Report entries of the inbox and a settled `rollup` block, and wait for their block.
 
         Also a report without entries gets one, and is made final while the clock stands.
         """
         inbox, height = self.node.exchange.inbox, self.height
         count = inbox.next_index + len(entries)
         accumulator = entries[-1].accumulator if entries else inbox.accumulator
-        observed = Observed(codec.encode(Observation(0, bytes(32), count, accumulator, entries)))
+        observation = Observation(0, bytes(32), count, accumulator, entries, rollup)
+        observed = Observed(codec.encode(observation))
         now_ms = self._clock.now_ms()
         # The last links of an epoch get into no block.
         while self.height == height or self.time_ms < now_ms or inbox.next_index < count:

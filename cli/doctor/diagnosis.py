@@ -47,6 +47,8 @@ def diagnose(status: "Status") -> Iterator[Finding]:
     if status.evm.stopped:
         what = "the vault has stopped for good: later trades do not count"
         yield fail("vault", what, "outcry exit")
+    else:
+        yield from _settlement(status)
     lasting = [pause for pause in status.paused if not pause.is_ending]
     for pause in lasting:
         if pause.until_ms is not None:
@@ -87,6 +89,16 @@ def check_links(status: "Status") -> Iterator[Finding]:
             if not status.peers_connected:
                 usual = "this node has no peer at all: outcry doctor checks its [p2p] bootstrap"
             yield warn("peers", what, advice or usual)
+
+
+def _settlement(status: "Status") -> Iterator[Finding]:
+    """What keeps money from leaving the exchange."""
+    if status.evm.trouble:
+        what, _, advice = harmless(status.evm.trouble).partition("; ")
+        yield fail("rollups", what, advice)
+    for token in status.evm.unpayable:
+        what, _, advice = harmless(token.trouble).partition("; ")
+        yield warn("token", what, advice)
 
 
 def _stalled(status: "Status") -> Iterator[Finding]:

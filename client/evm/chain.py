@@ -22,7 +22,9 @@ from outcry.client.faults import ChainRefused, ClientFault, NodeMisbehaved, Reve
 from outcry.client.logs import get_logger
 from outcry.client.transport.polling import poll
 from outcry.client.wallet import Wallet
+from outcry.evm.payability import try_payment
 from outcry.evm.sending import RECEIPT_DEADLINE_S
+from outcry.evm.steps import run_steps_async
 from outcry.exchange.types.network import NetworkGenesis, TokenContract
 from outcry.primitives.evm.anchors import keccak
 from outcry.primitives.evm.calldata import calldata
@@ -145,6 +147,21 @@ class Chain:
         if contract == COIN:
             return await self.balance()
         return await self._view(contract, BALANCE_OF, self._wallet.address)
+
+    async def can_pay_out(self, token: int, units: int, receiver: bytes) -> bool:
+        """Return whether a token's contract would let the vault pay `receiver`, by a simulation."""
+
+        async def call(question: dict[str, str]) -> str | None:
+            try:
+                return str(await self._rpc.call("eth_call", question, "latest"))
+            except Reverted:
+                return None
+
+        contract, vault = self._contracts[token], self._genesis.vault
+        if contract.address == COIN:
+            return True
+        steps = try_payment(contract.address, vault, [receiver], units * contract.scale)
+        return not (await run_steps_async(steps, call)).is_frozen
 
     async def approve(self, token: int, units: int) -> Mined:
         """Approve the vault to spend `units` of a token. `deposit` does this for you if needed."""

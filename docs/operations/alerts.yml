@@ -372,6 +372,26 @@ groups:
             The endpoint answers, but it is frozen or still syncing, or the chain has halted. This
             node sees no new deposits. Compare the endpoint with a block explorer, and add another
             provider's endpoint to [evm] in node.toml.
+      - alert: OutcrySettlementFails
+        expr: outcry_settlement_failing > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} sees an overdue or refused rollup block"
+          description: >-
+            Withdrawals wait, and trades since the last rollup block are undone if the vault is
+            stopped. A restart does not help. Run outcry status for the cause and the next step.
+      - alert: OutcryTokenUnpayable
+        expr: outcry_settlement_unpayable_tokens > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The vault cannot pay {{ $value }} of its tokens"
+          description: >-
+            A token is frozen in the vault, or the vault holds less of it than it owes. Run outcry
+            status for its name, ask its issuer, and vote to pause its markets.
       - alert: OutcryChainUnreachable
         expr: outcry_observer_reachable == 0
         for: 5m

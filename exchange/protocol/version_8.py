@@ -4,6 +4,7 @@ from typing import Final
 
 from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.outflow import OutflowLimits
+from outcry.exchange.money.overdue import OverdueRollups
 from outcry.exchange.money.withdrawals import DustAwaitsRollups
 from outcry.exchange.orders.together import CheckedPartners
 from outcry.exchange.pauses import PausesByCause, Releases
@@ -52,7 +53,7 @@ RULES: Final = Rules(
     "no bid for seized collateral displaces another; "
     "initial margin and a cap on open interest follow the insurance fund; "
     "a large exchange cuts light rollup blocks between hourly full ones; "
-    "locks ask for no rollup blocks; "
+    "locks ask for no rollup blocks, and none opens while a rollup block is overdue; "
     "dust of a token without a payout fee causes no rollup block; "
     "deposits of later tokens outrank no others in pools; "
     "the net outflow of each token and each fund has a daily limit; "
@@ -81,6 +82,7 @@ RULES: Final = Rules(
         FirmBids,
         OpenInterestLimits,
         LocksAwaitRollups,
+        OverdueRollups,
         DustAwaitsRollups,
         SeparateLaterTokens,
         OutflowLimits,

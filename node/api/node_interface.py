@@ -75,6 +75,10 @@ class NodeInterface(Protocol):
     def stalled_s(self) -> int:
         """For how long no block has come, if that is longer than usual; otherwise 0."""
 
+    @property
+    def settlement_trouble(self) -> str:
+        """Why rollup blocks do not reach the vault, and the next step; empty if they do."""
+
     def time_ms(self) -> int:
         """Block time, which goes on while the network rests."""
 

@@ -26,6 +26,7 @@ from outcry.node.reading import read
 from outcry.node.settlement.disputes import Disputes
 from outcry.node.settlement.rollups import PendingRollup, Rollups
 from outcry.primitives.faults import RemoteFault
+from outcry.settlement.faults import TransactionReverted
 from outcry.storage import QUERY_ROWS_MAX, Index
 
 log = structlog.get_logger(__name__)
@@ -76,6 +77,8 @@ class Anchor:
         self._backoff = IdleBackoff(IDLE_READ_S)
         self._seen: tuple[int, int] | None = None
         self._sent = self._failures = 0
+        self.last_revert = 0, ""
+        """The number of the last rollup block that the vault refused, and its reason."""
         self.committed_height = 0
         """The height of the newest rollup block on chain."""
         self.final_height = 0
@@ -116,6 +119,8 @@ class Anchor:
             except RemoteFault as fault:
                 self._turns_from_s = trio.current_time()  # else all would send when it is back
                 self._failures += 1
+                if isinstance(fault, TransactionReverted):
+                    self.last_revert = self.committed + 1, fault.reason
                 log.warning("rollup_not_sent", code=fault.code, reason=fault.sentence)
             if self.is_stopped and not was_stopped:
                 log.error(

@@ -25,6 +25,7 @@ from outcry.settlement.faults import ChainFault
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
     from outcry.node.node import Node
     from outcry.node.settlement.anchor import Anchor
+    from outcry.node.settlement.health import SettlementHealth
     from outcry.settlement import Chain
 
 log = structlog.get_logger(__name__)
@@ -41,11 +42,13 @@ class Bridge(NamedTuple):
     anchor: "Anchor"
     observer: Observer
     gas_account: GasAccount | None
+    health: "SettlementHealth"
 
 
 async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Bridge:
     """Nothing of it runs yet. Its connections to the chain end with the `nursery`."""
     module = await trio.to_thread.run_sync(import_module, "outcry.node.settlement.anchor")
+    health = await trio.to_thread.run_sync(import_module, "outcry.node.settlement.health")
     votes, evm = node.role == "validator", node.config.evm
     hint_file = node.config.path(node.config.node.data) / INBOX_HINT_FILE
     chain = module.open_chain(evm, node.genesis, keys.evm if votes else None, hint_file)
@@ -73,7 +76,8 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         turn_ms=evm.turn_ms,
         may_send=votes,
     )
-    return Bridge(anchor, observer, GasAccount(chain, chain.address) if votes else None)
+    gas_account = GasAccount(chain, chain.address) if votes else None
+    return Bridge(anchor, observer, gas_account, health.SettlementHealth(node, anchor, observer))
 
 
 async def _report_unfit_endpoints(chain: "Chain") -> None:

@@ -103,6 +103,11 @@ class Observer:
         self._number = self._entries = self._failures = 0
         self.driver: EventSink | None = None
 
+    @property
+    def view(self) -> "ChainView | None":
+        """The vault at the confirmed depth, as it was last read."""
+        return self._view
+
     async def run(self) -> None:
         """Look and report for ever."""
         async with trio.open_nursery() as nursery:

@@ -85,6 +85,8 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
             entries_seen=max(consumed, 0 if observed is None else observed.entries),
             entries_consumed=consumed,
             stopped=node.anchor is not None and node.anchor.is_stopped,
+            trouble=node.settlement_trouble,
+            unpayable=[*node.settlement.reserves.unpayable.values()] if node.settlement else [],
         ),
         rollup=node.rollups.settled,
         mempool=agreed.waiting,

@@ -72,6 +72,7 @@ SHOWN: Final[Mapping[str, Shown]] = {
     "rollups": Shown(frozenset({"signed", "refused"})),
     "anchor": Shown(frozenset({"sent", "failures"})),
     "gas": Shown(),
+    "settlement": Shown(),
     "signer": Shown(frozenset({"signed", "refused", "lost", "wait_ms_total"})),
     "index": Shown(frozenset({"queries", "commits", "puts", "gets", "misses"})),
     "indexer": Shown(frozenset({"failures"})),

@@ -9,6 +9,7 @@ ClientFault
   NoPendingSwap         E070
   PaymentNotSwept       E071
   QuoteImplausible      E075
+  LockUnbacked          E335
 LocalFault
   SwapJournalUnwritable E072
   SwapJournalInUse      E073
@@ -74,6 +75,12 @@ class PaymentNotSwept(ClientFault, code="E071"):
     """A payment belongs to you, but is still held at the swap's joint address."""
 
     advice = "check the chain's endpoints, and that your wallet has gas there"
+
+
+class LockUnbacked(ClientFault, code="E335"):
+    """Settlement fails or the vault cannot pay the token, so a swap was not begun or paid for."""
+
+    advice = "swap again when outcry status shows no problem with settlement or the token"
 
 
 class SwapJournalUnwritable(LocalFault, code="E072"):

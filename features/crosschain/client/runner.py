@@ -16,8 +16,10 @@ from msgspec.structs import replace
 from outcry.client.faults import ClientFault, NodeMisbehaved, RefusedByNode
 from outcry.exchange.types.pauses import ActionPaused
 from outcry.features.crosschain.client.answers import SeenLock
+from outcry.features.crosschain.client.backing import check_backing
 from outcry.features.crosschain.client.chains.base import AssetAmount, OtherChain
 from outcry.features.crosschain.client.faults import (
+    LockUnbacked,
     PaymentNotSwept,
     SwapJournalInUse,
     SwapJournalUnwritable,
@@ -218,7 +220,13 @@ class SwapRunner:
             paying = Paying.UNKNOWN  # the journal may be an old copy, and a return loses the money
         age_ms = max(0, self._watch.now_ms - seen.time_ms)
         facts = self._payment, paying, age_ms, entry.backs_out
-        return next_move(lock, side, SwapEvidence(seen.clock_ms, seen.time_ms, *facts))
+        move = next_move(lock, side, SwapEvidence(seen.clock_ms, seen.time_ms, *facts))
+        if move is SwapMove.PAY and paying is Paying.UNSIGNED:
+            try:
+                check_backing(await self._trader.status(), self.terms.token)
+            except LockUnbacked as fault:
+                self._fault, move = fault, SwapMove.RETURN
+        return move
 
     def _is_taking(self) -> bool:
         """Whether the share may be public, and a take can still count, however late in the turn."""

@@ -16,6 +16,7 @@ from outcry.client.faults import AmountOffGrid, NodeMisbehaved
 from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.crosschain.client import faults
 from outcry.features.crosschain.client.answers import SeenLock
+from outcry.features.crosschain.client.backing import check_backing
 from outcry.features.crosschain.client.chains.base import ChainSettings, OtherChain, find_asset
 from outcry.features.crosschain.client.chains.faults import AssetNotListed, ChainFundsShort
 from outcry.features.crosschain.client.chains.settings import find_chain, load_chains, open_chain
@@ -144,6 +145,7 @@ class SwapSession(trio.abc.AsyncResource):
         return CrosschainQuote(intent, terms.solver, record, *price, gas, self._id(terms))
 
     async def _quotes(self, intent: CrosschainIntent) -> list[CrosschainQuote]:
+        check_backing(await self._trader.status(), intent.token_id)
         since_s, own = time.time() - AVOIDED_S, self._trader.address
         ended = [one for one in self._journal.entries() if one.ended_s > since_s]
         avoided = {one.terms.solver for one in ended if one.has_failed and not one.backs_out}
@@ -221,6 +223,7 @@ class SwapSession(trio.abc.AsyncResource):
 
     async def _check_ready(self, intent: CrosschainIntent, chain: OtherChain) -> None:
         """Check that the trader has the money, and can finish the swap."""
+        check_backing(await self._trader.status(), intent.token_id)
         await self.check_funds(intent)
         if intent.direction == "withdrawal":
             asset = intent.asset.address

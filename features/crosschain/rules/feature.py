@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.envelope import Authorization, Envelope, SealedEnvelope
+from outcry.exchange.money.overdue import OverdueRollups
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
@@ -20,7 +21,12 @@ from outcry.features.crosschain.types.actions import (
     StepLock,
     step_digest,
 )
-from outcry.features.crosschain.types.errors import LockAboveCap, LockStepRefused, LockTermsRefused
+from outcry.features.crosschain.types.errors import (
+    LockAboveCap,
+    LocksSuspended,
+    LockStepRefused,
+    LockTermsRefused,
+)
 from outcry.features.crosschain.types.events import LockOpened
 from outcry.features.crosschain.types.locks import SwapLock
 from outcry.features.crosschain.types.terms import (
@@ -129,10 +135,15 @@ class Crosschain(StakedFeature):
     def _check_terms(self, terms: LockTerms, solver: bytes) -> None:
         """Check that a solver can open a lock on these terms now.
 
-        Errors: `UnknownToken`, `LockTermsRefused`, `LockAboveCap`, `LockAboveLimit`.
+        Errors: `UnknownToken`, `LockTermsRefused`, `LockAboveCap`, `LockAboveLimit`,
+            `LocksSuspended`.
         """
         context, table, advice = self.context, self._locks.table, LockTermsRefused.advice
         context.check_token(terms.token)
+        if (rollups := context.get(OverdueRollups)) is not None and rollups.is_any_overdue():
+            raise LocksSuspended(
+                f"no lock opens while a rollup block is overdue; {LocksSuspended.advice}"
+            )
         if terms.solver != solver or terms.trader == solver:
             raise LockTermsRefused(f"the terms must name you as the solver only; {advice}")
         if not 0 < terms.expires_ms - context.time_ms <= REQUEST_MS_MAX:

@@ -13,7 +13,7 @@ from outcry.features.crosschain.service.service import CrosschainService
 from outcry.features.crosschain.service.tables import LOCKS_BY_ID, LOCKS_OF_ACCOUNT, LockRow
 from outcry.features.crosschain.service.views import clock_view, lock_view, solver_view
 from outcry.features.crosschain.types import queries, responses
-from outcry.features.crosschain.types.errors import UnknownLock
+from outcry.features.crosschain.types.errors import LocksSuspended, UnknownLock
 from outcry.features.crosschain.types.locks import SwapLock
 from outcry.features.crosschain.types.messages import RECORD_BYTES_MAX
 from outcry.node.api.route import JSON, Call, Route, if_found
@@ -134,9 +134,14 @@ async def list_solver_requests(
 
 
 async def relay_message(call: Call[Nothing, queries.RelayBody]) -> responses.RelayReceipt:
-    """Pass a message on to all nodes. Errors: `NotReady`, and those of `SwapRelay.post`."""
+    """Pass a message on to all nodes.
+
+    Errors: `NotReady`, `LocksSuspended`, and those of `SwapRelay.post`.
+    """
     if (closed := call.node.closed()) is not None:
         raise closed
+    if trouble := call.node.settlement_trouble:
+        raise LocksSuspended(f"{trouble.partition('; ')[0]}; {LocksSuspended.advice}")
     relay = call.node.service(CrosschainService).relay
     return responses.RelayReceipt(hexed(await relay.post(unhexed(call.body.message), call.client)))
 

@@ -10,6 +10,7 @@ ActionFault
   SolverBondShort   E037
   QuotesRefused     E038
   LockAboveLimit    E255
+  LocksSuspended    E333
 """
 
 from outcry.exchange.types.faults import ActionFault
@@ -67,3 +68,9 @@ class LockAboveLimit(ActionFault, code="E255"):
     """The solver's withdrawals to other chains would exceed the token's daily limit on outflow."""
 
     advice = "swap less, try again after midnight UTC, or withdraw to the vault's chain"
+
+
+class LocksSuspended(ActionFault, code="E333"):
+    """A rollup block is overdue or refused, so the vault might never honour a new lock."""
+
+    advice = "swap again when outcry status shows no problem with settlement"

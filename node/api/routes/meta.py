@@ -11,6 +11,7 @@ from outcry.node.api.faults import StandsStill
 from outcry.node.api.refusals import refusal_of
 from outcry.node.api.route import Call, Media, Route, respond
 from outcry.node.api.starting import LIVE_PATH
+from outcry.node.faults import SettlementFailing
 from outcry.node.telemetry.metrics import METRICS_CONTENT_TYPE, exposition
 from outcry.primitives.text import document
 
@@ -20,10 +21,19 @@ async def read_status(call: Call[Nothing, Nothing]) -> Status:
 
 
 async def read_health(call: Call[Nothing, Nothing]) -> Health:
-    """Confirm that the node takes orders. Errors: `NotReady`, `VaultStopped`."""
+    """Confirm that the node takes orders, and that rollup blocks reach the vault.
+
+    Errors: `NotReady`, `VaultStopped`, `SettlementFailing`.
+    """
     closed = call.node.closed()
     if closed is not None:
         raise closed
+    if trouble := call.node.settlement_trouble:
+        raise SettlementFailing(trouble)
+    return _health(call)
+
+
+def _health(call: Call[Nothing, Nothing]) -> Health:
     return Health(ready=True, height=call.node.exchange.height, time_ms=call.node.time_ms())
 
 
@@ -37,7 +47,7 @@ async def read_ready(call: Call[Nothing, Nothing]) -> Health | Response:
     stalled_s = call.node.stalled_s
     fault = call.node.closed() or (StandsStill(stalled_s) if stalled_s else None)
     if fault is None:
-        return await read_health(call)
+        return _health(call)
     response = respond(Refused(refusal_of(fault)))
     response.status_code = HTTPStatus.SERVICE_UNAVAILABLE
     return response
@@ -54,7 +64,7 @@ async def read_metrics(call: Call[Nothing, Nothing]) -> Response:
 
 META_ROUTES = [
     Route("GET", "/v1/status", "The state of this node", read_status, Status),
-    Route("GET", "/v1/health", "Whether this node takes orders", read_health, Health),
+    Route("GET", "/v1/health", "Whether orders are taken and settled", read_health, Health),
     Route("GET", LIVE_PATH, "Whether the node's process runs", read_live, Alive),
     Route(
         "GET", "/readyz", "Whether this node takes orders and new blocks arrive", read_ready, Health

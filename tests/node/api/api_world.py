@@ -141,6 +141,7 @@ class LocalNode:
         self.waiting: list[bytes] = []
         self.why_closed: RemoteFault | None = None
         self.stalled_s = 0
+        self.settlement_trouble = ""
         self.wishes = 0
         self.epoch_ends_ms = 2**62
         self.settled = self.anchored = Settled()

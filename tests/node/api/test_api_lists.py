@@ -94,6 +94,7 @@ BOUNDS = [
         "FundQueueList.queues AccountTickets.tickets TreasuryView.allocations",
     ),
     (FIRST_FUND_ID, "ValidatorIncome.sources"),
+    (FIRST_FUND_ID, "EvmView.unpayable"),
     (len(get_args(Category)) * featured.PLACES, "PlacementAuctions.places"),
     (len(get_args(Category)) * featured.BIDS_ITEMS_MAX, "PlacementAuctions.bids"),
     (

@@ -106,6 +106,11 @@ CASES: dict[str, tuple[Values, Values]] = {
         {"observer_head_age_seconds": "301+15"},
         {"observer_head_age_seconds": "24+0"},
     ),
+    "OutcrySettlementFails": ({"settlement_failing": "1+0"}, {"settlement_failing": "0+0"}),
+    "OutcryTokenUnpayable": (
+        {"settlement_unpayable_tokens": "1+0"},
+        {"settlement_unpayable_tokens": "0+0"},
+    ),
     "OutcryChainUnreachable": ({"observer_reachable": "0+0"}, {"observer_reachable": "1+0"}),
     "OutcryRollupsNotCommitted": (
         {"rollups_pending": "1+0", "anchor_committed": "5+0"},

@@ -41,6 +41,7 @@ from outcry.node.orders.mempool import MempoolStatistics
 from outcry.node.orders.unsealing import UnsealingStatistics
 from outcry.node.settlement.anchor import AnchorStatistics
 from outcry.node.settlement.gas_account import GasAccountStatistics
+from outcry.node.settlement.health import SettlementStatistics
 from outcry.node.settlement.observer import ObserverStatistics
 from outcry.node.settlement.rollups import RollupsStatistics
 from outcry.node.signing.remote import RemoteStatistics
@@ -103,6 +104,7 @@ PARTS = {
     "rollups": (RollupsStatistics,),
     "anchor": (AnchorStatistics,),
     "gas": (GasAccountStatistics,),
+    "settlement": (SettlementStatistics,),
     "signer": (RemoteStatistics,),
     "oracle": (PriceStatistics,),
     "funds": (FundStatistics,),

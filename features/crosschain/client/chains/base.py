@@ -85,6 +85,10 @@ class OtherChain(ABC):
         """The units that an address can spend: the least that two or more endpoints see."""
 
     @abstractmethod
+    async def highest_balance(self, address: str, asset: str) -> int:
+        """The most units that any of two or more endpoints sees at an address, even frozen ones."""
+
+    @abstractmethod
     async def transfer_cost(self, asset: str) -> int:
         """The units of the coin that one payment or sweep of an asset needs, with a margin."""
 

@@ -101,6 +101,11 @@ class EvmChain(OtherChain):
         await self._verify(asset)
         return min(await self._endpoints.each(ask))
 
+    async def highest_balance(self, address: str, asset: str) -> int:
+        owner = checksum_address(parse_address(address))
+        await self._verify(asset)
+        return max(await self._endpoints.each(lambda rpc: read_balance(rpc, owner, asset)))
+
     async def transfer_cost(self, asset: str) -> int:
         # Only a holder's transfer of a token can be estimated. The probe takes more than USDC's.
         await self._verify(asset)

@@ -93,6 +93,11 @@ class SolanaChain(OtherChain):
         usable = ("open", "shared") if owner == self._own else ("open",)
         return min(held.units if held.state in usable else 0 for (held,) in seen)
 
+    async def highest_balance(self, address: str, asset: str) -> int:
+        owner, token = _wallet_address(address), await self._token(asset)
+        seen = await self._endpoints.each(partial(self._read, token, [owner], "confirmed"))
+        return max(held.units for (held,) in seen)
+
     async def transfer_cost(self, asset: str) -> int:
         return FEE_LAMPORTS_MAX + WALLET_RENT_LAMPORTS + (TOKEN_RENT_LAMPORTS if asset else 0)
 

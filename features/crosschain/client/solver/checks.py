@@ -8,6 +8,7 @@ from outcry.client.faults import InvalidKey, RefusedByNode
 from outcry.client.trader import Trader
 from outcry.exchange.types.faults import UnknownAccount
 from outcry.exchange.types.service_prices import DOLLAR
+from outcry.features.crosschain.client.backing import check_backing
 from outcry.features.crosschain.client.solver.ledger import AcceptedSwap, SolverLedger
 from outcry.features.crosschain.client.solver.quoting import PairState, QuotedPair, Quoter
 from outcry.features.crosschain.client.solver.settings import SolverSettings
@@ -45,7 +46,11 @@ class RequestChecks:
         self.opened: set[LockTerms] = set()
 
     async def available(self, pair: QuotedPair, cache: StockCache | None = None) -> PairState:
-        """A pair's state, less what the swaps need that were open before or after reading it."""
+        """A pair's state, less what the swaps need that were open before or after reading it.
+
+        Errors: `LockUnbacked`; those of `Quoter.read`.
+        """
+        check_backing(await self._trader.status(), pair.number)
         opened, before = set(self.opened), self._ledger.open_swaps()
         state = await Quoter(self._trader, self._settings).read(pair, cache)
         swaps = before | self._ledger.open_swaps()
@@ -59,7 +64,7 @@ class RequestChecks:
     async def accept(self, terms: LockTerms, pairs: Iterable[QuotedPair], own: SolverList) -> None:
         """Store a signed request as an open swap; `own` is the solver's record.
 
-        Errors: `RequestDeclined`, `SwapClockAhead`; those of `Quoter.read`.
+        Errors: `RequestDeclined`, `SwapClockAhead`; those of `available`.
         """
         check_clock(own.time_ms)
         if (pair := next((one for one in pairs if one.has(terms)), None)) is None:

@@ -27,6 +27,7 @@ from outcry.features.crosschain.client.solver.faults import (
 from outcry.features.crosschain.client.solver.hedging import Hedge
 from outcry.features.crosschain.client.solver.ledger import AcceptedSwap, SolverLedger, SwapEnd
 from outcry.features.crosschain.client.solver.quoting import PairState, QuotedPair, find_pairs
+from outcry.features.crosschain.client.solver.refunds import RefundingRunner
 from outcry.features.crosschain.client.solver.settings import SolverSettings
 from outcry.features.crosschain.client.solver.stock import StockCache
 from outcry.features.crosschain.client.swaps import CrosschainSwap
@@ -259,7 +260,7 @@ class Solver:
     def runner(self, terms: LockTerms) -> SwapRunner:
         """The solver's side of a swap. If its chain is not listed, it neither pays nor sweeps."""
         chain = self._chains.get(terms.chain)
-        return SwapRunner(self._trader, terms, chain, self.journal, self._on_progress)
+        return RefundingRunner(self._trader, terms, chain, self.journal, self._on_progress)
 
     async def pending(self) -> list[SeenLock]:
         """The locks for which it may still have to act as their solver."""
@@ -322,6 +323,8 @@ class Solver:
         elif seen.lock.status == "open":
             return
         elif seen.lock.status != "taken":
+            if seen.lock.status == "returned" and swap.terms.direction == "withdrawal":
+                self._say("refunded", "an unpaid lock is back with its trader", lock=_hex(swap.id))
             self._end(swap, "abandoned", -swap.cost)
         elif swap.terms.direction == "deposit" and seen.lock.decision != "confirmed":
             self._end(swap, "missed", -swap.cost)

@@ -6,12 +6,14 @@ import yaml
 
 from outcry.consensus.participation.score import SCORE_ONE, SCORE_START
 from outcry.consensus.timing import ROUND_TIMEOUT_MS_MAX, Timing
+from outcry.exchange.money.overdue import UNSETTLED_MS_MAX
 from outcry.features.funds.service.monitor import OUTFLOW_PERCENT_MIN, SIZE_PURCHASES_MIN
 from outcry.features.loans.lib.discovery import LATE_MS
 from outcry.node.node import CATCHING_UP_HEIGHTS
 from outcry.node.opening import JOURNAL_BYTES_MAX
 from outcry.node.orders.forecast import WAIT_MS_MAX
 from outcry.node.settlement.gas_account import ROLLUPS_MIN
+from outcry.node.settlement.health import STOP_TIME_PARTS, THRIFTY_PAUSE_S
 from outcry.node.telemetry.pulse import IDLE_INTERVALS_MAX, STALLED_S_MIN
 from outcry.p2p import Limits
 from tests.test_tidy import ROOT
@@ -95,6 +97,11 @@ FIGURES = [
     row("OutcryPricesNotReported", "your validator has too few sources for a price"),
     row("OutcryPriceNotGood", "a perpetual market has no good price"),
     row("OutcryChainHeadOld", "the EVM endpoint's newest block is over {:.0f} seconds old"),
+    row("OutcrySettlementFails", "a rollup block is overdue or refused"),
+    row("OutcryTokenUnpayable", "the vault cannot pay a token"),
+    f"has not confirmed it in the vault {UNSETTLED_MS_MAX // 60_000} minutes after its cut",
+    f"after 1/{STOP_TIME_PARTS} of its",
+    f"one token every {THRIFTY_PAUSE_S:.0f} seconds",
     row("OutcryChainUnreachable", "the EVM chain does not answer"),
     row(
         "OutcryRollupsNotCommitted",

@@ -1,0 +1,46 @@
+"""Checks before a deposit or a withdrawal that the vault can pay the token."""
+
+from contextlib import suppress
+
+import trio
+
+from outcry.client.evm.chain import Chain
+from outcry.client.faults import ClientFault, TokenUnpayable
+from outcry.client.views import Status
+from outcry.exchange.types.actions import Withdraw
+from outcry.primitives.secp256k1 import checksum_address
+from outcry.primitives.text.human_text import harmless
+
+SIMULATION_S_MAX = 5.0  # then a withdrawal, which needs no chain, relies on the node's check
+
+
+async def check_deposit(chain: Chain, status: Status, back: Withdraw, symbol: str) -> None:
+    """Check that a deposit could be taken `back`. Errors: `TokenUnpayable`, those of `Chain`."""
+    if not await chain.can_pay_out(back.token, back.units, back.recipient):
+        raise TokenUnpayable(
+            f"{_refusal(back, symbol)}, so a deposit could not come out again; keep the tokens in "
+            "your wallet, and ask their issuer"
+        )
+    for one in status.evm.unpayable:
+        if one.token == back.token and not one.is_frozen:
+            raise TokenUnpayable(harmless(one.trouble))
+
+
+async def check_withdrawal(
+    chain: Chain | None, status: Status, action: Withdraw, symbol: str
+) -> None:
+    """Check that the token would let the vault pay a withdrawal. Errors: `TokenUnpayable`."""
+    can_pay = not any(one.token == action.token and one.is_frozen for one in status.evm.unpayable)
+    if chain is not None:
+        with trio.move_on_after(SIMULATION_S_MAX), suppress(ClientFault):
+            can_pay = await chain.can_pay_out(action.token, action.units, action.recipient)
+    if not can_pay:
+        raise TokenUnpayable(
+            f"{_refusal(action, symbol)}, so the amount stays in your account; ask the token's "
+            "issuer, and repeat this when it allows the payment"
+        )
+
+
+def _refusal(payment: Withdraw, symbol: str) -> str:
+    receiver = checksum_address(payment.recipient)
+    return f"the contract of {symbol} refuses payments from the vault to {receiver}"
