@@ -79,3 +79,11 @@ async def test_waiting_for_a_height_ends_a_rest_and_a_health_check_does_not(tmp_
         for asked in ("/v1/status", "/v1/health", "/readyz", path):
             await client.get(asked)
             assert world.node.wishes == (asked == path)
+
+
+async def test_failing_settlement_makes_a_node_unhealthy_but_leaves_it_ready(tmp_path):
+    async with serving(tmp_path) as world, asking(world) as client:
+        world.node.settlement_trouble = "rollup block 7 is overdue; send coins for gas"
+        error = (await client.get("/v1/health")).json()["error"]
+        assert (error["code"], error["next"]) == ("E332", "send coins for gas")
+        assert (await client.get("/readyz")).status_code == 200

@@ -54,4 +54,4 @@ async def test_no_swap_begins_or_is_paid_for_while_settlement_fails(scene, trade
     assert refused.value.code == LocksSuspended.code
     assert (await solver.publish()).quotes == []
     with pytest.raises(LockUnbacked, match="refuses rollup block 7"):
-        await trader.crosschain.using([scene.listed]).withdraw("USD", 100, scene.listed.name)
+        await trader.crosschain.using([scene.listed]).withdraw("USD", 50, scene.listed.name)
