@@ -6,7 +6,7 @@ import msgspec
 
 from outcry.answers.markets import TokenView
 from outcry.answers.node import EvmView
-from outcry.answers.texts import Hex, Hex20, Hex32, Number, one_of
+from outcry.answers.texts import Cid, Hex, Hex20, Hex32, Number, one_of
 
 WithdrawalState = Literal["signed", "committed", "payable", "paid"]
 
@@ -65,7 +65,8 @@ class RollupDetail(msgspec.Struct, frozen=True):
 
 class SettlementView(msgspec.Struct, frozen=True):
     """The EVM chain and the vault of this network. `vault_block` is the EVM block in which the
-    vault was created."""
+    vault was created. `balance_table` is the CID of this node's table for emergency exits, if it
+    has one."""
 
     chain_id: Number
     vault: Hex20
@@ -73,6 +74,7 @@ class SettlementView(msgspec.Struct, frozen=True):
     tokens: list[TokenView]
     last_rollup: RollupView | None
     evm: EvmView
+    balance_table: Cid | None = None
 
 
 class OutflowLimitView(msgspec.Struct, frozen=True):

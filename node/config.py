@@ -161,6 +161,8 @@ class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     nothing happens, as endpoints of others want it, unless a chain without confirmations shows that
     it is one's own.
 
+    `balance_table` says whether the node serves a table for exits, and also publishes it there.
+
     If a Web3Signer has the key that pays for it, `signer` is where, and `address` whose key it is.
     """
 
@@ -168,6 +170,7 @@ class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     confirmations: Annotated[int, msgspec.Meta(ge=0, le=1_000)] | Literal["finalized"] = 12
     poll_ms: Milliseconds | Literal["auto"] = "auto"
     turn_ms: Milliseconds = 60_000
+    balance_table: Literal["publish", "serve", "off"] = "publish"
     signer: Annotated[
         str,
         msgspec.Meta(

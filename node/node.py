@@ -51,6 +51,7 @@ from outcry.node.settlement.collector import SignatureCollector
 from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.rollups import Rollups
+from outcry.node.settlement.tables import BalanceTables
 from outcry.node.sync.progress import report_catching_up
 from outcry.node.sync.repair import Repair
 from outcry.node.sync.snapshots.local import LocalSnapshots, local_folder
@@ -266,6 +267,8 @@ class Node:
         for part in (self._mirror, self.observer, self.anchor, self.gas_account, self.settlement):
             if part is not None:
                 nursery.start_soon(part.run)
+        if self.anchor is not None:
+            nursery.start_soon(BalanceTables(self, self.anchor.chain).run)
         for service in self.services.values():
             nursery.start_soon(service.run)
         nursery.start_soon(self.rollups.run)

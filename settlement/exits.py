@@ -147,6 +147,11 @@ class Exits(Closing):
         self._endpoints.close()
 
     @property
+    def rebuild(self) -> Rebuild:
+        """The reader of the vault's logs, which can begin at a balance table."""
+        return self._rebuild
+
+    @property
     def balances(self) -> Balances:
         """Every account's money after rollup block `number`."""
         return self._rebuild.balances

@@ -22,6 +22,7 @@ RemoteFault
   BadRollupSignature       E720
   PublicationInvalid       E750
   RootDiffers              E751
+  TableUnusable            E012
   PoolOutdated             E735
   PoolLogDiffers           E736
   PoolKeysMissing          E737
@@ -258,6 +259,16 @@ class RootDiffers(RemoteFault, code="E751"):
             f"the {what} published up to rollup block {number} are not those that validators "
             "signed; use another EVM endpoint. If it says the same, do not deposit, and withdraw "
             "what you have"
+        )
+
+
+class TableUnusable(RemoteFault, code="E012"):
+    """A balance table cannot be read, or the vault does not confirm it."""
+
+    def __init__(self, why: str) -> None:
+        super().__init__(
+            f"the balance table cannot be used: {why}; name another one with --table, or leave "
+            "that option out to read the chain alone"
         )
 
 

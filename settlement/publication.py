@@ -15,7 +15,8 @@ from typing import Final, Protocol
 
 import msgspec
 
-from outcry.primitives.evm.anchors import PART_BYTES_MAX, WITHDRAWAL_TREE_DEPTH_MAX
+from outcry.primitives.evm import keccak_tree
+from outcry.primitives.evm.anchors import PART_BYTES_MAX, WITHDRAWAL_TREE_DEPTH_MAX, withdrawal_leaf
 from outcry.primitives.ipfs import varint
 from outcry.settlement.faults import PublicationInvalid
 
@@ -52,11 +53,46 @@ class PublishedWithdrawal(msgspec.Struct, frozen=True):
     fee: int = 0
 
 
+class Payout(msgspec.Struct, frozen=True):
+    """Withdrawal `index` of rollup block `number`, with the proof that the vault asks for."""
+
+    number: int
+    index: int
+    account: bytes
+    token: int
+    units: int
+    fee: int
+    proof: list[bytes]
+
+
 class Publication(msgspec.Struct, frozen=True):
     """What one rollup block published; `changes` is for `Balances.apply`."""
 
     withdrawals: list[PublishedWithdrawal]
     changes: bytes
+
+
+def withdrawal_tree(number: int, withdrawals: Sequence[Payment]) -> keccak_tree.KeccakTree:
+    """Return the tree over the withdrawals of rollup block `number`."""
+    leaves = (
+        withdrawal_leaf(number, index, item.account, item.token, item.units, item.fee)
+        for index, item in enumerate(withdrawals)
+    )
+    tree = keccak_tree.KeccakTree()
+    tree.update(dict(enumerate(leaves)))
+    return tree
+
+
+def payouts_to(payee: bytes | None, number: int, withdrawals: Sequence[Payment]) -> list[Payout]:
+    """Return the withdrawals of rollup block `number` that pay this address."""
+    if all(item.account != payee for item in withdrawals):
+        return []
+    tree = withdrawal_tree(number, withdrawals)
+    return [
+        Payout(number, index, item.account, item.token, item.units, item.fee, tree.proof(index))
+        for index, item in enumerate(withdrawals)
+        if item.account == payee
+    ]
 
 
 def parts(withdrawals: Sequence[Payment], changes: bytes) -> list[bytes]:

@@ -178,8 +178,9 @@ class LogReader:
         span = SPAN_BLOCKS_NEWEST
         while last >= first:
             start = max(first, last - span + 1)
-            for _, logs in self.spans(topics, start, last):
-                if logs:
+            scan = self.scan(topics, start, last, newest_first=True)
+            while not scan.is_done:
+                if logs := self.page(scan):
                     return logs[0]
             last, span = start - 1, 2 * span
             if self._knows_past and last - first > LOOKS_MAX * self._spans.blocks:

@@ -1,6 +1,7 @@
 """Every balance of the exchange from the chain alone: no node is asked, none has to exist.
 
     rebuild = Rebuild(web3, deployment, payee=address)
+    rebuild.adopt(table)                                # optional: skips the logs up to a table
     for read, committed in rebuild.follow(): ...        # progress, in rollup blocks
     owner, units = rebuild.balances.leaf(7)
     rebuild.balances.proof(7)                           # which the vault checks
@@ -10,65 +11,96 @@ must have the root that the validators signed. The balances are hashed only once
 one, because the vault pays by that root alone.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from functools import partial
 from typing import Any
 
-import msgspec
 from web3 import Web3
 
-from outcry.primitives.evm import keccak_tree
-from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, data_hash, withdrawal_leaf
+from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, data_hash
+from outcry.primitives.evm.balance_table import BalanceTable
 from outcry.primitives.evm.balances import Balances
 from outcry.settlement import publication
 from outcry.settlement._posted import COMMITTED, PostedRollup, read_posted
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.faults import ChainContradiction, ChainUnreachable, RootDiffers
 from outcry.settlement.inbox import ENTRY, VAULT_HEAD, ChainEntry, check_follows, read_entry
+from outcry.settlement.publication import Payout
 from outcry.settlement.reading import Event, Log, LogReader, read_block, view
 from outcry.settlement.rollups import LAST_ROLLUP
+from outcry.settlement.tables.checking import TableCheck
 
-_PUBLISHED = Event("Published(bytes32 indexed,bytes32,bytes)")
-
-
-class Payout(msgspec.Struct, frozen=True):
-    """Withdrawal `index` of rollup block `number`, with the proof that the vault asks for."""
-
-    number: int
-    index: int
-    account: bytes
-    token: int
-    units: int
-    fee: int
-    proof: list[bytes]
+LOG_OVERHEAD_BYTES = 500  # of a rollup block's log, beside what it publishes
+IS_PUBLISHED = "is_published(bytes32)(bool)"
+PUBLISHED = Event("Published(bytes32 indexed,bytes32,bytes)")
 
 
 class Rebuild:
     """The exchange's balances after rollup block `number`, 0 before the first.
 
     `entries` of the inbox were read, `waiting` are those that it did not consume; `payouts` are all
-    withdrawals up to it that pay the payee, claimed or not.
+    withdrawals up to it that pay the payee, claimed or not. `block`, `unchecked` and `withdrawals`
+    are as in a `BalanceTable`, and `log_bytes` counts the rollup blocks' logs that were read.
     """
 
     def __init__(self, web3: Web3, deployment: Deployment, payee: bytes | None = None) -> None:
         """`payee` is a 20-byte address; None: nobody's payouts are kept."""
-        self._web3 = web3
-        self._deployment = deployment
+        self.web3 = web3
+        self.deployment = deployment
         self._payee = payee
         self._logs = LogReader(web3, deployment.vault)
+        self.on_page: Callable[[], None] = lambda: None
+        """Called after each page of logs, when `table` may be saved."""
         self._forget()
 
     def _forget(self) -> None:
-        self._next_block = self._sure_block = self._deployment.block
+        self.block = self._next_block = self._sure_block = self.deployment.block
         self._doubted: tuple[int, int] | None = None
         self.entries = 0
         self._accumulator = EMPTY_ACCUMULATOR
-        self.number = 0
-        self.balances = Balances(len(self._deployment.tokens))
+        self.number = self.unchecked = self.log_bytes = 0
+        self._state_root = bytes(32)
+        self.balances = Balances(len(self.deployment.tokens))
         self._signed_root = self.balances.root
         self.waiting: list[ChainEntry] = []
         self.payouts: list[Payout] = []
+        self.withdrawals: dict[int, bytes] = {}
+
+    def unread(self) -> int:
+        """Return how many of the vault's rollup blocks follow `number`. Errors: `ChainFault`."""
+        return int(self._view(VAULT_HEAD, "latest")[2]) - self.number
+
+    def table(self) -> BalanceTable:
+        """Return all that was read, for any payee."""
+        return BalanceTable(
+            self.number,
+            self._state_root,
+            self.block,
+            self._next_block,
+            self.unchecked,
+            self.balances.as_changes(),
+            [(one.kind, one.account, one.token, one.units, one.actions) for one in self.waiting],
+            dict(self.withdrawals),
+        )
+
+    def adopt(self, table: BalanceTable) -> None:
+        """Check a table against the vault, and continue from it.
+
+        Errors: `TableUnusable`, `ChainFault`; then nothing has changed.
+        """
+        check = TableCheck(self.web3, self.deployment, table)
+        rollup = check.rollup()
+        waiting, accumulator = check.waiting(rollup.entries)
+        balances, payouts = check.balances(rollup.balance_root), check.payouts(self._payee)
+        self._forget()
+        self.number, self.unchecked = table.number, table.unchecked
+        self.block = self._sure_block = table.block
+        self._next_block = table.next_block
+        self._state_root, self._signed_root = rollup.state_root, rollup.balance_root
+        self.entries, self._accumulator = rollup.entries + len(waiting), accumulator
+        self.balances, self.waiting, self.payouts = balances, waiting, payouts
+        self.withdrawals = dict(table.withdrawals)
 
     def follow(self) -> Iterator[tuple[int, int]]:
         """Read on up to the chain's newest block; yields (rollup blocks read, committed ones).
@@ -76,7 +108,7 @@ class Rebuild:
         Errors: `ChainContradiction`, `ChainUnreachable`, after which the next call goes on;
         `RootDiffers`, `PublicationInvalid`, `ChangesInvalid`, after which it begins anew.
         """
-        head = read_block(self._web3)
+        head = read_block(self.web3)
         committed, _, _, balance_root, *_ = self._view(LAST_ROLLUP, head.exactly)
         entries, accumulator, _ = self._view(VAULT_HEAD, head.exactly)
         if committed < self.number:  # the last ones were disputed, or the chain took them back
@@ -93,6 +125,7 @@ class Rebuild:
                             yield self.number, committed
                         self._sure_block = log.block
                     self._next_block = end + 1
+                    self.on_page()
                 if self.balances.root != self._signed_root:
                     raise RootDiffers(self.number, "balances")
                 # The rest binds what came before: a log that was left out, or made up, shows.
@@ -140,38 +173,28 @@ class Rebuild:
     def _replay(self, posted: PostedRollup, block: int) -> None:
         if posted.number != self.number + 1:
             raise ChainContradiction(f"rollup block {self.number + 1} is missing in the logs")
-        published = publication.read([*self._parts(posted.before, block), posted.data])
-        leaves = [
-            withdrawal_leaf(posted.number, index, item.account, item.token, item.units, item.fee)
-            for index, item in enumerate(published.withdrawals)
-        ]
-        if keccak_tree.root(leaves) != posted.withdrawal_root:
+        data = b"".join([*self._parts(posted.before, block), posted.data])
+        published = publication.read([data])
+        withdrawals = published.withdrawals
+        if publication.withdrawal_tree(posted.number, withdrawals).root != posted.withdrawal_root:
             raise RootDiffers(posted.number, "withdrawals")
         self.balances.advance(published.changes)
-        self.number, self._signed_root = posted.number, posted.balance_root
+        self.number, self.block = posted.number, block
+        self._state_root, self._signed_root = posted.state_root, posted.balance_root
         self.waiting = [entry for entry in self.waiting if entry.index >= posted.entries]
-        self.payouts += [
-            Payout(
-                posted.number,
-                index,
-                item.account,
-                item.token,
-                item.units,
-                item.fee,
-                keccak_tree.proof(leaves, index),
-            )
-            for index, item in enumerate(published.withdrawals)
-            if item.account == self._payee
-        ]
+        self.payouts += publication.payouts_to(self._payee, posted.number, withdrawals)
+        if withdrawals:
+            self.withdrawals[posted.number] = data[: len(data) - len(published.changes)]
+        self.log_bytes += LOG_OVERHEAD_BYTES + len(data)
 
     def _parts(self, last: bytes, block: int) -> list[bytes]:
         """What was published ahead of the rollup block in `block`, usually just before it."""
         found: list[bytes] = []
         while last != EMPTY_ACCUMULATOR:
-            topics = [_PUBLISHED.topic, "0x" + last.hex()]
+            topics = [PUBLISHED.topic, "0x" + last.hex()]
             was_published = partial(self._was_published, last)
-            log = self._logs.newest(topics, self._deployment.block, block, was_published)
-            _, before, part = _PUBLISHED.read(log)
+            log = self._logs.newest(topics, self.deployment.block, block, was_published)
+            _, before, part = PUBLISHED.read(log)
             if data_hash([part], before) != last:
                 raise ChainContradiction("a part of a rollup block differs from what was published")
             found.append(part)
@@ -179,8 +202,8 @@ class Rebuild:
         return found[::-1]
 
     def _was_published(self, part: bytes, block: str) -> bool:
-        vault = self._deployment.vault
-        return bool(view(self._web3, vault, "is_published(bytes32)(bool)", part, at=block))
+        vault = self.deployment.vault
+        return bool(view(self.web3, vault, IS_PUBLISHED, part, at=block))
 
     def _view(self, function: str, at: Any) -> Any:
-        return view(self._web3, self._deployment.vault, function, at=at)
+        return view(self.web3, self.deployment.vault, function, at=at)

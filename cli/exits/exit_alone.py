@@ -3,9 +3,13 @@
     python exit.py                            show the steps saved in kit.json, beside this file
     python exit.py URL                        compute them again from the chain
     python exit.py URL VAULT ADDRESS          the same for any vault and any owner's address
+    python exit.py URL --replay               read all logs, and use nobody else's table
 
-URL is a JSON-RPC endpoint of the vault's chain, or several, separated by commas. They must still
-have the chain's old logs. Some endpoints return logs for only 10 blocks at a time, so a long
+URL is a JSON-RPC endpoint of the vault's chain, or several, separated by commas. They must have
+the logs since the newest table of balances: the file balances.table beside this one, which can be
+anybody's, or one on the chain. Without a table they need all logs.
+
+Some endpoints return logs for only 10 blocks at a time, so a long
 history may take hours. You can stop the program at any time: it continues when you start it again.
 This program knows no keys and sends nothing. It prints the transactions to send to the vault
 contract. Any account can send them, with any wallet that has a field for data: the vault pays only
@@ -21,33 +25,16 @@ Private notes and proven balances need Outcry's prover: see the texts `NOTES` an
 import json
 import sys
 import time
-from collections.abc import Iterator
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from outcry.cli.exits.exit_chain import (
-    COMMITTED,
-    ENTRY,
-    Refused,
-    Vault,
-    call,
-    keccak,
-    listed,
-    numbers,
-    say,
-    words,
-)
+from outcry.cli.exits.exit_books import Books, read_books
+from outcry.cli.exits.exit_chain import Refused, Vault, call, listed, numbers, say
 
 KIT = Path(__file__).with_name("kit.json")
 
-CLAIM = "claim(uint256,uint256,address,uint256,uint256,uint256,bytes32[])"
-EXIT = "exit(uint256,address,uint256[],uint256,bytes32[])"
-REFUND = "refund(uint256,address,uint256,uint256)"
 STOP = "stop(uint256)"
-TOKENS_MAX = 256  # of a vault
-POOL_MARKER = bytes(2)  # behind the last account: the 32 bytes of its leaf, and the pool's log
-NOTES_ROOT = slice(38, 70)  # behind the marker; zeros if only later tokens are named there
 NOTES = """
 This exchange also has private notes, and maybe loans, which this program cannot see. To take yours
 out you need your wallet, the network's file of proving keys, and Outcry:
@@ -60,157 +47,7 @@ Money in proven states is not in the vault. To take it out you need your wallet,
 
    outcry exit --rpc URL --kit FOLDER_OF_THIS_KIT"""
 
-Payment = tuple[str, int, int, str]  # source, token, units, data to send
 Steps = list[tuple[str, str]]  # description, data to send
-
-
-# Merkle trees: padded with zeros, each node hashed from the two below it
-
-
-def tree(leaves: list[bytes]) -> list[list[bytes]]:
-    """All levels, the leaves first and the root last."""
-    levels, empty = [leaves], bytes(32)
-    while len(levels[-1]) > 1:
-        level = levels[-1]
-        level += [empty] * (len(level) % 2)
-        levels.append([keccak(b"\1" + a + b) for a, b in zip(level[::2], level[1::2], strict=True)])
-        empty = keccak(b"\1" + empty + empty)
-    return levels
-
-
-def proof(levels: list[list[bytes]], index: int) -> list[int]:
-    """The siblings on the path from a leaf to the root."""
-    siblings = [level[(index >> depth) ^ 1] for depth, level in enumerate(levels[:-1])]
-    return numbers(b"".join(siblings))
-
-
-# The data that rollup blocks published
-
-
-class Reader:
-    """Reads values from bytes, one after the other."""
-
-    def __init__(self, data: bytes) -> None:
-        self.data, self.at = data, 0
-
-    def address(self) -> int:
-        self.at += 20
-        return int.from_bytes(self.data[self.at - 20 : self.at], "big")
-
-    def number(self) -> int:
-        """Seven bits a byte, the lowest first; the last byte is below 128."""
-        value = shift = 0
-        while True:
-            byte = self.data[self.at]
-            self.at += 1
-            value |= (byte & 127) << shift
-            shift += 7
-            if byte < 128:
-                return value
-
-
-class Books:
-    """All that the exchange owes, computed from the vault's logs alone."""
-
-    def __init__(self, vault: Vault, owner: int) -> None:
-        self.vault, self.owner = vault, owner
-        self.tokens = len(listed(vault.view("tokens()"), 0, 32)) // 32
-        self.accounts: list[tuple[int, list[int]]] = []  # owner, units by token
-        self.pool_leaf: list[bytes] = []  # its leaf, if there is one: the right half of the tree
-        self.has_notes = False
-        self.claims: list[tuple[Any, ...]] = []  # number, index, account, token, units, fee, proof
-        self.entries: dict[int, tuple[int, ...]] = {}  # kind, account, token, units
-        [last, *_] = numbers(vault.view("last_rollup()"))  # later rollup blocks were disputed
-        for event, topics, data, block in vault.logs(ENTRY, COMMITTED):
-            if event == ENTRY:
-                kind, token, units, *_ = numbers(data[: 32 * 3])
-                self.entries[topics[0]] = kind, topics[1], token, units
-            elif topics[0] <= last:
-                published = [listed(data, 8, 1), *vault.parts(numbers(data[: 32 * 8])[7], block)]
-                self.commit(topics[0], b"".join(reversed(published)))
-                consumed = numbers(data[: 32 * 5])[4]
-                self.entries = {i: one for i, one in self.entries.items() if i >= consumed}
-        say(f"hashing the balances of {len(self.accounts)} accounts")
-        leaves = [
-            keccak(b"\0" + words(index, holder, *units))
-            for index, (holder, units) in enumerate(self.accounts)
-        ]
-        self.levels = tree(leaves or [bytes(32)])
-        if tree(self.levels[-1] + self.pool_leaf)[-1][0] != vault.view("last_rollup()")[96:128]:
-            raise LookupError("the logs do not match the vault's balances")
-
-    def commit(self, number: int, data: bytes) -> None:
-        """Apply a rollup block: first its withdrawals, then the balances that changed."""
-        reader = Reader(data)
-        paid = [
-            (number, index, reader.address(), reader.number(), reader.number(), reader.number())
-            for index in range(reader.number())
-        ]
-        if any(one[2] == self.owner for one in paid):
-            levels = tree([keccak(b"\0" + words(*one)) for one in paid])
-            self.claims += [(*one, proof(levels, one[1])) for one in paid if one[2] == self.owner]
-        index, self.pool_leaf = -1, []
-        while reader.at < len(data):
-            if data.startswith(POOL_MARKER, reader.at):
-                self.pool_leaf = [data[reader.at + len(POOL_MARKER) :][:32]]
-                self.has_notes = any(data[reader.at :][NOTES_ROOT])
-                break
-            index += reader.number() + 1
-            if index == len(self.accounts):
-                self.accounts.append((0, [0] * self.tokens))
-            self.accounts[index] = self.changed(reader, *self.accounts[index])
-
-    def changed(self, reader: Reader, holder: int, before: list[int]) -> tuple[int, list[int]]:
-        """An account after its entry. Later tokens count up to the last one that it holds."""
-        bits = reader.number()  # one for each of the first tokens, the owner, and any later token
-        holder = reader.address() if bits >> self.tokens & 1 else holder
-        units = [*before, *[0] * (TOKENS_MAX - len(before))]
-        for token in range(self.tokens):
-            units[token] = reader.number() if bits >> token & 1 else units[token]
-        end = len(before)
-        for _ in range(reader.number() if bits >> self.tokens + 1 else 0):
-            token = reader.number()
-            units[token], end = reader.number(), max(end, token + 1)
-        while end > self.tokens and not units[end - 1]:
-            end -= 1
-        return holder, units[:end]
-
-    def is_done(self, function: str, *place: int) -> bool:
-        return any(self.vault.view(function, *place))
-
-    def payments(self) -> Iterator[Payment]:
-        """All payments that the vault still owes to the owner."""
-        for index, (holder, held) in enumerate(self.accounts):
-            for token, units in enumerate(held):
-                if holder != self.owner or not units:
-                    continue
-                if not self.is_done("is_exited(uint256,uint256)", index, token):
-                    path = proof(self.levels, index) + numbers(b"".join(self.pool_leaf))
-                    yield (
-                        f"account {index}",
-                        token,
-                        units,
-                        call(EXIT, index, holder, held, token, path),
-                    )
-        for index, (kind, account, token, units) in self.entries.items():
-            if kind == 0:
-                [payer] = numbers(self.vault.view("payer(uint256)", index))
-                mine = (payer or account) == self.owner
-                if mine and not self.is_done("is_refunded(uint256)", index):
-                    yield (
-                        f"deposit {index}",
-                        token,
-                        units,
-                        call(REFUND, index, account, token, units),
-                    )
-        # Last, and large ones first: any user can send you some that are worth less than the gas.
-        for number, index, account, token, units, fee, path in sorted(
-            self.claims, key=lambda claim: -claim[4]
-        ):
-            if self.is_done("is_claimed(uint256,uint256)", number, index):
-                continue
-            what = f"withdrawal {index} of rollup block {number}"
-            yield what, token, units, call(CLAIM, number, index, account, token, units, fee, path)
 
 
 # The steps
@@ -237,18 +74,6 @@ def contract_amount(vault: Vault, address: int, smallest_units: int) -> str:
         raw_symbol = vault.view("symbol()", contract=f"0x{address:040x}")
         symbol = listed(raw_symbol, 0, 1).decode(errors="replace")
     return f"{Decimal(smallest_units).scaleb(-decimals).normalize():f} {symbol}"
-
-
-def read_books(vault: Vault, owner: int) -> Books:
-    """The books from the whole chain. Earlier notes may come from blocks that the chain dropped."""
-    has_notes = any(vault.notes)
-    try:
-        return Books(vault, owner)
-    except LookupError:
-        if not has_notes:
-            raise
-    vault.notes.forget(all_of_it=True)
-    return Books(vault, owner)
 
 
 def steps_from_chain(vault: Vault, books: Books) -> Steps:
@@ -312,7 +137,7 @@ def saved() -> dict[str, Any]:
     return kit
 
 
-def main(urls: str = "", address: str = "", owner: str = "") -> None:
+def main(urls: str = "", address: str = "", owner: str = "", *, replay: bool = False) -> None:
     """Print the steps; the top of this file explains the arguments."""
     kit = {} if owner else saved()
     address, owner = kit.get("vault", address), kit.get("owner", owner)
@@ -323,13 +148,13 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
     steps = [(step["what"], step["data"]) for step in kit.get("steps", [])]
     vault, has_pool = None, kit.get("pool", False)
     if urls:
-        notes = KIT.with_name(f"read-{address.lower()}.jsonl")
-        vault = Vault(urls, address, notes, kit.get("chain", 0))
+        vault = Vault(urls, address, kit.get("chain", 0))
         try:
-            if kit.get("told") == [*vault.counters(), vault.view("last_rollup()")[96:128].hex()]:
+            now = [*vault.counters(), vault.view("last_rollup()")[96:128].hex()]
+            if kit.get("told") == now and not replay:
                 say("the vault has not changed since this kit was saved")
             else:
-                books = read_books(vault, int(owner, 16))
+                books = read_books(vault, int(owner, 16), KIT.parent, replay=replay)
                 steps, has_pool = steps_from_chain(vault, books), books.has_notes
         except KeyboardInterrupt:
             raise SystemExit("stopped; start the program again to continue") from None
@@ -350,4 +175,4 @@ def main(urls: str = "", address: str = "", owner: str = "") -> None:
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:4])
+    main(*[one for one in sys.argv[1:] if one != "--replay"][:3], replay="--replay" in sys.argv)

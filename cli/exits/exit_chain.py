@@ -2,7 +2,7 @@
 
     vault = Vault("https://one.example,https://two.example", "0x5FbDB231...")
     vault.view("silence_s()")
-    for event, topics, data, block in vault.logs(ENTRY, COMMITTED): ...
+    for end, logs in vault.read(first, first, (0, 0)): ...
 
 This is a part of the program in `exit_alone`, a single file that users keep for years and run with
 nothing but Python. `cli.exits.commands.program` builds it, and copies into it each module of Outcry
@@ -18,7 +18,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 from http import HTTPStatus
 from http.client import HTTPException
-from pathlib import Path
 from typing import Any
 from urllib.error import HTTPError
 
@@ -34,7 +33,7 @@ SPAN_BLOCKS_NEAR = 64  # searched first for a part that came just before; then t
 LOOKS_MAX = 32  # questions about old states, enough to find one block among all
 TRIES_MAX = 5  # if endpoints refuse the logs of a single block, or leave some out
 PROGRESS_S = 5
-MASK = 2**64 - 1
+RATE = 136  # bytes that Keccak-256 absorbs at a time
 
 ENTRY = "Entry(uint256,uint256,address,uint256,uint256,bytes32,bytes)"
 PUBLISHED = "Published(bytes32,bytes32,bytes)"
@@ -74,32 +73,60 @@ CONSTANTS, ROTATIONS = list(_round_constants()), list(_rotations())
 
 def keccak(data: bytes) -> bytes:
     """Keccak-256 as the EVM computes it."""
-    rate = 136
-    padded = bytearray(data + b"\x01" + bytes(-(len(data) + 1) % rate))
-    padded[-1] |= 0x80
+    return keccak_all([data])[0]
+
+
+def keccak_all(items: list[bytes]) -> list[bytes]:
+    """The hashes of many inputs, much faster than one by one."""
+    places: dict[int, list[int]] = {}  # by the length with padding
+    for place, item in enumerate(items):
+        places.setdefault((len(item) // RATE + 1) * RATE, []).append(place)
+    hashes = [b""] * len(items)
+    for size, group in places.items():
+        padded = bytearray()
+        for place in group:
+            padded += (items[place] + b"\x01").ljust(size, b"\0")
+            padded[-1] |= 0x80
+        lanes = _absorb(padded, len(group))
+        for at, place in enumerate(group):
+            hashes[place] = b"".join(lane[8 * at : 8 * at + 8] for lane in lanes)
+    return hashes
+
+
+def _absorb(padded: bytearray, count: int) -> list[bytes]:
+    """The first four lanes after `count` inputs of one length.
+
+    One long integer holds the same lane of all inputs, so that each operation serves all of them.
+    """
+    ones = int.from_bytes((1).to_bytes(8, "little") * count, "little")
+    low_bits = [(ones << by) - ones for by in range(64)]
+
+    def rotated(lane: int, by: int) -> int:
+        return (lane & low_bits[64 - by]) << by | (lane >> (64 - by)) & low_bits[by]
+
+    inputs, stride = memoryview(padded).cast("Q"), len(padded) // 8 // count
     lanes = [0] * 25
-    for at in range(0, len(padded), rate):
-        for i in range(rate // 8):
-            lanes[i] ^= int.from_bytes(padded[at + 8 * i : at + 8 * i + 8], "little")
+    for at in range(0, stride, RATE // 8):
+        for i in range(RATE // 8):
+            lanes[i] ^= int.from_bytes(inputs[at + i :: stride].tobytes(), "little")
         for constant in CONSTANTS:
             column = [
                 lanes[x] ^ lanes[x + 5] ^ lanes[x + 10] ^ lanes[x + 15] ^ lanes[x + 20]
                 for x in range(5)
             ]
             for x in range(5):
-                after = column[(x + 1) % 5]
-                mixed = column[x - 1] ^ ((after << 1 | after >> 63) & MASK)
+                mixed = column[x - 1] ^ rotated(column[(x + 1) % 5], 1)
                 for i in range(x, 25, 5):
                     lanes[i] ^= mixed
             turned = lanes[:]
             for source, to, by in ROTATIONS:
-                turned[to] = (lanes[source] << by | lanes[source] >> (64 - by)) & MASK
+                turned[to] = rotated(lanes[source], by)
             lanes = [
                 turned[i] ^ (~turned[i - i % 5 + (i + 1) % 5] & turned[i - i % 5 + (i + 2) % 5])
                 for i in range(25)
             ]
-            lanes[0] ^= constant
-    return b"".join(lane.to_bytes(8, "little") for lane in lanes[:4])
+            lanes[0] ^= constant * ones
+    return [lane.to_bytes(8 * count, "little") for lane in lanes[:4]]
 
 
 # Numbers as contracts encode them: 32 bytes each, with lists after the rest
@@ -182,32 +209,18 @@ def post(url: str, method: str, params: tuple[Any, ...]) -> Any:
     raise (Failed if status >= 500 else Refused)(why)
 
 
-class Notes:
-    """The logs that were read, in a file: a program that was stopped continues from there."""
+def topic(event: str) -> str:
+    return "0x" + keccak(event.encode()).hex()
 
-    def __init__(self, path: Path | None) -> None:
-        self.path = path
 
-    def __iter__(self) -> Iterator[dict[str, Any]]:
-        with suppress(OSError, ValueError):  # the last line may be half written
-            for line in self.path.read_text().splitlines() if self.path else []:
-                yield json.loads(line)
-
-    def add(self, to: int, counters: Counters, logs: list[Any]) -> None:
-        kept = [{name: log[name] for name in ("topics", "data", "blockNumber")} for log in logs]
-        with suppress(OSError):  # the program also works without notes
-            if self.path:
-                with self.path.open("a") as file:
-                    file.write(json.dumps({"to": to, "told": counters, "logs": kept}) + "\n")
-
-    def forget(self, *, all_of_it: bool = False) -> None:
-        """Delete the notes after the last log that was found: some logs may be missing there."""
-        found = [] if all_of_it else list(self)
-        while found and not found[-1]["logs"]:
-            found.pop()
-        with suppress(OSError):
-            if self.path:
-                self.path.write_text("".join(json.dumps(one) + "\n" for one in found))
+def unread(counters: Counters, logs: list[Any], entry: str) -> list[Any]:
+    """The logs that the counters do not include yet."""
+    entries, rollups = counters
+    return [
+        log
+        for log in logs
+        if int(log["topics"][1], 16) >= (entries if log["topics"][0] == entry else rollups + 1)
+    ]
 
 
 def follow(counters: Counters, logs: list[Any], entry: str) -> Counters | None:
@@ -229,9 +242,9 @@ def follow(counters: Counters, logs: list[Any], entry: str) -> Counters | None:
 class Vault:
     """The vault contract. One endpoint that answers is enough."""
 
-    def __init__(self, urls: str, address: str, notes: Path | None = None, chain: int = 0) -> None:
+    def __init__(self, urls: str, address: str, chain: int = 0) -> None:
         """`chain` is the id of the chain; 0 takes that of the first endpoint that has the vault."""
-        self.address, self.notes, self.chain = address, Notes(notes), chain
+        self.address, self.chain = address, chain
         self.free_at = dict.fromkeys(urls.split(","), 0.0)
         self.checked: set[str] = set()
         self.silent_at = time.monotonic() + PATIENCE_S_FIRST
@@ -322,24 +335,15 @@ class Vault:
 
     # Logs
 
-    def logs(self, *events: str) -> Iterator[tuple[str, list[int], bytes, int]]:
-        """(event, indexed arguments, other data, block) of all logs, in order."""
-        names = {"0x" + keccak(event.encode()).hex(): event for event in events}
-        for logs in self.read(list(names)):
-            for log in logs:
-                event, *topics = log["topics"]
-                arguments, data = [int(one, 16) for one in topics], bytes.fromhex(log["data"][2:])
-                yield names[event], arguments, data, int(log["blockNumber"], 16)
+    def read(self, block: int, next_block: int, known: Counters) -> Iterator[tuple[int, list[Any]]]:
+        """(end, logs) of the entries and rollup blocks after the `known` ones, in few questions.
 
-    def read(self, names: list[str]) -> Iterator[list[Any]]:
-        """The logs of all entries and rollup blocks, whose topics are `names`, in few questions."""
-        last, wanted = int(self.block("latest")["number"], 16), self.counters()
-        sure: tuple[int, Counters] = self.first_block(), (0, 0)
+        They are expected from `next_block` on. If some are missing, it looks from `block` on.
+        """
+        wanted, last = self.counters(), int(self.block("latest")["number"], 16)
+        names, sure = [topic(ENTRY), topic(COMMITTED)], (block, known)
         tries, printed_at = 0, time.monotonic()
-        for note in self.notes:
-            sure = note["to"] + 1, tuple(note["told"])
-            yield note["logs"]
-        search = LogSearch(sure[0], last, sure[1], wanted)
+        search = LogSearch(next_block, last, known, wanted)
         while (part := search.next(self.spans.blocks)) is not None or search.is_short:
             if part is not None and part.look_at is not None:
                 try:
@@ -348,23 +352,20 @@ class Vault:
                     search.forget_past()
                 continue
             end, logs = self.some_logs([names], part.first, part.last) if part else (last, [])
+            logs = unread(search.counters, logs, names[0])
             counters = follow(search.counters, logs, names[0])
             if part is None or counters is None:  # logs are missing; another endpoint may have them
                 tries += 1
                 if tries > TRIES_MAX:
                     raise LookupError(f"logs are missing between blocks {sure[0]} and {end}")
-                self.notes.forget()
                 self.rest(self.next_url)
                 search = LogSearch(sure[0], last, sure[1], wanted)
                 continue
             search.read(end, counters)
-            is_time = time.monotonic() > printed_at + PROGRESS_S
-            if logs or is_time:
-                self.notes.add(end, counters, logs)
             if logs:
                 sure, tries = (end + 1, counters), 0
-                yield logs
-            if is_time:
+            yield end, logs
+            if time.monotonic() > printed_at + PROGRESS_S:
                 printed_at = time.monotonic()
                 say(f"block {end} of {last}, {self.spans.blocks} at a time; {part.news} logs left")
 
@@ -392,6 +393,17 @@ class Vault:
                 self.spans.answered(size, few=True)
                 return first + size - 1, found
 
+    def backwards(
+        self, topics: list[Any], first: int, last: int
+    ) -> Iterator[tuple[int, list[Any]]]:
+        """(start, logs) for ranges of blocks from `last` down to `first`."""
+        while last >= first:
+            start = max(first, last - self.spans.blocks + 1)
+            end, logs = self.some_logs(topics, start, last)
+            if end == last:  # else the range was too long for the endpoint, and is shorter now
+                yield start, logs
+                last = start - 1
+
     def parts(self, last: int, block: int) -> Iterator[bytes]:
         """The parts that were published up to a running hash, newest first.
 
@@ -405,12 +417,11 @@ class Vault:
 
     def published(self, part: int, last: int) -> dict[str, Any]:
         """The log of one part, which usually came shortly before block `last`."""
-        topics = ["0x" + keccak(PUBLISHED.encode()).hex(), f"0x{part:064x}"]
+        topics = [topic(PUBLISHED), f"0x{part:064x}"]
         span = SPAN_BLOCKS_NEAR
         while last >= 0:
-            end, first = max(0, last - span + 1) - 1, max(0, last - span + 1)
-            while end < last:
-                end, found = self.some_logs(topics, end + 1, last)
+            first = max(0, last - span + 1)
+            for _, found in self.backwards(topics, first, last):
                 if found:
                     log: dict[str, Any] = found[0]
                     return log

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any, TypeVar
 
 import typer
 
+from outcry.cli.exits.tables import TableSources, from_best_table
 from outcry.cli.options import EVM_HELP, chain_endpoints
 from outcry.cli.output import counted, say
 from outcry.primitives.amounts import format_units
@@ -98,7 +99,18 @@ def notes_recipient(exits: "Exits", notes_to: str, wallet: "Wallet") -> bytes:
     return address
 
 
-def follow(exits: "Exits") -> None:
+def follow(exits: "Exits", sources: TableSources | None = None) -> None:
+    """Read up to the vault's last rollup block; the first call begins at the best balance table.
+
+    Errors: those of `from_best_table` and `Exits.follow`.
+    """
+    if exits.number:
+        return _follow_with_retries(exits)
+    with from_best_table(exits.rebuild, sources or TableSources()):
+        return _follow_with_retries(exits)
+
+
+def _follow_with_retries(exits: "Exits") -> None:
     """Read all new rollup blocks, and continue if an endpoint fails in between.
 
     Errors: those of `Exits.follow`, after `TRIES_MAX` tries without a new rollup block.

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import open_wallet
+from outcry.cli.exits.tables import ReplayOption, TableOption, TableSources
 from outcry.cli.exits.vault import RpcOption, VaultOption, amount_text, follow, open_vault, send
 from outcry.cli.operating import deploy
 from outcry.cli.option_groups import App
@@ -35,6 +36,8 @@ def rebuild(
     owner: Annotated[
         str, typer.Option("--owner", help="Show only the accounts of this address.")
     ] = "",
+    table: TableOption = "",
+    replay: ReplayOption = False,
     as_json: JsonOption = False,
 ) -> None:
     """Compute all balances from the chain alone, and check them against the vault's state root."""
@@ -43,7 +46,7 @@ def rebuild(
 
     wanted = parse_address(owner) if owner else None
     with open_vault(rpc, vault) as exits:
-        follow(exits)
+        follow(exits, TableSources(table, replay))
         balances, standing = exits.balances, exits.standing()
         indexes = range(len(balances)) if wanted is None else balances.of_owner(wanted)
         tokens = exits.tokens(range(max((len(balances.leaf(at)[1]) for at in indexes), default=0)))

@@ -27,6 +27,7 @@ RemoteFault
 """
 
 from collections.abc import Iterable, Sequence
+from contextlib import suppress
 from itertools import chain, zip_longest
 from operator import ne
 from typing import TypeAlias
@@ -41,6 +42,7 @@ from outcry.primitives.evm.pool_commitment import (
     PoolUpdate,
     PoolUpdateWithTokens,
     decode_pool_update,
+    encode_pool_update,
 )
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs import varint
@@ -51,6 +53,8 @@ TOKENS_MAX = 256  # of a leaf, as in the vault; changes of a higher id: E005
 Leaf: TypeAlias = tuple[bytes, tuple[int, ...]]  # the owner, the units by token
 
 _LEAF = b"\x00"
+_LAST_SHIFT = 56  # of the ninth byte of a varint, up to which it cannot exceed 64 bits
+_TOKENS_OF_MASK = [[token for token in range(7) if mask >> token & 1] for mask in range(0x80)]
 
 
 class ChangesInvalid(RemoteFault, code="E005"):
@@ -143,12 +147,21 @@ class Balances:
             leaves, update = self._read(changes)
         except ValueError as error:
             raise ChangesInvalid(str(error)) from None
+        self._leaves += [self._nothing] * (next(reversed(leaves), -1) + 1 - len(self))
         for index, leaf in leaves.items():
-            self._leaves[index : index + 1] = [leaf]  # the next one is appended
+            self._leaves[index] = leaf
         self._unhashed.update(leaves)
         self.annex = None if update is None else update.annex
         self.entries += [] if update is None else update.entries
         self.named = update.tokens if isinstance(update, PoolUpdateWithTokens) else self.named
+
+    def as_changes(self) -> bytes:
+        """Return the changes that lead from no accounts to these balances and this pool."""
+        accounts = ((index, self._nothing, leaf) for index, leaf in enumerate(self._leaves))
+        changes = encode_changes(accounts, len(self._nothing[1]))
+        if self.annex is None:
+            return changes
+        return changes + encode_pool_update(self.annex, self.entries, self.named)
 
     def leaf(self, index: int) -> Leaf:
         """Who may take what of the account with this index. Errors: IndexError."""
@@ -175,6 +188,9 @@ class Balances:
         leaves: dict[int, Leaf] = {}
         at, index, count, tokens = 0, -1, len(self), len(self._nothing[1])
         while at < len(changes):
+            at, index = self._read_updates(changes, at, index, leaves)
+            if at == len(changes):
+                break
             if changes.startswith(MARK, at):
                 return leaves, decode_pool_update(changes[at:])
             skipped, at = varint.decode(changes, at)
@@ -197,6 +213,37 @@ class Balances:
                 raise ValueError(f"the entry of account {index} does not describe a change")
             count = max(count, index + 1)
         return leaves, None
+
+    def _read_updates(
+        self, changes: bytes, start: int, previous: int, leaves: dict[int, Leaf]
+    ) -> tuple[int, int]:
+        """Add the usual entries to `leaves`: new units of genesis tokens for known accounts.
+
+        A week has millions of them, so their numbers are decoded inline. This stops before any
+        other entry, valid or not, and returns its offset and the index of the account before it.
+        """
+        known, mask_end = self._leaves, min(0x80, 1 << len(self._nothing[1]))
+        with suppress(IndexError):  # the end of the data, or a new account
+            while (skipped := changes[start]) < 0x80 and 0 < (
+                mask := changes[start + 1]
+            ) < mask_end:
+                index, at = previous + skipped + 1, start + 2
+                owner, before = known[index]
+                units = list(before)
+                for token in _TOKENS_OF_MASK[mask]:
+                    value = shift = 0
+                    while (byte := changes[at]) >= 0x80 and shift < _LAST_SHIFT:
+                        value |= (byte & 0x7F) << shift
+                        shift += 7
+                        at += 1
+                    value |= byte << shift
+                    if byte >= 0x80 or (shift and not byte) or value == before[token]:
+                        return start, previous
+                    units[token] = value
+                    at += 1
+                leaves[index] = owner, tuple(units)
+                start, previous = at, index
+        return start, previous
 
 
 def _encode_later(before: Sequence[int], now: Sequence[int], tokens: int) -> bytes:

@@ -73,6 +73,18 @@ class RollupCalls(Connection):
         """For how many seconds a rollup block can be disputed."""
         return int(await self._ask("window_s()(uint256)"))
 
+    async def publish_table(self, parts: Sequence[bytes]) -> None:
+        """Publish the parts of a balance table that the vault lacks.
+
+        They go one at a time, so that a rollup block of this account waits behind one at most.
+        Errors: those of `post_rollup`.
+        """
+        running = anchors.EMPTY_ACCUMULATOR
+        for part in parts:
+            before, running = running, anchors.data_hash([part], running)
+            if not await self._ask("is_published(bytes32)(bool)", running):
+                await self._transact_vault("publish", before, part)
+
     async def post_rollup(
         self,
         statement: RollupStatement,

@@ -10,7 +10,7 @@ from contextlib import ExitStack
 import pytest
 
 from outcry.cli.exits.commands import program
-from outcry.cli.exits.exit_chain import ENTRY, keccak
+from outcry.primitives.evm.balance_table import BalanceTable
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement import Exits
 from outcry.settlement.faults import TransactionReverted
@@ -246,10 +246,8 @@ def test_the_program_goes_on_where_it_was_stopped(books, paid, alone, served):
 @pytest.mark.process
 def test_what_was_noted_of_another_history_is_read_anew(paid, alone, tmp_path, evm):
     vault, owner, wanted = paid
-    entry = ["0x" + keccak(ENTRY.encode()).hex(), "0x00", "0x01"]
-    log = {"topics": entry, "data": "0x" + bytes(32 * 3).hex(), "blockNumber": "0x1"}
-    note = {"to": 1, "told": [1, 0], "logs": [log]}
-    (tmp_path / f"read-{vault.lower()}.jsonl").write_text(json.dumps(note) + "\n")
+    other = BalanceTable(1, b"another state".ljust(32), 1, 2, 0, b"", [], {})
+    (tmp_path / f"read-{vault.lower()}.table").write_bytes(other.encode())
     assert shown(alone(evm.url, vault, owner)) == wanted
 
 

@@ -11,6 +11,8 @@ from outcry.node.api.route import Call, Route
 from outcry.node.api.routes.markets import token_views
 from outcry.node.api.texts import hexed
 from outcry.node.faults import NotFound
+from outcry.node.settlement.tables import TABLE_PIN
+from outcry.primitives.ipfs.cid import to_text
 from outcry.storage import RollupRow
 
 ROLLUPS: Final = 50
@@ -68,6 +70,7 @@ async def read_rollup(call: Call[RollupQuery, Nothing]) -> RollupDetail:
 async def read_settlement(call: Call[Nothing, Nothing]) -> SettlementView:
     genesis = call.node.genesis
     rows = await call.services.read(call.node.index.rollups, 1)
+    table = await call.services.read(call.node.index.pins.get, TABLE_PIN)
     return SettlementView(
         chain_id=genesis.exchange.chain_id,
         vault=hexed(genesis.vault),
@@ -75,6 +78,7 @@ async def read_settlement(call: Call[Nothing, Nothing]) -> SettlementView:
         tokens=token_views(genesis),
         last_rollup=rollup_view(rows[0]) if rows else None,
         evm=(await call.node.status()).evm,
+        balance_table=None if table is None else to_text(table.root),
     )
 
 

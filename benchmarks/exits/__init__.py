@@ -1,0 +1,1 @@
+"""Emergency exits from an old network."""

@@ -1,0 +1,1 @@
+"""Balance tables, with which a reader of the vault skips its old logs."""

@@ -1,0 +1,70 @@
+"""Balance tables in files, such as the one with which a reader continues after an interruption."""
+
+import time
+from contextlib import suppress
+from pathlib import Path
+
+from outcry.primitives.evm.balance_table import TABLE_BYTES_MAX, BalanceTable
+from outcry.primitives.runtime.durable import replace_file
+from outcry.settlement.faults import ChainContradiction, TableUnusable
+from outcry.settlement.rebuild import Rebuild
+
+SAVE_INTERVAL_S = 20.0  # of reading; a process that is killed loses about so much work
+
+
+def decode_table(data: bytes) -> BalanceTable:
+    """Decode a table, without checking it. Errors: `TableUnusable`."""
+    try:
+        return BalanceTable.decode(data)
+    except ValueError as error:
+        raise TableUnusable(str(error)) from None
+
+
+def read_table(path: Path) -> BalanceTable:
+    """Read a table, without checking it. Errors: `TableUnusable`."""
+    try:
+        with path.open("rb") as file:
+            return decode_table(file.read(min(path.stat().st_size, TABLE_BYTES_MAX)))
+    except OSError as error:
+        raise TableUnusable(f"cannot read {path} ({error.strerror})") from None
+
+
+class SavedProgress:
+    """A reader's own table.
+
+    The table from which it has resumed stays in a second file, because a reorganisation or a
+    dispute may take the newest rollup block back.
+    """
+
+    def __init__(self, rebuild: Rebuild, path: Path) -> None:
+        self._rebuild = rebuild
+        self._path, self._previous = path, path.with_suffix(".previous")
+        self._resumed_number: int | None = None  # until that table is kept as the previous one
+        self._due_s = time.monotonic() + SAVE_INTERVAL_S
+
+    def resume(self, *, may_be_unchecked: bool = True) -> None:
+        """Adopt the newest saved table that the vault confirms. Errors: `ChainUnreachable`."""
+        for path in (self._path, self._previous):
+            with suppress(TableUnusable, ChainContradiction):
+                table = read_table(path)
+                if may_be_unchecked or not table.unchecked:
+                    self._rebuild.adopt(table)
+                    self._resumed_number = table.number if path == self._path else None
+                    return
+
+    def save_if_due(self) -> None:
+        """Save the table every `SAVE_INTERVAL_S`. Errors: OSError."""
+        if time.monotonic() >= self._due_s:
+            self.save()
+
+    def save(self) -> None:
+        """Save the table, unless no rollup block was read. Errors: OSError."""
+        if not self._rebuild.number:
+            return
+        data = self._rebuild.table().encode()
+        self._due_s = time.monotonic() + SAVE_INTERVAL_S
+        self._path.parent.mkdir(parents=True, exist_ok=True)
+        if self._resumed_number not in (None, self._rebuild.number):
+            self._resumed_number = None
+            self._path.replace(self._previous)
+        replace_file(self._path, data)
