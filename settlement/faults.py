@@ -283,8 +283,8 @@ class PoolLogDiffers(RemoteFault, code="E736"):
 
     def __init__(self, what: str) -> None:
         super().__init__(
-            f"the pool's log has other {what} than its validators signed; use another EVM endpoint "
-            "or another kit"
+            f"the pool's log has other {what} than its validators signed; use another EVM "
+            "endpoint, kit or table, or read all logs with: outcry exit --replay"
         )
 
 

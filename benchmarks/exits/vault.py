@@ -78,7 +78,9 @@ class OldVault(BaseProvider):
         return BLOCKS_PER_MINUTE * self._number
 
     def _table(self) -> bytes:
-        unclaimed = dict.fromkeys(range(1, self._number, 100), *publication.parts(WITHDRAWALS, b""))
+        unclaimed = dict.fromkeys(
+            range(1, self._number, 100), publication.parts(WITHDRAWALS, b"")[0]
+        )
         head = self._number, ZERO, self._block, self._block, 0
         return BalanceTable(*head, self._whole[self._state], [], unclaimed).encode()
 

@@ -12,6 +12,7 @@ import typer
 
 from outcry.cli.connect import open_wallet, whose
 from outcry.cli.exits.holdings import ExitRequest
+from outcry.cli.exits.tables import ReplayOption, TableOption, TableSources
 from outcry.cli.exits.vault import (
     KIT_DEFAULT,
     OLD_KITS,
@@ -69,6 +70,8 @@ def take_out(
             help="An exit kit of any release. It replaces --vault, and the vault's old logs.",
         ),
     ] = None,
+    table: TableOption = "",
+    replay: ReplayOption = False,
     dust: Annotated[
         bool,
         typer.Option("--dust", help="Also take out amounts of a millionth of a token or less."),
@@ -103,7 +106,7 @@ def take_out(
             exits, rpc, opened, recipient, keys, folder, repaid, takes_dust=dust, may_force=force
         )
         with request.connections, waiting_may_end("the same command"):
-            run = ExitRun(request, kit, saved)
+            run = ExitRun(request, kit, saved, TableSources(table, replay, folder))
             run.show_cost()
             if not dry_run:
                 run.take_out()
@@ -145,6 +148,8 @@ def save_kit(
         bool, typer.Option("--watch", help="Save it again after each rollup block, until Ctrl-C.")
     ] = False,
     keys: KeysOption = None,
+    table: TableOption = "",
+    replay: ReplayOption = False,
     as_json: JsonOption = False,
 ) -> None:
     """Save an exit kit, to withdraw your money later even without any node or this program.
@@ -159,7 +164,7 @@ def save_kit(
     check_folder(directory)
     owner, _ = whose(address, MAIN_ACCOUNT, wallet)
     with open_vault(rpc, vault, owner) as exits:
-        follow(exits)
+        follow(exits, TableSources(table, replay, directory))
         _save(exits, owner, wallet, directory, keys, as_json=as_json)
         if exits.balances.annex and any(exits.balances.annex.tokens):
             say(OLD_KITS)
@@ -177,13 +182,16 @@ def save_kit(
 
 def program() -> str:
     """The text of `exit.py`, a single file that needs only Python."""
-    return _whole("outcry.cli.exits.exit_alone")
+    return _whole("outcry.cli.exits.exit_alone", set())
 
 
-def _whole(module: str) -> str:
-    """A module's source, with each import from Outcry replaced by the imported module's source."""
+def _whole(module: str, copied: set[str]) -> str:
+    """A module's source, with the source of each module of Outcry in place of its first import."""
+    if module in copied:
+        return ""
+    copied.add(module)
     source = getsource(import_module(module))
-    return _OWN_IMPORT.sub(lambda found: _whole(found[1]), source)
+    return _OWN_IMPORT.sub(lambda found: _whole(found[1], copied), source)
 
 
 def _save(
@@ -193,6 +201,7 @@ def _save(
 
     from outcry.cli.exits.kit import KIT_FILE, Kit, KitStep
     from outcry.primitives import codec
+    from outcry.primitives.evm.balance_table import TABLE_FILE
     from outcry.primitives.runtime.durable import replace_file
     from outcry.primitives.secp256k1 import checksum_address
     from outcry.settlement.pool_exit import LastPool, PoolExit
@@ -214,6 +223,7 @@ def _save(
     directory.mkdir(parents=True, exist_ok=True)
     if pool is not None:
         replace_file(directory.absolute() / POOL_FILE, codec.encode(pool))
+    replace_file(directory.absolute() / TABLE_FILE, exits.rebuild.table().encode())
     replace_file(directory.absolute() / "exit.py", program().encode())
     replace_file(directory.absolute() / KIT_FILE, msgspec.json.format(msgspec.json.encode(kit)))
     for keep in exit_kit_ledgers:

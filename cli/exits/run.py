@@ -12,6 +12,7 @@ from outcry.cli.exits.accounts import AccountHoldings
 from outcry.cli.exits.cost import VAULT_GAS, Cost, Estimate, estimate
 from outcry.cli.exits.holdings import ExitRequest, Holdings
 from outcry.cli.exits.kit import Kit
+from outcry.cli.exits.tables import TableSources
 from outcry.cli.exits.vault import follow, pool_file, saved_pool
 from outcry.cli.extensions import exit_ledgers
 from outcry.cli.faults import KitUnusable
@@ -24,12 +25,15 @@ from outcry.settlement.pool_exit import LastPool, PoolExit
 class ExitRun:
     """The wallet's `accounts` in the vault, its holdings in the pool, and its other `ledgers`."""
 
-    def __init__(self, request: ExitRequest, kit_path: Path | None, kit: Kit | None) -> None:
+    def __init__(
+        self, request: ExitRequest, kit_path: Path | None, kit: Kit | None, tables: TableSources
+    ) -> None:
         """Find all holdings. Errors: `KitUnusable`; `ChainFault` if the vault does not answer."""
         self.request, self._exits, self._kit_path = request, request.exits, kit_path
         if kit and kit.chain != (chain := self._exits.deployment.chain_id):
             raise KitUnusable(f"the kit is for chain {kit.chain}, not {chain}; check --rpc")
         self._own_kit = kit if kit and kit.owner == request.wallet.address else None
+        self._tables = tables
         self.has_stopped_it = False
         self.estimate: Estimate | None = None
         self._read_vault()
@@ -96,9 +100,10 @@ class ExitRun:
         self._head = exits.head()
         self._read_standing()
         self.accounts, pool, owed = AccountHoldings(request, []), self._saved_pool(), None
-        if not (request.has_ended and self._is_kit_complete(pool)):
+        is_source_chosen = self._tables.replay or self._tables.named
+        if is_source_chosen or not (request.has_ended and self._is_kit_complete(pool)):
             with request.attempt("reading the vault"):
-                follow(exits)
+                follow(exits, self._tables)
                 self._read_standing()  # which now knows the requests that wait
                 pool = LastPool.of(exits.balances)
                 owed = list(exits.payments())

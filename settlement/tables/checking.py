@@ -42,7 +42,9 @@ class TableCheck:
         """Return the table's rollup block. If that is the vault's last one, no log is needed."""
         last = VaultRollup(*view(self._web3, self._vault, LAST_ROLLUP))
         number = self._table.number
-        found = last if number == last.number else self.logged() if number < last.number else None
+        found: VaultRollup | PostedRollup | None = last
+        if number != last.number:
+            found = self.logged() if number < last.number else None
         if found is None or found.state_root != self._table.state_root:
             raise TableUnusable(f"this vault does not have its rollup block {number}")
         return found

@@ -99,11 +99,16 @@ class _Update:
             replace_file(self._folder / RECORD_FILE, msgspec.json.encode(self._record))
 
     def _follow(self) -> None:
+        """Read the new logs. If some are missing, the second try begins at the last one found.
+
+        A third try begins at the vault's first log, because somebody else's table may be the cause.
+        """
         self._rebuild.on_page = self._progress.save_if_due
-        try:
-            list(self._rebuild.follow())
-        except ChainContradiction:  # the second try begins at the last log that was found
-            list(self._rebuild.follow())
+        for _ in range(2 if self._rebuild.unchecked else 1):
+            with suppress(ChainContradiction):
+                list(self._rebuild.follow())
+                return
+        list(self._rebuild.follow())
 
     def _drop_paid(self) -> None:
         """Drop the withdrawals that were paid at two updates: a reorganisation can undo a claim.

@@ -1,12 +1,14 @@
 """Money comes out by the command line, with an endpoint of the chain and no node."""
 
 import json
+from dataclasses import replace
 from itertools import count
 from types import SimpleNamespace
 
 import pytest
 
 from outcry.client import Wallet
+from outcry.primitives.evm.balance_table import TABLE_FILE, BalanceTable
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.publication import PublishedWithdrawal
@@ -179,3 +181,28 @@ def test_the_kit_is_saved_again_after_each_rollup_block(books, outcry, monkeypat
 def test_without_an_endpoint_that_answers_it_says_so(outcry):
     done = outcry("settlement", "rebuild", "--rpc", "http://127.0.0.1:1")
     assert (done.code, "E701" in done.err) == (3, True)
+
+
+@pytest.mark.usefixtures("books")
+@pytest.mark.long
+def test_a_replay_finds_the_withdrawal_that_a_table_omits(outcry, told, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    told("exit-kit")
+    path = tmp_path / "outcry-exit" / TABLE_FILE
+    path.write_bytes(replace(BalanceTable.decode(path.read_bytes()), withdrawals={}).encode())
+    misled = outcry("exit", "--dry-run", "--json")
+    assert len(json.loads(misled.out)["payments"]) == 1
+    assert "outcry exit --replay" in misled.err
+    assert len(told("exit", "--dry-run", "--replay")["payments"]) == 2
+    assert len(told("exit", "--dry-run")["payments"]) == 2  # from the saved progress
+
+
+@pytest.mark.usefixtures("books")
+@pytest.mark.long
+def test_an_unusable_table_is_an_error_only_if_it_is_named(outcry, told, tmp_path):
+    (tmp_path / "outcry-exit").mkdir()
+    (path := tmp_path / "outcry-exit" / TABLE_FILE).write_bytes(b"damaged")
+    assert len(told("exit", "--dry-run")["payments"]) == 2
+    for source in (str(path), "missing", "."):
+        assert "E012" in outcry("settlement", "rebuild", "--table", source).err
+    assert outcry("settlement", "rebuild", "--table", str(path), "--replay").code == 2

@@ -35,6 +35,12 @@ def test_a_withdrawal_is_dropped_when_two_updates_have_seen_it_paid(scene, tmp_p
     assert [kept(), kept()] == [[1], []]
 
 
+def test_a_table_that_omits_a_deposit_is_replaced_from_the_logs(shared, tmp_path):
+    (tmp_path / TABLE_FILE).write_bytes(replace(shared.table, waiting=[]).encode())
+    update(shared, tmp_path)
+    assert read_table(tmp_path / TABLE_FILE).waiting == shared.table.waiting
+
+
 def test_nothing_is_published_before_the_logs_outweigh_the_table(shared, tmp_path, monkeypatch):
     monkeypatch.setattr(worker, "LOG_BYTES_MIN", 1)
     assert not update(shared, tmp_path, 0)
