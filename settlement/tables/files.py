@@ -26,7 +26,7 @@ def read_table(path: Path) -> BalanceTable:
         with path.open("rb") as file:
             return decode_table(file.read(min(path.stat().st_size, TABLE_BYTES_MAX)))
     except OSError as error:
-        raise TableUnusable(f"cannot read {path} ({error.strerror})") from None
+        raise TableUnusable(f"its file cannot be read ({error.strerror})") from None
 
 
 class SavedProgress:

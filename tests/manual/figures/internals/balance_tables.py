@@ -2,7 +2,7 @@
 
 from outcry.node.settlement import tables
 from outcry.primitives.evm.anchors import PART_BYTES_MAX
-from outcry.primitives.evm.balance_table import TABLE_FORMAT, UNREAD_ROLLUPS_MIN
+from outcry.primitives.evm.balance_table import UNREAD_ROLLUPS_MIN
 from outcry.settlement.tables import files, worker
 
 assert (tables.UPDATE_INTERVAL_S, tables.GAS_SHARE_MAX) == (3_600, 0.5)
@@ -16,5 +16,4 @@ FIGURES = [
     f"at least {worker.LOG_BYTES_MIN // 10**6} MB",
     f"turns of {worker.TURN_UPDATES} hours",
     f"for each {PART_BYTES_MAX:,} bytes",
-    f"{len(TABLE_FORMAT)} bytes",
 ]
