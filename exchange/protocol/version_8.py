@@ -28,8 +28,10 @@ from outcry.features.marketplace.rules.safeguards import ShopSafeguards
 from outcry.features.perpetuals.rules.safeguards import OpenInterestLimits
 from outcry.features.pricing.rules.paid_volumes import PaidVolumes
 from outcry.features.pricing.rules.reference_prices import ReferencePrices
+from outcry.features.proven.rules.abandonment import ProvenAbandonment
 from outcry.features.proven.rules.allowances import ProvenAllowances
 from outcry.features.proven.rules.head import ProvenHead
+from outcry.features.proven.rules.succession import ProvenSuccession
 from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.pause_votes import PauseVotes
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
@@ -57,6 +59,7 @@ RULES: Final = Rules(
     "dust of a token without a payout fee causes no rollup block; "
     "deposits of later tokens outrank no others in pools; "
     "the net outflow of each token and each fund has a daily limit; "
+    "a proven state is abandoned if the chain diverges, and a closed one can have a successor; "
     "no ticket for a fund displaces another; "
     "a repayment includes interest for its minute; "
     "bids for collateral and allocations can be ended during a pause; "
@@ -68,6 +71,8 @@ RULES: Final = Rules(
         Allowances,
         CarryOver,
         ProvenAllowances,
+        ProvenAbandonment,
+        ProvenSuccession,
         ProvenHead,
         GuardedQuotes,
         PausesByCause,

@@ -142,7 +142,7 @@ class History:
         self._check = "rollup"
         self._rollups.check(result)
         self._check = "recorder"
-        record = self._recorder.record(block, result)
+        record = self._recorder.record(block, result, exchange)
         if block.height == HISTORY_BLOCKS:
             self._recorder.flush()
         self._check = "streams"

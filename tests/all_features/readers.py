@@ -11,6 +11,7 @@ import msgspec
 
 from outcry.consensus import Block
 from outcry.exchange import BlockInput, BlockResult, Exchange
+from outcry.features.proven.service.recorder import ProvenRecorder
 from outcry.node.api.channels.registry import make_channels
 from outcry.node.api.texts import hexed
 from outcry.node.api.topics import Topic
@@ -39,7 +40,7 @@ class Recorder:
         self._waiting: list[ChainRecord] = []
         self._previous: bytes | None = None
 
-    def record(self, block: BlockInput, result: BlockResult) -> ChainRecord:
+    def record(self, block: BlockInput, result: BlockResult, exchange: Exchange) -> ChainRecord:
         """The rows of a block. Its bytes and those of its envelopes are placeholders."""
         wire = codec.encode([block.height, block.time_ms])
         known = {
@@ -51,6 +52,7 @@ class Recorder:
         agreed, wires = Block(**_EMPTY_BLOCK | known), tuple(one.id for one in block.transactions)
         batch = Batch(block.height, agreed.cid, self._previous, result.root, wires, wires)
         record = chain_record(agreed, batch, self._network, block.transactions, result, XOM, None)
+        record = ProvenRecorder().add_state(record, result.events, exchange)
         self._previous = record.block.batch
         self._waiting.append(record)
         if len(self._waiting) == RECORDS_ITEMS_MAX:

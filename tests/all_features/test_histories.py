@@ -25,8 +25,14 @@ from tests.devnet.lab.simulation.time_to_search import seconds_of_a_search
 ROUNDS_MAX = 60
 LONG_FIRST_SEED = 1_000
 KINDS_OF_TRANSACTIONS = {*get_args(Transaction), Refused, Void}
-PROVEN = ("proven trades", "proven reverts", "provers' pay", "event ProvenConditionChanged")
 OUTFLOW = ("withdrawal held", "withdrawal released")
+PROVEN = (
+    "proven trades",
+    "proven reverts",
+    "proven successors",
+    "provers' pay",
+    "event ProvenConditionChanged",
+)
 WANTED = {
     *(kind.__name__ for kind in (*SINCE, *KINDS_OF_TRANSACTIONS)),
     *(f"entry {kind.name}" for kind in EntryKind),

@@ -34,7 +34,7 @@ def show_rows(options: QueryOptions, name: str, columns: str, rows: Rows) -> Non
 
 @app.command("status", epilog="Example: outcry proven status")
 def status(options: QueryOptions) -> None:
-    """Show the proven markets, their contract, and the blocks that are not final."""
+    """Show the proven markets, their states, and the blocks that are not final."""
     from outcry.features.proven.cli.texts import money
     from outcry.features.proven.client.viewer import find_grid
 
@@ -55,6 +55,9 @@ def status(options: QueryOptions) -> None:
     }
     for name, line in lines.items():
         typer.echo(harmless(f"{name:<9} {line}"))
+    for old in state.earlier:
+        place = f"{old.contract}, state {old.state}, until {instant(old.time_ms)}"
+        typer.echo(harmless(f"{'earlier':<9} {place}"))
     rows = []
     for one in state.markets:
         grid, rates = find_grid(state, one.symbol), (one.maker_ppm, one.taker_ppm)

@@ -28,3 +28,12 @@ class ProvenPaymentLapsed(ClientFault, code="E944"):
         "sign a new one with --another. To rule out that both are made, first wait for 70 minutes "
         "and check: outcry state balance"
     )
+
+
+class ProvenStateReplaced(ClientFault, code="E744"):
+    """An interrupted deposit, payment or move began in a proven state that now has a successor."""
+
+    advice = (
+        "see in outcry proven history and in your wallet how far it got, then begin anew with "
+        "--another"
+    )

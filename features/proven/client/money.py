@@ -21,7 +21,11 @@ from outcry.exchange.money.sequences import NS_PER_MS
 from outcry.exchange.types.actions import Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, WithdrawalRepeated
 from outcry.exchange.types.genesis import Token
-from outcry.features.proven.client.faults import ProvenPaymentLapsed, ProvenStepLate
+from outcry.features.proven.client.faults import (
+    ProvenPaymentLapsed,
+    ProvenStateReplaced,
+    ProvenStepLate,
+)
 from outcry.features.proven.client.session import CheckedState, ProvenSession, SigningView
 from outcry.features.proven.client.steps import Steps, continued
 from outcry.features.proven.client.viewer import ProvenViewer
@@ -105,7 +109,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
                 raise InsufficientFunds(
                     f"a move needs gas; send the chain's coin to {self._client.wallet.address}"
                 )
-            with self._continued(f"move {moved} to {to}", another=another) as steps:
+            with self._continued(checked, f"move {moved} to {to}", another=another) as steps:
                 if steps.has_begun:
                     on_step("continuing an equal move that was interrupted")
                 if to == "proven":
@@ -129,7 +133,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
         async with self._session.chain() as (owner, checked):
             given = _Sum.of(checked, token, amount)
             await self._prepare_deposit(owner)
-            with self._continued(f"deposit {given}", another=another) as steps:
+            with self._continued(checked, f"deposit {given}", another=another) as steps:
                 await self._enter_proven(owner, given, steps, _Waiting(deadline_s))
 
     async def withdraw(
@@ -142,8 +146,10 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
 
         Errors: `OperatorFeeHigh`, `StateBalanceShort`, `ProvenMarketsWait`, `ProvenPaymentLapsed`.
         """
-        paid = _Sum.of((await self._session.view()).checked, token, amount)
-        with self._continued(f"withdraw {paid}", another=another) as steps:
+        self._session.forget()  # a successor may number its tokens differently
+        checked = (await self._session.view()).checked
+        paid = _Sum.of(checked, token, amount)
+        with self._continued(checked, f"withdraw {paid}", another=another) as steps:
             return await self._pay(paid, None, max_fee, steps)
 
     async def transfer(
@@ -165,7 +171,7 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
             await in_thread(owner.sync)
             name = f"0x{to.hex()}" if isinstance(to, bytes) else str(to)
             payee = await in_thread(owner.find_account, name)
-        with self._continued(f"transfer {paid} to {payee}", another=another) as steps:
+        with self._continued(checked, f"transfer {paid} to {payee}", another=another) as steps:
             return await self._pay(paid, payee, max_fee, steps)
 
     async def force_withdrawal(self, token: str) -> int:
@@ -191,15 +197,19 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
             session = vars(client)["_proven"] = ProvenSession(client)
         return session
 
-    def _continued(self, intent: str, *, another: bool) -> AbstractContextManager[Steps]:
+    def _continued(
+        self, checked: CheckedState, intent: str, *, another: bool
+    ) -> AbstractContextManager[Steps]:
         notes = self._client.wallet.withdrawals
-        return continued(notes, self._session.store, intent, another=another)
+        return continued(notes, self._session.store, checked.prefix, intent, another=another)
 
     # Into the proven ledger
 
     async def _prepare_deposit(self, owner: "ProvenOwner") -> None:
         if (await in_thread(owner.state.standing)).is_closed:
             raise ProvenMarketsWait("the proven state is closed; leave it with outcry state exit")
+        if (state := await self.status()).is_abandoned:
+            raise ProvenMarketsWait(f"proven markets take no deposits, because {state.waiting}")
         await in_thread(owner.prepare_exit, self._client.endpoints)
 
     async def _leave_signed(self, moved: _Sum, steps: Steps, waiting: _Waiting) -> None:
@@ -301,6 +311,8 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
             return made
         session.forget()
         view = await session.view()
+        if view.checked.prefix != steps.done.state:
+            raise ProvenStateReplaced(f"the proven state was replaced while you paid {paid}")
         draft = payment(view, paid.number, paid.units, max_fee)
         draft = draft._replace(target=Target.WALLET if payee is None else Target.PAYEE)
         if not steps.done.rank:

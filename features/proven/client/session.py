@@ -1,11 +1,12 @@
 """What a connected trader checks before it signs, so that the guarantee rests on no node.
 
 The state's location comes from a signed root, and its tokens from the chain; the wallet keeps both.
+It follows to a successor only if the chain shows that the kept state is closed.
 A node has a say in the fee and in an order's number, each within a limit.
 """
 
 import time
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from itertools import count
@@ -13,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 import msgspec
 import trio
-from msgspec.structs import astuple
+from msgspec.structs import astuple, replace
 
 from outcry.client.faults import AmountOffGrid, NodeMisbehaved, UnknownSymbol
 from outcry.client.store import RecordStore
@@ -52,6 +53,12 @@ class CheckedState(msgspec.Struct, frozen=True, tag="outcry/proven/checked/1"):
 
     location: ProvenLocation
     tokens: list[Token]
+    is_successor: bool = False  # of a state that this wallet has checked
+
+    @property
+    def prefix(self) -> str:
+        """What sets the wallet's records of this state apart from those of earlier ones."""
+        return f"{self.location.contract.hex()}-{self.location.state}-" if self.is_successor else ""
 
     def find(self, symbol: str) -> tuple[int, Token]:
         """A token with its number. Errors: `UnknownSymbol`."""
@@ -88,7 +95,7 @@ class ProvenSession:
 
     def forget(self) -> None:
         """Ask the node again before the next order."""
-        self._valid_until = float("-inf")
+        self._view = None
 
     async def view(self) -> SigningView:
         """A recent view. Errors: `StateAccountMissing`, `StateKeyForeign`, those of `chain`."""
@@ -109,7 +116,7 @@ class ProvenSession:
         def free(lowest: int) -> int:
             return next(rank for rank in count(lowest) if rank % HISTORY_PLACES not in view.places)
 
-        rank = await self._count(view.account, lambda last: (place or free)(last + 1))
+        rank = await self._count(view.checked, view.account, lambda last: (place or free)(last + 1))
         if rank - view.last_rank >= VIEW_NUMBERS_MAX:
             self.forget()
         return rank
@@ -138,21 +145,37 @@ class ProvenSession:
         """
         state, urls = await self._viewer.status(), self._client.chain._rpc.urls
         checked = self._kept(state)
-        location = checked.location if checked else await self._signed_location(state)
-
-        def connect() -> "ProvenOwner":
-            from outcry.features.proven.client.chain import ProvenOwner
-
-            place = self._chain_id, location.contract, location.state
-            return ProvenOwner.connect(urls, place, self._client.wallet.evm, self._states)
-
-        owner = await trio.to_thread.run_sync(connect)
+        known = checked or await self._adopt(state, urls)
+        owner = await trio.to_thread.run_sync(self._connect, known.location, urls)
         with owner.state.chain:
             if checked is None or len(checked.tokens) < len(state.tokens):
                 await self._client._learn_tokens(one.token for one in state.tokens)
-                known = checked or CheckedState(location, [])
                 checked = await in_thread(self._check, owner, state, known)
+                self.forget()
             yield owner, checked
+
+    def _connect(self, location: ProvenLocation, urls: Sequence[str]) -> "ProvenOwner":
+        from outcry.features.proven.client.chain import ProvenOwner
+
+        place = self._chain_id, location.contract, location.state
+        return ProvenOwner.connect(urls, place, self._client.wallet.evm, self._states)
+
+    async def _adopt(self, state: ProvenStateView, urls: Sequence[str]) -> CheckedState:
+        """A state that is new to the wallet, as yet without tokens."""
+        kept = self.store.get("checked.json", CheckedState)
+        if kept and await in_thread(self._is_in_use, kept.location, urls):
+            path = self.store.path("checked.json")
+            raise ProvenStateDoubtful(
+                f"the node names a proven state other than {path}, which is not closed"
+            )
+        return CheckedState(await self._signed_location(state), [], is_successor=kept is not None)
+
+    def _is_in_use(self, location: ProvenLocation, urls: Sequence[str]) -> bool:
+        """Whether a state is open, and has any account but that for fees."""
+        contract = self._connect(location, urls).state
+        with contract.chain:
+            standing = contract.standing()
+        return not standing.is_closed and standing.accounts > 1
 
     async def _signed_location(self, state: ProvenStateView) -> ProvenLocation:
         try:
@@ -183,17 +206,14 @@ class ProvenSession:
                     f"{own.symbol}"
                 )
             tokens.append(own)
-        checked = CheckedState(known.location, tokens)
+        checked = replace(known, tokens=tokens)
         owner.folder.keep(owner.state)
         self.store.put("checked.json", checked)
         return checked
 
     def _kept(self, state: ProvenStateView) -> CheckedState | None:
         checked = self.store.get("checked.json", CheckedState)
-        if checked and checked.location != _location(state):
-            path = self.store.path("checked.json")
-            raise ProvenStateDoubtful(f"the node names a proven state other than {path}")
-        return checked
+        return checked if checked and checked.location == _location(state) else None
 
     async def _accounts(self) -> list[ProvenAccountView]:
         """The accounts that the wallet has opened, which the fee account is not."""
@@ -214,7 +234,7 @@ class ProvenSession:
         places = frozenset(rank % HISTORY_PLACES for rank in account.open_orders)
         if len(places) == HISTORY_PLACES:
             raise NodeMisbehaved(self._client.endpoints[0], "more open orders than are possible")
-        key, last = self._key(account, domain, len(own) - 1), await self._catch_up(account)
+        key, last = self._key(account, domain, len(own) - 1), await self._catch_up(checked, account)
         return SigningView(state, checked, account, key, domain, places, last)
 
     def _key(self, account: ProvenAccountView, domain: int, earlier: int) -> JubjubKey:
@@ -224,19 +244,21 @@ class ProvenSession:
                 return key
         raise StateKeyForeign(f"account {account.state_account} has no key of this wallet")
 
-    async def _catch_up(self, account: ProvenAccountView) -> int:
+    async def _catch_up(self, checked: CheckedState, account: ProvenAccountView) -> int:
         """Count the ranks of other devices. A node must not use up the account's fences."""
         told = account.fence * FENCE + account.next_number - 1
         lowest = told // FENCE - SKIPPED_FENCES_MAX
-        if await self._count(account, lambda last: last) // FENCE < lowest:
+        if await self._count(checked, account, lambda last: last) // FENCE < lowest:
             async with self.chain() as (owner, _):
                 final = (await in_thread(owner.sync)).ledger.account(account.state_account)
             if final.fence < lowest:
                 raise NodeMisbehaved(self._client.endpoints[0], "a fence far above the chain's")
-        return await self._count(account, lambda last: max(last, told))
+        return await self._count(checked, account, lambda last: max(last, told))
 
-    async def _count(self, account: ProvenAccountView, following: Callable[[int], int]) -> int:
-        return await self.store.advance(f"{account.state_account}.rank", following)
+    async def _count(
+        self, checked: CheckedState, account: ProvenAccountView, following: Callable[[int], int]
+    ) -> int:
+        return await self.store.advance(f"{checked.prefix}{account.state_account}.rank", following)
 
 
 def network_store(states: RecordStore, network: bytes) -> RecordStore:

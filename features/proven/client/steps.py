@@ -10,11 +10,13 @@ import msgspec
 from outcry.client.evm.chain import Mined
 from outcry.client.pending import LockedTransactions, PendingTransaction
 from outcry.client.store import RecordStore
+from outcry.features.proven.client.faults import ProvenStateReplaced
 
 
 class StepsDone(msgspec.Struct, frozen=True):
     """What was signed: a withdrawal with a `nonce`, after a `rollup` block; a payment of an
-    `account` with a `rank`, after a `height`; a `deposit` into the vault."""
+    `account` with a `rank`, after a `height`; a `deposit` into the vault. `state` is the
+    `CheckedState.prefix` of the state in which that was."""
 
     nonce: int = 0
     rollup: int = 0
@@ -23,6 +25,7 @@ class StepsDone(msgspec.Struct, frozen=True):
     rank: int = 0
     height: int = 0
     deposit: Mined | None = None
+    state: str = ""
 
 
 class Steps:
@@ -39,7 +42,7 @@ class Steps:
     @property
     def has_begun(self) -> bool:
         """Whether anything may be signed."""
-        return self.done != StepsDone() or self.records.exists()
+        return self.done != StepsDone(state=self.done.state) or self.records.exists()
 
     def prepare_records(self) -> None:
         """Create the folder `records`, from when on the call counts as begun."""
@@ -59,9 +62,12 @@ class Steps:
 
 @contextmanager
 def continued(
-    notes: LockedTransactions, store: RecordStore, intent: str, *, another: bool
+    notes: LockedTransactions, store: RecordStore, state: str, intent: str, *, another: bool
 ) -> Iterator[Steps]:
-    """The steps that a failed or killed call has left, unless `another` gives them up."""
+    """The steps that a failed or killed call has left, unless `another` gives them up.
+
+    Errors: `ProvenStateReplaced` if they began in another `state`.
+    """
     wanted = f"proven {store.path().name} {intent}"
     left = notes.left(wanted)
     if left and another:
@@ -69,7 +75,9 @@ def continued(
     note = left if left and not another else notes.begin(wanted, secrets.token_bytes(16))
     try:
         steps = Steps(notes, note, store)
-        steps.save()
+        if steps.has_begun and steps.done.state != state:
+            raise ProvenStateReplaced(f'"{intent}" was interrupted in an earlier proven state')
+        steps.save(state=state)
         try:
             yield steps
         except BaseException:

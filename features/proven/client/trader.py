@@ -15,6 +15,7 @@ from outcry.features.proven.client.money import STEP_S, ProvenMoney, payment
 from outcry.features.proven.client.viewer import find_grid
 from outcry.features.proven.types import queries
 from outcry.features.proven.types.actions import CancelProven, PayProven, PlaceProven
+from outcry.features.proven.types.errors import NotProvenOwner
 from outcry.features.proven.types.responses import (
     ProvenBalanceView,
     ProvenOrderDetail,
@@ -200,5 +201,6 @@ class ProvenTrader(ProvenMoney):
         return ProvenSubmission(**known, order=action.consent.order.rank)
 
     async def _explain(self, _action: Action, code: str, /) -> None:
-        if code in (StateNumberUsed.code, StateOrderUnsigned.code):  # another device was at work
+        """Another device may have been at work, or the state may have a successor."""
+        if code in (StateNumberUsed.code, StateOrderUnsigned.code, NotProvenOwner.code):
             self._session.forget()

@@ -7,6 +7,9 @@ rewards  the provers' pay
 motions  the checks of a resolution's terms
 feature  who may ask for what, and when
 head     what counts before the chain has confirmed it
+
+abandonment  the end of a state from which the chain has diverged
+succession   the change from a closed state to a new one
 """
 
 from outcry.features.proven.rules.feature import Proven as Proven

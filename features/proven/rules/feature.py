@@ -23,6 +23,7 @@ from outcry.features.proven.rules.ledger import ProvenLedger, ProvenLedgerRecord
 from outcry.features.proven.rules.motions import check_succession, check_terms
 from outcry.features.proven.rules.pending_reports import PendingReports, Votes
 from outcry.features.proven.rules.rewards import ProverRewards
+from outcry.features.proven.rules.succession import ProvenSuccession
 from outcry.features.proven.types.actions import (
     CancelProven,
     OperateState,
@@ -41,6 +42,7 @@ from outcry.features.proven.types.reports import (
     HEAD_REPORTS,
     ProvenBlockReport,
     ProvenConditionReport,
+    ProvenDivergenceReport,
     ProvenEntry,
     ProvenInboxReport,
 )
@@ -120,8 +122,8 @@ class Proven(StakedFeature):
 
     def on_report(self, validator: int, report: ValidatorReport) -> None:
         """Note a validator's report, unless it is out of date or too far ahead."""
-        if isinstance(report, HEAD_REPORTS):  # no news in version 7, whose nodes cannot decode them
-            return
+        if isinstance(report, (*HEAD_REPORTS, ProvenDivergenceReport)):
+            return  # no news in version 7, whose nodes cannot decode them
         ledger, holders = self.ledger, self.context.the(Inbox).holders
         if ledger is None or validator >= len(holders) or not (operator := holders[validator]):
             return
@@ -182,7 +184,7 @@ class Proven(StakedFeature):
             self.rewards.count(block)
 
     def _follow_inbox(self, ledger: ProvenLedger, powers: dict[bytes, int]) -> None:
-        while ledger.condition == "running" and not ledger.is_full:
+        while ledger.condition == "running" and not (ledger.is_full or ledger.is_abandoned):
             if (entry := self.entries.take(ledger.entries, powers)) is None:
                 return
             ledger.enter(entry)
@@ -272,7 +274,11 @@ class Proven(StakedFeature):
 
     def _check_motion(self, motion: OperateState) -> None:
         check_terms(self.context, motion.terms)
-        if self.ledger is not None and self.ledger.owners:
+        if self.ledger is None:
+            return
+        if succession := self.context.get(ProvenSuccession):
+            succession.check(self.ledger, motion.terms)
+        elif self.ledger.owners:
             check_succession(self.ledger.terms, motion.terms)
 
     def _operate(self, source: bytes, motion: OperateState) -> None:
@@ -283,6 +289,8 @@ class Proven(StakedFeature):
             new.backlog.mark_proved(old.backlog.proved_serial)
         else:
             self.entries, self.conditions = PendingReports(), PendingReports()
+            if old is not None and (succession := self.context.get(ProvenSuccession)):
+                succession.hand_over(old, new)
         new.advance(self.context.time_ms)
         self.rewards.open_account()
 

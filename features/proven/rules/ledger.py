@@ -78,6 +78,7 @@ class ProvenLedger:
         self.sequencer = Sequencer(terms.offered(), self.domain, StateLedger(), self._netting)
         self.backlog = Backlog(self._netting, emit)
         self.condition: ProvenCondition = "running"
+        self.is_abandoned = False  # `ProvenAbandonment` stores it
         self.entries = self._trades = 0
         self.owners: dict[int, bytes] = {}
         self.accounts: dict[bytes, list[int]] = {}
@@ -93,10 +94,17 @@ class ProvenLedger:
             or self.backlog.proved_slots > PROVED_SLOTS_MAX
         )
 
+    @property
+    def has_ended(self) -> bool:
+        """Whether it will never take another order or inbox entry."""
+        return self.condition == "closed" or self.is_abandoned
+
     def waiting(self, now_s: int) -> str:
         """Why it takes no orders; or empty."""
         if self.condition == "closed":
             return "the state is closed"
+        if self.is_abandoned:
+            return "the chain has diverged from the exchange, so the validators close the state"
         if self.condition == "foreign_block":
             return "the chain has a block that the exchange has not made"
         if self.backlog.proved_slots > PROVED_SLOTS_MAX:
@@ -183,9 +191,20 @@ class ProvenLedger:
             self._emit(ProvenVoided(*self._about(account, NO_SOURCE), *blocks, sorted(ranks)))
         entries = [one for one in slots if one.slot.source == Source.INBOX]
         self.entries -= len(entries)
-        if self.condition != "closed":  # otherwise the contract returns the deposits
+        if not self.has_ended:  # otherwise the contract returns the deposits
             for entry in entries:
                 self._enter(entry.slot, entry.extra)
+
+    def abandon(self) -> None:
+        """Cancel all orders, and undo all blocks that are not final, for good."""
+        self.is_abandoned = True
+        self.cancel(self.sequencer.open_orders(), "revert", NO_SOURCE)
+        if blocks := self.backlog.blocks:
+            self.undo(blocks[0])
+
+    def continue_numbering(self, earlier: "ProvenLedger") -> None:
+        """Give blocks and trades the serials and numbers that follow an earlier state's."""
+        self.backlog.open.serial, self._trades = earlier.backlog.open.serial, earlier._trades
 
     def _open_account(self, number: int, owner: bytes) -> None:
         if number not in self.owners:

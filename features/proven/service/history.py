@@ -1,6 +1,6 @@
 """The API's views of the index's rows of the proven ledger."""
 
-from outcry.features.proven.service.tables import ProvenEntryRow, ProvenOrderRow
+from outcry.features.proven.service.tables import STATE_ACCOUNTS, ProvenEntryRow, ProvenOrderRow
 from outcry.features.proven.types import responses
 from outcry.features.proven.types.events import ProvenFilled, ProvenMoved
 from outcry.node.api.routes.markets import side_text
@@ -13,7 +13,7 @@ def order_view(row: ProvenOrderRow) -> responses.ProvenOrderView:
         position=row.position,
         time_ms=row.time_ms,
         height=row.height,
-        state_account=row.account,
+        state_account=row.account % STATE_ACCOUNTS,
         order=row.rank,
         market=row.market,
         side=side_text(row.side),
@@ -72,4 +72,4 @@ def _fill(row: ProvenEntryRow) -> ProvenFilled:
 
 
 def _common_fields(row: ProvenEntryRow) -> tuple[int, int, int, int, int, str]:
-    return row.position, row.time_ms, row.height, row.account, row.block, row.state
+    return row.position, row.time_ms, row.height, row.account % STATE_ACCOUNTS, row.block, row.state

@@ -1,6 +1,7 @@
 """Builds the index's rows of the proven ledger."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Final
 
 from outcry.exchange import Event, Exchange
@@ -10,8 +11,9 @@ from outcry.features.proven.service.tables import (
     ProvenEntryRow,
     ProvenOrderEnd,
     ProvenOrderRow,
+    indexed_account,
 )
-from outcry.features.proven.service.views import ledger_of
+from outcry.features.proven.service.views import earlier_states, ledger_of
 from outcry.features.proven.types.events import (
     ProvenBlockChanged,
     ProvenClosed,
@@ -48,12 +50,32 @@ class ProvenRecorder(Recorder):
         ]
         return record.with_rows([*orders, *entries, *ends, *blocks])
 
+    def add_state(
+        self, record: ChainRecord, _events: Sequence[Event], exchange: Exchange
+    ) -> ChainRecord:
+        """In the block that adopts a successor, all rows are still those of the old state."""
+        earlier = sum(one.height < exchange.height for one in earlier_states(exchange))
+        return _with_indexed_accounts(record, earlier)
+
     def add_snapshot(self, record: ChainRecord, exchange: Exchange) -> ChainRecord:
         if (ledger := ledger_of(exchange)) is None:
             return record
         height, cut = exchange.height, ledger.backlog.cut
         blocks = [ProvenBlockRow(one.serial, one.state, height) for one in cut]
-        return record.with_rows([*_open_orders(ledger, height), *blocks])
+        record = record.with_rows([*_open_orders(ledger, height), *blocks])
+        return _with_indexed_accounts(record, len(earlier_states(exchange)))
+
+
+def _with_indexed_accounts(record: ChainRecord, earlier: int) -> ChainRecord:
+    if not (earlier and record.feature_rows):
+        return record
+    rows = [
+        row._replace(account=indexed_account(row.account, earlier))
+        if isinstance(row, ProvenOrderRow | ProvenEntryRow | ProvenOrderEnd)
+        else row
+        for row in record.feature_rows
+    ]
+    return replace(record, feature_rows=rows)
 
 
 def _order_row(event: ProvenPlaced, height: int, time_ms: int) -> ProvenOrderRow:

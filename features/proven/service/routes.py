@@ -71,11 +71,12 @@ async def read_proven_order(
 ) -> responses.ProvenOrderDetail:
     """An order, and its fills as of the same or a later block. Errors: `UnknownProvenOrder`."""
     account, rank = call.parameters.state_account, call.parameters.order
-    order = await _read(call, call.node.index.find, tables.ORDERS_BY_RANK, (account, rank))
+    key = tables.indexed_account(account, len(views.earlier_states(call.node.exchange))), rank
+    order = await _read(call, call.node.index.find, tables.ORDERS_BY_RANK, key)
     if order is None:
         raise UnknownProvenOrder(f"this node knows no order {rank} of the proven account {account}")
     rows = await call.services.read(
-        call.node.index.page, tables.FILLS_OF_ORDER, (account, rank), SHOWN_FILLS_MAX
+        call.node.index.page, tables.FILLS_OF_ORDER, key, SHOWN_FILLS_MAX
     )
     fills = [history.fill_view(row) for row in rows]
     return responses.ProvenOrderDetail(**asdict(history.order_view(order)), fills=fills)

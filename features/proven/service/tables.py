@@ -1,8 +1,18 @@
-"""The index's tables of the proven ledger. A `block` is a proven block's serial number."""
+"""The index's tables of the proven ledger. A `block` is a proven block's serial number.
+
+Each state numbers its accounts anew, so the column `account` holds an `indexed_account`.
+"""
 
 from typing import Final, NamedTuple
 
 from outcry.storage import Table, Update
+
+STATE_ACCOUNTS: Final = 1 << 24  # that one state can have
+
+
+def indexed_account(account: int, earlier_states: int) -> int:
+    """The index's number for an account of the state that follows so many earlier ones."""
+    return earlier_states * STATE_ACCOUNTS + account
 
 
 class ProvenOrderRow(NamedTuple):

@@ -11,6 +11,7 @@ from outcry.exchange.types.faults import UnknownMarket
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.backlog import PendingBlock
 from outcry.features.proven.rules.ledger import ProvenLedger
+from outcry.features.proven.rules.succession import EarlierState, ProvenSuccession
 from outcry.features.proven.types import responses
 from outcry.features.proven.types.errors import NoProvenState
 from outcry.features.proven.types.terms import ProvenToken
@@ -25,6 +26,12 @@ def ledger_of(exchange: Exchange) -> ProvenLedger | None:
     """The proven ledger; None before the upgrade or the resolution."""
     proven = exchange.context.get(Proven)
     return None if proven is None else proven.ledger
+
+
+def earlier_states(exchange: Exchange) -> Sequence[EarlierState]:
+    """The states that have a successor, the oldest first."""
+    succession = exchange.context.get(ProvenSuccession)
+    return () if succession is None else succession.earlier
 
 
 def find_market(exchange: Exchange, symbol: str) -> int:
@@ -62,8 +69,16 @@ def status_view(exchange: Exchange, time_ms: int) -> responses.ProvenStatus:
         pending_slots=ledger.backlog.slots,
         proved_slots=ledger.backlog.proved_slots,
         pending=[_block_view(one) for one in pending[:SHOWN_BLOCKS_MAX]],
+        is_abandoned=ledger.is_abandoned,
+        earlier=[_earlier_view(one) for one in earlier_states(exchange)],
     )
     return responses.ProvenStatus(exchange.height, time_ms, operated)
+
+
+def _earlier_view(earlier: EarlierState) -> responses.EarlierStateView:
+    location = earlier.terms.location
+    contracts = hexed(location.contract), hexed(location.blocks)
+    return responses.EarlierStateView(*contracts, location.state, earlier.height, earlier.time_ms)
 
 
 def _token_view(exchange: Exchange, number: int, one: ProvenToken) -> responses.ProvenTokenView:

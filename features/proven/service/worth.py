@@ -5,8 +5,8 @@ from functools import partial
 
 from outcry.exchange import Exchange
 from outcry.features.proven.service.history import entry_view
-from outcry.features.proven.service.tables import ENTRIES_OF_OWNER
-from outcry.features.proven.service.views import ledger_of
+from outcry.features.proven.service.tables import ENTRIES_OF_OWNER, indexed_account
+from outcry.features.proven.service.views import earlier_states, ledger_of
 from outcry.features.proven.types.queries import PAGE_ACCOUNTS_MAX
 from outcry.features.proven.types.responses import ProvenFillView, ProvenMovementView
 from outcry.node.risk import Amounts
@@ -27,7 +27,8 @@ def proven_holdings(exchange: Exchange, owner: bytes) -> Holdings | None:
         for number, units in ledger.balances(account).items():
             if (token := ledger.terms.token_id(number)) is not None:
                 now[token] += units
-    return partial(_over_time, owner, accounts, exchange.height, now)
+    indexed = [indexed_account(one, len(earlier_states(exchange))) for one in accounts]
+    return partial(_over_time, owner, indexed, exchange.height, now)
 
 
 def _over_time(

@@ -89,3 +89,10 @@ class ProvenTurnReport(ValidatorReport, tag="outcry/proven/turn/1"):
 
 
 HEAD_REPORTS: Final = (ProvenHeadReport, ProvenTurnReport)
+
+
+class ProvenDivergenceReport(ValidatorReport, tag="outcry/proven/divergence/1"):
+    """The chain can never accept the block that follows the exchange's `final` ones."""
+
+    location: ProvenLocation
+    final: Unsigned

@@ -59,6 +59,16 @@ class ProvenBlockView(msgspec.Struct, frozen=True):
     time_ms: Number
 
 
+class EarlierStateView(msgspec.Struct, frozen=True):
+    """A closed state, whose successor was adopted at `height` and `time_ms`."""
+
+    contract: Hex20
+    blocks: Hex20
+    state: Number
+    height: Number
+    time_ms: Number
+
+
 class ProvenStateView(msgspec.Struct, frozen=True):
     """State number `state` of the contracts `States` at `contract`, and `Blocks` at `blocks`.
 
@@ -67,6 +77,8 @@ class ProvenStateView(msgspec.Struct, frozen=True):
     not counting the `proved_slots` that only await the chain's finality.
     `pending` has the oldest 100 of the `pending_blocks`, which follow the `final_blocks`. The
     ledger has consumed so many `entries` of the inbox.
+
+    If it `is_abandoned`, the validators close it. It succeeds the `earlier` states, oldest first.
     """
 
     chain_id: Number
@@ -87,6 +99,8 @@ class ProvenStateView(msgspec.Struct, frozen=True):
     pending_slots: Number
     pending: list[ProvenBlockView]
     proved_slots: Number = 0
+    is_abandoned: bool = False
+    earlier: list[EarlierStateView] = []
 
 
 class ProvenStatus(msgspec.Struct, frozen=True):

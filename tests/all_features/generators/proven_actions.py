@@ -6,6 +6,7 @@ from outcry.exchange import Exchange
 from outcry.exchange.types.actions import Action, Lifetime, Pay, Side
 from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.ledger import ProvenLedger
+from outcry.features.proven.rules.succession import ProvenSuccession
 from outcry.features.proven.types.actions import (
     CancelProven,
     OperateState,
@@ -50,7 +51,12 @@ def preferred_action(draw: Draw) -> type[Action] | None:
     feature = draw.exchange.context.get(Proven)
     if draw.scenario.topics[0] != "proven" or feature is None or draw.chance(0.45):
         return None
-    return OperateState if feature.ledger is None else PlaceProven
+    return OperateState if feature.ledger is None or _may_succeed(draw) else PlaceProven
+
+
+def _may_succeed(draw: Draw) -> bool:
+    ledger = proven_ledger(draw.exchange)
+    return bool(ledger and ledger.has_ended and draw.exchange.context.get(ProvenSuccession))
 
 
 @generates(OperateState, "proven", 0.1, "validators")
@@ -65,7 +71,10 @@ def _operate(draw: Draw) -> Action:
     tokens = [ProvenToken(one, draw.one(1, 500)) for one in STATE_TOKENS[: len(markets) + 1]]
     slots = draw.one(4, 5, 11, 47, 752)
     sizes = draw.one(1, 5, 30), slots, draw.one(slots, 4 * slots, 12_000, 12_000)
-    return OperateState(ProvenTerms(LOCATION, tokens, markets, *sizes))
+    location = LOCATION if ledger is None else ledger.terms.location
+    if _may_succeed(draw):
+        location = replace(location, state=location.state % 1_000 + 1)
+    return OperateState(ProvenTerms(location, tokens, markets, *sizes))
 
 
 @generates(PlaceProven, "proven", 4)

@@ -8,12 +8,14 @@ from msgspec.structs import replace
 from outcry.exchange import EpochInput
 from outcry.exchange.types.reports import ValidatorReport
 from outcry.exchange.types.scopes import NOBODY
+from outcry.features.proven.rules.abandonment import ProvenAbandonment
 from outcry.features.proven.rules.backlog import PendingBlock
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.types.reports import (
     REPORTED_ENTRIES_MAX,
     ProvenBlockReport,
     ProvenConditionReport,
+    ProvenDivergenceReport,
     ProvenEntry,
     ProvenHeadReport,
     ProvenInboxReport,
@@ -45,8 +47,13 @@ class StateChain:
     def __init__(self, draw: Draw) -> None:
         self._draw = draw
         self.owners = [STRANGER, *draw.scenario.traders, draw.scenario.traders[0]]
-        self.entries: list[tuple[Slot, int]] = []
         self.senders: dict[tuple[int, str], bytes] = {}
+        self.begin_state()
+
+    def begin_state(self) -> None:
+        """Turn to an empty state."""
+        self.entries: list[tuple[Slot, int]] = []
+        self.has_diverged = False
         self.condition = "running"
         self._deposited = Counter[int]()
         self._idle_until = 0
@@ -61,7 +68,8 @@ class StateChain:
         if self.condition != "closed":
             self._write_inbox(ledger)
             self._change_condition()
-        self._settle(ledger.backlog.cut)
+        if not self.has_diverged:
+            self._settle(ledger.backlog.cut)
         current = epoch or draw.exchange.inbox
         liars = [at for at, holder in enumerate(current.holders) if holder in LIARS]
         told = truth = list(self._facts(ledger))
@@ -106,8 +114,13 @@ class StateChain:
         self.entries.append((slot, key))
 
     def _change_condition(self) -> None:
-        if self._draw.chance(0.001):
+        draw = self._draw
+        if draw.chance(0.3 if proven_ledger(draw.exchange).is_abandoned else 0.001):
             self.condition = "closed"
+        elif self.has_diverged or (
+            draw.exchange.context.get(ProvenAbandonment) and draw.chance(0.003)
+        ):
+            self.has_diverged = True
         elif self._draw.chance(0.004 if self.condition == "running" else 0.2):
             self.condition = "foreign_block" if self.condition == "running" else "running"
 
@@ -134,6 +147,8 @@ class StateChain:
 
     def _facts(self, ledger: ProvenLedger) -> Iterator[ValidatorReport]:
         yield ProvenConditionReport(ledger.terms.location, self.condition)
+        if self.has_diverged:
+            yield ProvenDivergenceReport(ledger.terms.location, ledger.backlog.final)
         if fresh := self.entries[ledger.entries :][:REPORTED_ENTRIES_MAX]:
             entries = [ProvenEntry.of(slot, key, self.owners[slot.account]) for slot, key in fresh]
             yield ProvenInboxReport(ledger.terms.location, ledger.entries, entries)

@@ -16,13 +16,18 @@ from outcry.features.proven.rules import Proven
 from outcry.features.proven.rules.head import ProvenHead
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.rules.rewards import PAID_CALLS_ITEMS_MAX
+from outcry.features.proven.service.views import earlier_states
 from outcry.features.proven.types import events
-from outcry.features.proven.types.reports import ProvenBlockReport, ProvenTurnReport
+from outcry.features.proven.types.reports import (
+    ProvenBlockReport,
+    ProvenDivergenceReport,
+    ProvenTurnReport,
+)
 from outcry.features.states.rules.netting import BlockDraft
 from outcry.features.states.types.blocks import state_domain
 from outcry.features.states.types.slots import Target
 from tests.all_features.findings import require
-from tests.all_features.generators.proven_actions import proven_ledger
+from tests.all_features.generators.proven_actions import LOCATION, proven_ledger
 from tests.all_features.generators.proven_chain import StateChain
 from tests.all_features.proven_blocks import RestatedBlocks
 from tests.all_features.values import PROVERS
@@ -50,18 +55,21 @@ class ProvenAccounting:
         seen: Counter[str],
     ) -> None:
         self._exchange, self._chain, self._seen = exchange, chain, seen
-        self._blocks = blocks(chain)
+        self._work: list[tuple[bytes, int]] = []
+        self._funds: list[int] = []
+        self._snapshot, self._location = b"", LOCATION
+        self._begin_state(blocks)
+
+    def _begin_state(self, blocks: type[RestatedBlocks]) -> None:
+        self._blocks = blocks(self._chain)
         self._drafts: dict[int, BlockDraft] = {}  # by serial, as the next
         self._trades = Counter[int]()
         self._postings: defaultdict[int, list[Posting]] = defaultdict(list)  # by account
         self._balances = Counter[tuple[int, int]]()
         self._orders: dict[tuple[int, int], tuple[events.ProvenPlaced, int]] = {}  # with lots left
-        self._work: list[tuple[bytes, int]] = []
         self._is_running, self._final, self._slots_max = True, 0, 0
         self._witnesses: defaultdict[tuple[int, str], set[bytes]] = defaultdict(set)
         self._payees: dict[tuple[int, str], bytes] = {}  # both by serial and call
-        self._funds: list[int] = []
-        self._snapshot = b""
 
     @property
     def _ledger(self) -> ProvenLedger:
@@ -71,7 +79,7 @@ class ProvenAccounting:
         """Remember what `check` needs of the state before a block."""
         provers = self._exchange.accounts.get(PROVERS)
         self._funds = [] if provers is None else [wallet.free for wallet in provers.wallets]
-        if any(self._is_revert(report) for _, report in block.reports):
+        if self._chain.has_diverged or any(self._is_revert(one) for _, one in block.reports):
             self._snapshot = take(self._exchange)
 
     def check(self, block: BlockInput, result: BlockResult) -> None:
@@ -80,6 +88,9 @@ class ProvenAccounting:
         if (ledger := self._ledger) is None:
             return
         self._count_turns(block)
+        has_successor = any(one.height == block.height for one in earlier_states(self._exchange))
+        if not has_successor:  # otherwise the events are still those of the old state
+            self._location = ledger.terms.location
         self._drafts |= {one.serial: one.draft for one in ledger.backlog.blocks}
         self._slots_max = max(self._slots_max, ledger.terms.block_slots)  # of old and new terms
         sent = (one for one in block.transactions if isinstance(one, Admitted))
@@ -94,11 +105,25 @@ class ProvenAccounting:
                     require(senders.get(event.source, owner) == owner, "another one has sent it")
                     require(self._is_running, "the state is not running, but takes an order")
             self._book(event)
+        if has_successor:
+            self._succeed()
+            return
+        if ledger.is_abandoned:
+            require(self._chain.has_diverged, "the chain has not diverged")
+            require(not (ledger.backlog.blocks or self._orders), "an abandoned state goes on")
         self._slots_max = ledger.terms.block_slots
         self._compare_balances()
         self._compare_orders()
         if events.ProvenVoided in map(type, result.events):
             self._compare_without_revert(block)
+
+    def _succeed(self) -> None:
+        require(self._chain.condition == "closed", "the chain has not closed the earlier state")
+        require(not (self._orders or self._ledger.owners), "the successor does not begin empty")
+        self._location = self._ledger.terms.location
+        self._seen["proven successors"] += 1
+        self._chain.begin_state()
+        self._begin_state(type(self._blocks))
 
     def _book(self, event: Event) -> None:
         match event:
@@ -163,8 +188,10 @@ class ProvenAccounting:
     def _follow(self, event: events.ProvenBlockChanged) -> None:
         senders, seen = self._chain.senders, self._seen
         if event.state == "matched":
+            if self._chain.has_diverged and event.block not in self._drafts:
+                return  # it was begun and abandoned in one block of the exchange
             now_s = self._exchange.time_ms // 1_000
-            chain_id, location = self._exchange.genesis.chain_id, self._ledger.terms.location
+            chain_id, location = self._exchange.genesis.chain_id, self._location
             domain = state_domain(chain_id, location.blocks, location.state)
             self._blocks.commit(self._drafts[event.block], domain, self._slots_max, now_s)
             seen["proven blocks"] += 1
@@ -179,6 +206,8 @@ class ProvenAccounting:
             if (event.block, "void") in senders:  # the others follow it
                 self._blocks.revert(event.number)
                 seen["proven reverts"] += 1
+            elif self._chain.has_diverged:
+                self._blocks.revert(event.number)
         else:
             require((event.block, event.state) in senders, f"the chain has not {event.state} it")
 
@@ -210,6 +239,8 @@ class ProvenAccounting:
         return address in exchange.inbox.holders and bool(exchange.staking.registration(address))
 
     def _is_revert(self, report: object) -> bool:
+        if isinstance(report, ProvenDivergenceReport):
+            return True
         is_void = isinstance(report, ProvenBlockReport) and report.state == "void"
         return is_void and (report.block, "void") in self._chain.senders
 
@@ -265,9 +296,9 @@ class ProvenAccounting:
         twin = restored(self._exchange, self._snapshot)
         others = tuple(one for one in block.reports if not self._is_revert(one[1]))
         twin.apply(replace(block, reports=others))
-        pairs = zip(sections_of(twin), sections_of(self._exchange), strict=True)
-        changed = {one.name for one, other in pairs if one != other}
-        changed -= {"proven", "proven_head", "time", "allowances"}
+        old, new = ({one.name: one for one in sections_of(it)} for it in (twin, self._exchange))
+        changed = {name for name in old | new if old.get(name) != new.get(name)}
+        changed -= {"proven", "proven_abandonment", "proven_head", "time", "allowances"}
         require(not changed, f"a revert has changed {sorted(changed)}")
 
 

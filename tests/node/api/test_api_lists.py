@@ -41,6 +41,7 @@ from outcry.features.marketplace.types import actions as shop
 from outcry.features.marketplace.types.terms import PREMIUM_VARIANTS_ITEMS_MAX, Category
 from outcry.features.moderation.rules.reports import LISTING_REPORTS_MAX
 from outcry.features.names.rules import NAMES_PER_OWNER_ITEMS_MAX
+from outcry.features.proven.rules.succession import EARLIER_STATES_ITEMS_MAX
 from outcry.features.proven.service.routes import SHOWN_FILLS_MAX
 from outcry.features.proven.service.views import SHOWN_BLOCKS_MAX
 from outcry.features.proven.types import terms as proven
@@ -171,6 +172,7 @@ BOUNDS = [
     (OPEN_ORDERS_PER_ACCOUNT_MAX, "ProvenAccountView.open_orders"),
     # The best, the newest or the first ones, as the route says: nothing worse displaces them.
     (BOOK_LEVELS_MAX, "BookView.bids BookView.asks ProvenBook.bids ProvenBook.asks"),
+    (EARLIER_STATES_ITEMS_MAX, "ProvenStateView.earlier"),
     (SHOWN_BLOCKS_MAX, "ProvenStateView.pending"),
     (SHOWN_FILLS_MAX, "ProvenOrderDetail.fills"),
     (QUERY_ROWS_MAX, "AccountFills.fills Activity.fills"),

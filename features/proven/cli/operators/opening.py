@@ -76,6 +76,10 @@ def deploy(
     out: Annotated[
         Path, typer.Option(metavar="FILE", help="Where to write a draft of the terms.")
     ] = TERMS_DEFAULT,
+    successor: Annotated[
+        bool,
+        typer.Option("--successor", help="Register a further state, with the present one's terms."),
+    ] = False,
     yes: YesOption = False,
 ) -> None:
     """Register a proven state for this network's validators, with the tokens of its genesis.
@@ -95,21 +99,27 @@ def deploy(
     from outcry.primitives.runtime.durable import replace_file
 
     wei, (genesis, known) = amount_in(inbox_fee, COIN_DECIMALS), _network(options)
-    tokens, secret = range(len(genesis.contracts)), open_wallet(options.wallet).evm.secret
+    old = as_viewer(options.node, lambda viewer: viewer.proven.status()) if successor else None
+    tokens = [one.token for one in old.tokens] if old else [*range(len(genesis.contracts))]
+    secret = open_wallet(options.wallet).evm.secret
     with open_states(genesis, chain_endpoints(evm), contract, secret) as chain:
         posted = amount_in(bond, chain.decimals(chain.plan.stake_token))
         plan = QuorumPlan(genesis.vault, provers_address(genesis.network_id()), posted, wei)
         if not yes:
             burnt = stake_text(chain, chain.plan.state_fee + len(tokens) * chain.plan.token_fee)
             confirm(f"Burn up to {burnt} stake tokens, and pay the gas for a contract?")
-        folder = store_path(options.wallet, "sent") / keccak(plan.creation(chain)).hex()
+        intent = plan.creation(chain) + (old.domain.encode() if old else b"")
+        folder = store_path(options.wallet, "sent") / keccak(intent).hex()
         with counted("deploying", len(tokens)) as count, waiting_may_end("the same command"):
             quorum = deploy_quorum(chain, plan, tokens, folder, lambda done, _: count(done))
-        draft = TermsFile.draft(quorum, known, genesis.exchange.markets, BLOCK_S_DEFAULT)
+        if old:
+            draft = TermsFile.successor(quorum, known, old)
+        else:
+            draft = TermsFile.draft(quorum, known, genesis.exchange.markets, BLOCK_S_DEFAULT)
     replace_file(out.absolute(), draft.text().encode())
     facts = {"state": draft.state, "operators": quorum.address, "provers": plan.provers}
     show_facts(facts | {"terms": out}, as_json=options.as_json)
-    say(f"next: fill in the empty amounts, and give {out} to all operators for outcry proven vote")
+    say(f"next: fill in any empty amounts, and give {out} to all operators for outcry proven vote")
 
 
 @app.command(

@@ -10,6 +10,7 @@ import msgspec
 from outcry.client import AmountOffGrid, amounts, parse_address
 from outcry.client.markets.known_tokens import KnownTokens
 from outcry.exchange.types.genesis import Market, Token
+from outcry.features.proven.types.responses import ProvenMarketView, ProvenStateView
 from outcry.features.proven.types.terms import (
     BACKLOG_SLOTS_MAX,
     ProvenLocation,
@@ -66,6 +67,14 @@ class _Market(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         fees = signed.maker_ppm, signed.taker_ppm
         return cls(signed.symbol, base.symbol, quote.symbol, lot, tick, *fees, minimum="")
 
+    @classmethod
+    def same(cls, old: ProvenMarketView, tokens: Sequence[Token]) -> Self:
+        base, quote = tokens[old.base], tokens[old.quote]
+        lot, minimum = amounts.text(old.lot_units, base), amounts.text(old.minimum_units, quote)
+        tick = amounts.plain(Decimal(amounts.text(old.tick_units, quote)) / Decimal(lot))
+        fees = old.maker_ppm, old.taker_ppm
+        return cls(old.symbol, base.symbol, quote.symbol, lot, tick, *fees, minimum)
+
     def in_units(self, known: KnownTokens, listed: Sequence[int]) -> ProvenMarket:
         (base_id, base), (quote_id, quote) = known.find(self.base), known.find(self.quote)
         if base_id not in listed or quote_id not in listed:
@@ -110,6 +119,21 @@ class TermsFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
             BACKLOG_SLOTS_MAX,
             [_Token(known[token].symbol, fee="") for token in listed],
             [_Market.like(one, known) for one in offered],
+        )
+
+    @classmethod
+    def successor(cls, quorum: QuorumContract, known: KnownTokens, old: ProvenStateView) -> Self:
+        """The terms of an `old` state, for a new one."""
+        tokens = [known[one.token] for one in old.tokens]
+        fees = {one.token: amounts.text(one.fee_units, known[one.token]) for one in old.tokens}
+        return cls(
+            checksum_address(quorum.chain.states.address),
+            quorum.state.number,
+            old.block_s,
+            min(old.block_slots, quorum.block_slots_max),
+            old.backlog_slots,
+            [_Token(known[token].symbol, fees.get(token, "")) for token in quorum.tokens()],
+            [_Market.same(one, tokens) for one in old.markets],
         )
 
     @classmethod

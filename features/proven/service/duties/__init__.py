@@ -12,6 +12,7 @@ jobs        which block to sign, what to send, and whose turn it is; no I/O
 sending     carries out those jobs
 calls       their reads and transactions
 signatures  of the next commit
+files       where the caches of each state are
 health      what goes wrong
 proving     keys and provers
 worker      the process that follows the logs and hashes the trees

@@ -2,18 +2,20 @@
 
 import math
 from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from typing import Final
 
 import trio
 
 from outcry.evm.polling import POLL_S, IdleBackoff
 from outcry.features.proven.rules import Proven
+from outcry.features.proven.rules.abandonment import ProvenAbandonment
 from outcry.features.proven.rules.head import ProvenHead
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.service.duties import jobs
 from outcry.features.proven.service.duties.calls import ValidatorCalls
 from outcry.features.proven.service.duties.faults import FinalBlockMissing
+from outcry.features.proven.service.duties.files import state_file
 from outcry.features.proven.service.duties.health import DutyHealth
 from outcry.features.proven.service.duties.proving import ValidatorProvers
 from outcry.features.proven.service.duties.reports import head_reports_due, reports_due
@@ -22,7 +24,9 @@ from outcry.features.proven.service.duties.signatures import CommitSignatures
 from outcry.features.proven.service.duties.turns import TurnWitness
 from outcry.features.proven.service.duties.views import ConfirmedView, HeadView, LedgerPosition
 from outcry.features.proven.service.duties.worker import MirrorSetup, MirrorWorker, open_worker
-from outcry.features.proven.types.terms import provers_address
+from outcry.features.proven.service.retirement.closing import StateClosing
+from outcry.features.proven.service.retirement.divergence import DivergenceWatch
+from outcry.features.proven.types.terms import ProvenLocation, provers_address
 from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.connection import EvmConnection
 from outcry.features.states.settlement.deployment import verify_states
@@ -31,6 +35,7 @@ from outcry.features.states.settlement.quorum import QuorumContract
 from outcry.features.states.settlement.state import StateContract
 from outcry.node.node import Node
 from outcry.node.reading import read
+from outcry.primitives.faults import LocalFault
 from outcry.primitives.runtime.threads import in_thread
 from outcry.primitives.runtime.ticks import next_tick
 from outcry.settlement.faults import ChainFault
@@ -40,8 +45,6 @@ IDLE_POLLS: Final = 8  # the same as a multiple of `poll_ms`, if `[evm]` has a f
 LOGS_S_MAX: Final = 600  # the logs are read this often even without news
 MISSING_S_MAX: Final = 60  # for which the confirmed chain may lack a final block; then E892
 RECORDED_POLL_S: Final = 0.02
-LOGS_FILE: Final = "proven.logs"
-SNAPSHOT_FILE: Final = "proven.snapshot"
 
 
 class StateOperation:
@@ -65,6 +68,7 @@ class StateOperation:
         self._handed: tuple[int, ...] = ()  # the serials whose drafts the worker has
         self._logs_s = -math.inf
         self._missing_s = math.inf  # since when the chain lacks a final block
+        self._divergence = DivergenceWatch()
         self.provers = ValidatorProvers(node.config, quorum.chain.plan.keys, health)
         self.head: HeadView | None = None
         self.has_fit_terms = False
@@ -79,13 +83,16 @@ class StateOperation:
 
     async def run(self) -> None:
         """Do a validator's duties until cancelled. Errors: those of the worker's process."""
-        node, chain, evm = self._node, self._quorum.chain, self._node.config.evm
+        node, chain, location = self._node, self._quorum.chain, self._ledger.terms.location
         assert node.anchor is not None, "the service runs only with a chain"
         chain.share_sender(node.anchor.chain.sender)
-        calls, state = ValidatorCalls(self._quorum), self._quorum.state.number
-        data = node.config.path(node.config.node.data)
-        files = data / LOGS_FILE, data / SNAPSHOT_FILE
-        setup = MirrorSetup(evm.endpoints, chain.deployment, state, evm.confirmations, *files)
+        if not chain.plan.has_development_keys:
+            with suppress(LocalFault):  # cache it now: a successor's keys may replace the file
+                await self.provers.exit_key()
+        if self._ledger.is_abandoned:
+            await StateClosing(node, self._quorum.state).run(location)
+            return
+        calls, setup = ValidatorCalls(self._quorum), mirror_setup(node, self._quorum, location)
         async with open_worker(setup) as worker, trio.open_nursery() as nursery:
             nursery.start_soon(self.provers.run)
             parts = calls, worker, self.provers, self._signatures, self._health
@@ -112,7 +119,8 @@ class StateOperation:
             self.provers.wanted.set()  # large keys take longer to load than a turn lasts
         if self._has_news(head):
             self.confirmed, self._logs_s = await self._look(worker), trio.current_time()
-            self._check_final()
+        self._report_divergence(head)
+        self._check_final()
         proven = node.exchange.context.the(Proven)
         if (confirmed := self.confirmed) is None or proven.ledger is not self._ledger:
             return
@@ -147,6 +155,16 @@ class StateOperation:
             senders = runner.senders()
             bonded = await in_thread(calls.bonded, senders)
             witness.schedule(head, senders, bonded, trio.current_time())
+
+    def _report_divergence(self, head: HeadView) -> None:
+        node, context = self._node, self._node.exchange.context
+        rule, operator = context.get(ProvenAbandonment), node.reports.operator
+        is_current = context.the(Proven).ledger is self._ledger
+        if not (rule and operator and is_current and self.has_fit_terms):
+            return
+        seen = self._ledger.backlog.final, node.time_ms() // 1_000, head, self.confirmed
+        if self._divergence.has_diverged(*seen) and (report := rule.report_due(operator)):
+            node.reports.send(report)
 
     def _check_final(self) -> None:
         """Check that the chain lacks no final block for long. Errors: `FinalBlockMissing`."""
@@ -188,18 +206,30 @@ class StateOperation:
         return newest.height if newest else 0
 
 
+def mirror_setup(node: Node, quorum: QuorumContract, location: ProvenLocation) -> MirrorSetup:
+    """What a worker needs to follow one of the network's states."""
+    evm, deployment = node.config.evm, quorum.chain.deployment
+    files = state_file(node, location, "logs"), state_file(node, location, "snapshot")
+    return MirrorSetup(evm.endpoints, deployment, location.state, evm.confirmations, *files)
+
+
 @asynccontextmanager
-async def open_operation(
-    node: Node, ledger: ProvenLedger, signatures: CommitSignatures, health: DutyHealth
-) -> AsyncIterator[StateOperation]:
-    """Connect to the ledger's state, and check its code and its terms. Errors: `ChainFault`."""
-    location = ledger.terms.location
+async def open_quorum(node: Node, location: ProvenLocation) -> AsyncIterator[QuorumContract]:
+    """Connect to a state, and check its code. Errors: `ChainFault`."""
     endpoints, provers = node.config.evm.endpoints, provers_address(node.network)
     with EvmConnection(endpoints, chain_id=node.genesis.exchange.chain_id) as plain:
         deployment = await in_thread(verify_states, plain, location.contract)
     with StatesChain(endpoints, deployment) as chain:
         state = StateContract(chain, location.state)
-        quorum = await in_thread(QuorumContract.verified, state, node.genesis.vault, provers)
+        yield await in_thread(QuorumContract.verified, state, node.genesis.vault, provers)
+
+
+@asynccontextmanager
+async def open_operation(
+    node: Node, ledger: ProvenLedger, signatures: CommitSignatures, health: DutyHealth
+) -> AsyncIterator[StateOperation]:
+    """Connect to the ledger's state, and check its code and its terms. Errors: `ChainFault`."""
+    async with open_quorum(node, ledger.terms.location) as quorum:
         operation = StateOperation(node, ledger, quorum, signatures, health)
         try:
             await operation.check_terms()

@@ -13,6 +13,7 @@ from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.service.duties.faults import ExitKeyNotServed
 from outcry.features.proven.service.duties.health import RESTART_PAUSE_S, DutyHealth
 from outcry.features.proven.service.duties.signatures import CommitSignatures
+from outcry.features.proven.service.retirement.schedule import send_earlier_exits
 from outcry.features.proven.service.views import ledger_of
 from outcry.features.proven.types.errors import NoProvenState
 from outcry.features.proven.types.terms import PROVED_SLOTS_MAX
@@ -42,7 +43,7 @@ class ProvenStatistics:
     backlog_share    the unproved or the proved ones as a share of their limit, whichever is more
     backlog_ms       how long the oldest of them has waited
     foreign_block    1 while the chain has a block that the exchange has not made
-    closed           1 if the state is closed
+    closed           1 if the state is closed or abandoned
     deadline_ms      time until anybody can revert the oldest unproved block; an hour without one
     reverts          reverts of the state, ever
     has_bond         1 if this validator has posted its bond; missing if it is to run no provers
@@ -83,13 +84,20 @@ class ProvenDuties(Service):
     def _ledger(self) -> ProvenLedger | None:
         return ledger_of(self._node.exchange)
 
+    @property
+    def _is_abandoned(self) -> bool:
+        return self._ledger is not None and self._ledger.is_abandoned
+
     async def run(self) -> None:
         self._signatures.serve()
         while self._node.anchor is not None:
             async with trio.open_nursery() as nursery:
                 if ledger := self._ledger:
                     nursery.start_soon(self._supervise, ledger)
-                while self._ledger is ledger:
+                    if self._node.role == "validator":
+                        nursery.start_soon(send_earlier_exits, self._node, self._health)
+                was_abandoned = self._is_abandoned
+                while self._ledger is ledger and self._is_abandoned == was_abandoned:
                     await next_tick(LOOK_S)
                 nursery.cancel_scope.cancel()
 
@@ -127,7 +135,7 @@ class ProvenDuties(Service):
             ),
             backlog_ms=1_000 * backlog.age_s(now_s),
             foreign_block=ledger.condition == "foreign_block",
-            closed=ledger.condition == "closed",
+            closed=ledger.has_ended,
             deadline_ms=1_000 * head.proving_left_s(now_s) if head else None,
             reverts=confirmed.reverts if confirmed else None,
             has_bond=head.has_bond if head and is_prover and not head.outline.is_closed else None,
@@ -147,6 +155,8 @@ class ProvenDuties(Service):
         found, trouble = self.statistics(), ""
         if codes := ", ".join(sorted(set(self._health.troubles.values()))):
             trouble = f"its duties fail with {codes}; look for proven_duty_failed in its log"
+        elif found and self._is_abandoned:
+            trouble = "its state is abandoned; prepare another: outcry proven deploy --successor"
         elif found and found.has_bond is False:
             trouble = (
                 "it commits no blocks without a bond; outcry proven bond --config node.toml --post"

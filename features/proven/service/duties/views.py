@@ -97,6 +97,8 @@ class ConfirmedView(NamedTuple):
     entries  the next of the inbox
     paying   the numbers of the newest final blocks with payouts
     reverts  how many there ever were
+
+    It `lacks_entries` if the next block consumes any that are not in the chain's inbox.
     """
 
     position: LedgerPosition
@@ -107,6 +109,7 @@ class ConfirmedView(NamedTuple):
     entries: list[ProvenEntry]
     paying: list[int]
     reverts: int
+    lacks_entries: bool = False
 
     @property
     def standing(self) -> int:

@@ -23,8 +23,12 @@ from outcry.features.proven.service.duties.views import (
     LedgerPosition,
     StateOutline,
 )
+from outcry.features.proven.service.retirement.divergence import lacks_entries
+from outcry.features.proven.service.retirement.payments import LastPayments, last_payments
 from outcry.features.proven.types.reports import ENTRIES_AHEAD_MAX, ProvenEntry
+from outcry.features.states.lib.keys import load_key
 from outcry.features.states.lib.provers import check_block
+from outcry.features.states.lib.statements import EXIT, ExitClaim
 from outcry.features.states.rules.netting import BlockDraft
 from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.deployment import StatesDeployment
@@ -33,8 +37,10 @@ from outcry.features.states.settlement.follower import StateFollower
 from outcry.features.states.settlement.history import StateHistory
 from outcry.features.states.settlement.state import StateContract
 from outcry.features.states.types.blocks import BuiltBlock
+from outcry.features.states.types.keys import StatementKey
 from outcry.node.ipc.encoding import decode, encode
 from outcry.primitives.runtime.calls import Child, open_child, serve
+from outcry.privacy.groth16.prover import Prover
 
 ANSWER_S_MAX: Final = 1_800  # beyond this or the next, the process is replaced
 ANSWER_BYTES_MAX: Final = 16 << 20
@@ -64,6 +70,7 @@ class StateMirror:
             state, setup.cache, setup.confirmations, setup.snapshot, reads_all=True
         )
         self._builder = ProvenBuilder(state.domain, setup.deployment.plan.keys)
+        self._exit_key = setup.deployment.plan.keys.exit
         self._drafts: dict[int, BlockDraft] = {}
         self._payouts: dict[int, list[int]] = {}
 
@@ -92,6 +99,7 @@ class StateMirror:
             [ProvenEntry.of(slot, key, history.owners[slot.account]) for slot, key in entries],
             list(self._payouts),
             history.reverts,
+            lacks_entries=lacks_entries(history, self._drafts.values()),
         )
 
     def built(self, header: BuiltHeader) -> BuiltBlock:
@@ -108,6 +116,20 @@ class StateMirror:
     def payouts(self, number: int) -> list[int]:
         """The payouts of one of the newest final blocks."""
         return self._payouts.get(number, [])
+
+    def last_payments(self, fees: list[int]) -> LastPayments | None:
+        """Read on, and return what validators pay out of a closed state. Errors: `ChainFault`."""
+        return last_payments(self._follower.sync(), fees)
+
+    def exit_proof(self, account: int, token: int) -> bytes:
+        """The proof of a final balance. Errors: those of `load_key`."""
+        ledger = self._follower.history.ledger
+        return _prover(self._exit_key).prove(EXIT, ExitClaim.of(ledger, account, token), ledger)
+
+
+@cache
+def _prover(key: StatementKey) -> Prover:
+    return Prover(load_key(key))
 
 
 def _outline(history: StateHistory) -> StateOutline:

@@ -36,7 +36,7 @@ class RecordedWorld(ProvenWorld):
     def carry_out(self, block):
         result = super().carry_out(block)
         if self.recorder:
-            self.recorder.record(block, result)
+            self.recorder.record(block, result, self.exchange)
         return result
 
     @property

@@ -54,7 +54,7 @@ METRICS = re.compile(rf"{OF_PROVEN_MARKETS}\w+")
 
 
 class Operated:
-    """A node whose clock stands, and a stranger's connection to its state."""
+    """A node whose clock usually stands, and a stranger's connection to its state."""
 
     def __init__(self, node, stack):
         self.node, location, layout = node, node.terms.location, node.layout
@@ -88,9 +88,11 @@ class Operated:
 
 @pytest.fixture
 def operate(proven_template, tmp_path):
-    def start(settings="", **options):
+    def start(settings="", *, realtime=False, **options):
         settings = f"[proven]\nturn_ms = 1\n{settings}"
-        copy = proven_copy(proven_template, tmp_path, realtime=False, settings=settings, **options)
+        copy = proven_copy(
+            proven_template, tmp_path, realtime=realtime, settings=settings, **options
+        )
         return Operated(stack.enter_context(copy), stack)
 
     with ExitStack() as stack:

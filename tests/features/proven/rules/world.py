@@ -41,11 +41,14 @@ class ProvenWorld(StakingWorld):
         """With `UNITS` of each token for both traders, in the final block 1."""
         world = cls()
         world.vote(TERMS)
-        for account, key in KEYS.items():
-            opening = world.entry(account, Target.REKEY, key=account_key(key.public))
-            world.enter(opening, *(world.entry(account, Target.OWN, at, UNITS) for at in (0, 1)))
-        world.settle()
+        world.open_accounts()
         return world
+
+    def open_accounts(self):
+        for account, key in KEYS.items():
+            opening = self.entry(account, Target.REKEY, key=account_key(key.public))
+            self.enter(opening, *(self.entry(account, Target.OWN, at, UNITS) for at in (0, 1)))
+        self.settle()
 
     @property
     def ledger(self):
@@ -64,7 +67,9 @@ class ProvenWorld(StakingWorld):
         return ProvenEntry.of(slot, key, self.traders[account].address)
 
     def enter(self, *entries):
-        return self.report(ProvenInboxReport(LOCATION, self.ledger.entries, list(entries)))
+        return self.report(
+            ProvenInboxReport(self.ledger.terms.location, self.ledger.entries, list(entries))
+        )
 
     def wait(self, seconds):
         return self.run(time_ms=self.exchange.time_ms + 1_000 * seconds)

@@ -1,11 +1,15 @@
 """Limits in docs/internals/proven.md."""
 
 from outcry.features.proven.rules import feature, rewards
+from outcry.features.proven.rules.succession import EARLIER_STATES_ITEMS_MAX
 from outcry.features.proven.service.duties import jobs
+from outcry.features.proven.service.retirement.divergence import LOST_BLOCK_S_MAX
 from outcry.features.proven.types import terms
 from outcry.features.states.settlement.history import PAYING_BLOCKS_MAX
 
 FIGURES = [
+    f"for {LOST_BLOCK_S_MAX // 3_600} hours",
+    f"at most {EARLIER_STATES_ITEMS_MAX} of them",
     f"After {feature.SIGNATURES_PER_BLOCK_ITEMS_MAX} such signatures",
     f"the books have {feature.PROVEN_ORDERS_MAX:,} orders",
     f"fewer than {feature.ASSURED_ORDERS_MAX} can add",
