@@ -58,6 +58,9 @@ class EvmView(msgspec.Struct, frozen=True):
     `entries_seen` counts the deposits and requests in the vault's inbox, and `entries_consumed`
     those that the exchange has processed. A vault that has `stopped` takes no more rollup blocks.
     If a rollup block is overdue or refused, `trouble` says so, with a next step after a semicolon.
+    `window_s` is its dispute window, if the node has read it. `forged_rollup` is the number of a
+    rollup block there that the node's blocks contradict, and `unknown_rollup` that of one whose
+    blocks the node does not get; both are 0 if there is none.
     """
 
     reachable: bool
@@ -67,6 +70,9 @@ class EvmView(msgspec.Struct, frozen=True):
     stopped: bool
     trouble: str = ""
     unpayable: list[UnpayableToken] = []
+    window_s: int | None = None
+    forged_rollup: int = 0
+    unknown_rollup: int = 0
 
 
 class ProtocolView(msgspec.Struct, frozen=True):

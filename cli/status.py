@@ -80,6 +80,7 @@ def status(
             ),
             "vault": f"{checksum_address(genesis.vault)} on chain {genesis.exchange.chain_id}",
             "rollup": str(found.rollup),
+            **_window_line(found.evm.window_s),
             **({} if found.pool is None else {"pool": _pool(found.pool)}),
             **{remark.place: harmless(remark.text) for remark in remarks},
             "memory": f"{found.rss_mb:.0f} MB",
@@ -132,6 +133,15 @@ def _link_lines(found: "Status") -> dict[str, str]:
         "unreachable": found.unreachable or ["none"],
     }
     return {name: harmless(", ".join(items)) for name, items in lines.items() if items}
+
+
+def _window_line(window_s: int | None) -> dict[str, str]:
+    """Whether a forged rollup block can be disputed; nothing if the node does not say."""
+    if window_s is None:
+        return {}
+    if not window_s:
+        return {"disputes": "no window, so a theft with the validators' keys cannot be stopped"}
+    return {"disputes": f"validators have {window_s:,} s to dispute a forged rollup block"}
 
 
 def _signing(found: "Status") -> str:

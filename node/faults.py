@@ -304,13 +304,14 @@ class KeysMismatch(LocalFault, code="E432"):
 class OtherHistory(LocalFault, code="E433"):
     """A rollup block on the chain differs from what this node executed.
 
-    The peers of the node may have shown it a forged past.
+    The peers of the node may have shown it a forged past, or the validators' keys were stolen.
     """
 
     def __init__(self, number: int) -> None:
         super().__init__(
             f"rollup block {number} on the chain is not what this node executed, so its peers may "
-            "have shown it a forged past; name trusted peers in [p2p] bootstrap, move "
+            "have shown it a forged past, or, if all nodes stop, the validators' keys were stolen; "
+            "name trusted peers in [p2p] bootstrap, move "
             "data/snapshots and data/index.db* away (never journal.db or the keystore), and start "
             "the node again"
         )

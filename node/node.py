@@ -125,6 +125,7 @@ class Node:
         self.agreement, batches = transport.connect(Listener(self), self.exchange)
         self.rollups = Rollups(genesis, index, network)
         self.rollups.may_sign = lambda: self.replica.progress.is_answered
+        self.rollups.is_silent = lambda: self.replica.progress.is_silent
         self._collector = SignatureCollector(self.rollups, network)
         self.ledger = Ledger(
             state,

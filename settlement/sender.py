@@ -238,6 +238,12 @@ class Sender:
             self._next_nonce = 0
             return self._nonce()
 
+    def has_inherited(self) -> bool:
+        """Whether transactions from before a restart are pending, and were not given up."""
+        with self._lock:
+            first = self._nonce() if self._first_nonce is None else self._first_nonce
+        return first > 0 and _result(self._account.mined_count()) < first
+
     def sign(self, calls: Sequence[Call], nonce: int) -> list[Sent]:
         """Sign transactions whose nonces follow each other from `nonce` on, and send nothing.
 

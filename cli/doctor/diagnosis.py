@@ -39,6 +39,7 @@ _RUNS_ON = "leave it running: it signs again by itself"
 
 def diagnose(status: "Status") -> Iterator[Finding]:
     """The problems that a node's status shows, the most urgent first."""
+    yield from _foreign_rollup(status)
     if status.protocol is not None and (epoch := status.protocol.stops_before_epoch):
         what = f"stops before epoch {epoch}: it does not support the rules that start then"
         yield fail("release", what, "install a newer release, and start the node with it")
@@ -99,6 +100,19 @@ def _settlement(status: "Status") -> Iterator[Finding]:
     for token in status.evm.unpayable:
         what, _, advice = harmless(token.trouble).partition("; ")
         yield warn("token", what, advice)
+
+
+def _foreign_rollup(status: "Status") -> Iterator[Finding]:
+    """A rollup block in the vault that this node has not cut."""
+    evm, page = status.evm, "see docs/operations/keys.md, Forged rollup blocks"
+    if evm.forged_rollup:
+        what = f"the vault has accepted a FORGED rollup block, number {evm.forged_rollup}"
+        if evm.window_s == 0:
+            what += ", and has no dispute window: a theft cannot be stopped"
+        yield fail("forgery", what, f"alert all operators, and leave validators running; {page}")
+    elif evm.unknown_rollup:
+        what = f"the vault has rollup block {evm.unknown_rollup}, which this node has not cut"
+        yield fail("forgery", what, f"ask whether other nodes have it, and if none has, {page}")
 
 
 def _stalled(status: "Status") -> Iterator[Finding]:

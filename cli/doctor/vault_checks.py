@@ -114,6 +114,8 @@ def _check_times(genesis: NetworkGenesis, found: Inspection) -> Finding:
     )
     if found.window_s:
         what += f"; withdrawals are paid {_lasting(found.window_s)} after a rollup block"
+    else:
+        what += "; without a dispute window, a theft with the validators' keys cannot be stopped"
     if 1_000 * min(found.silence_s, found.deadline_s) < 2 * min(SILENCE_MS_MAX, genesis.epoch_ms):
         return warn("waiting", what, "choose longer times: an outage or a quiet day would stop it")
     return ok("waiting", what)

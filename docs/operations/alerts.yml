@@ -392,6 +392,26 @@ groups:
           description: >-
             A token is frozen in the vault, or the vault holds less of it than it owes. Run outcry
             status for its name, ask its issuer, and vote to pause its markets.
+      - alert: OutcryRollupForged
+        expr: outcry_anchor_forged > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The vault has accepted a forged rollup block, number {{ $value }}"
+          description: >-
+            If nodes with other endpoints report it too, the validators' keys were stolen. Alert all
+            operators, and leave the validators running, so that they can dispute it. Then follow
+            docs/operations/keys.md, Forged rollup blocks.
+      - alert: OutcryRollupUnknown
+        expr: outcry_anchor_unknown > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The vault has rollup block {{ $value }}, which {{ $labels.instance }} has not cut"
+          description: >-
+            Run outcry status on other nodes. If they do not report it, this node is cut off from
+            the network. If all do, the block is forged: follow docs/operations/keys.md, Forged
+            rollup blocks.
       - alert: OutcryChainUnreachable
         expr: outcry_observer_reachable == 0
         for: 5m

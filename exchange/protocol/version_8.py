@@ -33,6 +33,7 @@ from outcry.features.proven.rules.allowances import ProvenAllowances
 from outcry.features.proven.rules.head import ProvenHead
 from outcry.features.proven.rules.succession import ProvenSuccession
 from outcry.features.staking.rules.admission import ValidatorAdmission
+from outcry.features.staking.rules.convictions import ExemptObjections
 from outcry.features.staking.rules.pause_votes import PauseVotes
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 
@@ -64,6 +65,7 @@ RULES: Final = Rules(
     "a repayment includes interest for its minute; "
     "bids for collateral and allocations can be ended during a pause; "
     "the trial of a group checks the partners of conditional orders; "
+    "an objection to a forged rollup block costs no stake; "
     "jail for silence and changes of power are limited by the day; "
     "operators admit candidates",
     (
@@ -97,6 +99,7 @@ RULES: Final = Rules(
         LastMinuteInterest,
         Releases,
         CheckedPartners,
+        ExemptObjections,
         SlowTakeovers,
         ValidatorAdmission,
     ),

@@ -227,7 +227,9 @@ class Agreement:
     def _tell_progress(self) -> None:
         replica = self.replica
         linked = self._observation_hash if replica.is_linked(self._observation) else b""
-        progress = Progress(replica.height, replica.is_answered, self._is_signer_away, linked)
+        progress = Progress(
+            replica.height, replica.is_answered, self._is_signer_away, linked, replica.is_silent
+        )
         if progress != self._progress:
             self._progress = progress
             self._execution.progressed(progress)

@@ -30,6 +30,7 @@ class Progress(NamedTuple):
     is_answered: bool = False
     is_signer_away: bool = False
     linked: bytes = b""
+    is_silent: bool = False
 
 
 class Epoch(NamedTuple):

@@ -34,6 +34,7 @@ from outcry.settlement.deploying.preparation import VAULT_VERSION
 
 FILE_BYTES_MAX = 65_536  # a larger file, of the network or of a founder: refused with E431
 DAY_S = 86_400
+WINDOW_S_MIN = 1_800  # for objections and their dispute; two epochs suffice if they are shorter
 TEST, COIN = "test", "coin"  # what may stand where a token's address would
 TEST_DECIMALS = 18
 POOL_FEE_PPM = 3_000  # of every liquidity pool, if the genesis names none
@@ -310,10 +311,10 @@ def _check_times(spec: NetworkFile) -> None:
             "anyone could end the network between two epochs; set silence_s and deadline_s to "
             f"{least_s} or more"
         )
-    if 0 < spec.window_s < least_s:
+    if 0 < spec.window_s < (window_s := min(least_s, WINDOW_S_MIN)):
         raise Malformed(
             "validators need more time to notice a rollup block with stolen signatures; set "
-            f"window_s to {least_s} or more, or to 0"
+            f"window_s to {window_s} or more, or to 0"
         )
 
 

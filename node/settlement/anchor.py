@@ -32,6 +32,7 @@ from outcry.storage import QUERY_ROWS_MAX, Index
 log = structlog.get_logger(__name__)
 
 POLL_MS = 1_000  # how often to look whether there is something to do
+FOREIGN_POLL_S = 10  # where calls count, while the vault has a rollup block that this node has not
 PAYOUTS_LATE_MAX = 64  # older withdrawals are not looked for after an absence
 
 
@@ -42,11 +43,15 @@ class AnchorStatistics:
     committed    number of the newest rollup block on the chain
     sent         rollup blocks that this node sent, since start
     failures     calls of the chain that failed, since start
+    forged       number of a rollup block on the chain that this node's blocks contradict, or 0
+    unknown      number of a rollup block on the chain whose blocks this node does not get, or 0
     """
 
     committed: int
     sent: int
     failures: int
+    forged: int
+    unknown: int
 
 
 class Anchor:
@@ -74,6 +79,8 @@ class Anchor:
         self._turn_ms = turn_ms
         self._may_send = may_send
         self._turns_from_s = 0.0
+        self._deferred = 0  # the rollup block whose sender was given a second turn
+        self._foreign_backoff = IdleBackoff(FOREIGN_POLL_S)
         self._backoff = IdleBackoff(IDLE_READ_S)
         self._seen: tuple[int, int] | None = None
         self._sent = self._failures = 0
@@ -83,7 +90,7 @@ class Anchor:
         """The height of the newest rollup block on chain."""
         self.final_height = 0
         """That of the newest one at the confirmed depth that cannot be disputed: there it stays."""
-        self._disputes = Disputes(chain, rollups, index, may_send=may_send)
+        self.disputes = Disputes(chain, rollups, index, may_send=may_send)
         self.is_stopped = False
         """Whether the vault has stopped for ever: it takes no rollup block any more."""
 
@@ -100,7 +107,7 @@ class Anchor:
     @property
     def payable(self) -> int:
         """The newest rollup block by which the vault pays."""
-        return self._disputes.payable
+        return self.disputes.payable
 
     async def claimed(self, numbers: Collection[int]) -> dict[int, int]:
         """A bit for each paid withdrawal, from the lowest, by the number of its rollup block.
@@ -136,13 +143,16 @@ class Anchor:
         if not self._chain.is_thrifty:
             return True
         item, seen, now = self._rollups.next_one(), self._chain.rollups_seen, trio.current_time()
+        is_watching = self.disputes.foreign is not None
         if (
             seen == self._seen
+            and not (is_watching and self._foreign_backoff.is_due(now))
             and not self._backoff.is_due(now)
             and (item is None or not self._is_my_turn(item))
         ):
             return False
         self._seen = seen
+        self._foreign_backoff.note_poll(now)
         self._backoff.note_poll(now)
         return True
 
@@ -157,7 +167,7 @@ class Anchor:
         deep, payable = last.number, self.payable
         if last.height != self.final_height:
             deep = (await self._chain.entries_view(0, 0)).rollup
-        is_sound = await self._disputes.look(last, deep)
+        is_sound = await self.disputes.look(last, deep)
         self.committed_height = last.height
         if last.number != self._rollups.settled:
             await self._settle(last.number)
@@ -166,7 +176,7 @@ class Anchor:
         if item is not None and is_sound and not is_stopped and self._is_my_turn(item):
             await self._send(item)
         await self._note_final(last, deep)
-        if await self._disputes.has_window():
+        if await self.disputes.has_window():
             await self._pay_final(payable)
 
     async def _note_final(self, last: settlement.VaultRollup, deep: int) -> None:
@@ -198,15 +208,20 @@ class Anchor:
         if not self._may_send or self._members.place is None or item.complete_s is None:
             return False
         begin_s = max(item.complete_s, self._turns_from_s)
-        wait_s = self._distance(item.row.number) * self._turn_ms / 1_000
+        turns = self._distance(item.row.number) + (item.row.number == self._deferred)
+        wait_s = turns * self._turn_ms / 1_000
         return trio.current_time() >= begin_s + wait_s
 
     async def _send(self, item: PendingRollup) -> None:
         row = item.row
-        withdrawals, changes = await trio.to_thread.run_sync(self._contents, row.number)
+        is_taking_over = self._distance(row.number) > 0 and row.number != self._deferred
+        parts = await trio.to_thread.run_sync(self._parts, row.number)
+        if is_taking_over and await self._chain.published(parts[:-1]):
+            self._deferred = row.number  # only once, because anybody can publish a part
+            return
         receipt = await self._chain.post_rollup(
             item.statement,
-            settlement.publication.parts(withdrawals, changes),
+            parts,
             item.signers,
             row.absent,
             row.signature,
@@ -217,7 +232,7 @@ class Anchor:
         await trio.to_thread.run_sync(self._index.post_rollup, row.number, receipt.tx)
         self.committed_height = row.height
         await self._settle(row.number)
-        if not await self._disputes.has_window():
+        if not await self.disputes.has_window():
             for number in (row.number, row.number - 1):  # who sent that may not have got to it
                 await self._pay_out(number)
 
@@ -225,11 +240,11 @@ class Anchor:
         await self._rollups.settle(number)
         self._turns_from_s = trio.current_time()
 
-    def _contents(self, number: int) -> tuple[list[settlement.PublishedWithdrawal], bytes]:
+    def _parts(self, number: int) -> list[bytes]:
         """What a rollup block publishes: its withdrawals, and the balances that changed."""
         changes = self._index.rollup_changes(number)
         assert changes is not None  # kept until the chain has it
-        return self._withdrawals(number), changes
+        return settlement.publication.parts(self._withdrawals(number), changes)
 
     def _withdrawals(self, number: int) -> list[settlement.PublishedWithdrawal]:
         rows = self._index.rollup_withdrawals(number, QUERY_ROWS_MAX)
@@ -252,7 +267,9 @@ class Anchor:
             log.warning("payouts_failed", number=number, code=fault.code, reason=fault.sentence)
 
     def statistics(self) -> AnchorStatistics:
-        return AnchorStatistics(self.committed, self._sent, self._failures)
+        return AnchorStatistics(
+            self.committed, self._sent, self._failures, self.disputes.forged, self.disputes.unknown
+        )
 
 
 def open_chain(

@@ -5,7 +5,8 @@
 
 Where a network has a window, each rollup block pays nothing until it is over. Every validator
 compares all of them with what it computed itself, in order, and disputes the first that differs:
-then somebody has the validators' keys.
+then somebody has the validators' keys. A dispute needs a quorum's signatures on the true rollup
+block, or else on an objection. Without a window there is only the alert.
 """
 
 from typing import Final
@@ -14,12 +15,16 @@ import structlog
 
 from outcry.node.faults import OtherHistory
 from outcry.node.reading import read
+from outcry.node.settlement.foreign import ForeignRollup
 from outcry.node.settlement.rollups import Rollups
+from outcry.node.settlement.signers import Signers
+from outcry.primitives.evm.anchors import OBJECTION
 from outcry.settlement import Chain, VaultRollup
 from outcry.settlement.faults import ChainFault, ChainUnreachable
 from outcry.storage import Index, RollupRow
 
 ROWS_PER_LOOK: Final = 64  # rollup blocks compared at once, after an absence
+OBJECT_AFTER_S: Final = 180  # or a quarter of a short window: time to get the true rollup block
 
 log = structlog.get_logger(__name__)
 
@@ -32,20 +37,38 @@ class Disputes:
         self._rollups = rollups
         self._index = index
         self._may_send = may_send
-        self._window_s: int | None = None
+        self._chain_s = 0  # the time of the chain's newest block, if there is a window
+        self._checked: int | None = None  # against the logs, if there is no window
         self._compared = 0  # that are final
         self._sound = 0  # that are deep enough to stay
         self._seen: tuple[VaultRollup, int] | None = None
+        self._differing: RollupRow | None = None  # it is kept once the vault's is final
         self._shown: set[int] = set()
         self._prefers_logs = False  # from a failed simulation until the logs fail too
         self.payable = 0
         """The newest one that nobody can dispute any more: by it the vault pays."""
+        self.window_s: int | None = None
+        """For how long a rollup block can be disputed; None until the vault has answered."""
+        self.foreign: ForeignRollup | None = None
+        """The vault's first rollup block that this node has not cut, or the disputed one."""
+
+    @property
+    def forged(self) -> int:
+        """The number of the vault's first rollup block that this node's blocks contradict, or 0."""
+        if self._differing is not None:
+            return self._differing.number
+        return self.foreign.number if self.foreign and self.foreign.is_forged else 0
+
+    @property
+    def unknown(self) -> int:
+        """The number of a rollup block whose blocks this node has waited for in vain, or 0."""
+        return self.foreign.number if self.foreign and self.foreign.is_unknown else 0
 
     async def has_window(self) -> bool:
         """Whether rollup blocks can be disputed at all. Errors: those of `settlement.Chain`."""
-        if self._window_s is None:
-            self._window_s = await self._chain.window_s()
-        return self._window_s > 0
+        if self.window_s is None:
+            self.window_s = await self._chain.window_s()
+        return self.window_s > 0
 
     async def look(self, last: VaultRollup, deep: int) -> bool:
         """Compare what is new, of which all up to number `deep` stays on the chain.
@@ -57,27 +80,85 @@ class Disputes:
             await self._advance(min(deep, last.number))
         else:
             self.payable = last.number
+        executed = await read(self._index.newest)  # first, so that `cut` includes this block
         newest = await read(self._index.rollups, 1)
         cut = newest[0].number if newest else 0
         await self._compare_history(min(cut, self.payable), last)
-        if self._seen == (last, cut):
+        known = self._differing
+        final = known if known is not None and known.number <= self.payable else None
+        if self.window_s:
+            row = await self._differing_in_window(last, cut, deep)
+        else:
+            row = final or await self._differing_in_logs(last, cut)
+        self._differing = final or row
+        if row is not None:
+            foreign = self._foreign(row.number)
+            foreign.note_forged()
+        elif cut < last.number:
+            foreign = self._foreign(cut + 1)
+            foreign.note_uncut(last, executed, self._chain_s)
+        else:
+            await self._end_alert()
             return True
+        if foreign.number <= self.payable:
+            return True
+        await self._dispute(foreign, row)
+        return False
+
+    def _foreign(self, number: int) -> ForeignRollup:
+        if self.foreign is None or self.foreign.number != number:
+            self.foreign = ForeignRollup(number)
+        return self.foreign
+
+    async def _end_alert(self) -> None:
+        """Forget a foreign rollup block that is gone, unless a dispute has removed it."""
+        if self.foreign is not None and self.window_s and (number := await self._chain.disputed()):
+            self._foreign(number).note_forged()
+        else:
+            self.foreign = None
+
+    async def _differing_in_window(
+        self, last: VaultRollup, cut: int, deep: int
+    ) -> RollupRow | None:
+        """This node's first rollup block in whose place the vault has one that can be disputed."""
+        if self._seen == (last, cut):
+            return None
         first = max(self._sound, self.payable) + 1
         until = min(cut, last.number, first + ROWS_PER_LOOK - 1)
         for number in range(first, until + 1):
             row = await read(self._index.rollup, number)
             if row is not None and not await self._is_meant(row):
-                await self._dispute(row)
-                return False
+                return row
             if number <= deep:
                 self._sound = number
         if until == min(cut, last.number):
             self._seen = last, cut
-        return True
+        return None
+
+    async def _differing_in_logs(self, last: VaultRollup, cut: int) -> RollupRow | None:
+        """This node's first rollup block in whose place a vault without a window has got another.
+
+        Only the logs show its withdrawals, and only recent logs are read.
+        """
+        checked = last.number if self._checked is None else self._checked
+        until = min(cut, last.number)
+        for number in range(max(checked, last.number - ROWS_PER_LOOK) + 1, until + 1):
+            row = await read(self._index.rollup, number)
+            if row is None or row.transaction:  # this node has sent it
+                continue
+            try:
+                content = await self._chain.recent_content(number)
+            except ChainFault as fault:
+                log.info("rollup_not_compared", number=number, code=fault.code)
+                break
+            if content != self._rollups.statement(row).content():
+                return row
+        self._checked = min(max(checked, until), last.number)
+        return None
 
     async def _advance(self, deep: int) -> None:
         """Find the newest one whose window is over: most often it is the next, or none is."""
-        now_s = (await self._chain.head()).time_s
+        self._chain_s = now_s = (await self._chain.head()).time_s
 
         async def is_over(number: int) -> bool:
             return await self._chain.payable_from(number) <= now_s
@@ -115,6 +196,7 @@ class Disputes:
         if own == (there.height, there.state_root, there.balance_root):
             self._compared = number
         elif await self._chain.is_undisputed("last_rollup()"):
+            self._foreign(number).note_forged()
             raise OtherHistory(number)
         else:
             log.error(
@@ -151,24 +233,28 @@ class Disputes:
         _, content = await self._posted(row.number)
         return content == self._rollups.statement(row).content()
 
-    async def _dispute(self, row: RollupRow) -> None:
-        """Sign what was meant; once enough have, the vault ends the exchange at the sight of both.
-
-        An endpoint that lies achieves nothing by it: the vault refuses what it does not have.
-        """
-        if row.number not in self._rollups.contested:
-            log.error(
-                "other_rollup_on_chain",
-                number=row.number,
-                meaning="the validators' keys were stolen, or this node follows a forged history",
+    async def _dispute(self, foreign: ForeignRollup, row: RollupRow | None) -> None:
+        """Collect signatures on this node's `row`; if they do not come, on an objection."""
+        assert self.window_s
+        number = foreign.number
+        if row is not None and (item := await self._rollups.contest(row)) is not None:
+            await self._send(
+                number, item.content, item.signers, item.row.absent, item.row.signature
             )
-        item = await self._rollups.contest(row)
-        if item is None:
-            return
-        arguments = item.statement, item.signers, item.row.absent, item.row.signature
-        data = await self._chain.dispute_data(*arguments)
-        if row.number not in self._shown:  # thieves may have taken the coins for gas, too
-            self._shown.add(row.number)
+        elif foreign.waited_s(self._chain_s) >= min(OBJECT_AFTER_S, self.window_s / 4):
+            tally = await self._rollups.object_to(number)
+            if tally is not None:
+                await self._send(number, OBJECTION, tally.signers, *await tally.aggregate())
+
+    async def _send(
+        self, number: int, content: bytes, signers: Signers, absent: int, signature: bytes
+    ) -> None:
+        """Show the vault a second content under this number, which ends the exchange."""
+        row = await read(self._index.rollup, number - 1)
+        before = None if row is None else self._rollups.statement(row)
+        data = await self._chain.dispute_data(number, content, signers, absent, signature, before)
+        if number not in self._shown:  # thieves may have taken the coins for gas, too
+            self._shown.add(number)
             log.error(
                 "dispute_ready",
                 to=self._chain.deployment.vault,
@@ -180,6 +266,6 @@ class Disputes:
             await self._chain.send(data)
             log.error(
                 "rollup_disputed",
-                number=row.number,
+                number=number,
                 next="tell traders to take their money out: outcry exit",
             )

@@ -1,36 +1,38 @@
 """A rollup block that waits for the chain, with the signatures that are known of it."""
 
-from dataclasses import dataclass, field
+from collections.abc import Container
+
+import trio
 
 from outcry.exchange import SignedRollup
 from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.settlement.signers import Signers
+from outcry.node.sync.wire import RollupSignature
+from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.settlement import RollupStatement
 from outcry.storage import RollupRow
 
 
-@dataclass(eq=False)
-class PendingRollup:
-    """A rollup block that may not be on the EVM chain yet.
+class Tally:
+    """The checked `signatures` of one digest, by position among the `signers` who count."""
 
-    `signers` are those whose signatures count, `signatures` those that were checked, by position
-    among them, and `others` what they signed that says something else. It is complete, since
-    `complete_s`, when `row` has the signature of all together.
-    """
+    def __init__(self, signers: Signers, digest: bytes) -> None:
+        self.signers = signers
+        self.digest = digest
+        self.signatures: dict[int, bytes] = {}
 
-    row: RollupRow
-    statement: RollupStatement
-    signers: Signers
-    signatures: dict[int, bytes] = field(default_factory=dict)
-    others: dict[int, SignedRollup] = field(default_factory=dict)
-    refused: set[int] = field(default_factory=set)
-    is_considered: bool = False
-    complete_s: float | None = None
+    def place_of(self, keys: Container[bytes]) -> int | None:
+        """The position of the first signer that has one of these anchor keys."""
+        return next((place for place, (key, _) in enumerate(self.signers) if key in keys), None)
 
-    def __post_init__(self) -> None:
-        self.content, self.digest = self.statement.content(), self.statement.digest()
+    async def is_signed(self, signed: RollupSignature, digest: bytes) -> bool:
+        """Whether this is a signature of `digest` by the signer that it names."""
+        if signed.signer >= len(self.signers):
+            return False
+        key, _ = self.signers[signed.signer]
+        return await trio.to_thread.run_sync(bls.verify, key, digest, signed.signature)
 
     def put(self, place: int, signature: bytes) -> None:
         """Count a signature that was checked, for all who have this key."""
@@ -44,6 +46,30 @@ class PendingRollup:
         """Whether more than two thirds of the power have signed."""
         power = sum(self.signers[place][1] for place in self.signatures)
         return is_quorum(power, sum(power for _, power in self.signers))
+
+    async def aggregate(self) -> tuple[int, bytes]:
+        """A bit for each signer that is absent, and the signature of all others together."""
+        places = range(len(self.signers))
+        absent = sum(1 << place for place in places if place not in self.signatures)
+        return absent, await trio.to_thread.run_sync(bls.aggregate, list(self.signatures.values()))
+
+
+class PendingRollup(Tally):
+    """A rollup block that may not be on the EVM chain yet.
+
+    `others` is what its signers signed that says something else. It is complete, since
+    `complete_s`, when `row` has the signature of all together.
+    """
+
+    def __init__(self, row: RollupRow, statement: RollupStatement, signers: Signers) -> None:
+        super().__init__(signers, statement.digest())
+        self.row = row
+        self.statement = statement
+        self.content = statement.content()
+        self.others: dict[int, SignedRollup] = {}
+        self.refused: set[int] = set()
+        self.is_considered = False
+        self.complete_s: float | None = None
 
 
 def rollup_statement(

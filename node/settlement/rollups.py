@@ -24,13 +24,14 @@ import trio
 from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Accusation, SignedRollup
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.agreement.flush import KEPT_SLOTS_ITEMS, ROLLUP_KIND
 from outcry.node.agreement.interface import PeerNetwork
 from outcry.node.agreement.view import JournalAccess
 from outcry.node.reading import read
-from outcry.node.settlement.pending import PendingRollup, rollup_statement
+from outcry.node.settlement.objections import SUSPICION, Objection
+from outcry.node.settlement.pending import PendingRollup, Tally, rollup_statement
 from outcry.node.settlement.recalled import Recalled
 from outcry.node.settlement.signers import Signers, decode_signers, first_signers
+from outcry.node.settlement.slots import RollupSlots
 from outcry.node.sync.wire import (
     ROLLUP_SIGNATURE_BYTES_MAX,
     SIGNED_ROLLUPS_ITEMS_MAX,
@@ -52,7 +53,6 @@ SETTLED_ITEMS_MAX = 64  # that can be sent again, should the chain take them bac
 ROWS_PER_READ = 256
 RECALL_NUMBERS_MAX = 128  # the newest, in which it is looked up what a validator signed; older ones
 #                         are left out: thousands may wait for a chain that is away
-_NUMBER_BYTES = 8
 
 
 @dataclass(frozen=True)
@@ -79,8 +79,10 @@ class Rollups:
         self._first = first_signers(genesis)
         self._index = index
         self._network = network
-        self._journal: JournalAccess | None = None
-        self._closed = 0  # the journal may have closed the slots up to this number
+        self._slots: RollupSlots | None = None
+        self._signing = trio.Lock()  # rollup blocks and objections share the slots
+        self._objection: Objection | None = None
+        self._signed_before = False  # a rollup block with the objection's number
         self._keys: dict[bytes, bls.AnchorKey] = {}
         self._pending: dict[int, PendingRollup] = {}
         self._done: dict[int, PendingRollup] = {}  # the last ones: somebody may sign others yet
@@ -103,6 +105,10 @@ class Rollups:
         self.recalled = Recalled()
         self.may_sign: Callable[[], bool] = lambda: True
         """Whether this validator knows what it signed before it was started."""
+        self.is_silent: Callable[[], bool] = lambda: False
+        """Whether its journal was restored or lost, or is ahead of its blocks."""
+        self.is_objection_exempt: Callable[[], bool] = lambda: True
+        """Whether the rules in force slash nobody for an objection."""
 
     # What the node tells
 
@@ -112,15 +118,12 @@ class Rollups:
         `seeds` are those of this validator's anchor keys, the present one and earlier ones.
         Errors: those of storage.
         """
-        self._journal = journal
+        self._slots = None if journal is None else RollupSlots(journal)
         self._keys = {key.public: key for key in map(bls.AnchorKey, seeds)}
         for row in await read(self._index.rollups, 1):
             self._highest, self._next_signers = row.number, self._named_by(row)
         await self._load(0)
-        own = {} if journal is None else await trio.to_thread.run_sync(journal.read, ROLLUP_KIND)
-        self._closed = int.from_bytes(max(own, default=b"")) - KEPT_SLOTS_ITEMS[ROLLUP_KIND]
-        for wire in own.values():
-            signed = codec.decode(RollupSignature, wire, bytes_max=ROLLUP_SIGNATURE_BYTES_MAX)
+        for signed in [] if self._slots is None else await self._slots.resume():
             item = self._pending.get(signed.number)
             if item is not None and item.content == signed.content:
                 item.is_considered = True
@@ -153,7 +156,10 @@ class Rollups:
         """
         signed = codec.decode(RollupSignature, payload, bytes_max=ROLLUP_SIGNATURE_BYTES_MAX)
         oldest = self.settled - SETTLED_ITEMS_MAX
-        if oldest < signed.number <= self._highest + EARLY_NUMBERS_MAX:
+        if signed.content in (SUSPICION, anchors.OBJECTION):
+            if self._objection is not None:  # else it is dropped, and its sender repeats it
+                self._objection.receive(signed, sender)
+        elif oldest < signed.number <= self._highest + EARLY_NUMBERS_MAX:
             self._arrived.setdefault((signed.number, sender), signed)
             self._wake.set()
 
@@ -256,7 +262,8 @@ class Rollups:
             if item.row.height > self._confirmed:
                 continue
             if not item.is_considered and self.may_sign():
-                await self._sign(item)
+                async with self._signing:
+                    await self._sign(item)
             await self._complete(item)
         for number, sender in [key for key in self._arrived if key[0] <= self._highest]:
             signed = self._arrived.pop((number, sender), None)
@@ -286,27 +293,30 @@ class Rollups:
     async def _sign(self, item: PendingRollup) -> None:
         """Sign once per number, durably before the signature leaves."""
         item.is_considered = True
-        found = (place for place, (key, _) in enumerate(item.signers) if key in self._keys)
-        place, journal = next(found, None), self._journal
-        if place is None or journal is None or item.row.number <= self._closed:
+        place, slots = item.place_of(self._keys), self._slots
+        if place is None or slots is None or item.row.number <= slots.closed:
             return
         key, number = self._keys[item.signers[place][0]], item.row.number
-        if await self._has_signed_another(item, place):
+        if number in slots.objected or await self._has_signed_another(item, place):
             log.error(
                 "rollup_not_signed",
                 number=number,
-                why="this validator has signed another one with this number",
+                why="this validator has signed another one, or an objection, with this number",
                 next="keep the data directory, and report it",
             )
             return
         signature = await trio.to_thread.run_sync(key.sign, item.digest)
-        wire = codec.encode(RollupSignature(number, item.content, place, signature))
-        slot = number.to_bytes(_NUMBER_BYTES, "big")
-        if not self.recalled.is_reused(number):  # else the slot may hold one of a lost block
-            await trio.to_thread.run_sync(journal.write, [(ROLLUP_KIND, slot, wire)])
+        signed = RollupSignature(number, item.content, place, signature)
+        if self.recalled.is_reused(number):  # the slot may hold one of a lost block
+            await slots.write_if_free(signed)
+        else:
+            await slots.write(signed)
         self._counts["signed"] += 1
-        self._network.broadcast(NodeKind.ROLLUP_SIGNATURE, wire)
+        self._broadcast(signed)
         item.put(place, signature)
+
+    def _broadcast(self, signed: RollupSignature) -> None:
+        self._network.broadcast(NodeKind.ROLLUP_SIGNATURE, codec.encode(signed))
 
     async def _has_signed_another(self, item: PendingRollup, place: int) -> bool:
         """Whether others have a signature of this validator on another one."""
@@ -321,7 +331,8 @@ class Rollups:
         is_known = item.complete_s is not None or place in item.signatures
         if is_same and is_known and place not in item.others:
             return True
-        if await self._is_signed(item, signed):
+        is_rollup = signed.number == item.row.number and signed.content != anchors.OBJECTION
+        if is_rollup and await self._is_signed(item, signed):
             if is_same:
                 item.put(place, signed.signature)
                 await self._complete(item)
@@ -333,15 +344,11 @@ class Rollups:
         self._counts["refused"] += 1
         return False
 
-    async def _is_signed(self, item: PendingRollup, signed: RollupSignature) -> bool:
+    async def _is_signed(self, tally: Tally, signed: RollupSignature) -> bool:
         """Whether this is a signature by whom it names, whatever it says."""
-        if signed.signer >= len(item.signers):
-            return False
-        key, message = item.signers[signed.signer][0], item.statement
-        digest = anchors.rollup_digest(
-            message.chain_id, message.vault, message.number, signed.content
-        )
-        return await trio.to_thread.run_sync(bls.verify, key, digest, signed.signature)
+        chain_id, vault = self._genesis.exchange.chain_id, self._genesis.vault
+        digest = anchors.rollup_digest(chain_id, vault, signed.number, signed.content)
+        return await tally.is_signed(signed, digest)
 
     def _compare_signatures(self, item: PendingRollup, place: int) -> None:
         """A validator that signed this rollup block and another one is to lose its stake."""
@@ -360,14 +367,57 @@ class Rollups:
         """
         if item.complete_s is not None or not item.has_quorum:
             return
-        places = range(len(item.signers))
-        absent = sum(1 << place for place in places if place not in item.signatures)
-        signatures = list(item.signatures.values())
-        signature = await trio.to_thread.run_sync(bls.aggregate, signatures)
+        absent, signature = await item.aggregate()
         item.row = item.row._replace(absent=absent, signature=signature)
         item.complete_s = trio.current_time()
         await trio.to_thread.run_sync(self._index.sign_rollup, item.row.number, absent, signature)
         self._completed.set()
+
+    # Objecting
+
+    async def object_to(self, number: int) -> Tally | None:
+        """Take the next step against the vault's rollup block `number`, and repeat earlier ones.
+
+        Return the objections once they have a quorum. Errors: those of storage.
+        """
+        slots = self._slots
+        if slots is None or not self.may_sign() or not self.is_objection_exempt():
+            return None
+        if self._objection is None or self._objection.number != number:
+            signers = await self.signers_after(number - 1)
+            self._objection = Objection(self._genesis, number, signers, self._keys)
+            self._signed_before = await self._has_signed_before(self._objection, slots)
+        objection = self._objection
+        wrong = await objection.count()
+        self._counts["refused"] += wrong
+        may_be_lost = number > self._highest and (self._signed_before or self.is_silent())
+        if objection.place is not None and not may_be_lost:
+            self._broadcast(await objection.sign(SUSPICION))
+            if objection.suspicions.has_quorum:
+                await self._object(objection, slots)
+        return objection.objections if objection.objections.has_quorum else None
+
+    async def _has_signed_before(self, objection: Objection, slots: RollupSlots) -> bool:
+        """Whether the journal or a peer has this validator's rollup block with that number."""
+        if objection.place is None:
+            return False
+        own = await slots.get(objection.number)
+        for signed in [own, *self.recalled.of(objection.number, objection.place)]:
+            if signed is None or signed.content == anchors.OBJECTION:
+                continue
+            if await self._is_signed(objection.objections, signed):
+                return True
+        return False
+
+    async def _object(self, objection: Objection, slots: RollupSlots) -> None:
+        """Sign the objection, durably before it leaves: no rollup block may follow it."""
+        async with self._signing:
+            signed = await objection.sign(anchors.OBJECTION)
+            if objection.number not in slots.objected:
+                await slots.write_if_free(signed)
+                slots.objected.add(objection.number)
+                log.error("objection_signed", number=objection.number)
+        self._broadcast(signed)
 
     # What peers ask for, and are asked for
 

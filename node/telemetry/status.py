@@ -47,6 +47,7 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
     replica, certificate, peers = agreed.replica, agreed.checkpoint, agreed.peers
     members = len(node.members)
     observed = None if node.observer is None else node.observer.statistics()
+    disputes = None if node.anchor is None else node.anchor.disputes
     consumed = node.exchange.inbox.next_index
     return Status(
         name=node.name,
@@ -87,6 +88,9 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
             stopped=node.anchor is not None and node.anchor.is_stopped,
             trouble=node.settlement_trouble,
             unpayable=[*node.settlement.reserves.unpayable.values()] if node.settlement else [],
+            window_s=None if disputes is None else disputes.window_s,
+            forged_rollup=0 if disputes is None else disputes.forged,
+            unknown_rollup=0 if disputes is None else disputes.unknown,
         ),
         rollup=node.rollups.settled,
         mempool=agreed.waiting,

@@ -23,6 +23,10 @@ PART_BYTES_MAX: Final = 24_000  # what a rollup block publishes is split into su
 ACTIONS_BYTES_MAX: Final = 1_024  # more cannot be asked for at once through the vault; a flood of
 #                                   longer requests could outrun the deadline of those behind it
 
+OBJECTION: Final = b"outcry/objection/1".ljust(WORD_BYTES, b"\x00")
+"""The content that validators sign against a forged rollup block. The vault accepts it in a
+dispute, but never in a commit, because no rollup block has this hash."""
+
 _LEAF: Final = b"\x00"
 _ROLLUP_DOMAIN: Final = b"outcry/rollup/3"
 

@@ -18,12 +18,13 @@ from outcry.settlement.deployment import Deployment
 from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import (
     ChainContradiction,
+    ChainFault,
     ChainUnreachable,
     ReadOnlyChain,
     TransactionReverted,
 )
 from outcry.settlement.reading import view
-from outcry.settlement.sender import Receipt, Sender, reason_of
+from outcry.settlement.sender import Call, Receipt, Sender, Sent, reason_of
 from outcry.settlement.signing import TransactionKey
 
 log = structlog.get_logger(__name__)
@@ -92,11 +93,41 @@ class Connection:
     async def _transact(
         self, to: bytes | None, data: bytes, value: int = 0, gas: int = 0
     ) -> Receipt:
-        writer = self.sender
+        sent = await self._submit(Call(to, data, value, gas))
+        return await self.sender.outcome(sent, self._run, self._sending)
+
+    async def _transact_together(self, calls: Sequence[Call]) -> int:
+        """Send calls in order until the endpoint refuses one, then wait for all; how many it took.
+
+        Each is followed to its own end, so that every stuck one is replaced or given up.
+        Errors: that of the first call if none was sent, or of the first that has failed.
+        """
+        taken = [await self._submit(calls[0])]
+        try:
+            for call in calls[1:]:
+                taken += [await self._submit(call)]
+        except ChainFault as fault:  # the pool may be full, or the account may not cover all fees
+            log.info("transactions_deferred", sent=len(taken), fault=fault.sentence)
+        faults: dict[int, ChainFault] = {}
+
+        async def follow(place: int, sent: Sent) -> None:
+            try:
+                await self.sender.outcome(sent, self._run, self._sending)
+            except ChainFault as failure:
+                faults[place] = failure
+
+        async with trio.open_nursery() as nursery:
+            for place, sent in enumerate(taken):
+                nursery.start_soon(follow, place, sent)
+        if faults:
+            raise faults[min(faults)]
+        return len(taken)
+
+    async def _submit(self, call: Call) -> Sent:
+        submit = partial(self.sender.submit, call.to, call.data, call.value, call.gas)
         async with self._sending:
             # Whatever it takes: to leave it halfway would be not to know whether it was sent.
-            sent = await self._run(partial(writer.submit, to, data, value, gas), math.inf)
-        return await writer.outcome(sent, self._run, self._sending)
+            return await self._run(submit, math.inf)
 
     async def _run(
         self, work: Callable[[], T], deadline_s: float = CALL_DEADLINE_S, threads: _Threads = None

@@ -1,9 +1,11 @@
 """Reads, commits and disputes the vault's rollup blocks."""
 
+from bisect import bisect_left
 from collections.abc import Sequence
 from functools import partial
 
 import msgspec
+import trio
 
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
@@ -12,10 +14,14 @@ from outcry.settlement._posted import COMMITTED, read_posted
 from outcry.settlement.access.connection import Connection
 from outcry.settlement.faults import BadRollupSignature, ChainContradiction, TransactionReverted
 from outcry.settlement.inbox import VAULT_HEAD
-from outcry.settlement.reading import LogReader, read_block, view
+from outcry.settlement.reading import Log, LogReader, read_block, view
 from outcry.settlement.rollups import LAST_ROLLUP, RollupStatement, Signer, VaultRollup
-from outcry.settlement.sender import Receipt
+from outcry.settlement.sender import INHERITED_ITEMS_MAX, Call, Receipt
 
+RECENT_BLOCKS_MAX = 256  # of the chain, in which `recent_content` looks for a log
+# Further parts wait until these are mined. Pools keep 16 transactions of an account, and as many
+# are outbid after a restart; one place is left for the account's other calls.
+PARTS_IN_FLIGHT_ITEMS_MAX = INHERITED_ITEMS_MAX - 1
 _REASONS_IF_COMMITTED = "final", "disputed", "the same"  # the later checks of the vault's `dispute`
 
 
@@ -33,15 +39,26 @@ class RollupCalls(Connection):
         """
         return await self._run(partial(self._find_posted, number))
 
-    def _find_posted(self, number: int) -> tuple[VaultRollup, bytes]:
+    async def recent_content(self, number: int) -> bytes:
+        """The content that was signed of a rollup block that has just been committed.
+
+        Errors: `ChainContradiction` when the newest blocks have no log of it.
+        """
+        return await self._run(lambda: read_posted(self._log_of(number, RECENT_BLOCKS_MAX)).content)
+
+    def _log_of(self, number: int, blocks: int | None = None) -> Log:
+        """The log of a rollup block, in so many of the newest blocks, or in all."""
         topics = [COMMITTED.topic, "0x" + anchors.word(number).hex()]
         vault, head = self.deployment.vault, read_block(self._web3).number
-        log = LogReader(self._web3, vault).newest(
+        return LogReader(self._web3, vault).newest(
             topics,
-            self.deployment.block,
+            max(self.deployment.block, 0 if blocks is None else head - blocks),
             head,
             lambda block: view(self._web3, vault, VAULT_HEAD, at=block)[2] >= number,
         )
+
+    def _find_posted(self, number: int) -> tuple[VaultRollup, bytes]:
+        log = self._log_of(number)
         found, time_s = read_posted(log), read_block(self._web3, hex(log.block)).time_s
         kept = number, found.height, found.state_root, found.balance_root, found.entries
         return VaultRollup(*kept, found.signers_hash, time_s), found.content
@@ -52,9 +69,7 @@ class RollupCalls(Connection):
         A vault with a window keeps a hash of each such pair. It has no view of that, but `dispute`
         checks it first, so the reason for refusing a simulated dispute tells. False proves nothing.
         """
-        time_s = max(0, await self.payable_from(before.number) - await self.window_s())
-        roots, content = (before.state_root, before.balance_root), statement.content()
-        kept = before.number, before.height, *roots, before.entries, before.signers_hash, time_s
+        kept, content = msgspec.structs.astuple(await self._kept(before)), statement.content()
         data = self._vault.calldata("dispute", kept, content, content, b"", 0, b"")
         vault = checksum_address(self.deployment.vault_bytes)
         try:
@@ -64,6 +79,22 @@ class RollupCalls(Connection):
         except ChainContradiction:  # the endpoint reports reverts in a form of its own
             return False
         return False
+
+    async def _kept(self, statement: RollupStatement) -> VaultRollup:
+        """What a vault with a window kept of a rollup block, if it has committed this one."""
+        return VaultRollup(
+            statement.number,
+            statement.height,
+            statement.state_root,
+            statement.balance_root,
+            statement.entries,
+            statement.signers_hash,
+            max(0, await self.payable_from(statement.number) - await self.window_s()),
+        )
+
+    async def disputed(self) -> int:
+        """The number of the first rollup block that a dispute has removed, or 0."""
+        return int(await self._ask("disputed()(uint256)"))
 
     async def payable_from(self, number: int) -> int:
         """From when on rollup block `number` is final and pays, in seconds since 1970."""
@@ -105,11 +136,7 @@ class RollupCalls(Connection):
             point = bls.evm_signature(signature)
         except ValueError:
             raise BadRollupSignature from None
-        before = anchors.EMPTY_ACCUMULATOR
-        for part in parts[:-1]:
-            known, before = before, anchors.data_hash([part], before)
-            if not await self._ask("is_published(bytes32)(bool)", before):
-                await self._transact_vault("publish", known, part)
+        before = await self._publish(parts[:-1])
         return await self._transact_vault(
             "commit",
             statement.number,
@@ -127,28 +154,75 @@ class RollupCalls(Connection):
             point,
         )
 
+    async def published(self, parts: Sequence[bytes]) -> int:
+        """How many of these parts the vault has; it takes them only in order."""
+
+        def lacks(running: bytes) -> bool:
+            return not view(
+                self._web3, self.deployment.vault, "is_published(bytes32)(bool)", running
+            )
+
+        return await self._run(lambda: bisect_left(_running_hashes(parts)[1:], True, key=lacks))
+
+    async def _publish(self, parts: Sequence[bytes]) -> bytes:
+        """Send the parts that the vault lacks, several at a time; the running hash of all.
+
+        Only the vault records the progress, so anybody can continue after any failure.
+        """
+        hashes, done = await trio.to_thread.run_sync(_running_hashes, parts), 0
+        while done < len(parts) and (done := max(done, await self.published(parts))) < len(parts):
+            # What was sent before a restart may be these parts: wait behind it with only one.
+            count = 1 if await self._run(self.sender.has_inherited) else PARTS_IN_FLIGHT_ITEMS_MAX
+            calls = [
+                await self._run(partial(self._publish_call, hashes[place], parts[place]))
+                for place in range(done, min(done + count, len(parts)))
+            ]
+            done += await self._transact_together(calls)
+        return hashes[-1]
+
+    def _publish_call(self, before: bytes, part: bytes) -> Call:
+        """A part's call. It is estimated as a first part, because it would revert at present."""
+        vault, encode = self.deployment.vault_bytes, partial(self._vault.calldata, "publish")
+        gas = self.sender.gas_of(Call(vault, encode(anchors.EMPTY_ACCUMULATOR, part)))
+        return Call(vault, encode(before, part), gas=gas)
+
     async def dispute_data(
         self,
-        statement: RollupStatement,
+        number: int,
+        content: bytes,
         signers: Sequence[Signer],
         absent: int,
         signature: bytes,
+        previous: RollupStatement | None = None,
     ) -> bytes:
-        """The call that ends the exchange before the rollup block that the chain has under this
-        statement's number, because this one was signed, too. Anybody may `send` it."""
-        if statement.number > 1:
-            before, _ = await self.posted_rollup(statement.number - 1)
+        """The call that ends the exchange before the vault's rollup block `number`, because this
+        content was signed, too. Anybody may `send` it.
+
+        The rollup block before it is searched in the logs, unless it is given as `previous`.
+        """
+        if previous is not None:
+            before = await self._kept(previous)
+        elif number > 1:
+            before, _ = await self.posted_rollup(number - 1)
         else:  # the vault as it was made
             made = await self._run(partial(read_block, self._web3, hex(self.deployment.block)))
             nothing = 0, 0, bytes(32), bytes(32), 0
             before = VaultRollup(*nothing, anchors.signers_hash(signers), made.time_s)
-        _, content = await self.posted_rollup(statement.number)
+        _, committed = await self.posted_rollup(number)
         return self._vault.calldata(
             "dispute",
             msgspec.structs.astuple(before),
+            committed,
             content,
-            statement.content(),
             anchors.signers_table(signers),
             absent,
             bls.evm_signature(signature),
         )
+
+
+def _running_hashes(parts: Sequence[bytes]) -> list[bytes]:
+    """The running hash before each part, and then that of all."""
+    hashes = [anchors.EMPTY_ACCUMULATOR]
+    for part in parts:
+        hashes.append(anchors.data_hash([part], hashes[-1]))
+    return hashes

@@ -24,7 +24,7 @@ from outcry.features.perpetuals.rules.guards import ENDING_TICKS_MIN
 from outcry.features.perpetuals.rules.oracle import MARK_TICKS_MAX
 from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
-from outcry.primitives.evm.anchors import rollup_digest
+from outcry.primitives.evm.anchors import OBJECTION, rollup_digest
 from outcry.primitives.prices import Price
 from tests.all_features.generators.credential_actions import showing_reports
 from tests.all_features.generators.key_reports import key_reports
@@ -216,6 +216,6 @@ def _accusation(validator: int, is_true: bool) -> Accusation:
     key = AnchorKey(validator.to_bytes(32, "big"))
     signed = [
         SignedRollup(content, key.sign(rollup_digest(DOMAIN.chain_id, VAULT, 7, content)))
-        for content in (b"a" * 32, b"b" * 32)
+        for content in (b"a" * 32, b"b" * 32 if is_true or validator % 2 else OBJECTION)
     ]
     return Accusation(key.public, 7 if is_true else 8, *signed)

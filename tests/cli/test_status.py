@@ -16,7 +16,7 @@ from outcry.answers.node import (
     Status,
 )
 from outcry.cli.doctor.diagnosis import diagnose
-from outcry.cli.status import _link_lines, paused_line, protocol_line
+from outcry.cli.status import _link_lines, _window_line, paused_line, protocol_line
 from outcry.client.synchronous import Trader
 from outcry.p2p.faults import AddressNotAllowed
 
@@ -91,6 +91,19 @@ def test_each_missing_link_is_named_with_its_reason() -> None:
     assert "private_networks" in cat.advice
     lines = _link_lines(status)
     assert (lines["relayed"], lines["unreachable"]) == ("fay through ann", "bob, cat")
+
+
+@pytest.mark.parametrize("field", ["forged_rollup", "unknown_rollup"])
+def test_a_rollup_block_that_the_node_has_not_cut_is_the_first_finding(field: str) -> None:
+    (state, advice), *_ = advised(evm=structs.replace(WELL.evm, **{field: 7}), stalled_s=30)
+    assert state == "fail"
+    assert advice.endswith("Forged rollup blocks")
+
+
+def test_status_says_that_a_theft_cannot_be_stopped_without_a_window() -> None:
+    assert "cannot be stopped" in _window_line(0)["disputes"]
+    assert "1,800 s" in _window_line(1_800)["disputes"]
+    assert _window_line(None) == {}
 
 
 def test_nothing_is_advised_to_a_node_that_is_well() -> None:

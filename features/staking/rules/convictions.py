@@ -21,6 +21,7 @@ from outcry.exchange.types.block import EpochInput, Observation
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives import later_fields
 from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.evm.anchors import OBJECTION
 from outcry.primitives.sections import Form, Section
 
 
@@ -45,6 +46,10 @@ class _ConvictionsForm(Form[ConvictionsRecord]):
 
     def pack(self, record: ConvictionsRecord) -> Section:
         return Section(self.name, self.version, later_fields.encode(record))
+
+
+class ExemptObjections(StakedFeature):
+    """The rule that an objection is no second rollup block: the vault pays nothing by it."""
 
 
 class Convictions(StakedFeature):
@@ -80,7 +85,7 @@ class Convictions(StakedFeature):
 
         From: a committed report link of validator number `validator`.
         Checks: somebody is registered who has, or had, this key and something to lose; the number
-            is not reused; the proof.
+            is not reused; neither content is exempt; the proof.
         Effects: `Slashed` and `LeaveAnnounced`; or the validator is not heard until the next epoch.
         """
         accusation, staking = observation.accusation, self.context.the(Staking)
@@ -88,6 +93,9 @@ class Convictions(StakedFeature):
             return
         accused = staking.accountable(accusation.anchor)
         if not accused or self.is_reused(accusation.number):
+            return
+        contents = accusation.first.content, accusation.second.content
+        if OBJECTION in contents and self.context.get(ExemptObjections) is not None:
             return
         if accusation.is_true(self.context.genesis.chain_id, self.context.vault):
             for operator in accused:

@@ -143,6 +143,9 @@ def test_a_window_is_long_enough_to_notice_thieves_and_stands_in_the_vault(outcr
     text = file.read_text()
     file.write_text(text.replace("window_s = 0", "window_s = 30"))
     assert "set window_s to 40 or more, or to 0" in outcry(*DEPLOY, "--yes").err
+    hourly = re.sub(r"epoch_s = \d+", "epoch_s = 3600", text)
+    file.write_text(hourly.replace("window_s = 0", "window_s = 1799"))
+    assert "set window_s to 1800 or more, or to 0" in outcry(*DEPLOY, "--yes").err
     file.write_text(text.replace("window_s = 0", "window_s = 3600"))
     assert outcry(*DEPLOY, "--yes").code == 0
     told = outcry("settlement", "check", "genesis.json").out

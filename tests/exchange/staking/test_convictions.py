@@ -8,7 +8,7 @@ from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX
 from outcry.exchange.snapshots import take
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys
 from outcry.primitives import bls, codec, sections
-from outcry.primitives.evm.anchors import rollup_digest
+from outcry.primitives.evm.anchors import OBJECTION, rollup_digest
 from tests.exchange.staking.staking_world import (
     FUNDS,
     VAULT,
@@ -80,6 +80,16 @@ def test_a_wrong_accusation_costs_its_author_the_ear_for_an_epoch(world, wrong):
     assert names(report(world, accuse(2), validator=3)) == ["Slashed", "LeaveAnnounced"]
     world.begin()
     assert names(report(world, accuse(1))) == ["Slashed", "LeaveAnnounced"]
+
+
+@pytest.mark.parametrize("version", [7, 8])
+@pytest.mark.parametrize("content", [b"a" * 32, b"z" * 32], ids=["first", "second"])
+def test_an_objection_costs_no_stake_from_version_8_on(world, version, content):
+    world.version = version
+    world.begin()
+    events = names(report(world, accuse(2, sorted([content, OBJECTION]))))
+    assert ("Slashed" in events) == (version < 8)
+    assert "Slashed" in names(report(world, accuse(3)))
 
 
 def test_numbers_that_lost_blocks_may_have_used_convict_nobody_after_a_joint_restart(world):

@@ -56,7 +56,8 @@ def validators(evm, tmp_path, monkeypatch):
             vault_block=vault.block,
             contracts=[TokenContract(item.address_bytes, item.scale) for item in vault.tokens],
         )
-        houses = [House(tmp_path, place, [key], genesis) for place, key in enumerate(KEYS)]
+        (folder := tmp_path / vault.vault).mkdir()
+        houses = [House(folder, place, [key], genesis) for place, key in enumerate(KEYS)]
         anchors = []
         for house, key in zip(houses, KEYS, strict=True):
             house.others = [other for other in houses if other is not house]
@@ -126,6 +127,23 @@ async def test_when_one_does_not_send_the_next_takes_over(validators):
         while not anchors[3].committed:
             await anchors[3].step()
     assert trio.current_time() >= began_s + 2 * TURN_MS / 1_000, "the turns are 1, 2, 3, 0"
+
+
+@pytest.mark.long
+async def test_a_sender_that_has_published_parts_gets_one_more_turn(validators, monkeypatch):
+    monkeypatch.setattr(settlement.publication, "PART_BYTES_MAX", 2)
+    houses, anchors = validators()
+    for house in houses:
+        await house.start()
+    await cut(houses, 1, 5)
+    parts, committed = settlement.publication.parts([], CHANGES), []
+    anchors[2]._turn_ms = 0
+    for count in (1, 2):
+        await anchors[1].chain._publish(parts[:count])
+        await anchors[2].step()
+        committed.append(anchors[2].committed)
+    assert committed == [0, 1]
+    assert anchors[2].chain.statistics().sent == len(parts) - 2
 
 
 @pytest.mark.long

@@ -43,6 +43,8 @@ CASES: dict[str, tuple[Values, Values]] = {
     "OutcryStakeShort": ({"own_stake_short": "1+0"}, {"own_stake_short": "0+0"}),
     "OutcryScoreLow": ({"own_score": "0.4+0"}, {"own_score": "0.5+0"}),
     "OutcryGasLow": ({"gas_rollups": "9+0"}, {"gas_rollups": "10+0"}),
+    "OutcryRollupForged": ({"anchor_forged": "7+0"}, {"anchor_forged": "0+0"}),
+    "OutcryRollupUnknown": ({"anchor_unknown": "7+0"}, {"anchor_unknown": "0+0"}),
     "OutcryClockWrong": (
         {"consensus_clock_ahead_seconds": "-61+0"},
         {"consensus_clock_ahead_seconds": "-1.5+0"},

@@ -223,5 +223,6 @@ async def test_a_dispute_stops_the_vault(evm):
     other = replace(Books(bench).commit({0: (somebody(), (1,))}, part_bytes=16), height=99)
     with closing(Chain([evm.url], bench.deployment, key=dev_key(1))) as chain:
         signature = bench.keys[0].sign(other.digest())
-        await chain.send(await chain.dispute_data(other, bench.signers, 0, signature))
+        data = await chain.dispute_data(other.number, other.content(), bench.signers, 0, signature)
+        await chain.send(data)
         assert (await chain.is_stopped(), (await chain.last_rollup()).number) == (True, 0)

@@ -5,10 +5,12 @@ from outcry.exchange.money.inbox import REQUESTS_PER_BLOCK_ITEMS_MAX
 from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX
 from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
 from outcry.node.config import EvmSection
-from outcry.node.genesis.network_file import DAY_S, NetworkFile
+from outcry.node.genesis.network_file import DAY_S, WINDOW_S_MIN, NetworkFile
 from outcry.node.settlement import observer
+from outcry.node.settlement.disputes import OBJECT_AFTER_S
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX, PART_BYTES_MAX
 from outcry.settlement._payouts import PAYMENT_GAS_MAX, PAYOUTS_PER_TRANSACTION_MAX
+from outcry.settlement.access.rollup_calls import PARTS_IN_FLIGHT_ITEMS_MAX
 from outcry.settlement.compile import ROOM
 
 _HOURS = {6: "six"}
@@ -39,6 +41,9 @@ FIGURES = [
     f"more than {_NUMBERS[UNSETTLED_ITEMS_MAX]} rollup blocks behind",
     f"up to {PAYOUTS_PER_TRANSACTION_MAX} in one transaction",
     f"with at most {PAYMENT_GAS_MAX:,} gas",
+    f"at least {WINDOW_S_MIN // 60} minutes",
+    f"waits {OBJECT_AFTER_S // 60} minutes",
+    f"up to {PARTS_IN_FLIGHT_ITEMS_MAX} of its",
     "Each has a minute (`turn_ms`)",
     "no rollup block came for `silence_s`, a day by default",
     "was not executed for `deadline_s`, a day by default",

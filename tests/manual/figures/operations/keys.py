@@ -4,10 +4,12 @@ from outcry.cli.connect import UNREACHABLE_S_MAX
 from outcry.features.staking.cli.request_file import AGE_HOURS_MAX
 from outcry.features.staking.rules.registry import KEYS_RESERVED_EPOCHS
 from outcry.node import keys
+from outcry.node.settlement.foreign import UNKNOWN_AFTER_S
 
 _NUMBERS = {5: "five", 8: "eight"}
 
 FIGURES = [
+    f"for {UNKNOWN_AFTER_S} seconds",
     f"creates {_NUMBERS[len(keys._NAMES)]} keys",
     f"expires after {AGE_HOURS_MAX} hours",
     f"allows it {UNREACHABLE_S_MAX // 60} minutes",

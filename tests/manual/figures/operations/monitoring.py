@@ -66,6 +66,10 @@ FIGURES = [
     row("OutcryScoreLow", "the score is below {}"),
     f"A newcomer has a score of {SCORE_START / SCORE_ONE}",
     row("OutcryGasLow", "the gas pays for fewer than {:.0f} rollup blocks"),
+    row(
+        "OutcryRollupForged", "the vault has a [forged rollup block](keys.md#forged-rollup-blocks)"
+    ),
+    row("OutcryRollupUnknown", "the vault has a rollup block whose blocks a node does not get"),
     row("OutcryClockWrong", "the clock is wrong by more than {:.0f} s"),
     row("OutcryNodeDown", "a node does not answer"),
     row("OutcryRestartsOften", "a node was started more than {:.0f} times in 30 minutes"),
