@@ -38,7 +38,6 @@ MODULES = (
     "outcry.features.perpetuals.rules.alarms",
     "outcry.features.perpetuals.rules.margin",
     "outcry.features.perpetuals.rules.requirements",
-    "outcry.features.perpetuals.rules.valuation",
     "outcry.primitives.liquidity.arithmetic",
     "outcry.primitives.liquidity.curve",
     "outcry.primitives.liquidity.lots",

@@ -2,7 +2,7 @@
 
 import pytest
 
-from benchmarks.rollups import measure
+from benchmarks.aged.rollups import measure
 from outcry.exchange.money import light_rollups
 
 

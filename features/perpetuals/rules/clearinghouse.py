@@ -18,8 +18,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.gains import Gains
-from outcry.features.perpetuals.rules.margin import SCALE, Contract, Margin
-from outcry.features.perpetuals.rules.valuation import settled_pot
+from outcry.features.perpetuals.rules.margin import SCALE, Contract, Margin, settled_pot
 from outcry.features.perpetuals.types.events import FundingSettled, PositionChanged
 from outcry.primitives.codec import AMOUNT_MAX
 

@@ -53,7 +53,13 @@ from outcry.features.perpetuals.rules.guards import (
 )
 from outcry.features.perpetuals.rules.isolation import Isolation
 from outcry.features.perpetuals.rules.liquidations import Liquidations
-from outcry.features.perpetuals.rules.margin import Contract, Margin, up
+from outcry.features.perpetuals.rules.margin import (
+    Contract,
+    Margin,
+    add_plain_margins,
+    position_holders,
+    up,
+)
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
 from outcry.features.perpetuals.rules.oracle import Oracle
 from outcry.features.perpetuals.rules.order_entry import OrderEntry
@@ -61,7 +67,6 @@ from outcry.features.perpetuals.rules.queries import PerpetualQueries, check_lev
 from outcry.features.perpetuals.rules.records import PerpetualsRecord
 from outcry.features.perpetuals.rules.requirements import exposures, free
 from outcry.features.perpetuals.rules.terms import Terms, terms_of
-from outcry.features.perpetuals.rules.valuation import add_plain_margins, position_holders
 from outcry.features.perpetuals.types.actions import (
     AddMargin,
     Backstop,

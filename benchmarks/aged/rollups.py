@@ -1,4 +1,4 @@
-"""Rollup blocks of a large exchange: `python -m benchmarks.rollups [ROWS.json]`.
+"""Rollup blocks of a large exchange: `python -m benchmarks.aged.rollups [ROWS.json]`.
 
 Each of 50,000 accounts has a position in every perpetual market. Prices move a little every second,
 and one account withdraws every minute. The reference is version 7 of the protocol, whose rollup
