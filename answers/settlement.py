@@ -95,6 +95,9 @@ class WithdrawalWait(msgspec.Struct, frozen=True):
 
     `wait_ms` is the whole delay, and 0 if the next rollup block could take the withdrawal.
     `limit_wait_ms` is the delay by the token's `limit`, which is null if all of it may leave today.
+    `rollup_wait_ms` is the longest delay by a full rollup block, which any amount above
+    `covered_units` needs; that is null if the next block is full. `full_rollup_fee` is the price of
+    having one now, and null if it cannot be paid in this token.
     """
 
     height: Number
@@ -102,6 +105,9 @@ class WithdrawalWait(msgspec.Struct, frozen=True):
     wait_ms: Number
     limit_wait_ms: Number
     limit: OutflowLimitView | None
+    rollup_wait_ms: Number
+    covered_units: Number | None
+    full_rollup_fee: Number | None
 
 
 class ClaimView(msgspec.Struct, frozen=True):

@@ -115,6 +115,7 @@ def withdraw(
 
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, evm, account=options.account) as trader:
+            none_waits = receive and not (await trader.account(trader.address)).withdrawals
             before = await trader.withdrawals(later=True) if receive else []
             units = await free_amount(trader, token, amount)
             to = None if recipient is None else await receiver_of(trader, recipient)
@@ -134,9 +135,10 @@ def withdraw(
                 result |= {"amount": units, "sent_by_validators": trader.is_sent(withdrawal)}
                 result |= {"begun_ms": sent.begun_ms, "wait_ms": wait_ms}
                 if sent.begun_ms is not None and sent.receipt is None:  # it was executed earlier
-                    before = _without_claim(before, withdrawal, result["state"])
+                    has_left = none_waits or result["state"] != "executed"
+                    before = _without_claim(before, withdrawal, has_left=has_left)
                 if receive:
-                    result |= await _receive(trader, before)
+                    result |= await _receive(trader, before, wait_ms)
             return result | await left_behind(trader, token, amount)
 
     with money_may_be_left(), sending_may_end(_AFTER_INTERRUPTION):
@@ -170,12 +172,12 @@ def _check_receiving(evm: str, *, wait: bool) -> None:
 
 
 def _without_claim(
-    claims: "list[ClaimView]", withdrawal: "Withdraw", state: str
+    claims: "list[ClaimView]", withdrawal: "Withdraw", *, has_left: bool
 ) -> "list[ClaimView]":
-    """`claims` without that of a withdrawal that was executed earlier, and is in this `state`.
+    """`claims` without that of a withdrawal that was executed earlier.
 
-    Claims do not name their envelope: it is the newest with these terms, and is not paid before its
-    rollup block is on the chain.
+    Claims do not name their envelope: it is the newest with these terms. Unless it `has_left` the
+    exchange for certain, an older one that is on the chain already must not be taken for it.
     """
     for claim in claims:
         is_alike = (claim.token, claim.units, claim.fee) == (
@@ -183,15 +185,18 @@ def _without_claim(
             withdrawal.units,
             withdrawal.fee,
         )
-        if is_alike and (claim.state == "signed" or state != "executed"):
+        if is_alike and (claim.state == "signed" or has_left):
             return [other for other in claims if other is not claim]
     return claims
 
 
-async def _receive(trader: "Trader", before: "list[ClaimView]") -> dict[str, Any]:
+async def _receive(trader: "Trader", before: "list[ClaimView]", wait_ms: int) -> dict[str, Any]:
     """Wait until the chain has paid a withdrawal that is not in `before`; what to report of it."""
+    from outcry.client.money import RECEIVED_DEADLINE_S
+
+    deadline_s = RECEIVED_DEADLINE_S + wait_ms / 1_000
     with after_execution(), progress("waiting for the rollup block"):
-        paid = await trader.receive(before=before, later=True)
+        paid = await trader.receive(before=before, deadline_s=deadline_s, later=True)
         hashes = ["0x" + mined.tx.hex() for _, mined in paid if mined.tx]
         return {"paid": hashes, "received": len(paid)}
     return {}

@@ -26,7 +26,7 @@ from outcry.client.transport.polling import poll
 from outcry.client.views import AccountView, Status
 from outcry.exchange.admission import check_actions
 from outcry.exchange.envelope import SIGNED_WITHDRAWALS_VERSION
-from outcry.exchange.types.actions import Action, Withdraw
+from outcry.exchange.types.actions import Action, RequestFullRollup, Withdraw
 from outcry.exchange.types.faults import InsufficientFunds, OversizedEnvelope, UnknownRecipient
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.primitives import codec
@@ -223,6 +223,14 @@ class Money(Withdrawing):
         units = 0 if amount is None else amounts.units(amount, parameters)
         path = f"/v1/accounts/0x{self.address.hex()}/withdrawal-wait"
         return await self._nodes.get(path, WithdrawalWait, token=number, units=units)
+
+    async def request_full_rollup(self, token: str, fee_max: Amount) -> Submission:
+        """Pay up to `fee_max` for a full rollup block, after which fresh proceeds can be withdrawn.
+
+        `withdrawal_wait` has the price. The trading key needs the scope `withdraw`.
+        """
+        number, parameters = self.known_tokens.find(token)
+        return await self.batch([RequestFullRollup(number, amounts.units(fee_max, parameters))])
 
     def is_sent(self, item: Withdraw | ClaimView) -> bool:
         """Return whether a withdrawal's fee is high enough for validators to pay it out."""

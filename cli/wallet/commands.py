@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 
 from outcry.cli.account_names import check_who, receiver_of
-from outcry.cli.connect import as_trader, finish, money_may_be_left, open_trader, open_wallet
+from outcry.cli.connect import as_trader, finish, money_may_be_left, open_trader, open_wallet, send
 from outcry.cli.extensions import Remark, wallet_remarks
 from outcry.cli.option_groups import App, OwnerOptions, OwnerSendOptions, SendOptions, TraderOptions
 from outcry.cli.options import (
@@ -226,6 +226,23 @@ def _say_deposited(result: dict[str, Any], what: str) -> None:
         )
         typer.echo("no second deposit was made; to make one, repeat the command")
     typer.echo("credited" if result["credited"] else "not credited yet: see outcry wallet balance")
+
+
+@app.command("expedite", epilog="Example: outcry wallet expedite USD 120")
+def expedite(
+    options: SendOptions,
+    token: TokenArgument,
+    max_fee: Annotated[str, typer.Argument(help="The most that you will pay, in that token.")],
+) -> None:
+    """Pay for a full rollup block, so that withdrawals of fresh proceeds need not wait.
+
+    It costs nothing if one is coming anyway. To see the price: outcry withdraw TOKEN all --dry-run
+    """
+    send(
+        lambda trader: trader.request_full_rollup(token, max_fee),
+        "a full rollup block is requested",
+        options,
+    )
 
 
 @app.command("claim", epilog="Example: outcry wallet claim --evm http://127.0.0.1:8545")

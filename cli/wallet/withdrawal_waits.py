@@ -46,7 +46,7 @@ def preview_lines(wait: "WithdrawalWait", token: "Token") -> Iterator[str]:
 
 
 def _delays(wait: "WithdrawalWait", token: "Token") -> Iterator[str]:
-    """One line for each reason to wait."""
+    """The lines that explain each reason to wait."""
     from outcry.client import text
 
     if wait.limit_wait_ms and wait.limit is not None:
@@ -55,3 +55,14 @@ def _delays(wait: "WithdrawalWait", token: "Token") -> Iterator[str]:
             f"outflow, so this withdrawal is held until about "
             f"{instant(wait.time_ms + wait.limit_wait_ms)}"
         )
+    if wait.rollup_wait_ms and wait.covered_units is not None:
+        yield (
+            f"the vault does not have your latest trades and transfers yet, so more than "
+            f"{text(wait.covered_units, token)} {token.symbol} must wait for a full rollup block, "
+            f"which begins by {instant(wait.time_ms + wait.rollup_wait_ms)}"
+        )
+        if wait.full_rollup_fee:
+            yield (
+                f"to have one now, for about {text(wait.full_rollup_fee, token)} {token.symbol}: "
+                f"outcry wallet expedite {token.symbol} MAX_FEE"
+            )

@@ -1,6 +1,12 @@
 // Moving free tokens from the exchange to the owner's own address on the chain.
 
-import { hasSignedWithdrawals, parseUnits, type Status, type Token } from "@outcry/protocol";
+import {
+  hasSignedWithdrawals,
+  parseUnits,
+  type Status,
+  type Token,
+  type WithdrawalWait,
+} from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
 import { api } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
@@ -10,7 +16,7 @@ import { NearerLiquidation, useHaltText } from "../orders/margin/removal.tsx";
 import { carryOutAll } from "../orders/sending.ts";
 import { money } from "../orders/wording.ts";
 import { Address } from "../ui/Address.tsx";
-import { amount } from "../ui/format.ts";
+import { amount, span } from "../ui/format.ts";
 import { useLoaded } from "../ui/loading.tsx";
 import { Problem, useAttempt } from "./attempt.tsx";
 import { lacksKey } from "./key.ts";
@@ -28,16 +34,22 @@ export function WithdrawForm() {
   const { account, vault } = presentOwner();
   const token = presentToken();
   const free = spendableUnits(token.id);
-  const drawn = drawnUnits(token.id, parseUnits(text.value, token.decimals) ?? 0n);
+  const units = parseUnits(text.value, token.decimals) ?? 0n;
+  const drawn = drawnUnits(token.id, units);
   const margin = crossMargin.value;
   const halt = useHaltText(margin?.token === token.id ? margin : undefined);
-  const terms = termsOf(token.id, parseUnits(text.value, token.decimals) || free);
+  const terms = termsOf(token.id, units || free);
   const expected = useLoaded(
     () => expectedOfWithdrawal(vault, token.id, terms),
     [token, terms.fee, terms.isSent, isContract.value],
   );
   useLoaded(() => adoptUnpaid(account, vault), []); // if it fails, they are found the next time
   const status = useLoaded(() => api.get<Status>("/v1/status"), []).value;
+  const waitMs = useLoaded(async () => {
+    if (!units || units > free) return 0;
+    const path = `/v1/accounts/${account}/withdrawal-wait`;
+    return (await api.get<WithdrawalWait>(path, { token: token.id, units: `${units}` })).wait_ms;
+  }, [token, units]).value;
   const facts = (
     <>
       <dt>{t("account.withdrawal.to")}</dt>
@@ -66,6 +78,7 @@ export function WithdrawForm() {
     >
       {margin && <NearerLiquidation margin={margin} units={drawn} />}
       <KeyForMargin token={token} />
+      {!!waitMs && <p class="warning">{t("account.withdrawal.waits", { time: span(waitMs) })}</p>}
       {isContract.value && <p class="muted">{t("account.withdrawal.isRequested")}</p>}
       {!isContract.value && terms.isSent && <p class="muted">{t("account.withdrawal.isSent")}</p>}
       {!terms.isSent && <p class="muted">{t("account.withdrawal.isClaimed")}</p>}
