@@ -7,7 +7,7 @@ from io import StringIO
 import httpx
 import pytest
 
-from outcry.client import Wallet
+from outcry.client import Scope, Wallet
 from outcry.client.synchronous import Trader
 from outcry.exchange.money import light_rollups
 from outcry.testing import local_node
@@ -64,6 +64,7 @@ def test_fresh_proceeds_are_announced_to_wait_and_are_committed_with_a_full_bloc
             return httpx.get(f"{node.url}/v1/envelopes/0x{payment.id.hex()}").json()["state"]
 
         monkeypatch.setenv("OUTCRY_NODE", node.url)
+        payer.confirm(payer.authorize(Scope.TRANSFER | Scope.WITHDRAW))
         node.deposit(wallet.address, USD=100)
         assert outcry("wallet", "authorize", "--scope", "trade,withdraw").code == 0
         assert outcry("withdraw", "USD", "10").err == ""
