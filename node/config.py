@@ -167,7 +167,7 @@ class EvmSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """
 
     endpoints: Annotated[list[str], msgspec.Meta(min_length=1, max_length=EVM_ENDPOINTS_MAX)]
-    confirmations: Annotated[int, msgspec.Meta(ge=0, le=1_000)] | Literal["finalized"] = 12
+    confirmations: Annotated[int, msgspec.Meta(ge=0, le=1_000)] | Literal["finalized"] = "finalized"
     poll_ms: Milliseconds | Literal["auto"] = "auto"
     turn_ms: Milliseconds = 60_000
     balance_table: Literal["publish", "serve", "off"] = "publish"

@@ -37,6 +37,7 @@ ALWAYS_FULL_ACCOUNTS_MAX: Final = 500  # with more to value, rollup blocks can b
 FULL_INTERVAL_MS_MAX: Final = 65 * 60_000  # more than an hour, so that an hourly epoch comes first
 LEAVES_PER_BLOCK_MAX: Final = 1_000  # the other leaves of a full block wait for the next block
 ACCOUNTS_PER_CLAIM: Final = 250  # publishing this many takes about as much gas as one claim
+UNFINALIZED_ITEMS_MAX: Final = 24  # that the vault may lack: Ethereum's finality takes 19 minutes
 INCLUSIONS_ITEMS_MAX: Final = 2_048  # older rollup blocks count as including no trades
 
 _Inclusion = tuple[Unsigned, Unsigned | None]
@@ -71,7 +72,7 @@ class LightRollups(Feature):
         self.full_due_ms = self._valued_ms = 0
         self.unpublished = self._nothing_unpublished()
         self._inclusions = deque[_Inclusion]([(0, None)], INCLUSIONS_ITEMS_MAX)
-        self._rollups.counts_changes = False
+        self._rollups.counts_changes, self._rollups.unsettled_max = False, UNFINALIZED_ITEMS_MAX
         self._rollups.valued_height = 0  # a node that has restored an earlier version has none
         context.the(Deposits).on_consumed = self._count_deposit
 
@@ -108,7 +109,7 @@ class LightRollups(Feature):
     def due_ms(self) -> int:
         if self._rollups.draft is not None:
             return NOW
-        return self.full_due_ms if self.is_large else NEVER
+        return self.full_due_ms if self.is_large and not self._rollups.is_vault_behind else NEVER
 
     def is_due(self) -> bool:
         """Whether it is time for a full block."""
@@ -123,8 +124,8 @@ class LightRollups(Feature):
         )
 
     def _cut_for_epoch(self) -> Rollup:
-        """Cut a light block, and let a full one follow; but no light one while that is overdue."""
-        if self.is_due():
+        """Cut a light block, and let a full one follow, unless that is overdue or cannot follow."""
+        if self.is_due() or self._rollups.is_vault_behind:
             return self._cut_full()
         self.full_due_ms = self.context.time_ms
         return self._cut_light()

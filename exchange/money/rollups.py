@@ -134,7 +134,7 @@ class Rollups(Feature):
         """While there is one, the leaves and the commitment are those of no rollup block."""
         self.valued_height = 0
         """The height at which the accounts were last valued."""
-        self.counts_changes = True
+        self.counts_changes, self.unsettled_max = True, UNSETTLED_ITEMS_MAX
 
     def add_token(self) -> None:
         self.context.widen(self._owed)
@@ -225,7 +225,7 @@ class Rollups(Feature):
     @property
     def is_vault_behind(self) -> bool:
         """Whether the vault lacks so many that further ones would only make them late."""
-        return self.number - self.context.the(Inbox).settled > UNSETTLED_ITEMS_MAX
+        return self.number - self.context.the(Inbox).settled > self.unsettled_max
 
     def due_ms(self) -> int:
         if self._last_ms is None or self.is_vault_behind:

@@ -15,7 +15,7 @@ The vault needs these numbers again, so two signatures under them prove nothing.
 from msgspec import field
 
 from outcry.exchange.context import ExchangeContext
-from outcry.exchange.money.rollups import UNSETTLED_ITEMS_MAX, Rollups
+from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput, Observation
 from outcry.features.staking.rules.stakes import Staking
@@ -73,8 +73,9 @@ class Convictions(StakedFeature):
         """
         skipped, self._epoch = epoch.epoch - self._epoch - 1, epoch.epoch
         if skipped > 0:
-            first = self.context.the(Rollups).number + 1
-            self._reused.append((first, first + UNSETTLED_ITEMS_MAX + skipped))
+            rollups = self.context.the(Rollups)
+            first = rollups.number + 1
+            self._reused.append((first, first + rollups.unsettled_max + skipped))
 
     def is_reused(self, number: int) -> bool:
         """Whether an honest validator may sign two rollup blocks under this number."""

@@ -222,3 +222,16 @@ def test_the_first_block_after_the_upgrade_is_full(monkeypatch):
     world.version = 8
     world.begin()
     assert world.in_vault(world.ann.address)[QUOTE] == FUNDS + 9
+
+
+def test_while_the_vault_is_behind_only_epochs_add_blocks_and_those_are_full(world):
+    ann, exchange = world.ann, world.exchange
+    exchange.inbox.settled = settled = exchange.rollups.number
+    while not exchange.rollups.is_vault_behind:
+        world.do(ann, withdrawal(ann, 100))
+        assert world.wait()
+    assert exchange.rollups.number == settled + light_rollups.UNFINALIZED_ITEMS_MAX + 1
+    assert codes(world.ask(ann, RequestFullRollup(QUOTE, PRICE))) == [FullRollupRefused.code]
+    assert world.wait(FULL_INTERVAL_MS_MAX) is None
+    height = world.begin().rollup.height
+    assert exchange.included_height(height) == height

@@ -86,7 +86,7 @@ def test_a_node_is_unhealthy_but_ready_while_the_vault_refuses_a_rollup_block(sc
 def test_a_new_configuration_waits_for_finality_and_an_old_one_gets_a_warning(tmp_path):
     write_config(tmp_path / "node.toml", {"node.name": "ann"})
     new = load_config(tmp_path / "node.toml").evm
-    old = EvmSection(new.endpoints)
-    assert (new.confirmations, old.confirmations) == ("finalized", 12)
+    old = EvmSection(new.endpoints, 12)
+    assert new.confirmations == EvmSection(new.endpoints).confirmations == "finalized"
     assert [one.state for one in check_finality(8453, old.confirmations)] == ["warn"]
     assert not [*check_finality(8453, new.confirmations), *check_finality(31_337, 0)]

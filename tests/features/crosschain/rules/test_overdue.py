@@ -46,8 +46,7 @@ def test_version_7_opens_locks_all_the_same(monkeypatch):
     assert Swap(world).open() == []
 
 
-def test_the_state_is_no_larger_after_ten_times_as_many_overdue_rollup_blocks(monkeypatch):
-    monkeypatch.setattr("outcry.exchange.money.rollups.UNSETTLED_ITEMS_MAX", 100)
+def test_the_state_is_no_larger_after_ten_times_as_many_overdue_rollup_blocks():
     world, sizes = LockWorld(), []
     for _ in range(20):
         assert world.wait(SILENCE_MS_MAX).rollup

@@ -2,6 +2,7 @@
 computes its gas."""
 
 from outcry.exchange.money.inbox import REQUESTS_PER_BLOCK_ITEMS_MAX
+from outcry.exchange.money.light_rollups import UNFINALIZED_ITEMS_MAX
 from outcry.exchange.money.rollups import CHANGED_ITEMS_MAX, SILENCE_MS_MAX, UNSETTLED_ITEMS_MAX
 from outcry.features.perpetuals.rules.feature import ROLLUP_MOVE_PPM
 from outcry.node.config import EvmSection
@@ -39,6 +40,7 @@ FIGURES = [
     f"when more than {CHANGED_ITEMS_MAX:,} accounts have changed",
     f"when the last one is {_HOURS[SILENCE_MS_MAX // 3_600_000]} hours old",
     f"more than {_NUMBERS[UNSETTLED_ITEMS_MAX]} rollup blocks behind",
+    f"it may be {UNFINALIZED_ITEMS_MAX} behind",
     f"up to {PAYOUTS_PER_TRANSACTION_MAX} in one transaction",
     f"with at most {PAYMENT_GAS_MAX:,} gas",
     f"at least {WINDOW_S_MIN // 60} minutes",
