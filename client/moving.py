@@ -48,7 +48,7 @@ class NoSuccessor(ClientFault, code="E197"):
 class MoveUnpaid(ClientFault, code="E198"):
     """The account is closed, and the old vault has not paid for it yet."""
 
-    advice = "repeat the command after the next rollup block and its dispute window"
+    advice = "repeat the command after the next full rollup block and its dispute window"
 
 
 class MoveUnreadable(LocalFault, code="E199"):

@@ -35,7 +35,7 @@ from outcry.primitives.sections import Form
 
 ALWAYS_FULL_ACCOUNTS_MAX: Final = 500  # with more to value, rollup blocks can be light
 FULL_INTERVAL_MS_MAX: Final = 65 * 60_000  # more than an hour, so that an hourly epoch comes first
-LEAVES_PER_BLOCK_MAX: Final = 1_000  # the other leaves of a full block wait for the next block
+LEAVES_PER_BLOCK_MAX: Final = 1_000  # the other leaves of a rollup block wait for the next block
 ACCOUNTS_PER_CLAIM: Final = 250  # publishing this many takes about as much gas as one claim
 UNFINALIZED_ITEMS_MAX: Final = 24  # that the vault may lack: Ethereum's finality takes 19 minutes
 INCLUSIONS_ITEMS_MAX: Final = 2_048  # older rollup blocks count as including no trades
@@ -93,9 +93,8 @@ class LightRollups(Feature):
         """
         rollups = self._rollups
         if rollups.draft is not None:
-            rollups.publish_leaves(LEAVES_PER_BLOCK_MAX)
-            return self._cut() if begins_epoch or not rollups.draft.valuation else None
-        self.is_large = self.is_large or self._has_become_large()
+            return self._cut_for_epoch() if begins_epoch else self._continue()
+        self.is_large = self.may_be_light
         is_wanted = rollups.is_due() or begins_epoch
         if not self.is_large:
             return self._cut_full() if is_wanted else None
@@ -115,24 +114,26 @@ class LightRollups(Feature):
         """Whether it is time for a full block."""
         return self.context.time_ms >= self.due_ms()
 
-    def _has_become_large(self) -> bool:
+    @property
+    def _can_be_large(self) -> bool:
         """Light blocks can only continue a full one that was cut under this rule."""
-        return (
-            len(self.context.accounts.by_index) > ALWAYS_FULL_ACCOUNTS_MAX
-            and self._rollups.valued_height > 0
-            and self._rollups.count_outdated() > ALWAYS_FULL_ACCOUNTS_MAX
-        )
+        has_many = len(self.context.accounts.by_index) > ALWAYS_FULL_ACCOUNTS_MAX
+        return has_many and self._rollups.valued_height > 0
 
     def _cut_for_epoch(self) -> Rollup:
         """Cut a light block, and let a full one follow, unless that is overdue or cannot follow."""
-        if self.is_due() or self._rollups.is_vault_behind:
-            return self._cut_full()
-        self.full_due_ms = self.context.time_ms
-        return self._cut_light()
+        if self._rollups.draft is None:
+            if self.is_due() or self._rollups.is_vault_behind:
+                return self._cut_full()
+            self._rollups.begin_light(self.unpublished)
+        if self.is_large:  # else the draft is that of a full block
+            self.full_due_ms = self.context.time_ms
+        return self._cut()
 
     def _cut_for_withdrawals(self) -> Rollup | None:
         if self._queue.has_urgent(self.unpublished.applied().spend):
-            return self._cut_light()
+            self._rollups.begin_light(self.unpublished)
+            return self._continue()
         self._rollups.postpone()
         return None
 
@@ -146,20 +147,18 @@ class LightRollups(Feature):
         self._begin_full()
         return self._cut()
 
-    def _cut_light(self) -> Rollup:
-        unpublished, balances = self.unpublished, self.unpublished.applied()
-        withdrawals = self._queue.take(balances.spend)
-        unpublished.forget(balances)
-        inbox = unpublished.entries, unpublished.accumulator
-        self._rollups.begin_light(balances.valuation, withdrawals, *inbox)
-        return self._cut()
+    def _continue(self) -> Rollup | None:
+        """Hash this block's share of the draft, and cut it if that was the last."""
+        assert self._rollups.draft is not None
+        self._rollups.publish_leaves(LEAVES_PER_BLOCK_MAX)
+        return None if self._rollups.draft.valuation else self._cut()
 
     def _cut(self) -> Rollup:
         height, valued = self.context.height, self._rollups.valued_height
         included = None if valued == height else valued
         if included != self._inclusions[-1][1]:
             self._inclusions.append((height, included))
-        return self._rollups.finish(self.unpublished.deposited())
+        return self._rollups.finish()
 
     # ---- full blocks on request ---------------------------------------------------------------
 
@@ -168,7 +167,7 @@ class LightRollups(Feature):
         tokens = self.context.genesis.tokens
         if token >= len(tokens) or self._rollups.is_vault_behind:
             return None
-        if not self.may_be_light or self.full_due_ms <= self._soonest_full_ms:
+        if not self._can_be_large or self.full_due_ms <= self._soonest_full_ms:
             return 0
         if not (tokens[token].payout_fee_units or tokens[token].void_bond_units):
             return None  # nothing says what the token is worth
@@ -215,7 +214,9 @@ class LightRollups(Feature):
     @property
     def may_be_light(self) -> bool:
         """Whether the next rollup block that begins can be a light one."""
-        return self.is_large or self._has_become_large()
+        return self.is_large or (
+            self._can_be_large and self._rollups.count_outdated() > ALWAYS_FULL_ACCOUNTS_MAX
+        )
 
     def payable(self, owner: Account, token: int) -> int | None:
         """Return how much more a light block would pay an owner; None if the next one is full."""
@@ -255,4 +256,4 @@ class LightRollups(Feature):
         self.unpublished.restore(record.unpublished, accounts)
         self._inclusions = deque(record.inclusions, INCLUSIONS_ITEMS_MAX)
         if record.draft is not None:
-            self._rollups.draft = Draft.restored(record.draft, accounts)
+            self._rollups.continue_draft(Draft.restored(record.draft, accounts))

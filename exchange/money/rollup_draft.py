@@ -9,7 +9,7 @@ from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.valuation import Valuation
 from outcry.exchange.types.block import Withdrawal
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
-from outcry.primitives.evm.balances import Leaf, encode_changes
+from outcry.primitives.evm.balances import Leaf, encode_changes, leaf_units
 
 
 class Contents(Record):
@@ -59,7 +59,11 @@ class Draft:
             self.next_index = changed[-1][0] + 1
 
     def record(self) -> DraftRecord:
-        valuation = [(account.index, units) for account, units in self.valuation.items()]
+        """Zeros at the end are left out, because a custodian's cache may have added them."""
+        valuation = [
+            (account.index, list(leaf_units(units, account.genesis_tokens)))
+            for account, units in self.valuation.items()
+        ]
         return DraftRecord(self.contents, valuation, bytes(self.changes), self.next_index)
 
     @classmethod

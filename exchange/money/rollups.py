@@ -29,7 +29,6 @@ vault four times as much input.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from itertools import zip_longest
 from operator import add
 from typing import Protocol
 
@@ -47,9 +46,10 @@ from outcry.exchange.money.system_accounts import (
     pool_address,
     reserve_address,
 )
-from outcry.exchange.money.valuation import Valuation, add_units, value_wallets
+from outcry.exchange.money.unpublished import Unpublished
+from outcry.exchange.money.valuation import Valuation, add_units, sums_after, value_wallets
 from outcry.exchange.money.withdrawals import WithdrawalQueue
-from outcry.exchange.types.block import Rollup, Withdrawal
+from outcry.exchange.types.block import Rollup
 from outcry.exchange.types.events import RollupCut
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.primitives.codec import Record, Unsigned
@@ -114,7 +114,7 @@ class Rollups(Feature):
             self._nobodys |= {pool_address(context.network), reserve_address(context.network)}
         self._changed: set[int] = set()  # indexes of accounts
         self._tree = KeccakTree()
-        self._owed = [0] * len(context.supply)  # the sum of all leaves
+        self._owed = [0] * len(context.supply)  # the sum of all leaves, with those of the draft
         self._last_ms: int | None = None
         self._custodians: list[Custodian] = []
         self._keeper: PoolPublisher | None = None
@@ -256,44 +256,53 @@ class Rollups(Feature):
         Errors: `StateCorrupt` when the balances do not add up to what the vault owes.
         """
         self.begin_full()
-        return self.finish({})
+        return self.finish()
 
     def begin_full(self) -> None:
-        """Begin a draft with what the exchange is after this block."""
+        """Begin a draft with what the exchange is after this block. Errors: those of `cut`."""
         context, inbox = self.context, self.context.the(Inbox)
-        withdrawals = context.the(WithdrawalQueue).take()
+        queue = context.the(WithdrawalQueue)
+        withdrawals = queue.take()
         self.note()
         valuation = self._value(map(context.accounts.by_index.__getitem__, self._outdated()))
         self._changed.clear()
         self.valued_height = context.height
         update = self._publish_commitment()
-        self._begin(valuation, withdrawals, inbox.next_index, inbox.accumulator, update)
+        contents = Contents(withdrawals, queue.askers, inbox.next_index, inbox.accumulator, update)
+        self._begin(Draft(contents, valuation), {})
 
-    def begin_light(
-        self, valuation: Valuation, withdrawals: list[Withdrawal], entries: int, accumulator: bytes
-    ) -> None:
-        """Begin a draft that changes only these balances, and repeats the pool commitment."""
-        indexes = {account.index for account in valuation}
+    def begin_light(self, unpublished: Unpublished) -> None:
+        """Begin a draft with what is `unpublished`, and the withdrawals that it then covers.
+
+        Errors: those of `cut`.
+        """
+        queue, balances = self.context.the(WithdrawalQueue), unpublished.applied()
+        withdrawals = queue.take(balances.spend)
+        unpublished.forget(balances)
+        indexes = {account.index for account in balances.valuation}
         indexes.update(range(len(self._tree), max(indexes, default=0)))  # the tree has no gaps
         self.note()
         self._changed.update(indexes)
         accounts = map(self.context.accounts.by_index.__getitem__, sorted(indexes))
-        ordered = {one: valuation.get(one) or list(one.published[1]) for one in accounts}
+        valuation = {one: balances.valuation.get(one) or list(one.published[1]) for one in accounts}
         update = b"" if self.commitment is None else encode_pool_update(self.commitment, [], None)
-        self._begin(ordered, withdrawals, entries, accumulator, update)
+        inbox = unpublished.entries, unpublished.accumulator
+        draft = Draft(Contents(withdrawals, queue.askers, *inbox, update), valuation)
+        self._begin(draft, unpublished.deposited())
 
-    def _begin(
-        self,
-        valuation: Valuation,
-        withdrawals: list[Withdrawal],
-        entries: int,
-        accumulator: bytes,
-        pool_update: bytes,
-    ) -> None:
-        askers = self.context.the(WithdrawalQueue).askers
-        contents = Contents(withdrawals, askers, entries, accumulator, pool_update)
-        self.draft = Draft(contents, valuation)
+    def _begin(self, draft: Draft, unconsumed: Mapping[int, int]) -> None:
+        """Check a draft in the block that has made it: no recovery could change it later.
+
+        `unconsumed` are the credited deposits that it leaves out, by token.
+        """
+        self._owed = sums_after(draft.valuation, self._owed)
+        self._check_owed(unconsumed)
+        self.draft = draft
         self.postpone()
+
+    def continue_draft(self, draft: Draft) -> None:
+        """Go on with a draft that was restored."""
+        self.draft, self._owed = draft, sums_after(draft.valuation, self._owed)
 
     def publish_leaves(self, count: int | None = None) -> None:
         """Put the draft's next `count` leaves into the tree, or all that remain."""
@@ -305,24 +314,18 @@ class Rollups(Feature):
             if now != before:
                 account.published = now
                 changed.append((account.index, before, now))
-                for token, (old, new) in enumerate(zip_longest(before[1], now[1], fillvalue=0)):
-                    self._owed[token] += new - old
         if self.on_published is not None:
             self.on_published(list(valuation))
         self._tree.update({index: balance_leaf(index, *now) for index, _, now in changed})
         self.draft.append(changed, len(self.context.genesis.tokens))
 
-    def finish(self, unconsumed: Mapping[int, int]) -> Rollup:
-        """Cut the draft. `unconsumed` are the credited deposits that it leaves out, by token.
-
-        Effects and errors: those of `cut`.
-        """
+    def finish(self) -> Rollup:
+        """Cut the draft. Effects: `RollupCut`."""
         assert self.draft is not None
         self.publish_leaves()
         contents, changes, self.draft = self.draft.contents, bytes(self.draft.changes), None
         self.number += 1
         self.askers = contents.askers
-        self._check_owed(unconsumed)
         leaves = [
             withdrawal_leaf(self.number, index, item.account, item.token, item.units, item.fee)
             for index, item in enumerate(contents.withdrawals)
@@ -362,8 +365,8 @@ class Rollups(Feature):
         published = self._sums([self._owed, without_shares])
         if published != owed:
             raise StateCorrupt(
-                f"rollup block {self.number} would say that accounts and notes have {published} "
-                f"units by token, and the vault owes them {owed}"
+                f"rollup block {self.number + 1} would say that accounts and notes have "
+                f"{published} units by token, and the vault owes them {owed}"
             )
 
     def _sums(self, rows: Iterable[Sequence[int]]) -> list[int]:
@@ -416,7 +419,7 @@ class Rollups(Feature):
     def audit(self) -> None:
         """Raise `StateCorrupt` if the leaves do not add up or a balance change was missed."""
         accounts = self.context.accounts.by_index
-        if self._owed != self._sums(account.published[1] for account in accounts):
+        if self._owed != self._sums(map(self.published_units, accounts)):
             raise StateCorrupt("the published balances do not add up to what the vault owed")
         outdated = set(self._outdated())
         drafted = {} if self.draft is None else self.draft.valuation

@@ -18,7 +18,7 @@ from outcry.exchange.counting import count
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.valuation import Valuation, add_units
 from outcry.exchange.types.block import Entry, EntryKind
-from outcry.primitives.codec import Bytes32, Record, Unsigned
+from outcry.primitives.codec import AMOUNT_MAX, Bytes32, Record, Unsigned
 
 _Deposits: TypeAlias = defaultdict[Account, Counter[int]]
 _Payments: TypeAlias = Counter[tuple[Account, Account, int]]  # by payer, payee and token
@@ -32,15 +32,16 @@ class LightBalances:
     def __init__(self, published: _Published) -> None:
         self._published = published
         self._totals: dict[tuple[Account, int], int] = {}  # a cache, by owner and token
+        self._owed: Counter[tuple[Account, int]] = Counter()  # the unpaid, by owner and token
         self.valuation: Valuation = {}
         self.unpaid: _Payments = Counter()
 
     def total(self, owner: Account, token: int) -> int:
-        """Return the units in all accounts of an owner."""
+        """Return the units in all accounts of an owner, less what it has left unpaid."""
         if (owner, token) not in self._totals:
             accounts = owner, *owner.subaccounts.values()
             self._totals[owner, token] = sum(self._units(one, token) for one in accounts)
-        return self._totals[owner, token]
+        return max(0, self._totals[owner, token] - self._owed[owner, token])
 
     def add(self, account: Account, token: int, units: int) -> None:
         """Add units to an account, or below 0 subtract them."""
@@ -59,6 +60,14 @@ class LightBalances:
                 self.add(one, token, -taken)
                 units -= taken
         return True
+
+    def pay(self, payer: Account, payee: Account, token: int, units: int) -> None:
+        """Move as many of these units as there are, and count the rest as `unpaid`."""
+        if paid := min(units, self.total(payer.owner, token)):
+            self.spend(payer, token, paid)
+            self.add(payee, token, paid)
+        count(self.unpaid, (payer, payee, token), units - paid)
+        self._owed[payer.owner, token] += units - paid
 
     def _units(self, account: Account, token: int) -> int:
         units = self.valuation.get(account) or self._published(account)
@@ -104,7 +113,8 @@ class Unpublished:
         """Count a payment, less what is still unpublished in the other direction."""
         cancelled = min(units, self._payments[payee, payer, token])
         count(self._payments, (payee, payer, token), -cancelled)
-        count(self._payments, (payer, payee, token), units - cancelled)
+        room = AMOUNT_MAX - self._payments[payer, payee, token]  # no balance covers more
+        count(self._payments, (payer, payee, token), min(units - cancelled, room))
 
     def deposits(self, account: Account) -> Iterator[tuple[int, int]]:
         """Yield the tokens and units of an account's deposits."""
@@ -122,10 +132,7 @@ class Unpublished:
         for account, token, units in _flat(self._deposits):
             balances.add(account, token, units)
         for (payer, payee, token), units in self._payments.items():
-            if paid := min(units, balances.total(payer.owner, token)):
-                balances.spend(payer, token, paid)
-                balances.add(payee, token, paid)
-            count(balances.unpaid, (payer, payee, token), units - paid)
+            balances.pay(payer, payee, token, units)
         return balances
 
     def forget(self, published: LightBalances) -> None:

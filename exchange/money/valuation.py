@@ -10,6 +10,7 @@ from collections.abc import Iterable, Mapping
 from typing import TypeAlias
 
 from outcry.exchange.money.accounts import Account
+from outcry.exchange.types.faults import StateCorrupt
 
 Valuation: TypeAlias = dict[Account, list[int]]
 """The units of some accounts by token. A list may end before later tokens that it does not hold."""
@@ -24,6 +25,22 @@ def value_wallets(accounts: Iterable[Account], stake_token: int | None) -> Valua
             units[stake_token] += account.bonded + account.unbonding
         valuation[account] = units
     return valuation
+
+
+def sums_after(valuation: Valuation, published: list[int]) -> list[int]:
+    """Return what the sums of all `published` leaves become with a valuation.
+
+    Errors: `StateCorrupt` for a balance below 0.
+    """
+    sums = list(published)
+    for account, units in valuation.items():
+        for token, old in enumerate(account.published[1]):
+            sums[token] -= old
+        for token, new in enumerate(units):
+            if new < 0:
+                raise StateCorrupt(f"account {account.index} would have less than nothing")
+            sums[token] += new
+    return sums
 
 
 def add_units(units: list[int], added: Mapping[int, int]) -> None:

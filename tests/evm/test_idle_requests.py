@@ -10,7 +10,6 @@ import trio
 from msgspec.structs import replace
 from trio.testing import MockClock
 
-from outcry.devnet.outside.chain import DevChain
 from outcry.evm.polling import IDLE_POLL_S
 from outcry.features.crosschain.client.solver import Solver
 from outcry.features.crosschain.client.solver.solver import QUOTE_INTERVAL_S
@@ -60,9 +59,6 @@ async def test_an_idle_validator_sends_few_requests(stopped, is_proven, clock, m
     simulation.wait_for(StateOperation, "_step")
     with local_chain(layout.evm) as url, provider(url, simulation.endpoint) as counted:
         config = replace(config, evm=EvmSection([counted]))
-        with DevChain(url) as chain:
-            for _ in range(config.evm.confirmations):
-                chain.rpc("evm_mine")
         async with open_validator(config, keys, stopped.time_ms) as validator:
             duties = validator.node.services[ProvenDuties]
             await until(lambda: validator.node.gas_account and validator.node.gas_account.seen)

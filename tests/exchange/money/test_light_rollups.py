@@ -9,9 +9,10 @@ from outcry.exchange.money.light_rollups import FULL_INTERVAL_MS_MAX, LightRollu
 from outcry.exchange.money.system_accounts import pool_address
 from outcry.exchange.snapshots import take
 from outcry.exchange.types.actions import Pay, RequestFullRollup, Transfer, Withdraw
-from outcry.exchange.types.faults import FullRollupRefused, InsufficientFunds
+from outcry.exchange.types.faults import FullRollupRefused, InsufficientFunds, StateCorrupt
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.work.allowances import Allowances
+from outcry.primitives.codec import AMOUNT_MAX
 from tests.exchange.staking.staking_world import FUNDS, StakingWorld
 from tests.exchange.world import BASE, NETWORK, QUOTE, buy, codes, restored, sell
 
@@ -235,3 +236,39 @@ def test_while_the_vault_is_behind_only_epochs_add_blocks_and_those_are_full(wor
     assert world.wait(FULL_INTERVAL_MS_MAX) is None
     height = world.begin().rollup.height
     assert exchange.included_height(height) == height
+
+
+def test_a_wrong_valuation_fails_the_block_that_makes_it(world, monkeypatch):
+    account = world.exchange.accounts.known(world.ann.address)
+    world.do(world.ann, Pay(QUOTE, 500, world.ben.address))
+    monkeypatch.setattr(world.exchange.withdrawals, "by_account", lambda: {account: {QUOTE: 1}})
+    with pytest.raises(StateCorrupt, match="the vault owes"):
+        world.exchange.rollups.begin_full()
+
+
+def test_a_full_block_that_was_bought_early_comes_although_more_accounts_change(world, monkeypatch):
+    ann, ben = world.ann, world.ben
+    monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 5)
+    world.do(ann, Pay(QUOTE, 500, ben.address), RequestFullRollup(QUOTE, PRICE))
+    world.do(ann, *(Transfer(QUOTE, 5, number) for number in range(1, 9)))
+    world.do(ben, withdrawal(ben, FUNDS + 1))
+    assert paid(world.wait()) == [FUNDS + 1]
+
+
+def test_the_stored_state_has_no_sum_beyond_an_amount_and_no_trailing_zeros(world):
+    accounts, light = world.exchange.accounts.by_index, world.light
+    world.do(world.ann, Pay(QUOTE, 500, world.ben.address))
+    world.run(time_ms=world.exchange.time_ms + FULL_INTERVAL_MS_MAX)
+    for _ in range(3):
+        light.unpublished.add_payment(*accounts[-2:], QUOTE, AMOUNT_MAX)
+    before = take(world.exchange)
+    next(iter(world.exchange.rollups.draft.valuation.values())).append(0)
+    assert take(restored(world.exchange)) == before
+
+
+def test_what_comes_in_behind_an_unpaid_lock_is_kept_for_it(world):
+    ann, ben, cy = (world.exchange.accounts.known(one.address) for one in world.outsiders[:3])
+    world.do(world.ann, Transfer(BASE, 1, 1))
+    world.light.unpublished.add_payment(ann, ben, QUOTE, FUNDS + 70)
+    world.light.unpublished.add_payment(cy, ann, QUOTE, 100)
+    assert world.light.payable(ann, QUOTE) == 30
