@@ -179,8 +179,7 @@ class JobRunner:
 
     def senders(self) -> list[bytes]:
         """The gas accounts of the validators."""
-        found = self._node.members.set
-        return [decode_node_record(one.node).evm for one in found.members] if found else []
+        return gas_accounts(self._node)
 
     async def _wait_turn(self, senders: list[bytes], number: int) -> None:
         await trio.sleep(jobs.turn_wait_s(senders, self._calls.address, number, self.turn_s))
@@ -203,3 +202,9 @@ class JobRunner:
                 await trio.sleep(min(failures * RETRY_S_MIN, RETRY_S_MAX))
         finally:
             self._health.clear(work)
+
+
+def gas_accounts(node: Node) -> list[bytes]:
+    """The addresses from which the validators of the present set send."""
+    found = node.members.set
+    return [decode_node_record(one.node).evm for one in found.members] if found else []

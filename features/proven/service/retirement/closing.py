@@ -10,9 +10,9 @@ from typing import Final
 import structlog
 import trio
 
-from outcry.exchange.types.network import decode_node_record
 from outcry.features.proven.rules.feature import CONDITION, Proven
 from outcry.features.proven.service.duties.jobs import turn_wait_s
+from outcry.features.proven.service.duties.sending import gas_accounts
 from outcry.features.proven.service.settings import ProvenSection
 from outcry.features.proven.types.reports import ProvenConditionReport
 from outcry.features.proven.types.terms import ProvenLocation
@@ -55,15 +55,12 @@ class StateClosing:
         self.turn_s = (node.config.section(ProvenSection).turn_ms or evm.turn_ms) / 1_000
         self._poll_s = FIXED_POLLS * evm.fixed_poll_ms / 1_000 if evm.fixed_poll_ms else POLL_S
 
-    def senders(self) -> list[bytes]:
-        """The gas accounts of the validators."""
-        found = self._node.members.set
-        return [decode_node_record(one.node).evm for one in found.members] if found else []
-
     async def wait_turn(self) -> None:
         """Leave a call to the validators before this one."""
         own = self._state.chain.sender.address
-        await trio.sleep(turn_wait_s(self.senders(), own, self._state.number, self.turn_s))
+        await trio.sleep(
+            turn_wait_s(gas_accounts(self._node), own, self._state.number, self.turn_s)
+        )
 
     async def step(self) -> None:
         """Send what is still due in this validator's turn, and wait until the next read."""

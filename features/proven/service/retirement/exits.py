@@ -12,7 +12,7 @@ from outcry.features.proven.service.duties.faults import GasReserved
 from outcry.features.proven.service.duties.health import DutyHealth
 from outcry.features.proven.service.duties.operation import mirror_setup, open_quorum
 from outcry.features.proven.service.duties.proving import ValidatorProvers
-from outcry.features.proven.service.duties.sending import RESERVED_ROLLUPS_MIN
+from outcry.features.proven.service.duties.sending import RESERVED_ROLLUPS_MIN, gas_accounts
 from outcry.features.proven.service.duties.worker import MirrorWorker, StateMirror, open_worker
 from outcry.features.proven.service.retirement.closing import StateClosing
 from outcry.features.proven.service.retirement.payments import LastPayment, shares_in_turn
@@ -84,7 +84,7 @@ class EarlierExits:
         while (due := await worker.call(StateMirror.last_payments, fees)) is None:
             await closing.step()  # a foreign block may still have to be reverted
         self._health.clear(self._terms.location)
-        for share in shares_in_turn(due.exits, closing.senders(), calls.address):
+        for share in shares_in_turn(due.exits, gas_accounts(self._node), calls.address):
             for payment in share:
                 await self._pay(quorum.state, worker, payment)
             await trio.sleep(closing.turn_s)
