@@ -168,7 +168,11 @@ class Anchor:
         if last.height != self.final_height:
             deep = (await self._chain.entries_view(0, 0)).rollup
         is_sound = await self.disputes.look(last, deep)
-        self.committed_height = last.height
+        if forged := self.disputes.forged:  # its height is the thieves' choice
+            row = await read(self._index.rollup, forged - 1)
+            self.committed_height = 0 if row is None else row.height
+        else:
+            self.committed_height = last.height
         if last.number != self._rollups.settled:
             await self._settle(last.number)
         self.is_stopped = is_stopped
@@ -182,6 +186,9 @@ class Anchor:
     async def _note_final(self, last: settlement.VaultRollup, deep: int) -> None:
         """Note up to which height all stays on the chain."""
         number = min(deep, self.payable)
+        if forged := self.disputes.forged:
+            number = min(number, forged - 1)
+            self.final_height = min(self.final_height, self.committed_height)
         if number == last.number:
             self.final_height = last.height
         elif (row := await read(self._index.rollup, number)) is not None:

@@ -129,6 +129,11 @@ class SettlementHealth:
 
     def _refusal(self) -> str:
         """Why the vault takes no further rollup block, if so."""
+        if number := self._anchor.disputes.forged:
+            return (
+                f"rollup block {number} in the vault is forged; deposit nothing, and follow the "
+                "advice of outcry doctor"
+            )
         if self._has_diverged:
             return (
                 "a reorganisation has changed deposits or requests that the exchange has executed, "

@@ -47,6 +47,7 @@ async def test_a_number_that_was_not_cut_raises_the_alert_at_once(validators, wi
     houses[0].record(5)
     await commit(chain, 1, 5)
     assert await look(anchors[:1]) == {(1, 0)}
+    assert (anchors[0].committed_height, anchors[0].final_height) == (0, 0)
 
 
 async def test_a_forged_withdrawal_raises_a_lasting_alert_without_a_window(validators):
