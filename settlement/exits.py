@@ -130,7 +130,7 @@ class Exits(Closing):
         is not a vault; `ChainUnreachable`.
         """
         self._vault = checksum_address(vault)
-        self._owner = owner
+        self.urls, self.owner = endpoints, owner
         self._endpoints = Endpoints(endpoints, vault=self._vault)
         self.web3 = self._endpoints.web3()
         with ExitStack() as unless_opened:
@@ -207,7 +207,7 @@ class Exits(Closing):
 
     def held(self, token: int) -> int:
         """The whole units of a token that the owner has on the chain. Errors: as `standing`."""
-        plan, owner = self.deployment.tokens[token], self._owner or _NOBODY
+        plan, owner = self.deployment.tokens[token], self.owner or _NOBODY
         if plan.is_coin:
             return read_balance(self.web3, checksum_address(owner)) // plan.scale
         amount = view(self.web3, plan.address, "balanceOf(address)(uint256)", owner)
@@ -270,13 +270,13 @@ class Exits(Closing):
             return self._is_refundable(index, bytes.fromhex(account[2:]))
         else:
             return False
-        return bytes.fromhex(payee[2:]) == self._owner and not is_paid
+        return bytes.fromhex(payee[2:]) == self.owner and not is_paid
 
     def _is_refundable(self, index: int, account: bytes) -> bool:
         """Whether the owner has paid for a deposit to this account, and has not got it back."""
         payer = bytes.fromhex(self._view("payer(uint256)(address)", index)[2:])
         receiver = account if payer == _NOBODY else payer
-        return receiver == self._owner and not self._view("is_refunded(uint256)(bool)", index)
+        return receiver == self.owner and not self._view("is_refunded(uint256)(bool)", index)
 
     def _claims(self) -> Iterator[Payment]:
         payouts = self._rebuild.payouts
@@ -288,14 +288,14 @@ class Exits(Closing):
             yield Payment("claim", source, one.token, one.units, data, one.fee)
 
     def _exits(self, offering: tuple[EvmKey, int] | None) -> Iterator[Payment]:
-        if self._owner is None:
+        if self.owner is None:
             return
-        for index in self.balances.of_owner(self._owner):
+        for index in self.balances.of_owner(self.owner):
             _, held = self.balances.leaf(index)
             proof = self.balances.proof(index)
             for token, units in enumerate(held):
                 if units and not self._view("is_exited(uint256,uint256)(bool)", index, token):
-                    arguments = index, checksum_address(self._owner), held, token, proof
+                    arguments = index, checksum_address(self.owner), held, token, proof
                     data, fee = calldata(EXIT, *arguments), 0
                     if offering is not None:
                         key, ppm = offering

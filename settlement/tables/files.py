@@ -4,10 +4,11 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from outcry.primitives.evm.balance_table import TABLE_BYTES_MAX, BalanceTable
+from outcry.primitives.evm.balance_table import BalanceTable
 from outcry.primitives.runtime.durable import replace_file
 from outcry.settlement.faults import ChainContradiction, TableUnusable
 from outcry.settlement.rebuild import Rebuild
+from outcry.settlement.tables.fetching import FetchFailed, read_file
 
 SAVE_INTERVAL_S = 20.0  # of reading; a process that is killed loses about so much work
 
@@ -23,10 +24,9 @@ def decode_table(data: bytes) -> BalanceTable:
 def read_table(path: Path) -> BalanceTable:
     """Read a table, without checking it. Errors: `TableUnusable`."""
     try:
-        with path.open("rb") as file:
-            return decode_table(file.read(min(path.stat().st_size, TABLE_BYTES_MAX)))
-    except OSError as error:
-        raise TableUnusable(f"its file cannot be read ({error.strerror})") from None
+        return decode_table(read_file(path))
+    except FetchFailed as error:
+        raise TableUnusable(str(error)) from None
 
 
 class SavedProgress:

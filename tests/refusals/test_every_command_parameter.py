@@ -101,7 +101,7 @@ def right_value(words, parameter, node):
     if name in ("evm", "rpc"):
         return node.evm
     if "URL" in form or name == "ipfs":
-        return None if name in ("through-vault", "table") else node.url
+        return None if name in ("through-vault", "table", "snapshot") else node.url
     if form == "HOST:PORT":
         return urlsplit(node.url).netloc
     if name in ("light", "yes"):

@@ -147,6 +147,7 @@ class ProvenSession:
         checked = self._kept(state)
         known = checked or await self._adopt(state, urls)
         owner = await trio.to_thread.run_sync(self._connect, known.location, urls)
+        owner.follower.add_servers(self._client.endpoints)
         with owner.state.chain:
             if checked is None or len(checked.tokens) < len(state.tokens):
                 await self._client._learn_tokens(one.token for one in state.tokens)

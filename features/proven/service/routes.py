@@ -3,15 +3,17 @@
 from collections.abc import Callable
 from typing import Any, Final, TypeVar
 
-from msgspec.structs import asdict
+from msgspec.structs import asdict, replace
 
 from outcry.answers.queries import Nothing
 from outcry.features.proven.service import history, tables, views
 from outcry.features.proven.service.duties.routes import EXIT_KEY_ROUTE
+from outcry.features.proven.service.duties.sharing import SNAPSHOT_PIN
 from outcry.features.proven.service.faults import UnknownProvenOrder
 from outcry.features.proven.types import queries, responses
 from outcry.node.api.route import Call, Route, if_open
 from outcry.node.api.texts import unhexed
+from outcry.primitives.ipfs.cid import to_text
 
 SHOWN_FILLS_MAX: Final = 1_000  # of one order; older ones are only in its owner's history
 
@@ -20,8 +22,10 @@ T = TypeVar("T")
 
 async def read_proven(call: Call[Nothing, Nothing]) -> responses.ProvenStatus:
     """The state that the validators operate. If there is none, that is no error."""
+    pin = await call.services.read(call.node.index.pins.get, SNAPSHOT_PIN)
     async with call.services.allowance.computing_depth(call.client):
-        return views.status_view(call.node.exchange, call.node.time_ms())
+        status = views.status_view(call.node.exchange, call.node.time_ms())
+    return replace(status, snapshot=None if pin is None else to_text(pin.root))
 
 
 async def read_proven_book(call: Call[queries.ProvenBookQuery, Nothing]) -> responses.ProvenBook:

@@ -9,7 +9,7 @@ from typing import Annotated, Literal
 import msgspec
 
 from outcry.answers.markets import Level
-from outcry.answers.texts import Hex20, Hex32, Number, Side, one_of
+from outcry.answers.texts import Cid, Hex20, Hex32, Number, Side, one_of
 from outcry.features.proven.types.events import ProvenMovement
 from outcry.features.proven.types.terms import ProvenBlockState, ProvenCondition
 from outcry.features.states.types.markets import StateMarket
@@ -104,11 +104,15 @@ class ProvenStateView(msgspec.Struct, frozen=True):
 
 
 class ProvenStatus(msgspec.Struct, frozen=True):
-    """The state that is `operated` at block time `time_ms`; null if no resolution names one."""
+    """The state that is `operated` at block time `time_ms`; null if no resolution names one.
+
+    `snapshot` is the CID of this node's snapshot of it, if any. The channel does not give that.
+    """
 
     height: Number
     time_ms: Number
     operated: ProvenStateView | None
+    snapshot: Cid | None = None
 
 
 class ProvenBook(msgspec.Struct, frozen=True):

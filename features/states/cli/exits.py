@@ -1,6 +1,9 @@
 """The emergency exit of a wallet's money in proven states, for `outcry exit` and its kit."""
 
+import time
 from collections.abc import Iterator
+from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
@@ -10,19 +13,24 @@ from outcry.cli.exits.vault import UNSENT
 from outcry.cli.extensions import exit_kit_ledgers, exit_ledgers
 from outcry.cli.options import chain_endpoints
 from outcry.cli.output import progress, say
-from outcry.features.states.cli.holder_options import reading
+from outcry.features.states.cli.holder_options import following
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.exits import ExitStep, StateExit
 from outcry.features.states.holder.faults import ExitKeyMissing, StateFolderUnusable
 from outcry.features.states.holder.folder import KeptState, StateFolder, damaged_states, kept_states
+from outcry.features.states.holder.follower import WalletFollower
 from outcry.features.states.holder.payments import ExitPayment
+from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.quorum import follows_vault
+from outcry.features.states.settlement.state import StateContract
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.human_text import harmless
 from outcry.settlement import Exits
-from outcry.settlement.faults import TransactionRefused
+from outcry.settlement.faults import ChainFault, TransactionRefused
+from outcry.settlement.tables.fetching import read_file
 
 KIT_WALLET: Final = "proven"  # a kit keeps states as a wallet of this name would
+KIT_SNAPSHOT_S: Final = 3_600  # a kit's snapshot is replaced at this age
 # With an ordinary token and a small block, at the prices of Prague.
 STATE_GAS: Final = {"claimed": 150_000, "forced": 150_000, "exited": 370_000, "refunded": 120_000}
 CLOSING_GAS: Final = 100_000
@@ -142,7 +150,10 @@ def find_states(request: ExitRequest) -> Iterator[Holdings]:
                 chain_endpoints(request.rpc), place, request.wallet.evm, store
             )
             request.connections.enter_context(owner.state.chain)
-            with reading() as on_progress:
+            owner.follower.sources.append(
+                partial(read_file, StateFolder.of_kept(kit, kept).snapshot)
+            )
+            with following(owner.follower) as on_progress:
                 history = owner.sync(on_progress)
             if history.accounts_of(owner.wallet.address):
                 yield StateHoldings(request, kept, owner)
@@ -150,7 +161,7 @@ def find_states(request: ExitRequest) -> Iterator[Holdings]:
 
 @exit_kit_ledgers.add
 def keep_states(exits: Exits, wallet: Path, kit: Path) -> None:
-    """Copy the address and the exit key of each of the wallet's states into the `kit`.
+    """Put the address, the exit key and a snapshot of each of the wallet's states into the `kit`.
 
     Errors: `StateFolderUnusable`, OSError.
     """
@@ -159,6 +170,23 @@ def keep_states(exits: Exits, wallet: Path, kit: Path) -> None:
             copy = StateFolder.of_kept(kit / KIT_WALLET, kept)
             if not copy.copy_from(StateFolder.of_kept(wallet, kept), kept):
                 say(f"the kit has no exit key for {_name(kept)}; a deposit there fetches it")
+            try:
+                _keep_snapshot(exits, kept, StateFolder.of_kept(wallet, kept), copy)
+            except ChainFault as fault:
+                say(f"the kit has no new snapshot of {_name(kept)}: {fault.told()[0]}")
+
+
+def _keep_snapshot(exits: Exits, kept: KeptState, own: StateFolder, kit: StateFolder) -> None:
+    with suppress(FileNotFoundError):
+        if 0 <= time.time() - kit.snapshot.stat().st_mtime < KIT_SNAPSHOT_S:
+            return
+    with StatesChain(exits.urls, kept.deployment) as chain:
+        follower = WalletFollower(StateContract(chain, kept.number), own)
+        follower.sources.append(partial(read_file, kit.snapshot))
+        with following(follower) as on_progress:
+            history = follower.sync(on_progress)
+        follower.prune(history.final, history.accounts_of(exits.owner or b""))
+        kit.store.write(kit.snapshot.name, follower.export())
 
 
 def _contract(kept: KeptState) -> str:

@@ -8,12 +8,14 @@ from typing import TYPE_CHECKING, Annotated
 
 import typer
 
+from outcry.cli.exits.tables import known_nodes
 from outcry.cli.options import endpoints
-from outcry.cli.output import counted, instant, say, waiting_may_end
+from outcry.cli.output import counted, instant, progress, say, waiting_may_end
 from outcry.features.states.cli.options import StateOptions, address_in
 
 if TYPE_CHECKING:
     from outcry.features.states.holder.folder import KeptState, StateFolder
+    from outcry.features.states.holder.follower import WalletFollower
     from outcry.features.states.holder.holder import StateHolder
     from outcry.features.states.settlement.deployment import Progress
     from outcry.features.states.settlement.state import StateContract
@@ -83,13 +85,13 @@ class OperatorOptions(KeptOptions):
         return self.operator and endpoints(self.operator, 1)[0]
 
     @contextmanager
-    def holder(self, account: int | None = None) -> "Iterator[StateHolder]":
+    def holder(self, account: int | None = None, snapshot: str = "") -> "Iterator[StateHolder]":
         """The wallet in the state, with its history up to the chain's newest block."""
         with self.unsynced_holder(account) as holder:
-            with reading() as on_progress:
+            if snapshot:
+                _begin_from(holder.follower, snapshot)
+            with following(holder.follower) as on_progress:
                 holder.sync(on_progress)
-            for reason in holder.follower.refused:
-                say(f"a snapshot was ignored: {reason}")
             yield holder
 
     @contextmanager
@@ -118,6 +120,31 @@ def reading() -> "Iterator[Progress]":
     with counted("reading the chain's logs", 100) as count:
         yield lambda done, total: count(100 * done // total)
         count(100)
+
+
+@contextmanager
+def following(follower: "WalletFollower") -> "Iterator[Progress]":
+    """A progress bar for a follower's sync, which may begin from a node in OUTCRY_NODE."""
+    follower.add_servers(known_nodes())
+    with reading() as on_progress:
+        yield on_progress
+    for reason in follower.refused:
+        say(f"a snapshot was ignored: {reason}")
+
+
+def _begin_from(follower: "WalletFollower", source: str) -> None:
+    """Use the snapshot that the user has named. Errors: `StateSnapshotInvalid`, `ChainFault`."""
+    from outcry.features.states.holder.follower import served_snapshot
+    from outcry.features.states.settlement.faults import StateSnapshotInvalid
+    from outcry.settlement.tables.fetching import FetchFailed, fetch
+
+    try:
+        with progress("fetching the snapshot"):
+            content = fetch(source, known_nodes(), served_snapshot)
+    except FetchFailed as error:
+        raise StateSnapshotInvalid(f"there is no such snapshot: {error}") from None
+    with reading() as on_progress:
+        follower.begin_from(content, on_progress)
 
 
 def time_text(time_s: int) -> str:

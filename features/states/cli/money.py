@@ -133,6 +133,13 @@ def leave(
             "or was deferred. Can be repeated.",
         ),
     ] = None,
+    snapshot: Annotated[
+        str,
+        typer.Option(
+            metavar="FILE|URL|CID",
+            help="Snapshot that replaces old logs: a file, its URL or CID, or a node's URL.",
+        ),
+    ] = "",
 ) -> None:
     """Take all your money out of a proven state, with only an endpoint of the chain.
 
@@ -143,7 +150,7 @@ def leave(
     if owner and everybody:
         raise typer.BadParameter("give either an owner or --all")
     address, steps = address_in(owner) if owner else None, []
-    with options.holder() as holder:
+    with options.holder(snapshot=snapshot) as holder:
         from outcry.cli.main import EXIT_NOT_THERE, EXIT_REFUSED
         from outcry.features.states.holder.exits import StateExit
 

@@ -9,6 +9,7 @@ from outcry.features.states.cli.holder_options import (
     HolderOptions,
     KeptOptions,
     OperatorOptions,
+    following,
     reading,
     time_text,
 )
@@ -48,9 +49,10 @@ def status(options: OperatorOptions) -> None:
         from outcry.features.states.holder.link import OperatorLink
         from outcry.features.states.holder.tokens import StateTokens
 
-        folder = options.files(state).path
-        follower = WalletFollower(state, folder if folder.exists() else None)
-        with reading() as on_progress:
+        folder = options.files(state)
+        follower = WalletFollower(state, folder if folder.path.exists() else None)
+        follower.add_servers([url])
+        with following(follower) as on_progress:
             history = follower.sync(on_progress)
         tokens, standing = StateTokens(state.tokens()), state.standing()
         deadlines = [slot.number for slot, _ in history.inbox[history.finally_consumed :]]

@@ -58,7 +58,8 @@ class StateOwner:
     ) -> None:
         self.state, self.wallet, self.folder, self._account = state, wallet, folder, account
         self.operator, self.tokens = OperatorLink(state, operator), StateTokens([])
-        self.follower = WalletFollower(state, folder.path)
+        self.follower = WalletFollower(state, folder)
+        self.follower.add_servers([operator])
         self.history, self._owners = self.follower.history, list[bytes]()
 
     @classmethod
@@ -89,15 +90,6 @@ class StateOwner:
         accounts = {*self.history.accounts_of(self.wallet.address), *given}
         self.follower.prune(self.history.final, accounts)
         return self.history
-
-    def snapshot(self, on_progress: Progress | None = None) -> bytes:
-        """A snapshot of the state, for an exit kit. It has no secret."""
-        self.sync(on_progress)
-        return self.follower.export()
-
-    def offer_snapshot(self, content: bytes) -> None:
-        """Let the next `sync` begin from this snapshot, if that saves work and it is valid."""
-        self.follower.sources.append(lambda: content)
 
     @property
     def has_account(self) -> bool:

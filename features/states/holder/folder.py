@@ -57,6 +57,7 @@ class StateFolder:
 
     def __init__(self, path: Path) -> None:
         self.path, self.logs, self.journal = path, path / "logs", path / "signed.db"
+        self.snapshot = path / "snapshot"
         self.store = RecordStore.of_files(path, StateFolderUnusable)
         self._key = path / "exit.key"
 

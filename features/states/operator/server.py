@@ -1,7 +1,10 @@
 """An operator's HTTP API as an ASGI application. A node's server limits its connections."""
 
+import os
 import re
-from typing import Any, Final, TypeVar, cast
+from collections.abc import AsyncIterator
+from contextlib import ExitStack
+from typing import Any, BinaryIO, Final, TypeVar, cast
 
 import trio
 from starlette.requests import ClientDisconnect, Request
@@ -17,6 +20,7 @@ from outcry.node.api.middleware import BODY_TIMEOUT_S, Body, client_of
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.refusals import refusal_of, status_of
 from outcry.node.api.route import JSON, read_body, respond
+from outcry.node.api.sending import LongAnswer, ResponseSlots
 from outcry.node.faults import BadRequest, BodyLate, BodyTooLarge, NotFound, TooManyRequests
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.rates import RateTable
@@ -24,9 +28,14 @@ from outcry.primitives.rates import RateTable
 BODY_BYTES_MAX: Final = 2_048  # more: E413
 REQUESTS_PER_SECOND_MAX: Final = 100  # of a client; more: E429
 KEY_REQUESTS: Final = 100  # the exit's key counts as so many
+SNAPSHOT_REQUESTS: Final = 20  # and the snapshot
+DOWNLOADS_MAX: Final = 16  # of the snapshot at once; more: E494
+DOWNLOADS_PER_CLIENT_MAX: Final = 2  # more: E429
+PART_BYTES: Final = 1 << 18
 ORDERS_PER_REQUEST: Final = 10  # so many open orders in an account's view count as one more
 CLIENTS_MAX: Final = 100_000  # whose rates are remembered
 
+_BYTES: Final = "application/octet-stream"
 _PAGE: Final = "docs/operations/states.md"
 _STATUSES: Final = {OperatorPaused.code: 503, UnknownToOperator.code: 404}
 T = TypeVar("T")
@@ -38,6 +47,7 @@ class OperatorApi:
     def __init__(self, operator: StateOperator, exit_key: bytes, proxies: Proxies) -> None:
         self._operator, self._exit_key, self._proxies = operator, exit_key, proxies
         self._rates = RateTable(REQUESTS_PER_SECOND_MAX, CLIENTS_MAX)
+        self._downloads = ResponseSlots(DOWNLOADS_MAX, DOWNLOADS_PER_CLIENT_MAX)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -71,16 +81,34 @@ class OperatorApi:
                 return desk.order(_field("account", account), rank)
             case "GET", "v1", "exit-key":
                 self._spend(request, KEY_REQUESTS)
-                return Response(self._exit_key, media_type="application/octet-stream")
+                return Response(self._exit_key, media_type=_BYTES)
+            case "GET", "v1", "snapshot":
+                self._spend(request, SNAPSHOT_REQUESTS)
+                return self._snapshot(client_of(request.scope))
             case "POST", "v1", "orders":
                 return desk.submit(await _body(request, SignedStateOrder), operator.paused())
             case "POST", "v1", "cancellations":
                 return desk.cancel(await _body(request, StateCancellation))
         raise NotFound(f"an operator has no such route; see {_PAGE}")
 
+    def _snapshot(self, client: str) -> Response:
+        with ExitStack() as held:
+            held.enter_context(self._downloads.take(client))
+            try:
+                file = held.enter_context(self._operator.snapshot_file.open("rb"))
+            except OSError:
+                raise NotFound("the operator has no snapshot yet; read the chain's logs") from None
+            size = os.fstat(file.fileno()).st_size
+            return LongAnswer(_parts(file), size, held.pop_all(), _BYTES, "snapshot")
+
     def _spend(self, request: Request, requests: int) -> None:
         if not self._rates.take(client_of(request.scope), trio.current_time(), requests):
             raise TooManyRequests(f"the operator takes {REQUESTS_PER_SECOND_MAX} requests a second")
+
+
+async def _parts(file: BinaryIO) -> AsyncIterator[bytes]:
+    while part := await trio.to_thread.run_sync(file.read, PART_BYTES):
+        yield part
 
 
 def _field(name: str, text: str) -> int:

@@ -23,7 +23,7 @@ class StateLogsIncomplete(ChainFault, code="E764"):
 
 
 class StateSnapshotInvalid(RemoteFault, code="E024"):
-    """A snapshot of a proven state is damaged, or the chain does not confirm it."""
+    """A snapshot of a proven state is missing or damaged, or the chain does not confirm it."""
 
     advice = "use another snapshot, or none: the chain's logs are enough"
 

@@ -9,6 +9,7 @@ import pytest
 from outcry.client import Wallet
 from outcry.features.states.holder.account import StateOwner
 from outcry.features.states.holder.folder import StateFolder
+from outcry.features.states.settlement import follower, history
 from outcry.features.states.settlement.connection import COIN, StateCall
 from outcry.features.states.settlement.quorum import QuorumPlan, deploy_quorum
 from outcry.features.states.settlement.state import StateContract
@@ -116,6 +117,22 @@ def test_a_kit_and_the_wallets_key_take_out_everything_at_the_cost_shown(
     assert 1 <= result["cost"]["gas"] / gas_since(web3, first) < 1.5
     assert world.units(world.alice.address, USD) == FUNDS
     assert scene.leave("--kit", "kit")["cost"]["gas"] == 0
+
+
+def test_a_kits_snapshot_replaces_the_old_logs_of_a_state(scene, world, outcry, monkeypatch):
+    def state_exit(snapshot):
+        place = "--contract", checksum_address(world.address), "--state", "1"
+        return outcry("state", "exit", *place, "--snapshot", str(snapshot))
+
+    monkeypatch.setattr(follower, "SNAPSHOT_DEPTH_BLOCKS", 0)
+    assert outcry("exit-kit", "--directory", "kit").code == 0
+    scene.end()
+    monkeypatch.delitem(history.EVENTS, history.OPENED.topic)  # as if that log had expired
+    shutil.rmtree(f"{WALLET}.states")
+    assert PROVEN in scene.paid(scene.leave("--kit", "kit"))
+    shutil.rmtree(f"{WALLET}.states")
+    assert "E024" in state_exit("missing").err
+    assert state_exit(*Path("kit").rglob("snapshot")).code == 0
 
 
 def test_dust_is_taken_only_on_request(scene, world):

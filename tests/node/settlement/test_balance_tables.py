@@ -23,7 +23,7 @@ def test_an_exit_begins_at_the_table_of_a_node(outcry_node, tmp_path, monkeypatc
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     monkeypatch.setenv("OUTCRY_NODE", outcry_node.url)
     monkeypatch.setattr(published, "UNREAD_ROLLUPS_MIN", 1)
-    monkeypatch.setattr("outcry.cli.exits.tables.SILENCE_S_MAX", WAIT_S)
+    monkeypatch.setattr("outcry.settlement.tables.fetching.SILENCE_S_MAX", WAIT_S)
     monkeypatch.setattr("outcry.testing._node.STALLED_S_MAX", 2 * WAIT_S)
     node = outcry_node._validator.node
     outcry_node.wallet(USD=5)

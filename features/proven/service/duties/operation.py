@@ -3,6 +3,7 @@
 import math
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
+from pathlib import Path
 from typing import Final
 
 import trio
@@ -23,7 +24,12 @@ from outcry.features.proven.service.duties.sending import JobRunner
 from outcry.features.proven.service.duties.signatures import CommitSignatures
 from outcry.features.proven.service.duties.turns import TurnWitness
 from outcry.features.proven.service.duties.views import ConfirmedView, HeadView, LedgerPosition
-from outcry.features.proven.service.duties.worker import MirrorSetup, MirrorWorker, open_worker
+from outcry.features.proven.service.duties.worker import (
+    MirrorSetup,
+    MirrorWorker,
+    StateMirror,
+    open_worker,
+)
 from outcry.features.proven.service.retirement.closing import StateClosing
 from outcry.features.proven.service.retirement.divergence import DivergenceWatch
 from outcry.features.proven.types.terms import ProvenLocation, provers_address
@@ -107,6 +113,14 @@ class StateOperation:
                 except (ChainFault, FinalBlockMissing) as fault:
                     self._health.fail(self, fault)
                 await next_tick(self._poll_s)
+
+    async def updated_snapshot(self) -> Path:
+        """The snapshot's file, which a validator's duties update. Errors: those of the worker."""
+        setup = mirror_setup(self._node, self._quorum, self._ledger.terms.location)
+        if self._node.role != "validator":
+            async with open_worker(setup) as worker:
+                await worker.call(StateMirror.update_snapshot)
+        return setup.snapshot
 
     async def _step(
         self, calls: ValidatorCalls, worker: MirrorWorker, runner: JobRunner, witness: TurnWitness

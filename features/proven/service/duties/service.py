@@ -12,6 +12,7 @@ from outcry.answers.node import Status
 from outcry.features.proven.rules.ledger import ProvenLedger
 from outcry.features.proven.service.duties.faults import ExitKeyNotServed
 from outcry.features.proven.service.duties.health import RESTART_PAUSE_S, DutyHealth
+from outcry.features.proven.service.duties.sharing import share_snapshot
 from outcry.features.proven.service.duties.signatures import CommitSignatures
 from outcry.features.proven.service.retirement.schedule import send_earlier_exits
 from outcry.features.proven.service.views import ledger_of
@@ -73,7 +74,7 @@ class ProvenStatistics:
 
 
 class ProvenDuties(Service):
-    """A node's part in operating the proven state. A gateway only serves the exit's key."""
+    """A node's part in operating the proven state. A gateway only serves files for exits."""
 
     def __init__(self, node: "Node") -> None:
         super().__init__(node)
@@ -181,9 +182,11 @@ class ProvenDuties(Service):
         async with module.open_operation(*parts) as operation:
             self._operation = operation
             self._health.troubles.clear()
-            if self._node.role == "validator":
-                await operation.run()
-            await trio.sleep_forever()
+            async with trio.open_nursery() as nursery:
+                nursery.start_soon(share_snapshot, self._node, operation.updated_snapshot)
+                if self._node.role == "validator":
+                    await operation.run()
+                await trio.sleep_forever()
 
 
 SERVICES = [ProvenDuties]

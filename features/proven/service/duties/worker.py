@@ -102,6 +102,10 @@ class StateMirror:
             lacks_entries=lacks_entries(history, self._drafts.values()),
         )
 
+    def update_snapshot(self) -> None:
+        """Read on, for a node that builds no blocks. Errors: `ChainFault`."""
+        self._follower.prune(self._follower.sync().final)
+
     def built(self, header: BuiltHeader) -> BuiltBlock:
         """A block with its secrets. Errors: `StateBlockOutdated` if it is final or void."""
         if (built := self._builder.built.get(header)) is None:

@@ -17,7 +17,7 @@ from outcry.devnet.membership import operator_wallet
 from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.proven.opening import BOND, open_proven
 from outcry.devnet.states import DevnetStates
-from outcry.features.proven.service.duties import jobs, operation, sending
+from outcry.features.proven.service.duties import jobs, operation, sending, sharing, worker
 from outcry.features.proven.service.duties.faults import (
     ExitKeyNotServed,
     FinalBlockMissing,
@@ -26,6 +26,8 @@ from outcry.features.proven.service.duties.faults import (
 from outcry.features.proven.service.duties.sending import JobRunner
 from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.features.proven.types.actions import OperateState
+from outcry.features.states.holder.follower import WalletFollower
+from outcry.features.states.settlement import follower
 from outcry.features.states.settlement.chain import StatesChain
 from outcry.features.states.settlement.connection import BoundContract
 from outcry.features.states.settlement.faults import QuorumTermsUnfit
@@ -40,6 +42,7 @@ from outcry.node.settlement.signers import first_signers
 from outcry.primitives.bls import AnchorKey
 from outcry.settlement import evm
 from outcry.settlement.embedded.chain import EmbeddedChain
+from outcry.settlement.tables import fetching
 from outcry.testing import _node
 from tests.devnet.test_operations import OF_PROVEN_MARKETS, queries
 from tests.features.crosschain.failures.mishaps import rewind
@@ -115,6 +118,24 @@ def test_entries_become_final_and_then_payouts_and_fees_are_sent(operate):
     watched = {name for _, query in queries() for name in METRICS.findall(query)}
     assert set() < watched <= set(METRICS.findall(own.http.get("/metrics").text))
     assert sha256(own.http.get("/v1/proven/exit-key").content).digest() == chain.plan.keys.exit.file
+
+
+def test_a_wallet_begins_from_the_snapshot_that_a_node_has_pinned(operate, monkeypatch):
+    monkeypatch.setattr(sharing, "FIRST_PIN_S", 0)
+    monkeypatch.setattr(sharing, "PIN_INTERVAL_S", 1)
+    monkeypatch.setattr(fetching, "SILENCE_S_MAX", WAIT_S)
+    monkeypatch.setattr(follower, "SNAPSHOT_DEPTH_BLOCKS", 0)
+    monkeypatch.setattr(follower, "SNAPSHOT_LOG_BYTES", 1)
+    own = operate("provers = 0")
+    data = own.node.layout.node("v0") / "data"  # the node's worker would wait for more logs
+    setup = [own.node.evm], own.chain.deployment, own.state.number, 0
+    monkeypatch.setattr(worker, "StatesChain", lambda *_: own.chain)
+    files = data / "other.logs", data / "proven.snapshot"
+    worker.StateMirror(worker.MirrorSetup(*setup, *files)).update_snapshot()
+    wait_until(lambda: time.sleep(SCRAPE_S) or own.http.get("/v1/proven").json()["snapshot"])
+    wallet = WalletFollower(own.state, None)
+    wallet.add_servers([own.node.url])
+    assert wallet.sync().is_copied
 
 
 def test_a_block_with_a_false_root_is_foreign_and_is_reverted_for_a_share_of_the_bond(operate):

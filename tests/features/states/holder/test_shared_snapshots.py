@@ -1,20 +1,29 @@
 """A wallet begins from a stranger's snapshot, which saves work and cannot mislead it."""
 
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from unittest.mock import patch
 
 import pytest
+import trio
 
 from outcry.features.states.holder.exits import StateExit
+from outcry.features.states.holder.faults import StatePaymentRepeated
 from outcry.features.states.holder.folder import StateFolder
 from outcry.features.states.holder.holder import StateHolder
 from outcry.features.states.holder.payments import tokens_chosen_by
+from outcry.features.states.operator.server import OperatorApi
 from outcry.features.states.settlement import bulk, follower
 from outcry.features.states.settlement.faults import StateSnapshotInvalid
 from outcry.features.states.settlement.snapshot import StateSnapshot
 from outcry.features.states.types.slots import Target
+from outcry.node.api.proxies import Proxies
+from outcry.node.api.server import open_port
+from outcry.settlement.tables import fetching
 from tests.features.states.chain.test_state_snapshots import settle
-from tests.features.states.world import FUNDS, HOUR, USD, XOM
+from tests.features.states.holder.test_holder import Liar
+from tests.features.states.operator.rig import STEPS, Rig
+from tests.features.states.world import DAY, FUNDS, HOUR, USD, XOM
+from tests.waiting import WAIT_S
 
 pytestmark = [pytest.mark.long, pytest.mark.endpoint(empty_block_s=None)]
 
@@ -29,6 +38,15 @@ def _early_snapshots(monkeypatch):
 
 def wallet(party, folder):
     return StateHolder(party.state, party.wallet, StateFolder(folder))
+
+
+def snapshot_of(holder):
+    holder.sync()
+    return holder.follower.export()
+
+
+def offer(holder, content):
+    holder.follower.sources.append(lambda: content)
 
 
 def withdraw(world, party):
@@ -62,12 +80,12 @@ def test_a_deposit_a_restart_and_an_exit_ask_the_same_at_ten_times_the_age(
                 world.advance(blocks=5)
             with requests_of(alice) as deposit:
                 wallet(alice, folder / "first").deposit("XOM", "1")
-            content = wallet(alice, folder / "first").snapshot()
+            content = snapshot_of(wallet(alice, folder / "first"))
             with requests_of(alice) as restart:
                 wallet(alice, folder / "first").balances()
             world.send(world.state.close())
             with requests_of(alice) as leaving:
-                (restored := wallet(alice, folder / "second")).offer_snapshot(content)
+                offer(restored := wallet(alice, folder / "second"), content)
                 list(StateExit(restored, alice.address).steps())
             assert [world.units(alice.address, token) for token in (USD, XOM)] == [FUNDS] * 2
             assert "eth_getLogs" not in deposit
@@ -106,7 +124,7 @@ def test_a_false_snapshot_is_refused_and_leaves_nothing_behind(world, tmp_path):
     orders = [withdraw(world, world.alice) for _ in range(2)]
     world.commit()
     world.deposit(world.alice, USD, 7)
-    content = wallet(world.bob, tmp_path / "bob").snapshot()
+    content = snapshot_of(wallet(world.bob, tmp_path / "bob"))
     alice = wallet(world.alice, tmp_path / "alice")
     unregistered = "registered orders", lambda history: history.orders.update(enumerate(orders))
     for reason, lie in [*LIES, unregistered]:
@@ -115,8 +133,8 @@ def test_a_false_snapshot_is_refused_and_leaves_nothing_behind(world, tmp_path):
         with pytest.raises(StateSnapshotInvalid, match=reason):
             alice.follower.begin_from(snapshot.encode())
     assert not (alice.folder.path / "snapshot").exists()
-    alice.offer_snapshot(content[:-1])
-    alice.offer_snapshot(content)
+    offer(alice, content[:-1])
+    offer(alice, content)
     assert alice.balances()[USD] == (7 * WHOLE, 7, 2 * WHOLE)
     assert (alice.history.is_copied, len(alice.follower.refused)) == (True, 1)
     assert alice.sold_unseen(1, orders[0].rank, 0) == WHOLE
@@ -128,7 +146,7 @@ def test_a_snapshot_holds_after_a_revert_and_the_exits_of_others(world, tmp_path
     withdraw(world, world.alice)
     world.deposit(world.bob, USD, 7)
     world.commit(world.inbox())
-    content = wallet(world.bob, tmp_path / "bob").snapshot()
+    content = snapshot_of(wallet(world.bob, tmp_path / "bob"))
     world.advance(HOUR + 1)
     for call in world.state.close(), world.state.revert_blocks(), world.state.refund(4):
         world.send(call)
@@ -141,12 +159,46 @@ def test_a_snapshot_holds_after_a_revert_and_the_exits_of_others(world, tmp_path
     assert alice.balances()[USD] == (8 * WHOLE, 0, WHOLE)
 
 
+def test_an_old_snapshot_does_not_displace_a_newer_one(world, tmp_path):
+    alice, bob = wallet(world.alice, tmp_path / "alice"), wallet(world.bob, tmp_path / "bob")
+    for _ in range(2):
+        settle(world)
+        offer(alice, snapshot_of(bob))
+        world.advance(DAY)
+    alice.follower.sync()
+    assert alice.follower.base.final == 2
+
+
+def test_a_payment_before_the_operators_snapshot_is_not_made_again(world, tmp_path, monkeypatch):
+    async def come_back():
+        api = OperatorApi(rig.operator, b"", proxies := Proxies([]))
+        async with open_port("127.0.0.1", 0) as port, trio.open_nursery() as nursery:
+            nursery.start_soon(port.serve_other, api, proxies)
+            alice.follower.add_servers([port.url])
+            await trio.to_thread.run_sync(alice.sync)
+            nursery.cancel_scope.cancel()
+
+    monkeypatch.setattr(fetching, "SILENCE_S_MAX", WAIT_S)
+    alice = wallet(world.alice, tmp_path / "alice")
+    alice.deposit("USD", "100")
+    with closing(Rig(world, tmp_path)) as rig:
+        rig.restart()
+        alice.operator = Liar(rig)
+        alice.withdraw("USD", "10")
+        rig.take(*STEPS, "follow")
+        world.advance(DAY)
+        trio.run(come_back)
+        assert (alice.history.is_copied, alice.slots()) == (True, {})
+        with pytest.raises(StatePaymentRepeated, match="may have been made"):
+            alice.withdraw("USD", "10")
+
+
 def test_no_key_from_before_a_snapshot_is_used_again(world, tmp_path):
     first, second = (wallet(world.alice, tmp_path / name) for name in "ab")
     first.deposit("USD", "1")
     first.new_key()
     settle(world, world.inbox())
-    assert second.follower.begin_from(first.snapshot())
+    assert second.follower.begin_from(snapshot_of(first))
     second.sync()
     assert second.signing_key().public == first.signing_key().public
     second.new_key()
@@ -167,9 +219,9 @@ def test_a_wallets_snapshot_keeps_its_own_fills_and_drops_claimed_payouts(world,
 
 def test_the_snapshot_of_an_earlier_devnet_is_discarded(world, world_template, tmp_path):
     world.open(world.alice, USD, WHOLE)
-    content = wallet(world.alice, tmp_path).snapshot()
+    content = snapshot_of(wallet(world.alice, tmp_path))
     with world_template.copy(tmp_path / "new") as new:
-        (alice := wallet(new.alice, tmp_path)).offer_snapshot(content)
+        offer(alice := wallet(new.alice, tmp_path), content)
         assert alice.sync().owners[1:] == []
 
 

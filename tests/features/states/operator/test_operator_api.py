@@ -44,6 +44,7 @@ def test_requests_are_answered_or_refused_with_a_code(world, rig, monkeypatch):
         ("markets/X/book", None, 404, "E858"),
         ("markets", None, 200, '"fee_units":[5,5]'),
         ("orders", None, 404, "E404"),
+        ("snapshot", None, 404, "no snapshot yet"),
         ("exit-key", None, 429, "E429"),
     ]
 

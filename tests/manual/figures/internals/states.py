@@ -2,7 +2,8 @@
 
 import re
 
-from outcry.features.states.settlement import follower
+from outcry.features.states.holder.follower import BEHIND_S_MAX
+from outcry.features.states.settlement import follower, history
 from outcry.features.states.types import blocks, ledger
 from outcry.settlement.compile import source_of
 
@@ -11,6 +12,9 @@ _FEE = re.search(r"FEE_LIMIT: .* = (\d+) \* 10\*\*16", source_of("States").read_
 _POWERS = {2**24: "2²⁴"}
 
 FIGURES = [
+    f"last {history.OLD_SLOTS_MAX:,} slots",
+    f"those of {follower.SNAPSHOT_AGE_BLOCKS:,} blocks",
+    f"more than {BEHIND_S_MAX // 3_600} hours",
     f"once {follower.SNAPSHOT_LOG_BYTES >> 10} KiB",
     f"at least {follower.SNAPSHOT_DEPTH_BLOCKS} blocks",
     f"fails {follower.FAILED_CHECKS_MAX + 1} times",
