@@ -12,13 +12,18 @@ PLACEHOLDERS = {
     "ip": r"203\.0\.113\.7",
     "domain": r"node\.example\.org",
     "node_url": r"NODE_URL|https://NODE|http://127\.0\.0\.1:8011",
-    "chain_url": r"CHAIN_URL|https://ENDPOINT|http://127\.0\.0\.1:8545",
+    "chain_url": r"(?<=--evm )URL|CHAIN_URL|https://ENDPOINT|http://127\.0\.0\.1:8545",
     "network_id": "ID",
     "passphrase": "choose-one",
     "private_key": "0x[0-9a-f]{64}",
-    "operator": 'OPERATOR_ADDRESS|(?<=operator = ")0x[0-9a-fA-F]{40}',
+    "operator": 'OPERATOR_ADDRESS|0xYOUR_WALLET|(?<=operator = ")0x[0-9a-fA-F]{40}',
     "temporary": "/tmp",
     "stablecoin": "USD",
+    "config": r"(?<=--config )node\.toml",
+    "state_keys": "(?<=--keys )DIR",
+    "stake_token": "(?<=--stake-token )ADDRESS",
+    "states": "0xSTATES",
+    "factory": r"(?<=--factory )0x\.\.\.",
     "epoch_s": r"(?<=epoch_s = )\d+",
     "day_s": r"(?<=day_s = )\d+",
     "rollup_interval_s": r"(?<=rollup_interval_s = )\d+",
@@ -109,3 +114,49 @@ WITHDRAW = Command(_PAGE, "outcry withdraw USD 100 --receive")
 _PAGE = "trading/chat.md"
 SAY = Command(_PAGE, "outcry chat say XOM-USD …")
 CHAT_HISTORY = Command(_PAGE, "outcry chat history XOM-USD")
+
+VOTE_POOL = Command("operations/upgrading.md", "outcry vote pool pool.keys --fee …")
+DEPLOY_STATES = Command("operations/state-contracts.md", "outcry state deploy --evm …")
+
+_PAGE = "operations/proven.md"
+DEPLOY_QUORUM = Command(_PAGE, "outcry proven deploy 0xSTATES --bond 100000")
+POST_BOND = Command(_PAGE, "outcry proven bond --config node.toml --terms proven.toml --post")
+VOTE_PROVEN = Command(_PAGE, "outcry proven vote proven.toml")
+WITHDRAW_BOND = Command(_PAGE, "outcry proven bond --config node.toml --withdraw-to 0xYOUR_WALLET")
+
+_PAGE = "operations/tokens.md"
+DEPLOY_FACTORY = Command(_PAGE, "outcry fund deploy-factory")
+OPEN_FUND = Command(_PAGE, "outcry fund open XOM-USD --factory 0x...")
+
+FILL_SUBACCOUNT = Command("trading/accounts.md", "outcry account transfer USD 100 2")
+ADD_LIQUIDITY = Command("trading/liquidity.md", "outcry liquidity add XOM-USD 0.9 1.1 …")
+ADD_MARGIN = Command("trading/perpetuals.md", "outcry margin add USD 1000")
+SELL_GOODS = Command("trading/marketplace.md", "outcry shop sell … --kind digital")
+
+_PAGE = "trading/proven.md"
+DEPOSIT_PROVEN = Command(_PAGE, "outcry proven deposit USD 100")
+SELL_PROVEN = Command(_PAGE, "outcry proven sell XOM-USD …")
+BUY_PROVEN = Command(_PAGE, "outcry proven buy XOM-USD … --until final")
+
+_PAGE = "trading/loans.md"
+DEPOSIT_TO_LEND = Command(_PAGE, "outcry wallet deposit USD 20000")
+SHIELD_TO_LEND = Command(_PAGE, "outcry private shield USD 10001")
+LEND = Command(_PAGE, "outcry lend add 10000")
+DEPOSIT_COLLATERAL = Command(_PAGE, "outcry wallet deposit ETH 3")
+SHIELD_COLLATERAL = Command(_PAGE, "outcry private shield ETH 2")
+OPEN_LOAN = Command(_PAGE, "outcry loan open")
+ADD_COLLATERAL = Command(_PAGE, "outcry loan add ETH 1")
+BORROW = Command(_PAGE, "outcry loan borrow 1000")
+
+_PAGE = "trading/funds.md"
+SHIELD_TOKENS = Command(_PAGE, "outcry private shield XOM 1000")
+SHIELD_DOLLARS = Command(_PAGE, "outcry private shield USD 1000")
+BUY_SHARES = Command(_PAGE, "outcry fund buy 192 500 USD")
+
+_PAGE = "trading/withdrawals.md"
+SAVE_KIT = Command(_PAGE, "outcry exit-kit --watch")
+EXIT = Command(_PAGE, "outcry exit")
+EXIT_REPAYING = Command(_PAGE, "outcry exit --repay all")
+EXIT_BY_KIT = Command(_PAGE, "outcry exit --kit outcry-exit")
+
+EXIT_FOR_ALL = Command("trading/states.md", "outcry state exit --all")

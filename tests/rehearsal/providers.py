@@ -1,6 +1,8 @@
 """The services that a network depends on: an EVM chain, and exchanges under their real names."""
 
 import shlex
+import threading
+from collections.abc import Container
 from contextlib import suppress
 from typing import Any
 from urllib.parse import urlsplit
@@ -8,7 +10,10 @@ from urllib.parse import urlsplit
 import httpx
 
 from outcry.features.perpetuals.service.oracle.exchanges import EXCHANGES
+from outcry.primitives.evm.calldata import calldata
+from outcry.settlement import Exits
 from outcry.settlement.anvil import BLOCK_GAS_LIMIT, find_anvil
+from outcry.settlement.exits import EXIT
 from tests.node.oracle.ticker_server import TickerServer
 from tests.providers import provider
 from tests.rehearsal.checks import WAIT_S_MAX, require, wait_for
@@ -30,6 +35,7 @@ class Chain:
     def __init__(self, internet: Internet, block_s: float) -> None:
         self._host = host = internet.public_host("chain")
         self._http = httpx.Client(timeout=WAIT_S_MAX, trust_env=False)
+        self._minting = threading.Lock()
         host.start(
             "anvil",
             f"{shlex.quote(str(find_anvil(ROOT)))} --silent --hardfork=prague "
@@ -51,12 +57,48 @@ class Chain:
         minter = f"0x{self._read(token, _MINTER):040x}"
         data = f"{_MINT}{int(owner, 16):064x}{amount * 10 ** self._read(token, _DECIMALS):064x}"
         self._ask("anvil_impersonateAccount", minter)
-        self._ask("eth_sendTransaction", {"from": minter, "to": token, "data": data})
+        with self._minting:  # or two transactions could get the same nonce
+            self._ask("eth_sendTransaction", {"from": minter, "to": token, "data": data})
         wait_for(f"the tokens of {owner}", lambda: self.balance(token, owner) >= amount)
 
     def balance(self, token: str, owner: str) -> float:
+        if not int(token, 16):  # the chain's coin
+            return int(self._ask("eth_getBalance", owner, "latest"), 16) / 10**18
         units = self._read(token, f"{_BALANCE_OF}{int(owner, 16):064x}")
         return units / 10 ** self._read(token, _DECIMALS)
+
+    def has_code(self, address: str) -> bool:
+        return self._ask("eth_getCode", address, "latest") != "0x"
+
+    def rollup_height(self, vault: str) -> int:
+        """Return the exchange's height at the vault's last rollup block."""
+        question = {"to": vault, "data": "0x" + calldata("last_rollup()").hex()}
+        return int.from_bytes(bytes.fromhex(self._ask("eth_call", question, "latest")[2:])[32:64])
+
+    def pass_time(self, seconds: int, blocks: int) -> None:
+        self._ask("evm_increaseTime", seconds)
+        self._ask("anvil_mine", hex(blocks))
+
+    def send(self, contract: str, data: bytes) -> None:
+        """Call a contract as a stranger, and require that it succeeds."""
+        call = {"from": self._ask("eth_accounts")[0], "to": contract, "data": "0x" + data.hex()}
+        sent = self._ask("eth_sendTransaction", call)
+        self._ask("evm_mine")
+        receipt = wait_for("a receipt", lambda: self._ask("eth_getTransactionReceipt", sent))
+        require(receipt["status"] == "0x1", f"{contract} has refused {call['data']}")
+
+    def pay_accounts(self, vault: str, but: Container[str]) -> set[str]:
+        """Have a stopped vault pay the balances of all other owners, and return all owners."""
+        with self._host.network(), Exits([_ANVIL_URL], bytes.fromhex(vault[2:])) as exits:
+            list(exits.follow())
+        leaves = [exits.balances.leaf(index) for index in range(len(exits.balances))]
+        for index, (owner, held) in enumerate(leaves):
+            for token, units in enumerate(() if f"0x{owner.hex()}" in but else held):
+                is_exited = "0x" + calldata("is_exited(uint256,uint256)", index, token).hex()
+                if units and not self._read(vault, is_exited):
+                    proof = exits.balances.proof(index)
+                    self.send(vault, calldata(EXIT, index, owner, held, token, proof))
+        return {f"0x{owner.hex()}" for owner, _ in leaves}
 
     def number(self, tag: str) -> int:
         return int(self._ask("eth_getBlockByNumber", tag, False)["number"], 16)

@@ -1,7 +1,7 @@
 """The steps of the rehearsal, in their order. `__main__` runs this module in its sandbox.
 
-A step is a function of the `World` that leaves all nodes running. The first line of its docstring
-is shown as progress.
+A step is a function of the `World` that leaves all nodes running, until `kill_all_nodes`. The first
+line of its docstring is shown as progress.
 """
 
 import os
@@ -14,7 +14,15 @@ from tests.rehearsal import manual
 from tests.rehearsal.checks import POLL_S, Failure
 from tests.rehearsal.internet import require_isolation
 from tests.rehearsal.report import Report
-from tests.rehearsal.steps import disturbances, founding, joining, trading, verdict
+from tests.rehearsal.steps import (
+    disturbances,
+    ending,
+    founding,
+    investing,
+    joining,
+    trading,
+    verdict,
+)
 from tests.rehearsal.world import World
 
 STEPS = (
@@ -37,12 +45,23 @@ STEPS = (
     trading.stop_bot,
     verdict.check_nodes,
     verdict.check_votes,
+    investing.open_pool,
+    investing.open_proven_markets,
+    investing.fund_traders,
+    investing.invest_in_public,
+    investing.invest_in_private,
+    investing.wait_until_settled,
+    ending.save_kit,
+    ending.kill_all_nodes,
+    ending.leave,
+    ending.pay_the_rest,
+    ending.check_contracts,
 )
 
 
 def run(report: Report, folder: Path, installation: Path, machine_namespace: int) -> None:
     """Run each step in a thread, while this one watches the network."""
-    with report.step("create hosts", "Create isolated hosts, the chain and the price sources."):
+    with report.step("create hosts", "Create proving keys, hosts, the chain and price sources."):
         require_isolation(machine_namespace)
         durations = manual.SHORT if report.size == "short" else manual.FULL
         world = World(folder, installation, durations, report)

@@ -14,6 +14,7 @@ from tests.rehearsal.internet import Internet, start_nginx
 from tests.rehearsal.monitor import Monitor
 from tests.rehearsal.nodes import Node, Validator
 from tests.rehearsal.providers import CHAIN_URL, Chain, start_exchanges
+from tests.rehearsal.proving_keys import RehearsalKeys
 from tests.rehearsal.report import Report
 
 FOUNDERS = ("ann", "ben", "cat")
@@ -30,6 +31,7 @@ class World:
     ) -> None:
         self.durations = durations
         self.report = report
+        self.keys = RehearsalKeys(folder / "keys")
         self.internet = internet = Internet(folder, installation)
         self.founders = [
             self._validator(internet.public_host(name), manual.FOUNDER_DOCTOR, manual.RUN_FOUNDER)
@@ -47,6 +49,8 @@ class World:
         self.exchanges = start_exchanges(internet)
         self.monitor = Monitor(self.nodes)
         self.network_id = ""
+        self.vault = self.states = self.blocks = self.quorum = ""  # addresses of contracts
+        self.owners: set[str] = set()  # of all accounts in the last rollup block
         self.tokens: dict[str, str] = {}  # contracts by symbol
         self.accounts: dict[Host, str] = {}  # the address of each host's wallet
         self.bot: subprocess.Popen[bytes] | None = None

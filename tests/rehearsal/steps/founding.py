@@ -36,11 +36,13 @@ def deploy_vault(world: World) -> None:
     deployer.run(manual.ESTIMATE_DEPLOYMENT)
     output = deployer.run(manual.DEPLOY, typed="y\n")
     world.network_id = read_off(output, r"network\W+([0-9a-f]{64})")
+    world.vault = read_off(output, r"vault\W+(0x[0-9a-fA-F]{40})")
     for symbol in (token["symbol"] for token in tomllib.loads(network)["tokens"]):
         world.tokens[symbol] = read_off(output, rf"token {symbol}\W+(0x\w+)")
     for founder in world.founders:
         deployer.send("genesis.json", founder.host)
         deployer.send("genesis.json", founder.host, founder.directory)
+        world.keys.give_to(founder)
         founder.configure("[p2p]\n" + read_off(output, r"(bootstrap = \[[^]]*\])"))
 
 

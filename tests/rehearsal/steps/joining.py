@@ -47,6 +47,7 @@ def start_newcomers(world: World) -> None:
     def start(newcomer: Validator) -> None:
         host = newcomer.host
         host.run(manual.INIT_NEWCOMER)
+        world.keys.give_to(newcomer)
         newcomer.start()
         require_unreachable(host, world.gateway.host)
         findings = newcomer.examine("validator", "gas")
