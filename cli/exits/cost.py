@@ -18,11 +18,13 @@ VAULT_GAS = {
     "claim": 100_000,
     "exit": 110_000,
     "refund": 100_000,
-    "open": 560_000,
+    "open": 200_000,  # deploying or registering a fund
     "notes": 480_000,
     "unlock": 540_000,
     "collect": 100_000,
 }
+POOL_OPENING_GAS = 560_000
+POOL_TOKEN_GAS = 2_600  # more for each token id up to the highest, which may be a fund's
 
 
 class Cost(NamedTuple):

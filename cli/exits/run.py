@@ -9,7 +9,14 @@ from functools import partial
 from pathlib import Path
 
 from outcry.cli.exits.accounts import AccountHoldings
-from outcry.cli.exits.cost import VAULT_GAS, Cost, Estimate, estimate
+from outcry.cli.exits.cost import (
+    POOL_OPENING_GAS,
+    POOL_TOKEN_GAS,
+    VAULT_GAS,
+    Cost,
+    Estimate,
+    estimate,
+)
 from outcry.cli.exits.holdings import ExitRequest, Holdings
 from outcry.cli.exits.kit import Kit
 from outcry.cli.exits.tables import TableSources
@@ -75,8 +82,9 @@ class ExitRun:
     def _costs(self) -> list[Cost]:
         request = self.request
         costs = [one.cost() for one in request.holdings if request.has_ended]
-        if any(cost.gas for cost in costs) and not self._exits.pool.is_open():
-            costs.append(Cost(VAULT_GAS["open"]))
+        if request.pool and any(cost.gas for cost in costs) and not self._exits.pool.is_open():
+            tokens = len(request.pool.last.annex.hidden)
+            costs.append(Cost(POOL_OPENING_GAS + tokens * POOL_TOKEN_GAS))
         if self.standing.is_due:
             costs.append(Cost(VAULT_GAS["stop"]))
         return [*costs, self.accounts.cost(), *(one.cost() for one in self.ledgers)]
@@ -99,7 +107,8 @@ class ExitRun:
         request, exits = self.request, self._exits
         self._head = exits.head()
         self._read_standing()
-        self.accounts, pool, owed = AccountHoldings(request, []), self._saved_pool(), None
+        self.accounts, pool = AccountHoldings(request, []), self._saved_pool()
+        owed: list[Payment] | None = None
         is_source_chosen = self._tables.replay or self._tables.named
         if is_source_chosen or not (request.has_ended and self._is_kit_complete(pool)):
             with request.attempt("reading the vault"):

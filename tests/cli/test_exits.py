@@ -12,6 +12,7 @@ from outcry.primitives.evm.balance_table import TABLE_FILE, BalanceTable
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, dev_key
 from outcry.settlement.publication import PublishedWithdrawal
+from tests.providers import Manners, provider
 from tests.settlement.books import Books
 from tests.settlement.conftest import Bench, evm_here
 from tests.settlement.forks.ethereumjs import on_forks_too
@@ -160,6 +161,20 @@ def test_the_kit_holds_what_the_command_would_send(told, tmp_path):
         "0.0005 USD, withdrawal 0 of rollup block 1",
     ]
     assert (tmp_path / "kit" / "exit.py").exists()
+
+
+@pytest.mark.long
+def test_an_exit_by_a_current_kit_asks_no_more_after_ten_times_as_many_blocks(books, told, evm):
+    def requests_after(blocks):
+        for units in range(1, blocks + 1):
+            books.commit({1: (BOB, (units, 0))})
+        told("exit-kit")
+        books.bench.advance(SILENCE_S + 1)
+        with provider(evm.url, manners := Manners()) as url:
+            assert told("exit", "--kit", "outcry-exit", "--dry-run", "--rpc", url)["payments"]
+        return manners.asked["eth_call"], manners.asked["eth_getLogs"]
+
+    assert requests_after(1) == requests_after(18)
 
 
 def test_the_kit_is_saved_again_after_each_rollup_block(books, outcry, monkeypatch, tmp_path):

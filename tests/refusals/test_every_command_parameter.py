@@ -106,7 +106,8 @@ def right_value(words, parameter, node):
         return urlsplit(node.url).netloc
     if name in ("light", "yes"):
         return None if words in (("withdraw",), ("wallet", "deposit")) else True  # needs a chain
-    if not parameter.required and name not in ("price", "config"):
+    is_needed = name in ("price", "config") or (words, name) == (("exit",), "vault")
+    if not (parameter.required or is_needed):
         return None
     if choices := parameter.type_descriptor.choices:
         return str(choices[0])

@@ -130,6 +130,14 @@ def test_the_vault_is_emptied_of_accounts_and_notes(exchange, outcry, paid, tmp_
 
 
 @pytest.mark.long
+def test_a_note_of_dust_is_skipped(exchange, paid):
+    exchange.ann.shield(1, token=1)
+    exchange.end()
+    assert paid("exit", "--dry-run").count(("private notes", False)) == 1
+    assert paid("exit", "--dry-run", "--dust").count(("private notes", False)) == 2
+
+
+@pytest.mark.long
 def test_notes_leave_with_their_spending_key_alone(exchange, outcry, paid, tmp_path):
     exchange.end()
     exchange.bench.send("stop", 0)

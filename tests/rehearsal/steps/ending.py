@@ -20,7 +20,7 @@ ACCOUNT, PROVEN, NOTES = "account N", "account N of proven state N", "private no
 
 
 def save_kit(world: World) -> None:
-    """Alice saves an exit kit, and loses all other files but her wallet."""
+    """Alice saves an exit kit, and loses all other files but the wallet."""
     alice = world.buyer
     for host in _people(world):
         host.remember(f"export OUTCRY_VAULT={world.vault}")

@@ -5,6 +5,7 @@ import re
 from tests.rehearsal import manual
 from tests.rehearsal.checks import in_parallel, require, wait_for
 from tests.rehearsal.hosts import Host
+from tests.rehearsal.nodes import Validator
 from tests.rehearsal.proving_keys import STATE_KEYS
 from tests.rehearsal.world import MARKET, STABLECOIN, World, read_off
 

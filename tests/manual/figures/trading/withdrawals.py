@@ -18,10 +18,12 @@ from outcry.exchange.money.withdrawals import (
 from outcry.features.notes.cli.exits import PROOFS_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
 from outcry.settlement.deploying.preparation import DEADLINE_S, SILENCE_S
+from outcry.settlement.exits import DUST_DECIMALS
 from outcry.settlement.pool import GRACE_S
 
 _HOURS = {6: "six"}
 assert SILENCE_S == DEADLINE_S == 86_400
+assert DUST_DECIMALS == 6  # "a millionth of a token"
 _INSISTING = [f"`{name}`" for name, one in sorted(all_commands().items()) if one.through_vault]
 
 FIGURES = [
