@@ -2,8 +2,9 @@
 
 import shlex
 import threading
-from collections.abc import Container
+from collections.abc import Container, Mapping
 from contextlib import suppress
+from functools import partial
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -21,6 +22,7 @@ from tests.rehearsal.excerpts import ROOT
 from tests.rehearsal.internet import Internet, start_nginx
 from tests.settlement.manners import Ordinary
 
+CALL_GAS = 300_000
 CHAIN_ID = 1  # Ethereum's, so that nothing treats it as a development chain
 SLOTS_PER_EPOCH = 6  # nodes wait two epochs for finality; shortened as the network's epochs are
 CHAIN_DOMAIN = "rpc.example.org"
@@ -79,25 +81,44 @@ class Chain:
         self._ask("evm_increaseTime", seconds)
         self._ask("anvil_mine", hex(blocks))
 
-    def send(self, contract: str, data: bytes) -> None:
-        """Call a contract as a stranger, and require that it succeeds."""
-        call = {"from": self._ask("eth_accounts")[0], "to": contract, "data": "0x" + data.hex()}
-        sent = self._ask("eth_sendTransaction", call)
-        self._ask("evm_mine")
-        receipt = wait_for("a receipt", lambda: self._ask("eth_getTransactionReceipt", sent))
-        require(receipt["status"] == "0x1", f"{contract} has refused {call['data']}")
+    def send(self, contract: str, *calls: bytes) -> None:
+        """Call a contract as a stranger, and require that each call succeeds."""
+        call = {"from": self._stranger, "to": contract, "gas": hex(CALL_GAS)}
+        first = int(self._ask("eth_getTransactionCount", call["from"], "latest"), 16)
+        sent = [
+            self._ask(
+                "eth_sendTransaction", call | {"data": f"0x{data.hex()}", "nonce": hex(nonce)}
+            )
+            for nonce, data in enumerate(calls, first)
+        ]
+        for name, data in zip(sent, calls, strict=True):
+            receipt = wait_for("a receipt", partial(self._ask, "eth_getTransactionReceipt", name))
+            require(receipt["status"] == "0x1", f"{contract} has refused 0x{data.hex()}")
+
+    def deposit(self, vault: str, token: str, units: Mapping[bytes, int]) -> None:
+        """Deposit units of the vault's first `token` for each account, as a stranger."""
+        self.give_tokens(token, self._stranger, 1_000)
+        self.send(token, calldata("approve(address,uint256)", vault, 2**255))
+        function = "deposit(uint256,uint256,address)"
+        self.send(vault, *(calldata(function, 0, units[account], account) for account in units))
+
+    @property
+    def _stranger(self) -> str:
+        return self._ask("eth_accounts")[0]
 
     def pay_accounts(self, vault: str, but: Container[str]) -> set[str]:
         """Have a stopped vault pay the balances of all other owners, and return all owners."""
         with self._host.network(), Exits([_ANVIL_URL], bytes.fromhex(vault[2:])) as exits:
             list(exits.follow())
         leaves = [exits.balances.leaf(index) for index in range(len(exits.balances))]
+        calls = []
         for index, (owner, held) in enumerate(leaves):
             for token, units in enumerate(() if f"0x{owner.hex()}" in but else held):
                 is_exited = "0x" + calldata("is_exited(uint256,uint256)", index, token).hex()
                 if units and not self._read(vault, is_exited):
                     proof = exits.balances.proof(index)
-                    self.send(vault, calldata(EXIT, index, owner, held, token, proof))
+                    calls.append(calldata(EXIT, index, owner, held, token, proof))
+        self.send(vault, *calls)
         return {f"0x{owner.hex()}" for owner, _ in leaves}
 
     def number(self, tag: str) -> int:

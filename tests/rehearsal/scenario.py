@@ -52,6 +52,7 @@ STEPS = (
     investing.invest_in_private,
     investing.wait_until_settled,
     ending.save_kit,
+    ending.cause_light_blocks,
     ending.kill_all_nodes,
     ending.leave,
     ending.pay_the_rest,

@@ -14,6 +14,7 @@ from benchmarks.support.releases import UnknownRevision, check_out
 from outcry.client.synchronous import Trader
 from outcry.devnet.outside.chain import DevChain
 from outcry.devnet.plan import DAY_S
+from outcry.exchange.money import light_rollups
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits
 from outcry.settlement.reading import view
@@ -98,13 +99,19 @@ def test_a_kit_of_the_last_rollup_block_pays_without_any_logs(network, revision,
     assert alice.chain.token_balance(USD) == owned
 
 
-def test_a_kit_of_0_3_0_pays_after_later_rollup_blocks(network):
+def test_a_kit_of_0_3_0_pays_after_full_and_light_rollup_blocks(network, monkeypatch):
     alice, bob = network.alice, network.bob
     network.post_rollup_block()
     hers, his = (network.save_kit("1b100bd", trader) for trader in (alice, bob))
     alice.confirm(alice.pay("USD", 30, bob.address))
     network.post_rollup_block()
     owned = [trader.account(trader.address).free(USD) for trader in (alice, bob)]
+    monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 0)
+    for _ in range(2):
+        alice.confirm(alice.pay("USD", 7, bob.address))  # which the end undoes
+        network.node.deposit(bob.wallet.address, USD=5)
+        owned[1] += 5 * DOLLAR
+        network.post_rollup_block()
     network.end()
 
     program = [sys.executable, "-I", "-S", his / "exit.py", network.node.evm]

@@ -6,9 +6,10 @@ import shutil
 import tomllib
 
 from outcry.cli.options import WALLET_DEFAULT
+from outcry.exchange.money.light_rollups import ALWAYS_FULL_ACCOUNTS_MAX
 from outcry.primitives.evm.calldata import calldata
 from tests.endpoint_limits import ORDINARY
-from tests.rehearsal import manual
+from tests.rehearsal import crowd, manual
 from tests.rehearsal.checks import in_parallel, require
 from tests.rehearsal.hosts import Host
 from tests.rehearsal.nodes import Validator
@@ -28,6 +29,17 @@ def save_kit(world: World) -> None:
     alice.remember("export OUTCRY_VAULT=")
     for folder in (f"{WALLET_DEFAULT}.states", ".cache"):
         shutil.rmtree(alice.path(folder))
+
+
+def cause_light_blocks(world: World) -> None:
+    """So many accounts change that withdrawals are paid by light rollup blocks."""
+    founder, accounts = world.founders[0], crowd.addresses(ALWAYS_FULL_ACCOUNTS_MAX + 1)
+    host = founder.wallet_host
+    units = {bytes.fromhex(world.accounts[host][2:]): 10**10, **dict.fromkeys(accounts, 1)}
+    world.chain.deposit(world.vault, world.tokens["XOM"], units)
+    founder.get(f"/v1/accounts/0x{accounts[-1].hex()}")  # waits for the last deposit
+    shutil.copy(crowd.__file__, host.home)
+    host.run(f"env OUTCRY_NODE={founder.url} python crowd.py $OUTCRY_WALLET {len(accounts)}")
 
 
 def kill_all_nodes(world: World) -> None:
