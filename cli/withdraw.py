@@ -115,7 +115,7 @@ def withdraw(
 
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, evm, account=options.account) as trader:
-            none_waits = receive and not (await trader.account(trader.address)).withdrawals
+            none_waits = receive and not (await trader.account(trader.address)).waiting_withdrawals
             before = await trader.withdrawals(later=True) if receive else []
             units = await free_amount(trader, token, amount)
             to = None if recipient is None else await receiver_of(trader, recipient)

@@ -24,7 +24,8 @@ from outcry.node.config import EvmSection
 from outcry.node.genesis.document import deployment_of
 from outcry.node.reading import read
 from outcry.node.settlement.disputes import Disputes
-from outcry.node.settlement.rollups import PendingRollup, Rollups
+from outcry.node.settlement.pending import PendingRollup
+from outcry.node.settlement.rollups import Rollups
 from outcry.primitives.faults import RemoteFault
 from outcry.settlement.faults import TransactionReverted
 from outcry.storage import QUERY_ROWS_MAX, Index

@@ -164,7 +164,7 @@ class ProvenSession:
     async def _adopt(self, state: ProvenStateView, urls: Sequence[str]) -> CheckedState:
         """A state that is new to the wallet, as yet without tokens."""
         kept = self.store.get("checked.json", CheckedState)
-        if kept and await in_thread(self._is_in_use, kept.location, urls):
+        if kept is not None and await in_thread(self._is_in_use, kept.location, urls):
             path = self.store.path("checked.json")
             raise ProvenStateDoubtful(
                 f"the node names a proven state other than {path}, which is not closed"

@@ -19,6 +19,7 @@ from outcry.features.states.lib.faults import StateKeyNotStored, StateKeyUnusabl
 from outcry.features.states.lib.keys import load_key
 from outcry.features.states.lib.statements import EXIT, ExitClaim
 from outcry.features.states.settlement.connection import StateCall
+from outcry.features.states.settlement.history import StateHistory
 from outcry.features.states.settlement.quorum import closing_after_stop
 from outcry.features.states.types.slots import Slot, Target
 from outcry.primitives.text.wording import duration_text
@@ -63,6 +64,8 @@ class StateExit:
     If `tokens` are named, only those are taken out, however small or expensive their payments are.
     Unless it `may_force` withdrawals, it leaves the balances in an open state.
     """
+
+    _history: StateHistory  # as of the last reading
 
     def __init__(
         self,

@@ -64,7 +64,8 @@ class StateClosing:
 
     async def step(self) -> None:
         """Send what is still due in this validator's turn, and wait until the next read."""
-        if self._node.reports.operator and await in_thread(closing_step, self._state):
+        is_validator = bool(self._node.reports.operator)
+        if is_validator and await in_thread(closing_step, self._state) is not None:
             await self.wait_turn()
             if send := await in_thread(closing_step, self._state):
                 await in_thread(send)
