@@ -74,6 +74,7 @@ def check_complete(state: StateContract, history: StateHistory) -> None:
         if (account, token) not in exited:
             owed[token] += units
     _confirm("unclaimed payouts", owed == Counter(dict(enumerate(held))))
+    _check_payouts(state, history)  # cached logs may count as checked for another snapshot
 
 
 def _confirm(what: str, is_right: bool) -> None:
@@ -128,6 +129,10 @@ def _take_owners_and_orders(
 def _take_payouts(state: StateContract, claimed: StateHistory, history: StateHistory) -> None:
     _confirm("payouts", all(0 < number < claimed.final for number in claimed.old_payouts))
     history.old_payouts = dict(claimed.old_payouts)
+    _check_payouts(state, history)
+
+
+def _check_payouts(state: StateContract, history: StateHistory) -> None:
     payouts = history.final_payouts()
     hashes = [record.payouts for record in state.block_records([*payouts])]
     _confirm("payouts", [*map(running_hash, payouts.values())] == hashes)

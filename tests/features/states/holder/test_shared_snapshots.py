@@ -15,7 +15,7 @@ from outcry.features.states.operator.server import OperatorApi
 from outcry.features.states.settlement import bulk, follower
 from outcry.features.states.settlement.faults import StateSnapshotInvalid
 from outcry.features.states.settlement.snapshot import StateSnapshot
-from outcry.features.states.types.slots import Target
+from outcry.features.states.types.slots import Slot, Target
 from outcry.node.api.proxies import Proxies
 from outcry.node.api.server import open_port
 from outcry.settlement.tables import fetching
@@ -138,6 +138,23 @@ def test_a_false_snapshot_is_refused_and_leaves_nothing_behind(world, tmp_path):
     assert alice.balances()[USD] == (7 * WHOLE, 7, 2 * WHOLE)
     assert (alice.history.is_copied, len(alice.follower.refused)) == (True, 1)
     assert alice.sold_unseen(1, orders[0].rank, 0) == WHOLE
+
+
+def test_a_refused_snapshot_saves_the_next_one_no_check(world, tmp_path):
+    world.open(world.alice, USD, 9 * WHOLE)
+    withdraw(world, world.alice)
+    order = world.order(world.alice, USD, USD, WHOLE, WHOLE, target=Target.WALLET)
+    pending = world.commit([world.alice.fill(order, WHOLE, WHOLE)])
+    content = snapshot_of(wallet(world.bob, tmp_path / "bob"))
+    world.prove(pending)
+    first, second = (StateSnapshot.decode(content, world.state.domain) for _ in range(2))
+    first.history.blocks[0].payouts.clear()
+    payouts = second.history.pending[0].payouts
+    payouts[0] = Slot.of(payouts[0])._replace(account=0).word
+    alice = wallet(world.alice, tmp_path / "alice")
+    for false in first, second:
+        offer(alice, false.encode())
+    assert alice.balances()[USD].unclaimed == 2 * WHOLE
 
 
 def test_a_snapshot_holds_after_a_revert_and_the_exits_of_others(world, tmp_path):
