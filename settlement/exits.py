@@ -21,7 +21,6 @@ from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
-from outcry.settlement._claimed import read_claimed
 from outcry.settlement.calls import arguments
 from outcry.settlement.deploying.discovery import discover, later_token
 from outcry.settlement.deployment import TokenDeployment
@@ -279,9 +278,7 @@ class Exits(Closing):
         return receiver == self.owner and not self._view("is_refunded(uint256)(bool)", index)
 
     def _claims(self) -> Iterator[Payment]:
-        payouts = self._rebuild.payouts
-        claimed = read_claimed(self.web3, self.deployment.vault, {one.number for one in payouts})
-        for one in by_priority(one for one in payouts if not claimed[one.number] >> one.index & 1):
+        for one in by_priority(self._rebuild.unpaid()):
             leaf = one.number, one.index, checksum_address(one.account), one.token, one.units
             data = calldata(CLAIM, *leaf, one.fee, one.proof)
             source = f"withdrawal {one.index} of rollup block {one.number}"

@@ -13,6 +13,7 @@ one, because the vault pays by that root alone.
 
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -22,6 +23,7 @@ from outcry.primitives.evm.anchors import EMPTY_ACCUMULATOR, data_hash
 from outcry.primitives.evm.balance_table import BalanceTable
 from outcry.primitives.evm.balances import Balances
 from outcry.settlement import publication
+from outcry.settlement._claimed import read_claimed
 from outcry.settlement._posted import COMMITTED, PostedRollup, read_posted
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.faults import ChainContradiction, ChainUnreachable, RootDiffers
@@ -87,8 +89,13 @@ class Rebuild:
     def adopt(self, table: BalanceTable) -> None:
         """Check a table against the vault, and continue from it.
 
+        The payee's unpaid withdrawals that are known already stay, even if the table omits them.
+
         Errors: `TableUnusable`, `ChainFault`; then nothing has changed.
         """
+        numbers = (one.number for one in self.unpaid() if one.number <= table.number)
+        known = {number: self.withdrawals[number] for number in numbers}
+        table = replace(table, withdrawals=table.withdrawals | known)
         check = TableCheck(self.web3, self.deployment, table)
         rollup = check.rollup()
         waiting, accumulator = check.waiting(rollup.entries)
@@ -101,6 +108,12 @@ class Rebuild:
         self.entries, self._accumulator = rollup.entries + len(waiting), accumulator
         self.balances, self.waiting, self.payouts = balances, waiting, payouts
         self.withdrawals = dict(table.withdrawals)
+
+    def unpaid(self) -> list[Payout]:
+        """Return the `payouts` that nobody has claimed. Errors: `ChainFault`."""
+        numbers = {one.number for one in self.payouts}
+        claimed = read_claimed(self.web3, self.deployment.vault, numbers)
+        return [one for one in self.payouts if not claimed[one.number] >> one.index & 1]
 
     def follow(self) -> Iterator[tuple[int, int]]:
         """Read on up to the chain's newest block; yields (rollup blocks read, committed ones).

@@ -219,6 +219,7 @@ def _save(
         steps=steps,
         told=(exits.entries, exits.number, exits.balances.root.hex()),
         pool=pool is not None,
+        unchecked=exits.rebuild.unchecked,
     )
     directory.mkdir(parents=True, exist_ok=True)
     if pool is not None:

@@ -35,6 +35,10 @@ from outcry.cli.exits.exit_chain import Refused, Vault, call, listed, numbers, s
 KIT = Path(__file__).with_name("kit.json")
 
 STOP = "stop(uint256)"
+OMISSIONS = (
+    "a table could omit unclaimed withdrawals up to rollup block {number}; "
+    "if you miss one, add --replay"
+)
 NOTES = """
 This exchange also has private notes, and maybe loans, which this program cannot see. To take yours
 out you need your wallet, the network's file of proving keys, and Outcry:
@@ -146,7 +150,7 @@ def main(urls: str = "", address: str = "", owner: str = "", *, replay: bool = F
     if not owner or not (urls or kit):
         raise SystemExit(__doc__)
     steps = [(step["what"], step["data"]) for step in kit.get("steps", [])]
-    vault, has_pool = None, kit.get("pool", False)
+    vault, has_pool, unchecked = None, kit.get("pool", False), kit.get("unchecked", 0)
     if urls:
         vault = Vault(urls, address, kit.get("chain", 0))
         try:
@@ -156,6 +160,7 @@ def main(urls: str = "", address: str = "", owner: str = "", *, replay: bool = F
             else:
                 books = read_books(vault, int(owner, 16), KIT.parent, replay=replay)
                 steps, has_pool = steps_from_chain(vault, books), books.has_notes
+                unchecked = books.unchecked
         except KeyboardInterrupt:
             raise SystemExit("stopped; start the program again to continue") from None
         except (Refused, LookupError, ValueError) as error:
@@ -167,6 +172,8 @@ def main(urls: str = "", address: str = "", owner: str = "", *, replay: bool = F
         say(
             f"saved after rollup block {kit['rollup']}; valid as long as the vault has no later one"
         )
+    if unchecked:
+        say(OMISSIONS.format(number=unchecked))
     show(steps, vault, address, owner)
     if has_pool:
         print(NOTES.format(vault=address))

@@ -314,11 +314,6 @@ def read_books(vault: Vault, owner: int, folder: Path, *, replay: bool = False) 
         if books.unchecked:
             say("a table may be the cause of this failure; to do without it, add --replay")
         raise
-    if books.unchecked:
-        say(
-            f"a table could omit unclaimed withdrawals up to rollup block {books.unchecked}; "
-            "if you miss one, add --replay"
-        )
     return books
 
 
@@ -358,11 +353,21 @@ def with_published(books: Books) -> Books:
         for log in reversed(logs):
             running, data = bytes.fromhex(log["topics"][1][2:]), bytes.fromhex(log["data"][2:])
             for table in assembler.add(running, data[:32], listed(data, 1, 1)):
-                if table.number > books.number and logged_rollup(vault, table):
+                if table.number > books.number and fits_logs(vault, table):
                     books = advanced(books, table)
         if start <= books.block:
             break
     return books
+
+
+def fits_logs(vault: Vault, table: BalanceTable) -> bool:
+    """Whether the logs from a table's block on have its rollup block, and all entries it lacks."""
+    if not (logged := logged_rollup(vault, table)):
+        return False
+    lacking = numbers(logged[128:160])[0] + len(table.waiting)
+    (entries, _), head = vault.counters(), int(vault.block("latest")["number"], 16)
+    pages = vault.backwards([topic(ENTRY), f"0x{lacking:064x}"], table.block, head)
+    return lacking >= entries or any(logs for _, logs in pages)
 
 
 def logged_rollup(vault: Vault, table: BalanceTable) -> bytes:

@@ -55,6 +55,10 @@ class Holdings(ABC):
     def advice(self) -> str:
         """The next step for payments that were not sent."""
 
+    def has_pending_money(self) -> bool:
+        """Whether money that is not final yet may come after the `rows`."""
+        return False
+
 
 class VaultHoldings(Holdings):
     """Holdings that the vault pays. While the exchange runs, `command` takes them out."""

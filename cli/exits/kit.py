@@ -27,7 +27,7 @@ class Kit(msgspec.Struct, frozen=True):
     """The `steps` that pay an `owner` after a `rollup` block; the first one stops the exchange.
 
     `told` is `Exits.head` at that time, and `pool` says whether there were private notes. Kits of
-    release 0.1.0 have neither.
+    release 0.1.0 have neither. `unchecked` is as in a `BalanceTable`.
     """
 
     vault: _Hex
@@ -37,6 +37,7 @@ class Kit(msgspec.Struct, frozen=True):
     steps: list[KitStep]
     told: tuple[int, int, str] | None = None
     pool: bool = False
+    unchecked: int = 0
 
     @classmethod
     def load(cls, kit: Path) -> Self:

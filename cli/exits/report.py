@@ -37,6 +37,7 @@ class ExitReport:
             "payments": [row for part in run.in_vault for row in part.rows()],
             "proven": [row for part in run.ledgers for row in part.rows()],
             "dust": self._dust,
+            "unchecked": run.unchecked,
             "left": [item._asdict() for item in self._left],
         }
         for holdings in self._request.holdings:
@@ -77,6 +78,8 @@ class ExitReport:
             if part.name in self._request.failures:
                 continue
             reasons = Counter(row["refused"] for row in part.rows() if not row["tx"])
+            if not reasons and part.has_pending_money():
+                yield _Left(f"money that is not final yet in {part.name}", part.advice())
             for reason, count in reasons.items():
                 what, advice = f"{_payments(count)} from {part.name}", part.advice()
                 if reason:

@@ -19,12 +19,13 @@ from outcry.cli.exits.cost import (
 )
 from outcry.cli.exits.holdings import ExitRequest, Holdings
 from outcry.cli.exits.kit import Kit
-from outcry.cli.exits.tables import TableSources
+from outcry.cli.exits.tables import TableSources, warn_of_omissions
 from outcry.cli.exits.vault import follow, pool_file, saved_pool
 from outcry.cli.extensions import exit_ledgers
 from outcry.cli.faults import KitUnusable
 from outcry.cli.output import progress, say
 from outcry.settlement import ChainFault, Payment, TransactionReverted
+from outcry.settlement.exits import by_priority
 from outcry.settlement.faults import PoolOutdated
 from outcry.settlement.pool_exit import LastPool, PoolExit
 
@@ -109,16 +110,19 @@ class ExitRun:
         self._read_standing()
         self.accounts, pool = AccountHoldings(request, []), self._saved_pool()
         owed: list[Payment] | None = None
-        is_source_chosen = self._tables.replay or self._tables.named
-        if is_source_chosen or not (request.has_ended and self._is_kit_complete(pool)):
+        if self._tables.is_chosen or not (request.has_ended and self._is_kit_complete(pool)):
             with request.attempt("reading the vault"):
                 follow(exits, self._tables)
                 self._read_standing()  # which now knows the requests that wait
                 pool = LastPool.of(exits.balances)
                 owed = list(exits.payments())
+        self.unchecked = exits.rebuild.unchecked
+        if owed is None and self._own_kit:
+            self.unchecked = self._own_kit.unchecked
+            warn_of_omissions(self.unchecked)
         with request.attempt(self.accounts.name):
             self.accounts = AccountHoldings(
-                request, self._saved_payments() if owed is None else owed
+                request, self._saved_payments() if owed is None else self._with_saved_claims(owed)
             )
         request.find_holdings(pool)
 
@@ -133,6 +137,12 @@ class ExitRun:
         _, rollup, _ = self._head
         unpaid = self._exits.unpaid(kit.calls)
         return [one for one in unpaid if kit.rollup == rollup or one.way == "claim"]
+
+    def _with_saved_claims(self, owed: list[Payment]) -> list[Payment]:
+        """Add the kit's unpaid withdrawals, which somebody else's table may have omitted."""
+        saved = self._saved_payments() if self.unchecked else []
+        claims = {one.source: one for one in (*saved, *owed) if one.way == "claim"}
+        return [one for one in owed if one.way != "claim"] + by_priority(claims.values())
 
     def _saved_pool(self) -> LastPool | None:
         """The pool's log in the kit, if it is that of the last rollup block."""

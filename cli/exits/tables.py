@@ -45,6 +45,11 @@ class TableSources:
     replay: bool = False
     kit: Path | None = None
 
+    @property
+    def is_chosen(self) -> bool:
+        """Whether the user has said where to begin."""
+        return self.replay or bool(self.named)
+
 
 @contextmanager
 def from_best_table(rebuild: "Rebuild", sources: TableSources) -> Iterator[None]:
@@ -75,12 +80,17 @@ def from_best_table(rebuild: "Rebuild", sources: TableSources) -> Iterator[None]
     rebuild.on_page = save_if_due
     yield
     has_skipped = rebuild.unchecked >= resumed + UNREAD_ROLLUPS_MIN
-    if rebuild.log_bytes >= SAVED_LOG_BYTES_MIN or has_skipped or sources.replay:
+    if rebuild.log_bytes >= SAVED_LOG_BYTES_MIN or has_skipped or sources.is_chosen:
         with _optional_saving():
             saved.save()
-    if rebuild.unchecked:
+    warn_of_omissions(rebuild.unchecked)
+
+
+def warn_of_omissions(unchecked: int) -> None:
+    """Say what somebody else's table of this rollup block could hide; nothing for 0."""
+    if unchecked:
         say(
-            f"the vault confirms the balances in the table of rollup block {rebuild.unchecked}. A "
+            f"the vault confirms the balances in the table of rollup block {unchecked}. A "
             "table could omit unclaimed withdrawals or private notes; if you miss any, use: "
             "outcry exit --replay"
         )

@@ -22,7 +22,7 @@ from outcry.settlement._claimed import read_claimed
 from outcry.settlement._posted import COMMITTED, PostedRollup, read_posted
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.faults import PublicationInvalid, TableUnusable
-from outcry.settlement.inbox import ACCUMULATOR_AT, VAULT_HEAD, ChainEntry
+from outcry.settlement.inbox import ACCUMULATOR_AT, ENTRY, VAULT_HEAD, ChainEntry
 from outcry.settlement.publication import Payout
 from outcry.settlement.reading import LogReader, RpcRefused, ask, read_block, view
 from outcry.settlement.rollups import LAST_ROLLUP, VaultRollup
@@ -44,12 +44,25 @@ class TableCheck:
         number = self._table.number
         found: VaultRollup | PostedRollup | None = last
         if number != last.number:
-            found = self.logged() if number < last.number else None
+            found = self._logged() if number < last.number else None
         if found is None or found.state_root != self._table.state_root:
             raise TableUnusable(f"this vault does not have its rollup block {number}")
         return found
 
-    def logged(self) -> PostedRollup | None:
+    def fits_logs(self) -> bool:
+        """Whether the logs from the table's block on have its rollup block, and all later entries.
+
+        Otherwise a reader would miss an entry, and have to begin again at the vault's first log.
+        """
+        if (rollup := self._logged()) is None:
+            return False
+        lacking = rollup.entries + len(self._table.waiting)
+        if lacking >= view(self._web3, self._vault, VAULT_HEAD)[0]:
+            return True
+        topics, head = [ENTRY.topic, "0x" + word(lacking).hex()], read_block(self._web3).number
+        return any(logs for _, logs in self._logs.spans(topics, self._table.block, head))
+
+    def _logged(self) -> PostedRollup | None:
         """Return the table's rollup block if its log is in the block that the table names."""
         block = self._table.block
         if not self._deployment.block <= block <= read_block(self._web3).number:
@@ -134,8 +147,9 @@ def _check_later_tokens(balances: Balances) -> None:
     named = balances.named
     if named and tokens_hash(named) != (balances.annex or WITHOUT_NOTES).tokens:
         raise TableUnusable("its later tokens are not those that validators signed")
-    funds = {
-        one.fund for one in map(decode_entry, balances.entries) if isinstance(one, FundOpening)
-    }
-    if funds != {one.id for one in named if one.id in funds and balances.of_owner(one.contract)}:
-        raise TableUnusable("its log of the pool has a fund that its rollup block lacks")
+    contracts = {one.id: one.contract for one in named}
+    for entry in map(decode_entry, balances.entries):
+        if isinstance(entry, FundOpening):
+            found = balances.of_owner(contracts.pop(entry.fund)) if entry.fund in contracts else []
+            if len(found) != 1 or max(entry.base, entry.quote) >= len(balances.leaf(found[0])[1]):
+                raise TableUnusable("its log of the pool has a fund that its rollup block lacks")

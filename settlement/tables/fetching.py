@@ -19,6 +19,7 @@ from outcry.primitives.runtime.tls import trust_for
 
 SILENCE_S_MAX = 10  # of a server; then its download fails
 DOWNLOAD_BYTES_PER_S_MIN = 20_000  # a slower download fails, too
+DOWNLOAD_S_MAX = 600  # and so does a longer one
 STATUS_BYTES_MAX = 1 << 22  # of the answer in which a node names its file
 
 
@@ -65,6 +66,7 @@ def read_file(path: Path) -> bytes:
 def download(url: str, bytes_max: int = TABLE_BYTES_MAX) -> bytes:
     """Return the content at a URL. Errors: `FetchFailed`."""
     data, due_s = bytearray(), time.monotonic() + 2 * SILENCE_S_MAX
+    end_s = time.monotonic() + DOWNLOAD_S_MAX
     try:
         with (
             httpx.Client(timeout=SILENCE_S_MAX, verify=trust_for([url]), trust_env=False) as http,
@@ -75,7 +77,7 @@ def download(url: str, bytes_max: int = TABLE_BYTES_MAX) -> bytes:
             for piece in answer.iter_raw():
                 data += piece
                 due_s += len(piece) / DOWNLOAD_BYTES_PER_S_MIN
-                if len(data) > bytes_max or time.monotonic() > due_s:
+                if len(data) > bytes_max or time.monotonic() > min(due_s, end_s):
                     raise FetchFailed(f"{answer.url.host} sends too much, or too slowly")
     except (httpx.HTTPError, httpx.InvalidURL, ValueError) as error:
         raise FetchFailed(f"its download has failed ({type(error).__name__})") from None

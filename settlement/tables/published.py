@@ -58,5 +58,5 @@ def published_tables(
             return
         for log in reversed(logs.page(scan)):
             for table in assembler.add(*PUBLISHED.read(log)):
-                if table.block > after_block() and TableCheck(web3, deployment, table).logged():
+                if table.block > after_block() and TableCheck(web3, deployment, table).fits_logs():
                     yield table

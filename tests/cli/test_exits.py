@@ -1,6 +1,8 @@
 """Money comes out by the command line, with an endpoint of the chain and no node."""
 
 import json
+import subprocess
+import sys
 from dataclasses import replace
 from itertools import count
 from types import SimpleNamespace
@@ -198,13 +200,55 @@ def test_without_an_endpoint_that_answers_it_says_so(outcry):
     assert (done.code, "E701" in done.err) == (3, True)
 
 
+@pytest.fixture
+def omit_withdrawals(told, tmp_path, monkeypatch):
+    """Save a kit in the default folder, and remove the withdrawals from its table."""
+
+    def omit():
+        told("exit-kit")
+        path = tmp_path / "outcry-exit" / TABLE_FILE
+        path.write_bytes(replace(BalanceTable.decode(path.read_bytes()), withdrawals={}).encode())
+        return str(path)
+
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    return omit
+
+
+@pytest.mark.long
+def test_a_kit_says_that_it_came_from_a_table(books, outcry, told, omit_withdrawals, evm):
+    omit_withdrawals()
+    told("exit-kit")
+    books.bench.advance(SILENCE_S + 1)
+    misled = outcry("exit", "--kit", "outcry-exit", "--dry-run", "--json")
+    assert "outcry exit --replay" in misled.err
+    assert json.loads(misled.out)["unchecked"] == 1
+    assert told("exit", "--kit", "outcry-exit", "--dry-run", "--replay")["unchecked"] == 0
+    program = [sys.executable, "outcry-exit/exit.py", evm.url]
+    assert b"--replay" in subprocess.run(program, capture_output=True, check=True).stderr
+
+
+@pytest.mark.long
+def test_a_table_cannot_hide_a_withdrawal_of_the_own_kit(books, told, omit_withdrawals):
+    told("exit-kit", "--directory", "own")
+    books.commit({1: (BOB, (24, 0))})
+    found = told("exit", "--kit", "own", "--table", omit_withdrawals(), "--dry-run")
+    assert len(found["payments"]) == 2
+
+
 @pytest.mark.usefixtures("books")
 @pytest.mark.long
-def test_a_replay_finds_the_withdrawal_that_a_table_omits(outcry, told, tmp_path, monkeypatch):
-    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
-    told("exit-kit")
-    path = tmp_path / "outcry-exit" / TABLE_FILE
-    path.write_bytes(replace(BalanceTable.decode(path.read_bytes()), withdrawals={}).encode())
+def test_a_named_table_replaces_a_false_one_in_later_runs(told, omit_withdrawals, monkeypatch):
+    told("exit-kit", "--directory", "trusted")
+    omit_withdrawals()
+    monkeypatch.setattr("outcry.cli.exits.tables.UNREAD_ROLLUPS_MIN", 1)
+    runs = [], ["--table", f"trusted/{TABLE_FILE}"], []
+    assert [len(told("exit", "--dry-run", *words)["payments"]) for words in runs] == [1, 2, 2]
+
+
+@pytest.mark.usefixtures("books")
+@pytest.mark.long
+def test_a_replay_finds_the_withdrawal_that_a_table_omits(outcry, told, omit_withdrawals):
+    omit_withdrawals()
     misled = outcry("exit", "--dry-run", "--json")
     assert len(json.loads(misled.out)["payments"]) == 1
     assert "outcry exit --replay" in misled.err

@@ -88,6 +88,9 @@ class StateHoldings(Holdings):
             return "the state is open. To demand this money through its contract, add --force"
         return f"{self._wait}, and then {REPEAT}" if self._wait else REPEAT
 
+    def has_pending_money(self) -> bool:
+        return self._exit.has_pending_money()
+
     def _has_ended(self) -> bool:
         is_ending = self._can_close or (self._follows_vault and self._request.has_ended)
         return is_ending or self._owner.history.is_closed
@@ -165,6 +168,8 @@ def keep_states(exits: Exits, wallet: Path, kit: Path) -> None:
 
     Errors: `StateFolderUnusable`, OSError.
     """
+    for path in damaged_states(wallet):
+        say(f"the kit may lack a proven state: {path / 'state.json'} is damaged; restore it")
     for kept in kept_states(wallet):
         if kept.deployment.chain_id == exits.deployment.chain_id:
             copy = StateFolder.of_kept(kit / KIT_WALLET, kept)

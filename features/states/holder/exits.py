@@ -94,6 +94,11 @@ class StateExit:
         entry = self._first_due()
         return entry is not None and self._history.head.time_s > entry[0]
 
+    def has_pending_money(self) -> bool:
+        """Whether a block that was not final at the last reading pays the owner."""
+        pending = (slot for logged in self._history.pending for slot, _ in logged.block.slots())
+        return any(self._is_wanted(one.buys, one.got) for one in filter(self._is_paid_by, pending))
+
     def steps(self) -> Iterator[ExitStep]:
         """Do all that is possible now. Unless a step has failed, is deferred or waits, only what
         was skipped is left.
@@ -251,10 +256,9 @@ class StateExit:
         return self._takes_dust or not is_dust(units, self._sender.tokens.token(token).decimals)
 
     def _has_money(self) -> bool:
-        pending = (slot for logged in self._history.pending for slot, _ in logged.block.slots())
-        amounts = [(slot.buys, slot.got) for slot in filter(self._is_paid_by, pending)]
-        amounts += [(token, units) for (_, token), units in self._holdings().items()]
-        return any(self._is_wanted(token, units) for token, units in amounts)
+        return self.has_pending_money() or any(
+            self._is_wanted(token, units) for (_, token), units in self._holdings().items()
+        )
 
     def _chosen_tokens(self) -> set[int]:
         if self._owner is None:

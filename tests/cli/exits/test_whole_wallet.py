@@ -13,6 +13,8 @@ from outcry.features.states.settlement import follower, history
 from outcry.features.states.settlement.connection import COIN, StateCall
 from outcry.features.states.settlement.quorum import QuorumPlan, deploy_quorum
 from outcry.features.states.settlement.state import StateContract
+from outcry.features.states.types.blocks import AuthorizedSlot
+from outcry.features.states.types.slots import Slot, Target
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain
 from outcry.settlement.faults import ChainUnreachable, TransactionRefused
@@ -150,6 +152,25 @@ def test_an_open_state_is_left_only_by_force(scene):
     assert "wait up to" in scene.leave("--force")["left"][-1]["next"]
     scene.owner.sync()
     assert scene.owner.forced_until(scene.owner.account, USD)
+
+
+def test_a_payment_that_is_not_final_is_reported_as_left(scene, world, outcry):
+    Wallet(world.bob.secret, bytes(32)).save("bob", "secret", light=True)
+    world.open(world.alice, USD, 9)
+    payee = world.open(world.bob)
+    world.settle(world.inbox())
+    order = world.order(world.alice, USD, USD, 9, 9, target=Target.PAYEE, other=payee)
+    credit = AuthorizedSlot(Slot(account=payee, buys=USD, got=9))
+    world.commit([world.alice.fill(order, 9, 9), credit])
+    outcry("exit-kit")
+    world.send(world.state.close())
+    [left] = scene.leave("--wallet", "bob")["left"]
+    assert ("not final" in left["what"], "wait up to" in left["next"]) == (True, True)
+
+
+def test_a_kit_that_lacks_a_damaged_state_says_so(scene, outcry):
+    (scene.owner.folder.path / "state.json").write_text("{")
+    assert "damaged" in outcry("exit-kit").err
 
 
 def test_a_wallet_without_coins_is_told_what_it_lacks(scene, world, outcry):

@@ -5,11 +5,15 @@ from dataclasses import replace
 import pytest
 
 from outcry.cli.exits import exit_books
+from outcry.primitives import codec
 from outcry.primitives.evm.balance_table import TABLE_END, TABLE_FILE, TABLE_FORMAT
+from outcry.primitives.evm.pool_commitment import encode_pool_update
+from outcry.primitives.notes.entries import FundOpening
+from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.faults import TableUnusable
 from outcry.settlement.tables import files, published
 from tests.providers import Manners, Told
-from tests.settlement.tables.scene import BOB, LATER, POOL_ENTRY, Scene
+from tests.settlement.tables.scene import BOB, COMMITMENT, LATER, POOL_ENTRY, Scene
 
 pytestmark = pytest.mark.long
 
@@ -97,10 +101,10 @@ def test_a_withdrawal_is_checked_during_its_dispute_window(make_bench):
         scene.reader().adopt(FURTHER_LIES["a withdrawal"](scene.table))
 
 
-def test_the_kits_replay_finds_a_withdrawal_that_a_table_omits(shared, tmp_path, capsys):
+def test_the_kits_replay_finds_a_withdrawal_that_a_table_omits(shared, tmp_path):
     (tmp_path / TABLE_FILE).write_bytes(replace(shared.table, withdrawals={}, unchecked=0).encode())
-    assert not shared.kit_books(tmp_path).claims
-    assert "--replay" in capsys.readouterr().err
+    misled = shared.kit_books(tmp_path)
+    assert (misled.claims, misled.unchecked) == ([], 1)
     assert calls(shared.kit_books(tmp_path, replay=True)) == shared.payments()
 
 
@@ -158,3 +162,35 @@ def test_an_exit_from_a_table_takes_as_many_requests_at_ten_times_the_age(scene,
         assert scene.payments(table, url) == calls(scene.kit_books(tmp_path, url))
         counts.append(endpoint.asked)
     assert counts[0] == counts[1]
+
+
+def test_a_published_table_that_omits_a_deposit_hides_no_true_one(scene, tmp_path, monkeypatch):
+    for module in (published, exit_books):
+        monkeypatch.setattr(module, "UNREAD_ROLLUPS_MIN", 1)
+    scene.publish(scene.table)
+    for _ in range(4):
+        scene.commit()
+    scene.publish(replace(scene.replayed().table(), waiting=[]))
+    scene.bench.send("deposit", 0, 3, checksum_address(BOB))
+    published.adopt_published(reader := scene.reader())
+    list(reader.follow())
+    assert reader.unchecked == scene.kit_books(tmp_path).unchecked == 1
+
+
+def test_a_table_cannot_hide_a_withdrawal_that_was_read_before(shared):
+    next((reader := shared.reader()).follow())
+    reader.adopt(replace(shared.replayed().table().untrusted(), withdrawals={1: b"\0"}))
+    assert (len(reader.payouts), reader.table().withdrawals) == (1, shared.table.withdrawals)
+
+
+def test_a_table_whose_fund_has_an_unknown_token_is_refused(scene):
+    def table_with(base):
+        reader = scene.replayed()
+        reader.balances.entries = [codec.encode(FundOpening(1, LATER.id, 0, base, 0, 0, 1, BOB))]
+        return reader.table().untrusted()
+
+    annex = encode_pool_update(COMMITMENT, [])
+    scene.books.commit({2: (LATER.contract, (1, 0))}, entries=1, annex=annex)
+    scene.reader().adopt(table_with(1))
+    with pytest.raises(TableUnusable, match="fund"):
+        scene.reader().adopt(table_with(2))

@@ -55,6 +55,7 @@ def test_the_next_validator_takes_over_after_a_turn(shared, tmp_path):
 @pytest.mark.usefixtures("_any_log_is_enough")
 def test_only_a_complete_table_on_the_chain_ends_a_turn(scene, tmp_path):
     scene.publish(replace(scene.table, withdrawals={}))
+    scene.publish(replace(scene.table, waiting=[]))
     scene.publish(replace(scene.table, changes=scene.table.changes.replace(b"SSSS", b"XXXX")))
     assert update(scene, tmp_path, 0)
     scene.publish(read_table(tmp_path / OUTGOING_FILE))

@@ -3,11 +3,12 @@
 from outcry.node.settlement import tables
 from outcry.primitives.evm.anchors import PART_BYTES_MAX
 from outcry.primitives.evm.balance_table import UNREAD_ROLLUPS_MIN
-from outcry.settlement.tables import files, worker
+from outcry.settlement.tables import fetching, files, worker
 
 assert (tables.UPDATE_INTERVAL_S, tables.GAS_SHARE_MAX) == (3_600, 0.5)
 
 FIGURES = [
+    f"may take {fetching.DOWNLOAD_S_MAX // 60} minutes",
     f"every {files.SAVE_INTERVAL_S:g} seconds of reading",
     f"at least {UNREAD_ROLLUPS_MIN} rollup blocks",
     f"{tables.FIRST_UPDATE_S // 60} minutes after its start",
