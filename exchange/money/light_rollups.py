@@ -20,6 +20,7 @@ from outcry.exchange.feature import Feature
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.deposits import Deposits
 from outcry.exchange.money.inbox import Inbox
+from outcry.exchange.money.outflow import OutflowLimits
 from outcry.exchange.money.rollup_draft import Draft, DraftRecord
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.money.system_accounts import pool_address
@@ -225,6 +226,8 @@ class LightRollups(Feature):
         balances = self.unpublished.applied()
         for account, withdrawal in self._queue.of_owner(owner):
             balances.spend(account, withdrawal.token, withdrawal.units)
+        for held in self.context.the(OutflowLimits).held_of(owner, token):
+            balances.spend(owner, token, held.withdrawal.units)
         return balances.total(owner, token)
 
     def included_height(self, height: int) -> int:

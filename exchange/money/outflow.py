@@ -176,13 +176,17 @@ class OutflowLimits(Feature):
         account = self.context.accounts.by_index[held.account]
         self._queue.release(account, held.withdrawal, is_insisting=held.is_insisting)
 
+    def held_of(self, owner: Account, token: int) -> list[HeldWithdrawal]:
+        """An owner's held withdrawals of a token, the oldest first."""
+        return list(self._held[token].get(owner, ())) if token in self._held else []
+
     def wait_ms(self, owner: Account, token: int, units: int) -> int:
         """Estimate how long a new withdrawal would be held; for 0 units, the owner's last held one.
 
         It assumes that nobody deposits or asks for more, and that others need their full shares.
         """
         limit, owners = self.limit(token), self._held.get(token, OrderedDict())
-        own = units + sum(held.missing for held in owners.get(owner, ()))
+        own = units + sum(held.missing for held in self.held_of(owner, token))
         if limit is None or not own or (units and self._is_small(owner, token, units)):
             return 0
         others = (len(owners) - (owner in owners)) * max(own, limit.small)

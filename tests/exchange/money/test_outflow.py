@@ -6,7 +6,7 @@ import pytest
 
 from outcry.exchange import BlockInput, EntryKind
 from outcry.exchange.due import NEVER, NOW
-from outcry.exchange.money import outflow
+from outcry.exchange.money import light_rollups, outflow
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.daily_limits import DEVELOPMENT_FLOOR_SIZES, FLOOR_SIZES
 from outcry.exchange.money.outflow import OutflowLimits
@@ -175,6 +175,14 @@ def test_a_held_request_through_the_vault_is_consumed_and_stays_in_the_balance(w
     rollup = world.run(time_ms=world.exchange.time_ms + DAY_MS // 4).rollup
     assert (rollup.entries, rollup.withdrawals) == (len(world.chain.entries), [])
     assert (alice.wallets.free(QUOTE), world.balances.leaf(alice.index)[1][QUOTE]) == (0, 5 * LIMIT)
+
+
+def test_a_light_block_covers_only_what_an_owners_held_withdrawals_leave(world, monkeypatch):
+    monkeypatch.setattr(light_rollups.LightRollups, "may_be_light", True)
+    assert not world.withdraw(world.alice, 2 * LIMIT)
+    light = world.exchange.context.the(light_rollups.LightRollups)
+    alice = world.exchange.accounts.known(world.alice.address)
+    assert [light.payable(alice, token) for token in (BASE, QUOTE)] == [5 * LIMIT, 3 * LIMIT]
 
 
 def test_a_pause_after_a_failed_block_lets_new_withdrawals_pass_and_keeps_held_ones(world):
