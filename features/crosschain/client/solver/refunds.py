@@ -1,7 +1,7 @@
 """A solver's side of a swap, which takes no lock that it has not paid for."""
 
 from outcry.features.crosschain.client.runner import SwapRunner
-from outcry.features.crosschain.lib.policy import SwapMove
+from outcry.features.crosschain.lib.policy import Payment, SwapMove
 from outcry.features.crosschain.types.locks import SwapLock
 
 
@@ -14,16 +14,16 @@ class RefundingRunner(SwapRunner):
     """
 
     async def _act(self, move: SwapMove, lock: SwapLock) -> SwapMove:
-        if move is SwapMove.TAKE and await self._is_unpaid(lock):
-            await self._sender.send(self._share.step(lock, "return"))
-            return SwapMove.RETURN
+        chain, seen, terms = self._chain, self._watch.seen, self.terms
+        if chain is None or seen is None or self._share.side != "payer":
+            return await super()._act(move, lock)
+        if self._payment is Payment.FINAL:  # endpoints may lag later
+            self._note(has_arrived=True)
+        is_paid = lock.decision == "confirmed" or self._entry.has_arrived
+        if move is SwapMove.TAKE and not (is_paid or self._entry.is_taking):
+            held = await chain.highest_balance(chain.address_of(lock.joint_point), terms.asset)
+            if 2 * held < int(terms.payment):
+                await self._sender.send(self._share.step(lock, "return"))
+                return SwapMove.RETURN
+            move = await self._decide(seen)  # a take after the turn would give the share away
         return await super()._act(move, lock)
-
-    async def _is_unpaid(self, lock: SwapLock) -> bool:
-        chain, terms = self._chain, self.terms
-        if chain is None or self._share.side != "payer":
-            return False
-        if lock.decision == "confirmed" or self._entry.is_taking:
-            return False
-        held = await chain.highest_balance(chain.address_of(lock.joint_point), terms.asset)
-        return 2 * held < int(terms.payment)
