@@ -81,7 +81,7 @@ class Money(Withdrawing):
         if another or not self.chain.has_begun(number, units, self.address):
             await self._check_owned(number, units)
             back = Withdraw(number, units, self.wallet.account, 0)
-            await check_deposit(self.chain, await self.status(), back, parameters.symbol)
+            await check_deposit(self.chain, self.status, back, parameters.symbol)
         return await self.chain.deposit(
             number, units, self.address, another=another, until_credited=until_credited
         )

@@ -1,11 +1,13 @@
 """Checks before a deposit or a withdrawal that the vault can pay the token."""
 
+from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 
 import trio
 
+from outcry.answers.node import UnpayableToken
 from outcry.client.evm.chain import Chain
-from outcry.client.faults import ClientFault, TokenUnpayable
+from outcry.client.faults import ChainRefused, ClientFault, TokenUnpayable
 from outcry.client.views import Status
 from outcry.exchange.types.actions import Withdraw
 from outcry.primitives.secp256k1 import checksum_address
@@ -14,14 +16,22 @@ from outcry.primitives.text.human_text import harmless
 SIMULATION_S_MAX = 5.0  # then a withdrawal, which needs no chain, relies on the node's check
 
 
-async def check_deposit(chain: Chain, status: Status, back: Withdraw, symbol: str) -> None:
+async def check_deposit(
+    chain: Chain, read_status: Callable[[], Awaitable[Status]], back: Withdraw, symbol: str
+) -> None:
     """Check that a deposit could be taken `back`. Errors: `TokenUnpayable`, those of `Chain`."""
-    if not await chain.can_pay_out(back.token, back.units, back.recipient):
+    reported: Sequence[UnpayableToken] = ()
+    with suppress(ClientFault):  # a deposit needs no node
+        reported = (await read_status()).evm.unpayable
+    can_pay = not _is_frozen(reported, back.token)
+    with suppress(ChainRefused):  # an endpoint may simulate no call from a contract
+        can_pay = await chain.can_pay_out(back.token, back.units, back.recipient)
+    if not can_pay:
         raise TokenUnpayable(
             f"{_refusal(back, symbol)}, so a deposit could not come out again; keep the tokens in "
             "your wallet, and ask their issuer"
         )
-    for one in status.evm.unpayable:
+    for one in reported:
         if one.token == back.token and not one.is_frozen:
             raise TokenUnpayable(harmless(one.trouble))
 
@@ -30,7 +40,7 @@ async def check_withdrawal(
     chain: Chain | None, status: Status, action: Withdraw, symbol: str
 ) -> None:
     """Check that the token would let the vault pay a withdrawal. Errors: `TokenUnpayable`."""
-    can_pay = not any(one.token == action.token and one.is_frozen for one in status.evm.unpayable)
+    can_pay = not _is_frozen(status.evm.unpayable, action.token)
     if chain is not None:
         with trio.move_on_after(SIMULATION_S_MAX), suppress(ClientFault):
             can_pay = await chain.can_pay_out(action.token, action.units, action.recipient)
@@ -39,6 +49,10 @@ async def check_withdrawal(
             f"{_refusal(action, symbol)}, so the amount stays in your account; ask the token's "
             "issuer, and repeat this when it allows the payment"
         )
+
+
+def _is_frozen(reported: Sequence[UnpayableToken], token: int) -> bool:
+    return any(one.token == token and one.is_frozen for one in reported)
 
 
 def _refusal(payment: Withdraw, symbol: str) -> str:

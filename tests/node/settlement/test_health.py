@@ -7,7 +7,8 @@ import pytest
 
 from outcry.cli.doctor.vault_checks import check_finality
 from outcry.client import Wallet
-from outcry.client.faults import TokenUnpayable
+from outcry.client.evm.rpc import Rpc
+from outcry.client.faults import ChainRefused, ClientFault, TokenUnpayable
 from outcry.client.synchronous import Trader
 from outcry.node.config import EvmSection, load_config
 from outcry.node.creation import write_config
@@ -65,6 +66,34 @@ def test_no_money_is_sent_in_a_token_that_the_vault_cannot_pay(scene):
     with pytest.raises(TokenUnpayable, match="holds only 50% of the USD"):
         trader.deposit("USD", 100)
     trader.confirm(trader.withdraw("USD", 10))
+
+
+@pytest.mark.long
+def test_a_deposit_relies_on_the_node_if_its_endpoint_simulates_no_payment(scene, monkeypatch):
+    trader, vault, call = scene.trader, scene.node.genesis.vault, Rpc.call
+
+    async def refuse_calls_from_the_vault(rpc, method, *params):
+        if method == "eth_call" and params[0].get("from", "").lower() == f"0x{vault.hex()}":
+            raise ChainRefused("eth_call: sender not an eoa")
+        return await call(rpc, method, *params)
+
+    monkeypatch.setattr(Rpc, "call", refuse_calls_from_the_vault)
+    trader.wait_credited(trader.deposit("USD", 100))
+    scene.issuer.freeze(vault)
+    wait_until(lambda: trader.status().evm.unpayable)
+    with pytest.raises(TokenUnpayable, match="could not come out"):
+        trader.deposit("USD", 100)
+
+
+@pytest.mark.long
+def test_a_deposit_needs_no_answer_from_a_node(scene, monkeypatch):
+    async def give_no_answer(_trader):
+        raise ClientFault("no node answers")
+
+    with monkeypatch.context() as patch:
+        patch.setattr("outcry.client.trader.Trader.status", give_no_answer)
+        deposit = scene.trader.deposit("USD", 100)
+    scene.trader.wait_credited(deposit)
 
 
 @pytest.mark.long
