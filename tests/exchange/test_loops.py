@@ -41,6 +41,7 @@ WHY_IT_ENDS = {
     "features/listings/rules.py owners_in": "raises if a step leaves the first order there",
     "exchange/money/inbox.py agreed": "each step consumes a reported entry",
     "exchange/money/outflow.py wait_ms": "each day lets a tenth leave, and at least the floor",
+    "exchange/money/overdue.py after_block": "each pass removes a rollup block from the list",
     "exchange/money/volumes.py _forget": "each step removes a volume or a day",
     "exchange/money/withdrawals.py take": "counts up to a bound",
     "exchange/orders/together.py best_key": "each step advances an iterator over a book",
