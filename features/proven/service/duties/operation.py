@@ -176,7 +176,7 @@ class StateOperation:
         is_current = context.the(Proven).ledger is self._ledger
         if not (rule and operator and is_current and self.has_fit_terms):
             return
-        seen = self._ledger.backlog.final, node.time_ms() // 1_000, head, self.confirmed
+        seen = LedgerPosition.of(self._ledger), node.time_ms() // 1_000, head, self.confirmed
         if self._divergence.has_diverged(*seen) and (report := rule.report_due(operator)):
             node.reports.send(report)
 

@@ -6,7 +6,7 @@ Waits go by the chain's own time, so an endpoint that only lags shows no diverge
 from collections.abc import Iterable
 from typing import Final
 
-from outcry.features.proven.service.duties.views import ConfirmedView, HeadView
+from outcry.features.proven.service.duties.views import ConfirmedView, HeadView, LedgerPosition
 from outcry.features.states.rules.netting import BlockDraft
 from outcry.features.states.settlement.history import StateHistory
 from outcry.features.states.types.blocks import AGE_S_MAX, PROVING_S
@@ -22,9 +22,10 @@ class DivergenceWatch:
         self._lost = self._since_s = 0
 
     def has_diverged(
-        self, final: int, now_s: int, head: HeadView, confirmed: ConfirmedView | None
+        self, position: LedgerPosition, now_s: int, head: HeadView, confirmed: ConfirmedView | None
     ) -> bool:
         """Whether the chain has a final foreign block, or has lost a final block or an entry."""
+        final = position.final
         if confirmed is None and head.outline.final < final:
             if self._lost != final:
                 self._lost, self._since_s = final, now_s
@@ -32,6 +33,8 @@ class DivergenceWatch:
         self._lost = 0
         if confirmed is None or confirmed.position.final != final or confirmed.standing:
             return False
+        if confirmed.position.serials[:1] != position.serials[:1]:
+            return False  # the exchange may have cut the chain's block since
         is_late = any(block.is_too_old(confirmed.time_s) for block in confirmed.built[:1])
         return confirmed.outline.final > final or (is_late and confirmed.lacks_entries)
 

@@ -26,6 +26,7 @@ from outcry.settlement.faults import TransactionReverted
 log = structlog.get_logger(__name__)
 
 EXIT_GAS_MAX: Final = 1_000_000  # a more expensive payment is left to its owner
+REFUND_GAS_MAX: Final = 200_000  # likewise for a deposit, which needs no proof
 FAILED_CALLS_MAX: Final = 8  # mined in one token; its further payments are left to their owners
 SPARED_ROLLUPS_MIN: Final = 2 * RESERVED_ROLLUPS_MIN  # so exits wait before commits do: E888
 
@@ -46,9 +47,9 @@ class ExitSender:
 
     def send(self, state: StateContract, payment: LastPayment, call: StateCall) -> None:
         """Send a payment's call, unless it fails or takes too much gas. Errors: `ChainFault`."""
-        is_sent = False
+        is_sent, gas_max = False, EXIT_GAS_MAX if payment.entry is None else REFUND_GAS_MAX
         try:
-            if (gas := state.chain.gas_of(call)) > EXIT_GAS_MAX:
+            if (gas := state.chain.gas_of(call)) > gas_max:
                 raise TransactionReverted(f"it takes {gas} gas")
             is_sent = True
             state.chain.send(call._replace(gas=gas))

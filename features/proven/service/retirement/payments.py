@@ -6,6 +6,7 @@ list from the last final root, so its limit holds for all of them together, and 
 
 from collections.abc import Iterator, Sequence
 from heapq import nlargest
+from random import Random
 from typing import Final, NamedTuple
 
 from outcry.features.states.settlement.history import StateHistory
@@ -47,12 +48,12 @@ def shares_in_turn(
 ) -> Iterator[Sequence[LastPayment]]:
     """The share of `own`, and then those of the others, in case they are absent.
 
-    Those run backwards, so that two validators do not compete for each payment of a share.
+    Each validator takes those in an order of its own, or all would compete for each payment.
     """
-    ring = sorted({own, *senders})
+    ring, order = sorted({own, *senders}), Random(own)
     for turn in range(len(ring)):
         share = payments[(ring.index(own) + turn) % len(ring) :: len(ring)]
-        yield share[::-1] if turn else share
+        yield order.sample(share, len(share)) if turn else share
 
 
 def _owed(history: StateHistory) -> Iterator[LastPayment]:

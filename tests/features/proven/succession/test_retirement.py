@@ -1,9 +1,11 @@
 """When a validator sees a divergence, and which exits it pays for."""
 
+from itertools import islice
 from types import SimpleNamespace
 
 import pytest
 
+from outcry.features.proven.service.duties.views import LedgerPosition
 from outcry.features.proven.service.retirement import exits, payments
 from outcry.features.proven.service.retirement.divergence import (
     LOST_BLOCK_S_MAX,
@@ -34,9 +36,9 @@ def closed(*balances):
     return history
 
 
-def has_diverged(view, final=0):
+def has_diverged(view, final=0, position=None):
     view = view._replace(outline=view.outline._replace(final=final))
-    return DivergenceWatch().has_diverged(0, 0, head(0, final=final), view)
+    return DivergenceWatch().has_diverged(position or view.position, 0, head(0, final=final), view)
 
 
 def test_a_foreign_block_is_a_divergence_only_once_it_is_final():
@@ -64,10 +66,11 @@ def test_entries_are_compared_without_the_amounts_of_forced_withdrawals():
 
 def test_a_lost_block_is_a_divergence_but_an_endpoint_that_lags_is_not():
     watch, late_s = DivergenceWatch(), LOST_BLOCK_S_MAX + 1
-    assert not watch.has_diverged(1, 0, head(0), None)
-    assert not watch.has_diverged(1, 9 * late_s, head(0), None)
-    assert watch.has_diverged(1, late_s, head(0, time_s=late_s), None)
-    assert not watch.has_diverged(2, late_s, head(0, final=1, time_s=late_s), None)
+    first, second = (LedgerPosition(final, 0, ()) for final in (1, 2))
+    assert not watch.has_diverged(first, 0, head(0), None)
+    assert not watch.has_diverged(first, 9 * late_s, head(0), None)
+    assert watch.has_diverged(first, late_s, head(0, time_s=late_s), None)
+    assert not watch.has_diverged(second, late_s, head(0, final=1, time_s=late_s), None)
 
 
 @pytest.mark.parametrize("accounts", [10, 100])
@@ -106,3 +109,33 @@ def test_receivers_that_waste_gas_cost_a_bounded_number_of_transactions(gas, min
             sender.send(state, payment, StateCall(None, b""))
     assert len(sent) == mined
     assert sender.is_due(state, LastPayment(1, 1, 50))
+
+
+def test_a_refund_may_take_less_gas_than_an_exit_because_deposits_are_cheap_to_repeat():
+    sent = []
+    chain = SimpleNamespace(gas_of=lambda _: exits.EXIT_GAS_MAX, send=sent.append)
+    state = SimpleNamespace(chain=chain, number=1, entry=lambda _: 1)
+    for entry in 0, None:
+        exits.ExitSender().send(state, LastPayment(1, 0, 50, entry), StateCall(None, b""))
+    assert len(sent) == 1
+
+
+@pytest.mark.parametrize("count", [700, 7_000])
+def test_validators_seldom_send_the_same_payment_of_an_absent_one(count):
+    """In each block of the chain, six of seven validators send their next unpaid payment."""
+    senders, paid, sent = SENDERS[:7], set(), 0
+    shares = [payments.shares_in_turn(range(count), senders, own) for own in senders[1:]]
+    queues = [(one for share in own for one in share if one not in paid) for own in shares]
+    while block := [one for queue in queues for one in islice(queue, 1)]:
+        paid.update(block)
+        sent += len(block)
+    assert len(paid) == count
+    assert sent - count < 30
+
+
+def test_a_block_that_was_cut_during_a_long_read_of_the_logs_is_not_foreign():
+    world = Duties()
+    view = world.view(world.cut[0])
+    read = view._replace(built=[], position=view.position._replace(serials=()))
+    assert has_diverged(read, final=1)
+    assert not has_diverged(read, final=1, position=view.position)

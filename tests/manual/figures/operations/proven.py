@@ -18,6 +18,7 @@ FIGURES = [
     f"at least {payments.PAYMENT_FEES_MIN} times",
     f"largest {payments.PAYMENTS_ITEMS_MAX:,} payments",
     f"at most {exits.EXIT_GAS_MAX:,} gas",
+    f"and {exits.REFUND_GAS_MAX:,} gas for a deposit",
     f"after {exits.FAILED_CALLS_MAX} failed transactions",
     f"fewer than {exits.SPARED_ROLLUPS_MIN} rollup blocks",
     f"{schedule.EXITS_DAYS_MAX} days from",
