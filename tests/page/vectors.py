@@ -99,6 +99,7 @@ ACTIONS = {
     "withdraw": a.Withdraw(2, LARGE, SOMEBODY, 300),
     "transfer": a.Transfer(2, 1_000, 1),
     "pay": a.Pay(2, 1_000, SOMEBODY),
+    "requestFullRollup": a.RequestFullRollup(2, 1_000),
     "closeAccount": a.CloseAccount(),
     "refer": a.Refer(SOMEBODY),
     "takeName": TakeName("alice"),

@@ -169,6 +169,10 @@ export function pay(token: number, units: Amount, to: string): Action {
   return encode.pay(token, BigInt(units), addressBytes(to));
 }
 
+/** Pay up to `feeMax` units for a full rollup block, which publishes all trades. */
+export const requestFullRollup = (token: number, feeMax: Amount): Action =>
+  encode.requestFullRollup(token, BigInt(feeMax));
+
 export const closeAccount = (): Action => encode.closeAccount();
 export const refer = (referrer: string): Action => encode.refer(addressBytes(referrer));
 export const takeName = (name: string): Action => encode.takeName(name);

@@ -83,6 +83,7 @@ const ACTIONS: Record<string, a.Action> = {
   withdraw: a.withdraw(2, LARGE, SOMEBODY, 300),
   transfer: a.transfer(2, 1_000, 1),
   pay: a.pay(2, 1_000, SOMEBODY),
+  requestFullRollup: a.requestFullRollup(2, 1_000),
   closeAccount: a.closeAccount(),
   refer: a.refer(SOMEBODY),
   takeName: a.takeName("alice"),
