@@ -21,8 +21,15 @@ async def check_deposit(
 ) -> None:
     """Check that a deposit could be taken `back`. Errors: `TokenUnpayable`, those of `Chain`."""
     reported: Sequence[UnpayableToken] = ()
+    forged = 0
     with suppress(ClientFault):  # a deposit needs no node
-        reported = (await read_status()).evm.unpayable
+        vault = (await read_status()).evm
+        reported, forged = vault.unpayable, vault.forged_rollup
+    if forged:
+        raise TokenUnpayable(
+            f"the node reports that rollup block {forged} is forged, so thieves could take a "
+            "deposit; keep the tokens in your wallet, and compare outcry status of other nodes"
+        )
     can_pay = not _is_frozen(reported, back.token)
     with suppress(ChainRefused):  # an endpoint may simulate no call from a contract
         can_pay = await chain.can_pay_out(back.token, back.units, back.recipient)

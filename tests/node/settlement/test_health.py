@@ -112,6 +112,15 @@ def test_a_node_is_unhealthy_but_ready_while_the_vault_refuses_a_rollup_block(sc
     wait_until(lambda: probes(scene.node) == [200, 200, 200])
 
 
+@pytest.mark.long
+def test_a_forged_rollup_block_makes_a_node_unhealthy_and_stops_deposits(scene, monkeypatch):
+    monkeypatch.setattr("outcry.node.settlement.disputes.Disputes.forged", 1)
+    assert "is forged" in wait_until(lambda: scene.trader.status().evm.trouble)
+    assert probes(scene.node) == [503, 200, 200]
+    with pytest.raises(TokenUnpayable, match="is forged"):
+        scene.trader.deposit("USD", 100)
+
+
 def test_a_new_configuration_waits_for_finality_and_an_old_one_gets_a_warning(tmp_path):
     write_config(tmp_path / "node.toml", {"node.name": "ann"})
     new = load_config(tmp_path / "node.toml").evm
