@@ -27,6 +27,7 @@ from outcry.exchange.money.accounts import TradingKey
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.actions import Withdraw
 from outcry.primitives.prices import Price
+from outcry.primitives.runtime.collector import collect_rarely
 from outcry.settlement import publication
 
 HOLDERS = 50_000
@@ -112,6 +113,7 @@ def _row(name: str, samples: list[float], reference: float, unit: str) -> Row:
 
 
 if __name__ == "__main__":
+    collect_rarely()
     measured = measure()
     show(measured, title="Rollup blocks")
     if len(sys.argv) > 1:

@@ -31,10 +31,11 @@ class Custodian(Feature, ABC):
 
     @abstractmethod
     def revalued(self) -> Iterable[Account]:
-        """The accounts whose holdings can change although nothing touches them.
+        """The accounts whose holdings can change although nothing touches them."""
 
-        From version 8 on they must follow from the state alone, and not from a cache.
-        """
+    def always_revalued(self) -> Iterable[Account]:
+        """Those that would be `revalued` without any cache, on which all nodes agree."""
+        return self.revalued()
 
     def count_positions(self) -> int:
         """The number of positions for which accounts are `revalued`; asked in every block."""

@@ -73,7 +73,7 @@ class LightRollups(Feature):
         self.full_due_ms = self._valued_ms = 0
         self.unpublished = self._nothing_unpublished()
         self._inclusions = deque[_Inclusion]([(0, None)], INCLUSIONS_ITEMS_MAX)
-        self._rollups.counts_changes, self._rollups.unsettled_max = False, UNFINALIZED_ITEMS_MAX
+        self._rollups.has_light_blocks, self._rollups.unsettled_max = True, UNFINALIZED_ITEMS_MAX
         self._rollups.valued_height = 0  # a node that has restored an earlier version has none
         context.the(Deposits).on_consumed = self._count_deposit
 

@@ -29,7 +29,8 @@ vault four times as much input.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from operator import add
+from itertools import chain
+from operator import add, attrgetter
 from typing import Protocol
 
 from msgspec.structs import replace
@@ -134,7 +135,7 @@ class Rollups(Feature):
         """While there is one, the leaves and the commitment are those of no rollup block."""
         self.valued_height = 0
         """The height at which the accounts were last valued."""
-        self.counts_changes, self.unsettled_max = True, UNSETTLED_ITEMS_MAX
+        self.has_light_blocks, self.unsettled_max = False, UNSETTLED_ITEMS_MAX
 
     def add_token(self) -> None:
         self.context.widen(self._owed)
@@ -236,7 +237,7 @@ class Rollups(Feature):
     def needs_valuation(self) -> bool:
         """Whether the exchange has moved so far from the last full block that another is due."""
         return (
-            (self.counts_changes and len(self._changed) > CHANGED_ITEMS_MAX)
+            (not self.has_light_blocks and len(self._changed) > CHANGED_ITEMS_MAX)
             or len(self.named) < len(self.context.later_tokens)
             or any(item.wants_rollup() for item in self._custodians)
             or (self._keeper is not None and self._keeper.wants_rollup())
@@ -379,8 +380,11 @@ class Rollups(Feature):
 
     def _outdated(self) -> list[int]:
         """The indexes of all accounts whose leaves may have to change, ascending."""
-        revalued = [account.index for item in self._custodians for account in item.revalued()]
-        return sorted(self._changed.union(revalued))
+        revalued = (
+            item.always_revalued() if self.has_light_blocks else item.revalued()
+            for item in self._custodians
+        )
+        return sorted(self._changed.union(map(attrgetter("index"), chain.from_iterable(revalued))))
 
     def _value(self, accounts: Iterable[Account]) -> Valuation:
         """What these accounts would get if the exchange ended now."""

@@ -35,11 +35,13 @@ def sums_after(valuation: Valuation, published: list[int]) -> list[int]:
     sums = list(published)
     for account, units in valuation.items():
         for token, old in enumerate(account.published[1]):
-            sums[token] -= old
+            if old:
+                sums[token] -= old
         for token, new in enumerate(units):
             if new < 0:
                 raise StateCorrupt(f"account {account.index} would have less than nothing")
-            sums[token] += new
+            if new:
+                sums[token] += new
     return sums
 
 

@@ -8,7 +8,6 @@ from outcry.exchange.due import NOW
 from outcry.exchange.matching.book import BookSide
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
-from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.events import NO_SOURCE, Event
@@ -160,8 +159,11 @@ class Amm(Custodian):
         return self.custody.holders()
 
     def revalued(self) -> Iterable[Account]:
-        outdated = self.custody.revalued()  # a restart adds to these
-        return outdated if self.context.get(LightRollups) is None else self.holders()
+        return self.custody.revalued()
+
+    def always_revalued(self) -> Iterable[Account]:
+        self.custody.revalued()  # so that `holdings` can use the cache
+        return self.holders()
 
     def count_positions(self) -> int:
         return sum(len(pool.positions) for pool in self.pools.values())

@@ -215,7 +215,13 @@ class Margin:
         return value, needed
 
     def value(self) -> int:
-        return self.standing()[0]
+        """Its value as in `standing`, without the work for the maintenance margin."""
+        value = self.cash
+        for contract, position in self.positions.items():
+            value += position.size * contract.lot_worth - position.cost
+            if position.paid != contract.funding:
+                value -= position.due(contract.funding)
+        return value
 
     def health(self) -> tuple[int, int]:
         """Its equity, and its maintenance margin."""
