@@ -168,6 +168,10 @@ class Rollups:
         missing = [item.signers for item in self._pending.values() if item.complete_s is None]
         return {key for signers in (*missing, self._next_signers) for key, _ in signers}
 
+    def is_awaited(self, key: bytes) -> bool:
+        """Whether an anchor key is `awaited`. For a present signer, no pending block is read."""
+        return any(key == signer for signer, _ in self._next_signers) or key in self.awaited()
+
     # What the chain tells
 
     def next_one(self) -> PendingRollup | None:

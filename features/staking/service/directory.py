@@ -251,7 +251,7 @@ class Validators(Service):
             ],
             score=standing.score,
             jailed_until=standing.jailed_until,
-            signs_rollups=bytes.fromhex(keys.anchor[2:]) in self._node.rollups.awaited(),
+            signs_rollups=self._node.rollups.is_awaited(bytes.fromhex(keys.anchor[2:])),
             keys=keys,
             keys_next=keys_next,
             awaits_admission=awaits_admission,
