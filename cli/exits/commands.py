@@ -200,6 +200,7 @@ def _save(
     import msgspec
 
     from outcry.cli.exits.kit import KIT_FILE, Kit, KitStep
+    from outcry.cli.exits.report import payments_text
     from outcry.primitives import codec
     from outcry.primitives.evm.balance_table import TABLE_FILE
     from outcry.primitives.runtime.durable import replace_file
@@ -236,6 +237,6 @@ def _save(
         print_json_line({"directory": str(directory), "rollup": exits.number, "steps": len(steps)})
     else:
         typer.echo(
-            f"saved after rollup block {exits.number}: {len(steps) - 1} payments. To use the kit: "
-            f"python {quote(str(directory / 'exit.py'))} URL"
+            f"saved after rollup block {exits.number}: {payments_text(len(steps) - 1)}. "
+            f"To use the kit: python {quote(str(directory / 'exit.py'))} URL"
         )

@@ -23,6 +23,7 @@ Private notes and proven balances need Outcry's prover: see the texts `NOTES` an
 """
 
 import json
+import re
 import sys
 import time
 from decimal import Decimal
@@ -132,21 +133,36 @@ def show(steps: Steps, vault: Vault | None, address: str, owner: str) -> None:
 def saved() -> dict[str, Any]:
     """The saved kit beside this file; empty if it is missing or damaged."""
     try:
-        kit: dict[str, Any] = json.loads(KIT.read_text())
+        kit: dict[str, Any] = json.loads(KIT.read_bytes())
+        is_whole = all(key in kit for key in ("vault", "owner", "rollup")) and all(
+            step["what"] and step["data"] for step in kit["steps"]
+        )
     except OSError:
         return {}
-    except ValueError:
+    except (ValueError, LookupError, TypeError):
+        is_whole = False
+    if not is_whole:
         say(f"{KIT} is damaged; to read everything from the chain, give URL VAULT ADDRESS")
         return {}
     return kit
 
 
-def main(urls: str = "", address: str = "", owner: str = "", *, replay: bool = False) -> None:
-    """Print the steps; the top of this file explains the arguments."""
-    kit = {} if owner else saved()
-    address, owner = kit.get("vault", address), kit.get("owner", owner)
+def check_arguments(urls: str, address: str, owner: str) -> None:
+    """End the program if an argument is malformed."""
     if urls and not all(url.startswith("http") for url in urls.split(",")):
         raise SystemExit("URL must be the address of an endpoint, such as http://127.0.0.1:8545")
+    if address and not all(re.fullmatch("(0x)?[0-9a-fA-F]{40}", one) for one in (address, owner)):
+        raise SystemExit("give both VAULT and ADDRESS, each as 0x and 40 hexadecimal digits")
+
+
+def main(urls: str = "", address: str = "", owner: str = "", *, replay: bool = False) -> None:
+    """Print the steps; the top of this file explains the arguments."""
+    if urls in ("-h", "--help"):
+        print(__doc__)
+        return
+    check_arguments(urls, address, owner)
+    kit = {} if owner else saved()
+    address, owner = kit.get("vault", address), kit.get("owner", owner)
     if not owner or not (urls or kit):
         raise SystemExit(__doc__)
     steps = [(step["what"], step["data"]) for step in kit.get("steps", [])]

@@ -9,6 +9,7 @@ import typer
 from outcry.cli.exits.vault import folder_of
 from outcry.cli.faults import KitUnusable
 from outcry.primitives.codec import UNDECODABLE
+from outcry.primitives.text.text_files import TextUnreadable, decoded
 
 KIT_FILE = "kit.json"
 KIT_BYTES_MAX = 1 << 26  # a longer file counts as damaged
@@ -47,10 +48,10 @@ class Kit(msgspec.Struct, frozen=True):
         path = folder_of(kit) / KIT_FILE
         try:
             with path.open("rb") as file:
-                return msgspec.json.decode(file.read(KIT_BYTES_MAX), type=cls)
+                return msgspec.json.decode(decoded(file.read(KIT_BYTES_MAX)), type=cls)
         except OSError as error:
             raise KitUnusable(f"cannot read {path}: {error.strerror}") from None
-        except UNDECODABLE:
+        except (*UNDECODABLE, TextUnreadable):
             raise KitUnusable(f"{path} is damaged") from None
 
     @property

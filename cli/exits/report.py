@@ -58,6 +58,8 @@ class ExitReport:
         ending = "nothing is left to take out" if cells else "the vault owes nothing to this wallet"
         for line in lines or [ending]:
             typer.echo(harmless(line))
+        if self._is_dry and self._run.standing.is_due:
+            typer.echo("without --dry-run, this stops the exchange permanently, for all users")
 
     def _lines(self) -> Iterator[str]:
         for holdings in self._request.holdings:
@@ -68,7 +70,8 @@ class ExitReport:
                 f"from {self._stoppable} on"
             )
         if self._dust:
-            yield f"skipped {_payments(len(self._dust))} of dust. To take dust out too, add --dust"
+            skipped = payments_text(len(self._dust))
+            yield f"skipped {skipped} of dust. To take dust out too, add --dust"
         for item in self._left:
             yield f"left: {item.what}"
             yield f"  next: {item.next}"
@@ -81,7 +84,7 @@ class ExitReport:
             if not reasons and part.has_pending_money():
                 yield _Left(f"money that is not final yet in {part.name}", part.advice())
             for reason, count in reasons.items():
-                what, advice = f"{_payments(count)} from {part.name}", part.advice()
+                what, advice = f"{payments_text(count)} from {part.name}", part.advice()
                 if reason:
                     what, advice = f"{what}: {reason}", f"{REPEAT} later"
                 elif advice == REPEAT and self._is_dry:
@@ -94,5 +97,6 @@ class ExitReport:
             yield _Left(f"{name}: {sentence} ({fault.code})", advice or REPEAT)
 
 
-def _payments(count: int) -> str:
+def payments_text(count: int) -> str:
+    """A number of payments, with the noun."""
     return "1 payment" if count == 1 else f"{count:,} payments"

@@ -179,6 +179,13 @@ def test_an_exit_by_a_current_kit_asks_no_more_after_ten_times_as_many_blocks(bo
     assert requests_after(1) == requests_after(18)
 
 
+@pytest.mark.long
+def test_a_dry_run_says_if_the_exit_would_stop_the_exchange(books, outcry):
+    assert "permanently" not in outcry("exit", "--dry-run").out
+    books.bench.advance(SILENCE_S + 1)
+    assert "stops the exchange permanently" in outcry("exit", "--dry-run").out
+
+
 def test_the_kit_is_saved_again_after_each_rollup_block(books, outcry, monkeypatch, tmp_path):
     turns = count()
 
