@@ -153,12 +153,21 @@ async def _preview(
     options: TransferOptions, wallet: "Wallet", token: str, amount: str, evm: str
 ) -> None:
     """Print how long a withdrawal would wait."""
+    from outcry.client import text, units
+
     async with open_trader(options.node, wallet, evm, account=options.account) as trader:
-        wait = await trader.withdrawal_wait(token, await free_amount(trader, token, amount))
+        amount = await free_amount(trader, token, amount)
+        wait = await trader.withdrawal_wait(token, amount)
+        number, parameters = trader.known_tokens.find(token)
+        free = sum(one.free for one in await trader.all_balances() if one.token == number)
+    if free < units(amount, parameters):
+        raise typer.BadParameter(
+            f"only {text(free, parameters)} {parameters.symbol} are free; withdraw less"
+        )
     if options.as_json:
         print_json(wait)
     else:
-        typer.echo("\n".join(preview_lines(wait, trader.known_tokens.find(token)[1])))
+        typer.echo("\n".join(preview_lines(wait, parameters)))
 
 
 def _check_receiving(evm: str, *, wait: bool) -> None:

@@ -116,6 +116,8 @@ class ExitRun:
                 self._read_standing()  # which now knows the requests that wait
                 pool = LastPool.of(exits.balances)
                 owed = list(exits.payments())
+        if owed is None and self._tables.named and not self.has_stopped_it:
+            request.raise_failure()  # a mistyped option must not end the exchange
         self.unchecked = exits.rebuild.unchecked
         if owed is None and self._own_kit:
             self.unchecked = self._own_kit.unchecked

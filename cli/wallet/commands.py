@@ -236,11 +236,12 @@ def expedite(
 ) -> None:
     """Pay for a full rollup block, so that withdrawals of fresh proceeds need not wait.
 
-    It costs nothing if one is coming anyway. To see the price: outcry withdraw TOKEN all --dry-run
+    It costs nothing if one is coming anyway. If a withdrawal would wait for it, outcry withdraw
+    --dry-run shows the price.
     """
     send(
         lambda trader: trader.request_full_rollup(token, max_fee),
-        "a full rollup block is requested",
+        f"a full rollup block is requested, for at most {max_fee} {token.upper()}",
         options,
     )
 
