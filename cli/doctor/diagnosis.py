@@ -104,7 +104,7 @@ def _settlement(status: "Status") -> Iterator[Finding]:
 
 def _foreign_rollup(status: "Status") -> Iterator[Finding]:
     """A rollup block in the vault that this node has not cut."""
-    evm, page = status.evm, "see docs/operations/keys.md, Forged rollup blocks"
+    evm, page = status.evm, "see docs/operations/keys.md, Forged blocks"
     if evm.forged_rollup:
         what = f"the vault has accepted a FORGED rollup block, number {evm.forged_rollup}"
         if evm.window_s == 0:

@@ -401,7 +401,7 @@ groups:
           description: >-
             If nodes with other endpoints report it too, the validators' keys were stolen. Alert all
             operators, and leave the validators running, so that they can dispute it. Then follow
-            docs/operations/keys.md, Forged rollup blocks.
+            docs/operations/keys.md, Forged blocks.
       - alert: OutcryRollupUnknown
         expr: outcry_anchor_unknown > 0
         labels:

@@ -20,7 +20,7 @@ from outcry.storage import BlockRow
 UNKNOWN_AFTER_S: Final = 30  # of a rollup block that may still be true: then it is reported
 CLOCK_ERROR_MS_MAX: Final = 10_000  # between this machine and the exchange's blocks
 
-_NEXT: Final = "see docs/operations/keys.md, Forged rollup blocks"
+_NEXT: Final = "see docs/operations/keys.md, Forged blocks"
 
 log = structlog.get_logger(__name__)
 

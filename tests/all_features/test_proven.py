@@ -73,7 +73,7 @@ def first_finding(plant):
 
 MISTAKES = {  # by their findings
     "other balances than its events": changed(Sequencer, "undo", keeps_deposits),
-    "the chain has not|not the next entry|another owner|other balances": changed(
+    "the chain has not|not the next entry|another owner|other balances|block . follows": changed(
         PendingReports, "take", believes_the_first
     ),
     "a revert has changed": changed(Proven, "_follow_blocks", cancels_signed_orders),

@@ -97,7 +97,7 @@ def test_each_missing_link_is_named_with_its_reason() -> None:
 def test_a_rollup_block_that_the_node_has_not_cut_is_the_first_finding(field: str) -> None:
     (state, advice), *_ = advised(evm=structs.replace(WELL.evm, **{field: 7}), stalled_s=30)
     assert state == "fail"
-    assert advice.endswith("Forged rollup blocks")
+    assert advice.endswith("Forged blocks")
 
 
 def test_status_says_that_a_theft_cannot_be_stopped_without_a_window() -> None:

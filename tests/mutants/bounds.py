@@ -106,12 +106,12 @@ def charge_for_every_key() -> AbstractContextManager[None]:
 
 
 def cancel_in_each_market() -> AbstractContextManager[None]:
-    def cancel(engine, markets, batch):
+    def cancel(engine, has_priority, batch):
         for account, item in batch:
             for _ in item.actions:
-                for market in markets:
+                for market in filter(has_priority, range(len(engine.books))):
                     engine.cancel_all(account, CancelAll(market))
-        return cancel_first(engine, markets, batch)
+        return cancel_first(engine, has_priority, batch)
 
     return patched((outcry.exchange.work.scheduler, "cancel_first", cancel))
 

@@ -32,6 +32,7 @@ def test_the_command_shows_the_limit_and_asks_or_warns_before_a_wait(
     wallet = Wallet.load("owner.json", "secret")
     outcry_node.deposit(wallet.address, USD=DOLLARS)
     assert "all USD may leave" in outcry(*TOO_MUCH, "--dry-run").out
+    assert "are free" in outcry("withdraw", "USD", str(DOLLARS + 1), "--dry-run").err
     outcry_node.advance(3 * DAY_S - outcry_node.time_ms // 1_000 % DAY_S, step=DAY_S)
     assert "daily limit on outflow: 200" in outcry(*TOO_MUCH, "--dry-run").out
     with Trader.connect(outcry_node.url, wallet) as trader:

@@ -66,9 +66,7 @@ FIGURES = [
     row("OutcryScoreLow", "the score is below {}"),
     f"A newcomer has a score of {SCORE_START / SCORE_ONE}",
     row("OutcryGasLow", "the gas pays for fewer than {:.0f} rollup blocks"),
-    row(
-        "OutcryRollupForged", "the vault has a [forged rollup block](keys.md#forged-rollup-blocks)"
-    ),
+    row("OutcryRollupForged", "the vault has a [forged rollup block](keys.md#forged-blocks)"),
     row("OutcryRollupUnknown", "the vault has a rollup block whose blocks a node does not get"),
     row("OutcryClockWrong", "the clock is wrong by more than {:.0f} s"),
     row("OutcryNodeDown", "a node does not answer"),
