@@ -7,10 +7,11 @@
 """
 
 import json
+import ssl
 import threading
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
@@ -156,10 +157,32 @@ class FewLogs(Manners):
         return found
 
 
+class _Clients:
+    """A client for each request under way: a shared one can close another thread's connection."""
+
+    def __init__(self) -> None:
+        self._idle: list[httpx.Client] = []
+        self._tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # the default one is slow to load
+
+    def post(self, url: str, json: Any) -> httpx.Response:
+        try:
+            client = self._idle.pop()
+        except IndexError:
+            client = httpx.Client(trust_env=False, timeout=60, verify=self._tls)
+        try:
+            return client.post(url, json=json)
+        finally:
+            self._idle.append(client)
+
+    def close(self) -> None:
+        while self._idle:
+            self._idle.pop().close()
+
+
 @contextmanager
 def provider(chain: str, manners: Manners) -> Iterator[str]:
     """An endpoint with these manners before the endpoint `chain`; its address."""
-    with httpx.Client(trust_env=False, timeout=60) as forwards:
+    with closing(_Clients()) as forwards:
 
         def ask(method: str, *params: Any) -> Any:
             call = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
