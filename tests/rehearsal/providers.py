@@ -4,7 +4,7 @@ import shlex
 import threading
 from collections.abc import Container, Mapping
 from contextlib import suppress
-from functools import partial
+from itertools import chain
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -23,6 +23,8 @@ from tests.rehearsal.internet import Internet, start_nginx
 from tests.settlement.manners import Ordinary
 
 CALL_GAS = 300_000
+CALL_PRICE_WEI = 10**9
+LOST_AFTER_BLOCKS = 3
 CHAIN_ID = 1  # Ethereum's, so that nothing treats it as a development chain
 SLOTS_PER_EPOCH = 6  # nodes wait two epochs for finality; shortened as the network's epochs are
 CHAIN_DOMAIN = "rpc.example.org"
@@ -85,15 +87,27 @@ class Chain:
         """Call a contract as a stranger, and require that each call succeeds."""
         call = {"from": self._stranger, "to": contract, "gas": hex(CALL_GAS)}
         first = int(self._ask("eth_getTransactionCount", call["from"], "latest"), 16)
-        sent = [
-            self._ask(
-                "eth_sendTransaction", call | {"data": f"0x{data.hex()}", "nonce": hex(nonce)}
+
+        def submit(nonce: int, attempt: int) -> str:
+            data, price = f"0x{calls[nonce - first].hex()}", hex(CALL_PRICE_WEI * 2**attempt)
+            return self._ask(
+                "eth_sendTransaction", call | {"data": data, "nonce": hex(nonce), "gasPrice": price}
             )
-            for nonce, data in enumerate(calls, first)
-        ]
-        for name, data in zip(sent, calls, strict=True):
-            receipt = wait_for("a receipt", partial(self._ask, "eth_getTransactionReceipt", name))
-            require(receipt["status"] == "0x1", f"{contract} has refused 0x{data.hex()}")
+
+        sent = {nonce: submit(nonce, 0) for nonce in range(first, first + len(calls))}
+        for nonce, transaction in sent.items():
+            # anvil can lose transactions that arrive while it mines.
+            attempts = chain([transaction], (submit(nonce, attempt) for attempt in (1, 2, 3)))
+            receipt = next(filter(None, map(self._mine, attempts)), {})
+            require(receipt.get("status") == "0x1", f"{contract} has refused {transaction}")
+
+    def _mine(self, transaction: str) -> Any:
+        """Mine until a transaction has a receipt; None if several blocks have left it out."""
+        for _ in range(LOST_AFTER_BLOCKS):
+            if receipt := self._ask("eth_getTransactionReceipt", transaction):
+                return receipt
+            self._ask("evm_mine")
+        return self._ask("eth_getTransactionReceipt", transaction)
 
     def deposit(self, vault: str, token: str, units: Mapping[bytes, int]) -> None:
         """Deposit units of the vault's first `token` for each account, as a stranger."""

@@ -92,7 +92,7 @@ async def _catch_up(named: int, silent: frozenset[int], arrived: list[ChainArriv
     replica = _Height(arrived)
     members = SimpleNamespace(is_member=True, peer_id=str)
     sync = Sync(_Peers(silent), replica, members, None, bytes(32))  # type: ignore[arg-type]
-    sync.driver = SimpleNamespace(post=arrived.append)  # type: ignore[assignment]
+    sync.driver = SimpleNamespace(post=arrived.append, waits_for_execution=False)  # type: ignore[assignment]
     sync.want_chain(FetchChain(named, 0))
     with trio.move_on_after(WAIT_MS / 1_000):
         await sync.run()
