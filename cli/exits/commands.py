@@ -164,7 +164,7 @@ def save_kit(
     check_folder(directory)
     owner, _ = whose(address, MAIN_ACCOUNT, wallet)
     with open_vault(rpc, vault, owner) as exits:
-        follow(exits, TableSources(table, replay, directory, writes_kit=True))
+        follow(exits, TableSources(table, replay, directory))
         _save(exits, owner, wallet, directory, keys, as_json=as_json)
         if exits.balances.annex and any(exits.balances.annex.tokens):
             say(OLD_KITS)

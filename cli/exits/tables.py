@@ -39,15 +39,11 @@ ReplayOption = Annotated[
 
 @dataclass(frozen=True)
 class TableSources:
-    """A command's `--table` and `--replay`, and the folder of a `kit` that may have a table.
-
-    A command that `writes_kit` always saves its progress, or its own table would count as foreign.
-    """
+    """A command's `--table` and `--replay`, and the folder of a `kit` that may have a table."""
 
     named: str = ""
     replay: bool = False
     kit: Path | None = None
-    writes_kit: bool = False
 
     @property
     def is_chosen(self) -> bool:
@@ -84,8 +80,7 @@ def from_best_table(rebuild: "Rebuild", sources: TableSources) -> Iterator[None]
     rebuild.on_page = save_if_due
     yield
     has_skipped = rebuild.unchecked >= resumed + UNREAD_ROLLUPS_MIN
-    is_needed = sources.is_chosen or sources.writes_kit
-    if rebuild.log_bytes >= SAVED_LOG_BYTES_MIN or has_skipped or is_needed:
+    if rebuild.log_bytes >= SAVED_LOG_BYTES_MIN or has_skipped or sources.is_chosen:
         with _optional_saving():
             saved.save()
     warn_of_omissions(rebuild.unchecked)

@@ -274,15 +274,10 @@ def test_an_unusable_table_is_an_error_only_if_it_is_named(outcry, told, tmp_pat
     assert outcry("settlement", "rebuild", "--table", str(path), "--replay").code == 2
 
 
+@pytest.mark.usefixtures("books")
 @pytest.mark.long
 def test_a_mistyped_table_does_not_end_the_exchange(outcry, told):
     before = told("exit", "--dry-run")
     done = outcry("exit", "--table", "missing", "--json")
     assert (done.out, "E012" in done.err) == ("", True)
     assert told("exit", "--dry-run")["stopped"] == before["stopped"]
-
-
-@pytest.mark.long
-def test_ones_own_kit_brings_no_warning_of_omissions(outcry, told):
-    told("exit-kit")
-    assert "could omit" not in outcry("exit-kit").err
