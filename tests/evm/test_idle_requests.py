@@ -10,6 +10,7 @@ import trio
 from msgspec.structs import replace
 from trio.testing import MockClock
 
+from outcry.devnet.outside.chain import DevChain
 from outcry.evm.polling import IDLE_POLL_S
 from outcry.features.crosschain.client.solver import Solver
 from outcry.features.crosschain.client.solver.solver import QUOTE_INTERVAL_S
@@ -21,6 +22,7 @@ from outcry.node.keys import load_keys
 from outcry.settlement import Chain
 from outcry.settlement.evm import local_chain
 from outcry.testing._validator import open_validator
+from tests.endpoint_limits import ORDINARY
 from tests.evm.idling import BLOCK_S, REQUESTS_PER_DAY_MAX, Simulation
 from tests.features.crosschain.conftest import base, node, shared_base, solver  # noqa: F401
 from tests.features.crosschain.solver.scene import Scene
@@ -59,6 +61,9 @@ async def test_an_idle_validator_sends_few_requests(stopped, is_proven, clock, m
     simulation.wait_for(StateOperation, "_step")
     with local_chain(layout.evm) as url, provider(url, simulation.endpoint) as counted:
         config = replace(config, evm=EvmSection([counted]))
+        with DevChain(url) as chain:
+            for _ in range(ORDINARY.finality_blocks):
+                chain.rpc("evm_mine")
         async with open_validator(config, keys, stopped.time_ms) as validator:
             duties = validator.node.services[ProvenDuties]
             await until(lambda: validator.node.gas_account and validator.node.gas_account.seen)
