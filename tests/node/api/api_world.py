@@ -136,7 +136,7 @@ class LocalNode:
         self.feed = Feed()
         state = State.first(genesis)
         self.exchange, self.participation = state.exchange, state.participation
-        self.rollups = SimpleNamespace(awaited=set)
+        self.rollups = SimpleNamespace(is_awaited=lambda _key: False)
         self.mempool = Mempool()
         self.waiting: list[bytes] = []
         self.why_closed: RemoteFault | None = None
