@@ -27,6 +27,7 @@ from outcry.consensus.participation.power import (
 )
 from outcry.consensus.participation.records import Candidate, Standing
 from outcry.consensus.participation.rules import Rules
+from outcry.consensus.participation.seats import NOT_ELECTED, by_ballots, target_powers
 from outcry.primitives.validator_set import Member, ValidatorSet
 
 CHANGE_POWER_MAX = POWER_TOTAL // CHANGE_DIVISOR  # in one epoch, unless one entrant takes more
@@ -91,7 +92,11 @@ def elect(
     if epoch <= in_force.epoch:
         raise ValueError(f"the set of epoch {in_force.epoch} is in force, not before {epoch}")
     field = sort_out(rules, in_force, standings, candidates, epoch)
+    if any(item.backing is not None for item in candidates):
+        field = by_ballots(field, in_force)
     field = _spared(field, in_force) if may_change else _without(field, ())
+    if field.shares is not None:  # a lone member can be replaced only by way of two
+        rules = replace(rules, members_max=max(len(field.shares), len(field.stayers), 2))
     if not field.stayers and not field.entrants:
         return _unchanged(rules, in_force, field, standings, candidates, epoch)
     able, silent = _able(rules, field), _silent(field, standings)
@@ -213,18 +218,15 @@ def _planned(
     chosen = largest([*field.stayers, *entering], rules.members_max)
     if sum(item.entrant for item in chosen) < len(entering):
         return None
-    cap = cap_of(len(chosen))
-    target = water_filled(
-        {item.candidate.operator: _raw(item, field, epoch) for item in chosen}, cap
-    )
+    seated = {item.candidate.operator for item in chosen}
     members = (*field.stayers, *field.failing)
     old = {item.candidate.operator: _power(in_force, item) for item in members}
-    kept = {name: power for name, power in old.items() if name in target}
+    kept = {name: power for name, power in old.items() if name in seated}
+    base, target = _base_and_target(field, chosen, kept, epoch)
     if not kept:
         return None if old else _Plan(chosen, target, target, 0, change_max)
     lost = -(-(sum(old.values()) - sum(kept.values())) * POWER_TOTAL // sum(old.values()))
     moved_max = max(change_max, lost)
-    base = _base(kept, cap)
     if lost + moved(base, target) <= moved_max:
         powers = target
     elif not entering:
@@ -237,6 +239,18 @@ def _planned(
     else:
         return None
     return _Plan(chosen, target, powers, lost + moved(base, powers), moved_max)
+
+
+def _base_and_target(
+    field: Field, chosen: Sequence[Contender], kept: Mapping[bytes, int], epoch: int
+) -> tuple[dict[bytes, int], dict[bytes, int]]:
+    """The powers from which those who stay start, and those towards which all `chosen` move."""
+    if field.shares is not None:
+        base = _base(kept, POWER_TOTAL)
+        return base, target_powers(field.shares, chosen, base, epoch)
+    cap = cap_of(len(chosen))
+    raw = {item.candidate.operator: _raw(item, field, epoch) for item in chosen}
+    return _base(kept, cap), water_filled(raw, cap)
 
 
 def _base(kept: Mapping[bytes, int], cap: int) -> dict[bytes, int]:
@@ -366,6 +380,8 @@ def _reasons(
                 reasons[operator] = "waits to enter: the limit of change is used up for now"
             if silent:
                 reasons[operator] += ", or members that do not vote yet are too many"
+        elif field.shares is not None:
+            reasons[operator] = field.graces.get(operator, NOT_ELECTED)
         else:
             reasons[operator] = f"{len(plan.chosen)} others come first, by stake"
     return {item.operator: reasons[item.operator] for item in candidates}
@@ -375,7 +391,9 @@ def _held(rules: Rules, item: Contender, field: Field, plan: _Plan, epoch: int) 
     operator = item.candidate.operator
     power = plan.powers[operator]
     notes: list[str] = []
-    if operator in field.graces:
+    if field.graces.get(operator) == NOT_ELECTED:
+        notes.append(f"{NOT_ELECTED}: out as soon as the limit of change allows")
+    elif operator in field.graces:
         when = "the next closing that finds it so"
         closings = rules.grace_closings + 1 - field.below[operator]
         if closings > 1:
@@ -387,7 +405,7 @@ def _held(rules: Rules, item: Contender, field: Field, plan: _Plan, epoch: int) 
     if sixths < RAMP_SIXTHS[-1]:
         entered = "enters" if item.entrant else f"entered with epoch {item.since}"
         notes.append(f"{entered}: {_SHARES[sixths]} of its power")
-    if power == cap_of(len(plan.chosen)) < POWER_TOTAL:
+    if field.shares is None and power == cap_of(len(plan.chosen)) < POWER_TOTAL:
         notes.append(f"held by the cap of {power} parts")
     if power != plan.target[operator]:
         notes.append(

@@ -20,9 +20,10 @@ class Contender:
     """A candidate that may be in the next set.
 
     `since` is the first epoch of its present membership, `place` the one it holds in the set in
-    force, None if it holds none. An entrant brings a `score` of at most `SCORE_START`; one that
-    was released before its place was given away is an entrant with a place. Contenders come in
-    the order of `rank`, smallest first; entrants have waited since the epoch `waits`.
+    force, None if it holds none. An entrant brings its `score` as an attester, or else one of at
+    most `SCORE_START`; one that was released before its place was given away is an entrant with a
+    place. Contenders come in the order of `rank`, smallest first; entrants have waited since the
+    epoch `waits`.
     """
 
     candidate: Candidate
@@ -43,7 +44,8 @@ class Field:
     stake was too small for longer than the grace, the smallest first: they are to go, as far as
     the limit of change allows. `refusals` say why others are not among them; `graces` what is wrong
     with stayers that are on their last closing, and with those that fail. `below` are the closings
-    in a row with too small a stake, of members. `median` is that of the set in force.
+    in a row with too small a stake, of members. `median` is that of the set in force. `shares` are
+    the full powers of the winners, where ballots elect the set.
     """
 
     median: int
@@ -54,6 +56,7 @@ class Field:
     refusals: Mapping[bytes, str]
     graces: Mapping[bytes, str]
     below: Mapping[bytes, int]
+    shares: Mapping[bytes, int] | None = None
 
 
 def sort_out(
@@ -67,11 +70,13 @@ def sort_out(
 
     The median is that of the present stakes of the members in force that are still registered,
     whatever else they do: what outsiders hold does not move it. It is at least `stake_min`, which
-    it falls below only when most members are about to be out.
+    it falls below only when most members are about to be out. Where ballots elect the set, it is
+    `stake_min` itself, and so has no effect.
     Errors: ValueError if two candidates have one operator or one consensus key.
     """
     _check_distinct(candidates)
-    stakes = [item.stake for item in candidates if in_force.member(item.operator)]
+    by_stake = (item for item in candidates if item.backing is None)
+    stakes = [item.stake for item in by_stake if in_force.member(item.operator)]
     median = max(rules.stake_min, median_stake(stakes or [rules.stake_min]))
     seed = in_force.digest(_ANY_NETWORK)
     contenders: list[Contender] = []
@@ -100,7 +105,7 @@ def sort_out(
                 graces[operator] = small
             if below.get(operator, 0) > rules.grace_closings:
                 failing.add(operator)
-            score = standing.score if stays else min(standing.score, SCORE_START)
+            score = standing.score if stays else item.score or min(standing.score, SCORE_START)
             since = member.since if member and stays else epoch
             place = member.place if member else None
             rank = -item.stake, not stays, since, digest(_DRAW, seed, operator)

@@ -4,8 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from outcry.primitives.codec import Bytes20, Record, Unsigned
-
-SCORE_ONE = 1_000_000_000  # scores and shares of duties are counted in these parts
+from outcry.primitives.election.scores import SCORE_ONE as SCORE_ONE
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +66,9 @@ class Candidate:
     """A registration, as the registry shows it when an epoch is closed; `stake` in units.
 
     `leaving` wants out of the set, `unjail` asks to be released. `consensus` and `node` are the
-    keys that are to be in force with the next set.
+    keys that are to be in force with the next set. Where ballots elect the set, `backing` is its
+    part of all their weight, 0 if it has lost, and an entrant brings its `score` as an attester.
+    Both are in parts of `SCORE_ONE`.
     """
 
     operator: bytes
@@ -76,3 +77,5 @@ class Candidate:
     leaving: bool
     unjail: bool
     node: bytes
+    backing: int | None = None
+    score: int | None = None

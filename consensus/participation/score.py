@@ -14,11 +14,11 @@ from collections.abc import Collection, Mapping
 from outcry.consensus.participation import fixed
 from outcry.consensus.participation.records import SCORE_ONE, Tally
 from outcry.consensus.participation.weights import DUTY_WEIGHTS, duty_of_slot
-
-SCORE_START = SCORE_ONE // 2  # of a newcomer; and the most that somebody who returns brings along
-SHARE_FLOOR = SCORE_ONE // 100  # no duty counts as done worse: ln(0) would end everything
-RISE_DIVISOR = 10  # a tenth of the way up to the quality in each epoch
-FALL_DIVISOR = 2  # half of the way down
+from outcry.primitives.election.scores import FALL_DIVISOR as FALL_DIVISOR
+from outcry.primitives.election.scores import RISE_DIVISOR as RISE_DIVISOR
+from outcry.primitives.election.scores import SCORE_START as SCORE_START
+from outcry.primitives.election.scores import SHARE_FLOOR as SHARE_FLOOR
+from outcry.primitives.election.scores import risen as risen
 
 
 def quality(duties: Mapping[str, Tally], convicted: Collection[int] = ()) -> int:
@@ -56,14 +56,3 @@ def share_done(name: str, tally: Tally) -> int:
     else:
         share = tally.hits * SCORE_ONE // tally.chances
     return max(share, SHARE_FLOOR)
-
-
-def risen(score: int, measured: int) -> int:
-    """The score after an epoch of quality `measured`: a tenth of the way up, or half of it down.
-
-    The step is rounded away from `score`, so that it arrives; it never passes `measured`, so a
-    score that starts in [SHARE_FLOOR, SCORE_ONE] stays there.
-    """
-    if measured >= score:
-        return score - (score - measured) // RISE_DIVISOR
-    return score + (measured - score) // FALL_DIVISOR

@@ -1,0 +1,1 @@
+"""The arithmetic of validators' scores, and of the count of their ballots."""
