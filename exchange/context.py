@@ -61,6 +61,8 @@ class ExchangeContext:
         self.height = 0
         self.time_ms = 0
         self.before_ms = 0
+        self.history = b""
+        """Within a block, the hash of all blocks before it; see `exchange.exchange`."""
         self.accounts = Accounts(
             network, len(genesis.tokens), genesis.fee_account, genesis.staking is not None
         )

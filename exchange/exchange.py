@@ -22,8 +22,9 @@ The counters hold the root of the balances that the last rollup block has publis
 collected, and to whom they went. Volumes, tiers and referrals follow from the events.
 
 Where there are stakes, an account's leaf holds its own, and the counters the epoch and a digest of
-all registrations. A block that begins an epoch is encoded together with its `EpochInput`. Which
-files are leased follows from `Leased` and `LeaseEnded`.
+all registrations. A block that begins an epoch is encoded together with its `EpochInput`. From
+version 9 on there is no such digest: registrations, ballots and delegations follow from their
+events and these inputs. Which files are leased follows from `Leased` and `LeaseEnded`.
 
 An owner's name is in the leaf of its main account. Which names rest follows from
 `Named`, and which rooms there are from `RoomSet` and `RoomClosed`.
@@ -252,7 +253,7 @@ class Exchange(Queries):
             block.height,
             block.time_ms,
         )
-        context.verdicts = block.proofs
+        context.verdicts, context.history = block.proofs, self._history
         is_new_version = block.version > self.version
         if is_new_version:
             self.upgrade_to(block.version)

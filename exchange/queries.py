@@ -47,6 +47,7 @@ from outcry.features.notes.rules import Notes
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.rooms.rules import Rooms
 from outcry.features.staking.rules.admission import ValidatorAdmission
+from outcry.features.staking.rules.elections import Elections
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
 from outcry.primitives.merkle import MerkleTree
@@ -202,7 +203,8 @@ class Queries:
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""
-        found = [] if self.context.registry is None else self.context.registry.roster()
+        source = self.context.get(Elections) or self.context.registry
+        found = [] if source is None else source.roster()
         return [replace(one, awaits_admission=self.awaits_admission(one.operator)) for one in found]
 
     def awaits_admission(self, operator: bytes) -> bool:

@@ -3,6 +3,7 @@
 from typing import Final, NamedTuple
 
 ADAPTIVE_VERSION: Final = 6  # from it on, blocks follow the demand, and may wait until they are due
+BALLOTS_VERSION: Final = 9  # from it on, all validators elect the voters, and are paid by stake
 HELD_FILES_VERSION: Final = 7  # from it on, features hold files, and challenges weigh their sizes
 HOURLY_SNAPSHOTS_VERSION: Final = 8  # from it on, validators also sign snapshots within an epoch
 RESPONSIVE_VERSION: Final = 8  # from it on, timeouts follow the rounds, and checkpoints the orders

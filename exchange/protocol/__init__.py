@@ -20,6 +20,7 @@ from outcry.exchange.protocol import (
     version_6,
     version_7,
     version_8,
+    version_9,
 )
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.types.reports import ValidatorReport
@@ -36,6 +37,7 @@ VERSIONS: Final[tuple[Rules, ...]] = (
     version_6.RULES,
     version_7.RULES,
     version_8.RULES,
+    version_9.RULES,
 )
 """All that this program knows, ascending from 1 without a gap."""
 

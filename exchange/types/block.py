@@ -133,6 +133,28 @@ class EpochInput(Record):
         return ""
 
 
+class VoterInput(Record):
+    """A voter of the last epoch: its power there, the quality that is paid, and its new score."""
+
+    operator: Bytes20
+    power: Unsigned
+    quality: Unsigned
+    score: Unsigned
+
+
+class ScoredEpochInput(EpochInput):
+    """The input that starts an epoch from version 9 on. Its `weights` are not used.
+
+    voters     those of the epoch before
+    jailed     the operators whose time in jail lasts into the next epoch
+    length_ms  the length of the epoch that begins
+    """
+
+    voters: list[VoterInput]
+    jailed: list[Bytes20]
+    length_ms: Unsigned
+
+
 class Reported(NamedTuple):
     """The price report of the validator at a place, from a link of `time_ms` by its own clock."""
 

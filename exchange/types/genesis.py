@@ -21,6 +21,8 @@ TOKENS_ITEMS_MAX = 16
 VAULT_TOKENS_MAX = 256  # as in the vault; an action that names a higher id is refused with E101
 MARKETS_ITEMS_MAX = 64
 VALIDATORS_ITEMS_MAX = 32
+SEATS_MIN = 4  # fewer voters could not do without one of them: the genesis is refused
+SEATS_MAX = 64
 AUCTION_MS_MAX = 86_400_000  # a longer time between two auctions: the genesis is refused
 REVEAL_MS_MIN = 2_000  # less time to reveal committed orders: the genesis is refused. One block
 #                        takes 500 ms off it at most, so there are four however slow they are
@@ -227,9 +229,10 @@ class StakingGenesis(Record):
     unbonding_epochs  how long a stake can still be slashed after its validator was in a set
     day_ms            a shorter day for the limits on changes of the set; see `validator_day_ms`
     admission         whether, from version 8 on, the operators have to admit each candidate
+    seats             how many voters are elected, from version 9 on
     """
 
-    later = 2
+    later = 3
 
     token: Annotated[int, msgspec.Meta(ge=0, lt=TOKENS_ITEMS_MAX)]
     stake_min: Units
@@ -241,6 +244,7 @@ class StakingGenesis(Record):
     unbonding_epochs: Annotated[int, msgspec.Meta(ge=1, le=UNBONDING_EPOCHS_MAX)]
     day_ms: Annotated[int, msgspec.Meta(ge=1, le=VALIDATOR_DAY_MS_MAX)] | None = None
     admission: bool = False
+    seats: Annotated[int, msgspec.Meta(ge=SEATS_MIN, le=SEATS_MAX)] = 32
 
 
 class PoolTerms(Record):

@@ -59,6 +59,8 @@ class Registration:
     """A registration as an election looks at it; `node` holds a canonical `NodeRecord`.
 
     `consensus` and `node` are in force with the next set. `unjail` asks to be released from jail.
+    From version 9 on it has a `score`, and its `backing` as a part of the weight of all ballots,
+    both in parts of 10**9.
     """
 
     operator: bytes
@@ -68,6 +70,8 @@ class Registration:
     unjail: bool
     node: bytes
     awaits_admission: bool = False
+    backing: int | None = None
+    score: int | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,7 +80,7 @@ class RegistrationView:
 
     `unbonding` are (units, the epoch at whose beginning they become free). `unbacked` are units
     of a genesis stake that deposits have not brought yet. `last_epoch` is the last in whose set
-    the validator was, None before the first.
+    the validator was, None before the first. Unbonding also lasts until block time `release_ms`.
     """
 
     operator: bytes
@@ -90,6 +94,8 @@ class RegistrationView:
     last_epoch: int | None
     consensus: bytes
     node: NodeRecord
+    delegated: int = 0
+    release_ms: int = 0
 
 
 def prove_keys(

@@ -56,7 +56,7 @@ from outcry.primitives import codec
 from outcry.primitives.evm.eip712 import Domain
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.prices import decode_prices, is_price_report
-from outcry.primitives.protocol_versions import RESPONSIVE_VERSION
+from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
 from outcry.primitives.sealing import BadOpening, BadSeal, Opening, verify_opening
 from outcry.storage import BlockRow, ChainRecord, Index
 
@@ -354,6 +354,8 @@ class Execution:
     def _input(self, block: Block, verdicts: Verdicts, proofs: Mapping[bytes, bool]) -> BlockInput:
         """What the exchange gets of the next block."""
         epoch = self.begin(block)
+        if epoch and self.participation and self.upgrades.version >= BALLOTS_VERSION:
+            epoch = self.participation.with_scores(epoch)
         observations, prices, reports = [], [], []
         for link in block.links:
             observation = self._observation(link.observation)

@@ -41,6 +41,7 @@ from outcry.consensus.participation import (
 from outcry.consensus.participation.remembered import conviction_records, convictions_of
 from outcry.consensus.upgrades import FIRST_VERSION
 from outcry.exchange import EpochInput, Registration, VerdictInput, WeightInput
+from outcry.exchange.types.block import ScoredEpochInput, VoterInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.features.leases.rules import Leases
 from outcry.node.validators.beacon import Seed, Seeds, mix
@@ -308,6 +309,21 @@ class Participation:
             binding=self._binding(in_force),
         )
 
+    def with_scores(self, begun: EpochInput) -> ScoredEpochInput:
+        """Add to the input of the epoch that has just begun what ballots and pay depend on."""
+        members, standings = self.reports[-1].members.members, self._standings
+        return ScoredEpochInput(
+            **structs.asdict(begun),
+            voters=[
+                VoterInput(
+                    one.operator, one.power, paid.weight // one.power, standings[one.operator].score
+                )
+                for one, paid in zip(members, begun.weights, strict=True)
+            ],
+            jailed=[name for name, one in standings.items() if one.jailed_until > begun.epoch + 1],
+            length_ms=self._epoch_ms,
+        )
+
     def mix_beacon(
         self, openings: Mapping[bytes, Opened], leases: Leases | None, time_ms: int
     ) -> bytes | None:
@@ -343,6 +359,8 @@ class Participation:
                 leaving=item.leaving,
                 unjail=item.unjail,
                 node=item.node,
+                backing=item.backing,
+                score=item.score,
             )
             for item in roster
             if not item.awaits_admission or in_force.member(item.operator)

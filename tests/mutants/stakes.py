@@ -16,7 +16,7 @@ def forget_what_is_unbonding() -> AbstractContextManager[None]:
     punish = Staking._punish
 
     def punish_bonded(self, verdict):
-        registrant = self._registry.get(verdict.operator)
+        registrant = self.registry.get(verdict.operator)
         if registrant is not None and not registrant.account.bonded:
             return
         punish(self, verdict)

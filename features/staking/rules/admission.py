@@ -25,7 +25,10 @@ class ValidatorAdmissionRecord(Record):
 
 
 class ValidatorAdmission(StakedFeature):
-    """Whether admission `is_required`, and which candidates have it."""
+    """Whether admission `is_required`, and which candidates have it.
+
+    It `is_forced` while too much stake backs no voter; `Elections` sets and stores that.
+    """
 
     actions = (AdmitValidator, SetAdmission)
     needs = ("resolutions", "epochs")
@@ -35,15 +38,20 @@ class ValidatorAdmission(StakedFeature):
         super().__init__(context)
         assert context.genesis.staking is not None
         self.is_required = context.genesis.staking.admission
+        self.is_forced = False
         self._admitted: set[bytes] = set()
         self._resolutions = context.the(Resolutions)
 
     def is_awaited_by(self, operator: bytes) -> bool:
         """Whether an operator has a validator that cannot be elected until it is admitted."""
-        if not self.is_required or operator in self._admitted:
+        if not (self.is_required or self.is_forced) or self.has_admitted(operator):
             return False
         registration = self._staying(operator)
         return registration is not None and registration.last_epoch is None
+
+    def has_admitted(self, operator: bytes) -> bool:
+        """Whether the operators have voted to admit this one's validator."""
+        return operator in self._admitted
 
     def _staying(self, operator: bytes) -> RegistrationView | None:
         """An operator's registration, unless it is ending."""

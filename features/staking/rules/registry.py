@@ -4,7 +4,7 @@
     registry.check_unused(operator, keys.consensus, keys.node_record())
     registry.add(Registrant(account, keys.consensus, keys.node_record()))
 
-Room. `REGISTRATIONS_ITEMS_MAX` validators may be registered. When they are, one more takes the
+Room. Up to the registry's `capacity`, validators may register. Beyond it, one more takes the
 place of the registration with the smallest stake, the youngest of several, if it brings more: so
 no number of small stakes keeps a large one out. Those of the genesis and those in the set are
 never displaced: nobody is voted out by the account with the most money for a moment.
@@ -17,11 +17,13 @@ Names, peer ids and consensus keys are unique. Those that were replaced stay res
 epochs: a set that is not replaced, for want of a certificate, still holds them.
 """
 
-from typing import TYPE_CHECKING
+from collections.abc import Collection
+from typing import TYPE_CHECKING, Any
 
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.types.network import NodeRecord
 from outcry.exchange.types.registration import Registration, RegistrationView
+from outcry.features.staking.types.ballots import UnknownCandidate
 from outcry.features.staking.types.errors import KeyTaken, NotRegistered, RegistryFull
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Record, Unsigned
@@ -30,7 +32,7 @@ from outcry.primitives.hashing import digest
 if TYPE_CHECKING:
     from outcry.exchange.money.accounts import Accounts
 
-REGISTRATIONS_ITEMS_MAX = 256  # one more displaces the smallest, or is refused with E225
+REGISTRATIONS_ITEMS_MAX = 256  # before version 9; one more displaces the smallest, or gets E225
 KEYS_RESERVED_EPOCHS = 32  # how long nobody else may have a key that was replaced
 
 _DIGEST = "outcry/registry/1"
@@ -87,11 +89,15 @@ class Registrant:
     last_epoch     the last epoch in whose set it was
     is_listed      whether an election may have seen it
     rotated_epoch  in which its keys were replaced last
+
+    Features of version 9 store the units that are `delegated` to it, and the block time
+    `release_ms` until which it unbonds.
     """
 
     __slots__ = (
         "account",
         "consensus",
+        "delegated",
         "is_genesis",
         "is_listed",
         "jailed",
@@ -100,6 +106,7 @@ class Registrant:
         "node",
         "number",
         "release_epoch",
+        "release_ms",
         "rotated_epoch",
         "successors",
         "unbacked",
@@ -121,11 +128,18 @@ class Registrant:
         self.rotated_epoch: int | None = None
         self.jailed = False
         self.unjail = False
+        self.delegated = 0
+        self.release_ms = 0
 
     @property
     def operator(self) -> bytes:
         """The address of the account that answers for it."""
         return self.account.address
+
+    def registration(self, stake: int) -> Registration:
+        """The registration as an election looks at it."""
+        details = bool(self.leaving), self.unjail, codec.encode(self.node)
+        return Registration(self.operator, self.consensus, stake, *details)
 
     def encode(self) -> bytes:
         """Canonical bytes of everything that later blocks may depend on."""
@@ -152,7 +166,10 @@ class Registrant:
 
 
 class Registry:
-    """All registrations, by operator and in the order in which they were made."""
+    """All registrations, by operator and in the order in which they were made.
+
+    From version 9 on, `elected` are the only operators that can enter the next set.
+    """
 
     def __init__(self, network: bytes) -> None:
         self._network = network
@@ -161,6 +178,8 @@ class Registry:
         self._reserved: dict[KeyUse, tuple[bytes, int]] = {}  # operator, first epoch without
         self._reserved_wire = b""  # canonical, empty when they have changed: there may be thousands
         self._count = 0
+        self.capacity = REGISTRATIONS_ITEMS_MAX
+        self.elected: Collection[bytes] | None = None
 
     def __len__(self) -> int:
         return len(self._by_operator)
@@ -181,6 +200,21 @@ class Registry:
                 f"account 0x{operator.hex()} has no validator; {NotRegistered.advice}"
             )
         return found
+
+    def candidate(self, operator: bytes) -> Registrant:
+        """Return an operator's registration if it stays, or raise `UnknownCandidate`."""
+        found = self._by_operator.get(operator)
+        if found is None or found.leaving:
+            raise UnknownCandidate(
+                f"account 0x{operator.hex()} has no validator, or one that is leaving; "
+                f"{UnknownCandidate.advice}"
+            )
+        return found
+
+    def forget_others(self, by_operator: dict[bytes, Any]) -> None:
+        """Delete the entries of operators that are not registered."""
+        for operator in by_operator.keys() - self._by_operator.keys():
+            del by_operator[operator]
 
     def check_unused(self, operator: bytes, consensus: bytes, node: NodeRecord) -> None:
         """Raise `KeyTaken` if another operator has, or lately had, this name or one such key."""
@@ -207,16 +241,20 @@ class Registry:
 
         Errors: `RegistryFull`.
         """
+        if len(self) < self.capacity:
+            return None
         counted = [i for i in self._by_operator.values() if not (i.leaving and i.is_listed)]
-        if len(counted) < REGISTRATIONS_ITEMS_MAX:
+        if len(counted) < self.capacity:
             return None
         # Never empty: genesis and set together have far fewer places.
         outside = [i for i in counted if not i.is_genesis and i.last_epoch != epoch]
-        smallest = min(outside, key=lambda item: (item.account.bonded, -item.number))
-        if smallest.account.bonded >= stake:
+        smallest = min(
+            outside, key=lambda item: (item.account.bonded + item.delegated, -item.number)
+        )
+        if (least := smallest.account.bonded + smallest.delegated) >= stake:
             raise RegistryFull(
                 f"{len(counted)} validators are registered, and those outside the set have at "
-                f"least {smallest.account.bonded} units of token {token}; stake more"
+                f"least {least} units of token {token}; stake more"
             )
         return smallest
 
@@ -231,13 +269,15 @@ class Registry:
     def rotate(
         self, registrant: Registrant, consensus: bytes, node: NodeRecord, epoch: int
     ) -> None:
-        """Replace keys that were checked; the old ones stay reserved for a while."""
-        new = _uses(consensus, node)
+        """Replace checked keys; old ones that a set may hold stay reserved for a while."""
+        new, elected = _uses(consensus, node), self.elected
+        reserves = elected is None or registrant.operator in elected or registrant.last_epoch
         for use in _uses(registrant.consensus, registrant.node):
             if use not in new:
                 del self._taken[use]
-                self._reserved[use] = (registrant.operator, epoch + KEYS_RESERVED_EPOCHS)
-        if registrant.node.anchor != node.anchor:
+                if reserves:
+                    self._reserved[use] = (registrant.operator, epoch + KEYS_RESERVED_EPOCHS)
+        if reserves and registrant.node.anchor != node.anchor:
             had = _ANCHOR, registrant.node.anchor + registrant.operator
             self._reserved[had] = (registrant.operator, epoch + KEYS_RESERVED_EPOCHS)
         for use in new:
@@ -266,15 +306,8 @@ class Registry:
         """All of them in ascending order of operator; those whose stake is unbonding are leaving,
         with a stake of 0. `unbacked`: a genesis stake counts before deposits have brought it."""
         return [
-            Registration(
-                operator,
-                item.consensus,
-                item.account.bonded + (item.unbacked if unbacked else 0),
-                bool(item.leaving),
-                item.unjail,
-                codec.encode(item.node),
-            )
-            for operator, item in sorted(self._by_operator.items())
+            item.registration(item.account.bonded + (item.unbacked if unbacked else 0))
+            for _, item in sorted(self._by_operator.items())
         ]
 
     def record(self) -> RegistryRecord:
@@ -344,6 +377,8 @@ def view(item: Registrant) -> RegistrationView:
         item.last_epoch,
         item.consensus,
         item.node,
+        item.delegated,
+        item.release_ms,
     )
 
 

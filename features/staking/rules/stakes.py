@@ -10,7 +10,7 @@ units are *unbonding*, and free `unbonding_epochs` later, once the vault has the
 names its successors: before that its signature still counts there. Until then all of them can be
 slashed.
 One whose validator never was in a set cannot have done wrong: its units are free with the next
-epoch.
+epoch. From version 9 on a stake has elected voters even so, and all unbond for `unbonding_ms`, too.
 
 Operators of the genesis are registered from the start, with nothing staked: what deposits bring
 to their accounts is bonded up to the stake that the genesis names. So those stakes, too, are
@@ -19,6 +19,7 @@ backed by what the vault holds.
 Who is in a set, and who deserves what, is decided elsewhere and comes with `EpochInput`.
 """
 
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 
 from outcry.exchange.context import ExchangeContext
@@ -27,7 +28,7 @@ from outcry.exchange.money.inbox import Inbox
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
-from outcry.exchange.types.block import EpochInput, VerdictInput
+from outcry.exchange.types.block import EpochInput, ScoredEpochInput, VerdictInput
 from outcry.exchange.types.faults import EpochInvalid, InsufficientFunds, StateCorrupt
 from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.network import FIRST_EPOCH, check_founders
@@ -55,6 +56,7 @@ from outcry.features.staking.types.events import (
     Unjailed,
 )
 from outcry.primitives.codec import Record, Unsigned
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sections import Form
 
 BACKING_EPOCHS_MAX = 16  # so long a genesis stake counts that deposits have not brought yet
@@ -105,8 +107,10 @@ class Staking(StakedFeature, ValidatorRegistry):
         self.token = genesis.token
         self.stake_min = genesis.stake_min
         self.rewards = Rewards(context, genesis)
-        self._genesis = genesis
-        self._registry = Registry(context.network)
+        self.unbonding_epochs, self.unbonding_ms = genesis.unbonding_epochs, 0
+        self.on_slash: Callable[[bytes, int], None] | None = None
+        """Hears of each slash, with its operator and ppm; set by the delegations."""
+        self.registry = Registry(context.network)
         self._emit = context.engine.emit
         self._moved: set[Account] = set()  # whose stake changed since it was counted
         self._digest = b""  # of the registry, empty when that has changed
@@ -117,12 +121,12 @@ class Staking(StakedFeature, ValidatorRegistry):
             registrant.is_genesis = registrant.is_listed = True
             registrant.last_epoch = FIRST_EPOCH
             registrant.unbacked = operator.stake
-            self._registry.add(registrant)
+            self.registry.add(registrant)
             context.touched.add(account)
 
     def other_funds(self) -> list[tuple[bytes, int, int]]:
         """A stake also counts for the account with which its node sends its duties."""
-        return [(one.node.evm, self.token, one.account.bonded) for one in self._registry.all()]
+        return [(one.node.evm, self.token, one.account.bonded) for one in self.registry.all()]
 
     # ---- what operators ask for ---------------------------------------------------------------
 
@@ -132,7 +136,8 @@ class Staking(StakedFeature, ValidatorRegistry):
         Errors: the `ActionFault` of the action's own handler; then nothing changed.
         """
         account, action, source = request.account, request.action, request.source
-        self.context.engine.meter.look(len(self._registry))
+        if self.context.version < BALLOTS_VERSION or isinstance(action, Join):
+            self.context.engine.meter.look(len(self.registry))
         if isinstance(action, Join):
             self._join(account, action, source)
         elif isinstance(action, RotateKeys):
@@ -156,7 +161,7 @@ class Staking(StakedFeature, ValidatorRegistry):
             `RegistryFull`.
         """
         operator, keys, stake = account.address, action.keys, action.stake
-        if self._registry.get(operator) is not None:
+        if self.registry.get(operator) is not None:
             raise AlreadyRegistered(
                 f"account 0x{operator.hex()} already has a validator; {AlreadyRegistered.advice}"
             )
@@ -167,13 +172,13 @@ class Staking(StakedFeature, ValidatorRegistry):
             )
         self._check_free(account, stake)
         node = keys.node_record()
-        self._registry.check_unused(operator, keys.consensus, node)
-        displaced = self._registry.displaced_by(stake, self.token, self.epoch)
+        self.registry.check_unused(operator, keys.consensus, node)
+        displaced = self.registry.displaced_by(stake, self.token, self.epoch)
         if displaced is not None:
             self._displace(displaced)
         registrant = Registrant(account, keys.consensus, node)
         registrant.unjail = True
-        self._registry.add(registrant)
+        self.registry.add(registrant)
         self._emit(Joined(source, operator, keys.consensus, node, stake))
         self._bond(account, stake, "join")
 
@@ -236,13 +241,13 @@ class Staking(StakedFeature, ValidatorRegistry):
                 f"the keys were replaced in epoch {self.epoch} already; {RotatedAlready.advice}"
             )
         node = keys.node_record()
-        self._registry.check_unused(account.address, keys.consensus, node)
-        self._registry.rotate(registrant, keys.consensus, node, self.epoch)
+        self.registry.check_unused(account.address, keys.consensus, node)
+        self.registry.rotate(registrant, keys.consensus, node, self.epoch)
         self._emit(KeysRotated(source, account.address, keys.consensus, node))
 
     def _staying(self, account: Account) -> Registrant:
         """Return the account's registration, or raise `NotRegistered` or `RegistrationLeaving`."""
-        registrant = self._registry.known(account.address)
+        registrant = self.registry.known(account.address)
         if registrant.leaving:
             raise RegistrationLeaving(f"the validator is leaving; {RegistrationLeaving.advice}")
         return registrant
@@ -252,7 +257,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         orders. Errors: `InsufficientFunds`."""
         wallet = account.wallets[self.token]
         units = wallet.free + wallet.reserved
-        if units < self.stake_min and self._registry.get(account.address) is None:
+        if units < self.stake_min and self.registry.get(account.address) is None:
             raise InsufficientFunds(
                 f"the account has {units} units of token {self.token}, and a validator needs "
                 f"{self.stake_min} units of token {self.token}; deposit more"
@@ -271,7 +276,7 @@ class Staking(StakedFeature, ValidatorRegistry):
 
     def credited(self, account: Account, token: int, units: int) -> None:
         """Bond what a deposit brought to an operator of the genesis, up to its genesis stake."""
-        registrant = self._registry.get(account.address)
+        registrant = self.registry.get(account.address)
         if token != self.token or registrant is None or registrant.leaving:
             return
         bonding = min(units, registrant.unbacked)
@@ -285,6 +290,12 @@ class Staking(StakedFeature, ValidatorRegistry):
         account.bonded += units
         self._touch(account)
         self._emit(StakeChanged(account.address, units, "bonded", reason))
+
+    def unbond(self, account: Account, units: int) -> None:
+        """Move bonded units to the free balance, where the caller reserves them."""
+        account.bonded -= units
+        self.context.money.give(account, self.token, units)
+        self._touch(account)
 
     def _end(self, registrant: Registrant, reason: str) -> None:
         """Begin to end a registration."""
@@ -304,7 +315,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         units = account.bonded + account.unbonding
         account.bonded = account.unbonding = 0
         self.context.money.give(account, self.token, units)
-        self._registry.remove(registrant)
+        self.registry.remove(registrant)
         self._touch(account)
         self._emit(StakeChanged(account.address, units, "released", registrant.leaving))
 
@@ -330,20 +341,19 @@ class Staking(StakedFeature, ValidatorRegistry):
         settled = self.context.the(Inbox).settled
         self.epoch = given.epoch
         for operator in given.released:  # decided before the verdicts, which may jail it again
-            registrant = self._registry.get(operator)
+            registrant = self.registry.get(operator)
             if registrant is not None:
                 registrant.jailed = registrant.unjail = False
                 self._emit(Released(operator, self.epoch))
         for verdict in given.verdicts:
             self._punish(verdict)
-        reserve = self.rewards.reserve.wallets[self.token].free
-        outside = self.context.supply[self.token] - reserve
-        emitted, fees = self.rewards.pay(given.weights, self.context.time_ms, outside)
-        self._emit(EpochClosed(self.epoch, emitted, fees))
+        if not isinstance(given, ScoredEpochInput):  # otherwise `Payouts` closes the epoch
+            emitted, fees = self.rewards.pay(given.weights, self.context.time_ms)
+            self._emit(EpochClosed(self.epoch, emitted, fees))
         holders = set(given.holders)
-        for registrant in self._registry.all():
+        for registrant in self.registry.all():
             self._age(registrant, registrant.operator in holders, rollup, settled)
-        self._registry.forget_keys(self.epoch)
+        self.registry.forget_keys(self.epoch)
         self._digest = b""
         self._elects = True
 
@@ -352,7 +362,7 @@ class Staking(StakedFeature, ValidatorRegistry):
 
         It loses its part of all units, bonded and unbonding, rounded down once.
         """
-        registrant = self._registry.get(verdict.operator)
+        registrant = self.registry.get(verdict.operator)
         if registrant is None:
             return
         self._slash(registrant.account, verdict.slash_ppm)
@@ -370,12 +380,14 @@ class Staking(StakedFeature, ValidatorRegistry):
             self.context.money.give(self.rewards.reserve, self.token, units)
             self._touch(account)
             self._emit(Slashed(account.address, units, ppm))
+        if self.on_slash is not None:
+            self.on_slash(account.address, ppm)
 
     def accountable(self, anchor: bytes) -> list[bytes]:
         """The operators with something staked who have, or had, an anchor key."""
         return [
             item.operator
-            for item in self._registry.accountable(anchor)
+            for item in self.registry.accountable(anchor)
             if item.account.bonded + item.account.unbonding
         ]
 
@@ -384,7 +396,7 @@ class Staking(StakedFeature, ValidatorRegistry):
 
         Effects: `Slashed`, `LeaveAnnounced`.
         """
-        registrant = self._registry.known(operator)
+        registrant = self.registry.known(operator)
         self._slash(registrant.account, PPM)
         registrant.unbacked = 0
         if not registrant.leaving:
@@ -396,17 +408,19 @@ class Staking(StakedFeature, ValidatorRegistry):
         if is_member:
             registrant.last_epoch = self.epoch
         elif registrant.leaving and registrant.release_epoch is None:
-            if registrant.last_epoch is None:
+            if registrant.last_epoch is None and not (self.unbonding_ms and registrant.is_listed):
                 self._release(registrant)
                 return
             account, units = registrant.account, registrant.account.bonded
-            registrant.release_epoch = self.epoch + self._genesis.unbonding_epochs
+            registrant.release_epoch = self.epoch + self.unbonding_epochs
+            registrant.release_ms = self.unbonding_ms and self.context.time_ms + self.unbonding_ms
             registrant.successors = rollup
             account.bonded, account.unbonding = 0, units
             self._touch(account)
             self._emit(StakeChanged(account.address, units, "unbonding", registrant.leaving))
         release_epoch = registrant.release_epoch
         is_over = release_epoch is not None and release_epoch <= self.epoch
+        is_over = is_over and registrant.release_ms <= self.context.time_ms
         if is_over and registrant.successors <= settled:
             self._release(registrant)
 
@@ -419,7 +433,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         if self._elects:
             self._elects = False
             self._digest = b""
-            for registrant in self._registry.all():
+            for registrant in self.registry.all():
                 registrant.is_listed = True
         if self.rewards.since_ms is None:
             self.rewards.since_ms = self.context.time_ms
@@ -442,10 +456,10 @@ class Staking(StakedFeature, ValidatorRegistry):
 
     def audit(self) -> None:
         """Raise `StateCorrupt` if a stake has no registration or the registry digest is stale."""
-        if self._digest and self._digest != self._registry.digest():
+        if self._digest and self._digest != self.registry.digest():
             raise StateCorrupt("the digest of all registrations is out of date")
         for account in self.context.accounts.by_index:
-            registrant = self._registry.get(account.address)
+            registrant = self.registry.get(account.address)
             unbonding = registrant is not None and registrant.release_epoch is not None
             if min(account.bonded, account.unbonding) < 0:
                 raise StateCorrupt(f"account {account.index} has staked less than nothing")
@@ -455,37 +469,44 @@ class Staking(StakedFeature, ValidatorRegistry):
                 raise StateCorrupt(f"account {account.index} has a stake without a registration")
 
     def record(self) -> StakesRecord:
-        return StakesRecord(self.epoch, self.rewards.since_ms, self._registry.record())
+        return StakesRecord(self.epoch, self.rewards.since_ms, self.registry.record())
 
     def restore(self, record: StakesRecord) -> None:
         self.epoch, self.rewards.since_ms = record.epoch, record.since_ms
-        self._registry.restore(record.registry, self.context.accounts)
+        self.registry.restore(record.registry, self.context.accounts)
         self._digest = b""
 
     # ---- questions ----------------------------------------------------------------------------
 
     def counters(self) -> tuple[int | bytes | None, ...]:
         """What the state root binds of stakes and rewards besides the accounts."""
-        if not self._digest:
-            self._digest = self._registry.digest()
+        if self.context.version >= BALLOTS_VERSION:
+            self._digest = b""  # thousands of registrations would take too long
+        elif not self._digest:
+            self._digest = self.registry.digest()
         return (self.epoch, self.rewards.since_ms, self._digest)
+
+    def stake_of(self, registrant: Registrant) -> int:
+        """A validator's own stake, in the first epochs with what the genesis has promised."""
+        is_early = self.epoch <= BACKING_EPOCHS_MAX
+        return registrant.account.bonded + (registrant.unbacked if is_early else 0)
 
     def roster(self) -> list[Registration]:
         """All registrations as an election looks at them, in ascending order of operator."""
-        return self._registry.roster(unbacked=self.epoch <= BACKING_EPOCHS_MAX)
+        return self.registry.roster(unbacked=self.epoch <= BACKING_EPOCHS_MAX)
 
     def registrations(self) -> list[RegistrationView]:
         """All registrations in the order in which they were made."""
-        return [view(item) for item in self._registry.all()]
+        return [view(item) for item in self.registry.all()]
 
     def registration(self, operator: bytes) -> RegistrationView | None:
         """The registration of `operator`, if there is one."""
-        item = self._registry.get(operator)
+        item = self.registry.get(operator)
         return None if item is None else view(item)
 
     def statistics(self) -> StakingStatistics:
         """Sums after the last block."""
-        found = self._registry.all()
+        found = self.registry.all()
         reserve = self.rewards.reserve.wallets[self.token].free
         return StakingStatistics(
             self.epoch,

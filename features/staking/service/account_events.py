@@ -1,6 +1,6 @@
 """The validator events of an account's stream."""
 
-from outcry.features.staking.types import event_views, events
+from outcry.features.staking.types import delegation, event_views, events
 from outcry.node.api.channels.event_table import Entry, derived, to_nobody
 
 ACCOUNT_EVENTS: list[Entry] = [
@@ -14,4 +14,6 @@ ACCOUNT_EVENTS: list[Entry] = [
     derived(events.LeaveAnnounced, event_views.LeavingView, to="operator"),
     derived(events.KeysRotated, event_views.KeysRotatedView, to="operator", key="consensus"),
     to_nobody(events.EpochClosed, "`rewarded` has told each operator its part"),
+    to_nobody(delegation.RewardsAccrued, "`rewarded` tells each delegator its part"),
+    to_nobody(delegation.FeesForfeited, "they are nobody's"),
 ]

@@ -36,7 +36,7 @@ class KeyTaken(ActionFault, code="E224"):
 
 
 class RegistryFull(ActionFault, code="E225"):
-    """The network has 256 registered validators, and none can make way.
+    """The network has 4,096 registered validators (256 before version 9), and none can make way.
 
     One that is neither of the genesis nor in the present set makes way for a larger stake.
     """

@@ -83,7 +83,10 @@ class Released(Event, tag=17, gc=False):
 
 
 class Rewarded(Event, tag=18, gc=False):
-    """An operator was paid for its part in the epoch before. `source`: emission, fees."""
+    """An operator was paid for its part in the epoch before. `source`: emission, fees.
+
+    With the source "delegation", `operator` is a delegator, and the pay is that of several epochs.
+    """
 
     operator: Bytes20
     token: Unsigned

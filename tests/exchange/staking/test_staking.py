@@ -85,7 +85,7 @@ def test_deposits_are_not_bonded_for_an_operator_that_leaves():
 
 
 def test_an_audit_finds_a_digest_that_is_out_of_date(world):
-    world.exchange.staking._registry.known(OPERATORS[0]).unjail = True
+    world.exchange.staking.registry.known(OPERATORS[0]).unjail = True
     with pytest.raises(StateCorrupt, match="out of date"):
         world.exchange.audit()
 
@@ -293,7 +293,7 @@ def test_a_place_is_not_free_before_the_next_epoch_so_one_stake_takes_one(world)
 
 def test_a_genesis_stake_is_never_displaced():
     world = StakingWorld(funded=False)
-    registry = world.exchange.staking._registry
+    registry = world.exchange.staking.registry
     for number in range(4, REGISTRATIONS_ITEMS_MAX):
         account = world.exchange.accounts.open(number.to_bytes(20, "big"))
         account.bonded = 3_000
