@@ -22,7 +22,10 @@ VAULT_TOKENS_MAX = 256  # as in the vault; an action that names a higher id is r
 MARKETS_ITEMS_MAX = 64
 VALIDATORS_ITEMS_MAX = 32
 SEATS_MIN = 4  # fewer voters could not do without one of them: the genesis is refused
-SEATS_MAX = 64
+SEATS_MAX = 64  # of any network; see `seats_max`
+SEATS_DEFAULT = 16  # of a new network, unless it has more founders
+NO_VAULT: Final = 0  # the `vault_version` of simulations and benchmarks, which settle nothing
+VAULT_SIGNERS_MAX: Final = {1: 32, 2: 32}  # by version of the vault
 AUCTION_MS_MAX = 86_400_000  # a longer time between two auctions: the genesis is refused
 REVEAL_MS_MIN = 2_000  # less time to reveal committed orders: the genesis is refused. One block
 #                        takes 500 ms off it at most, so there are four however slow they are
@@ -301,7 +304,7 @@ class ExchangeGenesis(Record):
     fees: FeeRules = FeeRules()
     storage: StorageRules = StorageRules()
     funding_ms: Annotated[int, msgspec.Meta(ge=FUNDING_MS_MIN, le=AMOUNT_MAX // 120)] = MINUTE_MS
-    vault_version: Annotated[int, msgspec.Meta(ge=1, le=2)] = 1
+    vault_version: Annotated[int, msgspec.Meta(ge=NO_VAULT, le=2)] = 1
     pool: PoolTerms | None = None
     pool_fees_ppm: Annotated[list[Unsigned], msgspec.Meta(max_length=MARKETS_ITEMS_MAX)] | None = (
         None
@@ -347,6 +350,15 @@ def margin_token(genesis: ExchangeGenesis) -> int | None:
     return next((symbols.index(symbol) for symbol in DOLLARS if symbol in symbols), None)
 
 
+def seats_max(genesis: ExchangeGenesis) -> int:
+    """The most voters that a network can have: its vault must take all of them as signers.
+
+    With `NO_VAULT`, which only a development chain allows, the limit is that of the agreement.
+    """
+    version = genesis.vault_version
+    return SEATS_MAX if version == NO_VAULT else VAULT_SIGNERS_MAX[version]
+
+
 def check_genesis(genesis: ExchangeGenesis) -> None:
     """What the shape alone does not say.
 
@@ -370,6 +382,7 @@ def check_genesis(genesis: ExchangeGenesis) -> None:
         raise InvalidGenesis("the validators' powers must add up to more than 0 and below 2^63")
     if genesis.funding_ms != MINUTE_MS and genesis.chain_id not in DEVELOPMENT_CHAINS:
         raise InvalidGenesis("funding is paid every minute, except on a development chain")
+    _check_seats(genesis)
     if genesis.staking is not None:
         _check_staking(genesis, genesis.staking)
     _check_fees(genesis, genesis.fees)
@@ -379,6 +392,18 @@ def check_genesis(genesis: ExchangeGenesis) -> None:
         raise InvalidGenesis(f"pool_fees_ppm needs one of {list(SPACINGS)} for each market")
     if genesis.pool is not None:
         _check_pool(genesis, genesis.pool)
+
+
+def _check_seats(genesis: ExchangeGenesis) -> None:
+    """Raise `InvalidGenesis` unless the founders fit the seats, and the seats fit the vault."""
+    if genesis.vault_version == NO_VAULT and genesis.chain_id not in DEVELOPMENT_CHAINS:
+        raise InvalidGenesis("a network needs a vault, except on a development chain")
+    founders, most = len(genesis.powers), seats_max(genesis)
+    seats = most if genesis.staking is None else genesis.staking.seats
+    if seats > most:
+        raise InvalidGenesis(f"the vault takes {most} signers, too few for {seats} seats")
+    if founders > seats:
+        raise InvalidGenesis(f"{seats} seats are too few for {founders} founders")
 
 
 def _check_services(genesis: ExchangeGenesis, budgets: list[Budget]) -> None:
