@@ -47,6 +47,7 @@ NAMES: Final = (
     "states",
     "proven",
     "marketdata",
+    "governance",
 )
 
 Part = Literal["types", "rules", "lib", "service", "client", "cli"]
