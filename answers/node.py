@@ -112,6 +112,8 @@ class OwnView(msgspec.Struct, frozen=True):
     short          elections in a row with too small a stake: after two the validator leaves
     score          in parts of 10**9
     needed         whether the node has to go on running, for a set or to sign a rollup block
+    backs_voter    whether its ballot approves a voter; null before version 9
+    quality        of its last duties or checks, in parts of 10**9; null before version 9
     """
 
     status: str
@@ -122,6 +124,8 @@ class OwnView(msgspec.Struct, frozen=True):
     short: Annotated[int, ALWAYS] = 0
     score: Annotated[int, ALWAYS] = 0
     needed: Annotated[bool, ALWAYS] = True
+    backs_voter: bool | None = None
+    quality: int | None = None
 
 
 class GasView(msgspec.Struct, frozen=True):

@@ -68,6 +68,7 @@ LIMITS = {
     "E287": [f"has had {MARKETS_EVER_ITEMS_MAX:,} markets"],
     "E329": [f"version {SINCE[ShowCredential]} of"],
     "E330": [EXTRAS["credentials"]],
+    "E992": [f"version {BALLOTS_VERSION}"],
     "E341": [f"version {SINCE[BuySubscription]} of"],
     "E368": [f"within {REVIEW_MS // DAY_MS} days"],
     "E670": [f"its {ENVELOPE_STEPS_MAX} steps"],

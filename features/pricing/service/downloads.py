@@ -49,7 +49,7 @@ class DownloadMeter(Service):
         if account := node.config.section(DownloadsSection).account:
             return unhexed(account)
         own = None if node.role == "gateway" else node.keys.evm_address()
-        return next((one.operator for one in staking.registrations() if one.node.evm == own), None)
+        return next((one.operator for one in staking.registry.all() if one.node.evm == own), None)
 
     async def left(self, owner: bytes, recipient: bytes) -> int:
         """The bytes of an owner's credit that are not used."""

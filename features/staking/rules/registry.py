@@ -192,6 +192,10 @@ class Registry:
         """The registration of `operator`, if there is one."""
         return self._by_operator.get(operator)
 
+    def named(self, name: str) -> Registrant | None:
+        """The registration with this name, if there is one."""
+        return self._by_operator.get(self._taken.get(("name", name), b""))
+
     def known(self, operator: bytes) -> Registrant:
         """Return an operator's registration, or raise `NotRegistered`."""
         found = self._by_operator.get(operator)
@@ -241,22 +245,24 @@ class Registry:
 
         Errors: `RegistryFull`.
         """
-        if len(self) < self.capacity:
-            return None
-        counted = [i for i in self._by_operator.values() if not (i.leaving and i.is_listed)]
-        if len(counted) < self.capacity:
+        smallest = self.next_displaced(epoch)
+        if smallest and (least := smallest.account.bonded + smallest.delegated) >= stake:
+            raise RegistryFull(
+                f"{len(self._counted())} validators are registered, and those outside the set "
+                f"have at least {least} units of token {token}; stake more"
+            )
+        return smallest
+
+    def next_displaced(self, epoch: int) -> Registrant | None:
+        """The registration that a newcomer has to outbid in `epoch`; None while there is room."""
+        if len(self) < self.capacity or len(counted := self._counted()) < self.capacity:
             return None
         # Never empty: genesis and set together have far fewer places.
         outside = [i for i in counted if not i.is_genesis and i.last_epoch != epoch]
-        smallest = min(
-            outside, key=lambda item: (item.account.bonded + item.delegated, -item.number)
-        )
-        if (least := smallest.account.bonded + smallest.delegated) >= stake:
-            raise RegistryFull(
-                f"{len(counted)} validators are registered, and those outside the set have at "
-                f"least {least} units of token {token}; stake more"
-            )
-        return smallest
+        return min(outside, key=lambda item: (item.account.bonded + item.delegated, -item.number))
+
+    def _counted(self) -> list[Registrant]:
+        return [i for i in self._by_operator.values() if not (i.leaving and i.is_listed)]
 
     def add(self, registrant: Registrant) -> None:
         """Enter a registration whose keys and place were checked."""

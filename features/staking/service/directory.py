@@ -22,6 +22,10 @@ from outcry.consensus.participation.takeover import Takeover, cheapest_third
 from outcry.exchange import RegistrationView
 from outcry.exchange.types.faults import NoStaking
 from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord, decode_node_record
+from outcry.features.staking.rules.elections import Elections
+from outcry.features.staking.rules.registry import Registrant
+from outcry.features.staking.rules.stakes import Staking
+from outcry.features.staking.service.electorate import Electorate, unbonding_view
 from outcry.features.staking.service.scores import Scores, ScoresStatistics
 from outcry.features.staking.types import responses
 from outcry.node.api.faults import NoSuchValidator
@@ -35,6 +39,7 @@ from outcry.primitives import codec
 from outcry.primitives.hashing import digest
 from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertificate
 
+OTHERS_ITEMS_MAX: Final = 256  # from version 9 on, a listing only counts further registrations
 OPERATOR_CHARS = 42  # 0x and 20 bytes: a text like this names an operator, any other a name
 _SCORES_SHOWN: Final = Shown(frozenset({"looks", "blocks", "refused"}))
 
@@ -58,6 +63,7 @@ class Validators(Service):
         self._began: tuple[int, int] = (0, 0)  # height above which an epoch begins, time there
         self._certified: tuple[int, SetCertificate | None] = (FIRST_EPOCH, None)  # served last
         self._own = b""  # the operator of this node's validator, once it was looked for
+        self._electorate: Electorate | None = None
 
     async def listing(self) -> responses.ListingView:
         """Everybody. Errors: `NoStaking`."""
@@ -68,10 +74,7 @@ class Validators(Service):
         # From here on nothing waits: all of it is of one block.
         staking = self._genesis.exchange.staking
         assert staking is not None  # `_participation`
-        registered = {item.operator: item for item in self._registrations()}
-        members = known.in_force.members
-        inside = [self._view(item.operator, registered.get(item.operator)) for item in members]
-        held = {item.operator for item in members}
+        others, omitted = self._others(known)
         return responses.ListingView(
             epoch=known.epoch,
             height=self._exchange.height,
@@ -79,27 +82,49 @@ class Validators(Service):
             began_ms=began_ms,
             ends_ms=began_ms + self._genesis.epoch_ms,
             stake_token=self._genesis.exchange.tokens[staking.token].symbol,
-            stake_wanted=self._stake_wanted(known, registered),
+            stake_wanted=self._stake_wanted(known),
             power_total=sum(known.in_force.powers()),
-            in_force=inside,
+            in_force=[self._view(item.operator) for item in known.in_force.members],
             following=self._following(),
-            others=[
-                self._view(operator, item)
-                for operator, item in registered.items()
-                if operator not in held
-            ],
+            others=[self._view(item.operator) for item in others],
+            omitted=omitted,
         )
 
-    def _stake_wanted(
-        self, known: Participation, registered: Mapping[bytes, RegistrationView]
-    ) -> int:
+    def _others(self, known: Participation) -> tuple[list[Registrant], int]:
+        """The registrations outside the set that a listing shows, and how many it omits."""
+        held = {member.operator for member in known.in_force.members}
+        registry = self._staking().registry
+        others = [item for item in registry.all() if item.operator not in held]
+        if self.electorate() is None or len(others) <= OTHERS_ITEMS_MAX:
+            return others, 0
+        following, signers = self._computed(), self._node.rollups.awaited()
+        entering = {member.operator for member in following.members} if following else set()
+        others.sort(key=lambda item: not (item.operator in entering or item.node.anchor in signers))
+        shown = sorted(others[:OTHERS_ITEMS_MAX], key=lambda item: item.number)
+        return shown, len(others) - len(shown)
+
+    def electorate(self) -> Electorate | None:
+        """The stakes and ballots after the newest block; None on a network without ballots."""
+        context = self._exchange.context
+        if self._known is None or context.get(Elections) is None:
+            return None
+        if self._electorate is None or self._electorate.height != context.height:
+            self._electorate = Electorate(context, self._known.in_force, self._status)
+        return self._electorate
+
+    def _stake_wanted(self, known: Participation) -> int:
         """The smallest stake with which one could enter: in a full set, one member's is smaller."""
+        staking = self._staking()
+        if self.electorate() is not None:
+            smallest = staking.registry.next_displaced(staking.epoch)
+            least = 0 if smallest is None else smallest.account.bonded + smallest.delegated
+            return max(staking.stake_min, least + 1)
         election, members = known.election, known.in_force.members
         floor = 0 if election is None else -(-STAKE_FLOOR_PERCENT * election.median // 100)
         wanted = max(known.rules.stake_min, floor)
         if len(members) < known.rules.members_max:
             return wanted
-        stakes = [registered[one.operator].stake for one in members if one.operator in registered]
+        stakes = [found.stake for one in members if (found := staking.registration(one.operator))]
         return max(wanted, min(stakes, default=0) + 1)
 
     def cheapest_third(self) -> Takeover:
@@ -137,9 +162,15 @@ class Validators(Service):
 
     def validator(self, who: str) -> responses.ValidatorView:
         """One of them, by name or operator. Errors: `NoStaking`, `NoSuchValidator`."""
+        return self._view(self._find(who))
+
+    def registrant(self, who: str) -> Registrant:
+        """A registration, by name or operator. Errors: `NoStaking`, `NoSuchValidator`."""
         operator = self._find(who)
-        registered = {item.operator: item for item in self._registrations()}
-        return self._view(operator, registered.get(operator))
+        found = self._staking().registry.get(operator)
+        if found is None:
+            raise NoSuchValidator(who)
+        return found
 
     def own(self, evm: bytes) -> OwnView | None:
         """How the validator stands that has this EVM key, the one that is never replaced.
@@ -149,23 +180,25 @@ class Validators(Service):
         staking, known = self._exchange.staking, self._known
         if staking is None or known is None:
             return None
-        found = staking.registration(self._own)
+        found = staking.registry.get(self._own)
         if found is None or found.node.evm != evm:
-            found = next((item for item in self._registrations() if item.node.evm == evm), None)
+            found = next((item for item in staking.registry.all() if item.node.evm == evm), None)
         if found is None:
             return OwnView("unregistered")
         self._own = found.operator
-        shown = self._view(found.operator, found)
+        shown, electorate = self._view(found.operator), self.electorate()
         standing = known.standings.get(found.operator) or first_standing(found.operator)
         return OwnView(
             status=shown.status,
             reason=shown.reason,
             jailed_until=shown.jailed_until,
-            asked=found.unjail,
-            stake=found.stake,
+            asked=found.jailed and found.unjail,
+            stake=shown.stake,
             short=standing.below,
             score=shown.score,
             needed=not shown.is_outside,
+            backs_voter=electorate.backs_voter(found.operator) if electorate else None,
+            quality=electorate.quality(found.operator) if electorate else None,
         )
 
     async def score(self, who: str, epoch: int | None = None) -> responses.ScoreView:
@@ -175,7 +208,9 @@ class Validators(Service):
         """
         operator = self._find(who)
         assert self._scores is not None  # `_find`
-        return await self._scores.score(operator, epoch)
+        electorate = self.electorate()
+        full_share = electorate.full_share(operator) if electorate else None
+        return await self._scores.score(operator, epoch, full_share)
 
     def proofs(self) -> list[responses.ContradictionView]:
         """Contradictions that committed blocks prove, the newest first. Errors: `NoStaking`."""
@@ -199,34 +234,45 @@ class Validators(Service):
             raise NoStaking
         return self._known
 
-    def _registrations(self) -> list[RegistrationView]:
-        staking = self._exchange.staking
-        return [] if staking is None else staking.registrations()
+    def _staking(self) -> Staking:
+        return self._exchange.context.the(Staking)
 
     def _find(self, who: str) -> bytes:
         """The operator that `who` means. Errors: `NoStaking`, `NoSuchValidator`."""
         members = self._participation().in_force.members
-        names = {decode_node_record(item.node).name: item.operator for item in members}
-        names |= {item.name: item.operator for item in self._registrations()}
-        if len(who) != OPERATOR_CHARS:
-            if who in names:
-                return names[who]
-        elif (operator := _operator(who)) in names.values():
-            return operator
+        registry, address = self._staking().registry, _operator(who)
+        found = registry.get(address) if len(who) == OPERATOR_CHARS else registry.named(who)
+        if found is not None:
+            return found.operator
+        for member in members:  # its registration may have ended, or have another name by now
+            if who.lower() == "0x" + member.operator.hex() or who == _record(member).name:
+                return member.operator
         raise NoSuchValidator(who)
 
     # ---- views --------------------------------------------------------------------------------
 
-    def _view(
-        self, operator: bytes, registered: RegistrationView | None
-    ) -> responses.ValidatorView:
+    def _status(self, operator: bytes) -> responses.State:
+        known, following = self._participation(), self._computed()
+        registered, standing = self._staking().registry.get(operator), known.standings.get(operator)
+        is_member = known.in_force.member(operator) is not None
+        if registered is not None and registered.release_epoch is not None:
+            return "unbonding"
+        if registered is None or registered.leaving:
+            return "leaving"
+        if not is_member and following is not None and following.member(operator) is not None:
+            return "entering"
+        if registered.jailed or (standing is not None and standing.jailed_until):
+            return "jailed"
+        return "voting" if is_member else "candidate"
+
+    def _view(self, operator: bytes) -> responses.ValidatorView:
         """A member of the set in force, or a registration, or both."""
-        known = self._participation()
+        known, electorate = self._participation(), self.electorate()
+        registered = self._staking().registration(operator)
         member = known.in_force.member(operator)
         following = self._computed()
         later = None if following is None else following.member(operator)
         standing = known.standings.get(operator) or first_standing(operator)
-        status = _status(member, registered, standing, will_enter=later is not None)
         keys, keys_next = _keys(member, registered)
         name = registered.name if registered else _record(member).name
         power_next = None if following is None else (later.power if later else 0)
@@ -235,21 +281,25 @@ class Validators(Service):
         awaits_admission = not (member or later) and self._exchange.awaits_admission(operator)
         if awaits_admission:
             verdict = f"waits until operators admit it: outcry vote validator 0x{operator.hex()}"
+        reason = _reason(registered, later or member, standing, verdict)
+        if electorate and registered and not (member or later or standing.jailed_until):
+            reason = _attester_reason(registered, electorate, verdict)
+        release_ms = registered.release_ms if registered else 0
         return responses.ValidatorView(
             operator="0x" + operator.hex(),
             name=name,
-            status=status,
-            reason=_reason(registered, later or member, standing, verdict),
+            status=self._status(operator),
+            reason=reason,
             place=member.place if member else None,
             since=member.since if member else None,
             power=member.power if member else 0,
             power_next=power_next,
             stake=registered.stake if registered else 0,
             unbonding=[
-                responses.UnbondingView(units, epoch)
+                unbonding_view(self._exchange.context, units, epoch, release_ms)
                 for units, epoch in (registered.unbonding if registered else ())
             ],
-            score=standing.score,
+            score=electorate.score(operator) if electorate and not member else standing.score,
             jailed_until=standing.jailed_until,
             signs_rollups=self._node.rollups.is_awaited(bytes.fromhex(keys.anchor[2:])),
             keys=keys,
@@ -349,24 +399,6 @@ def _record(member: Member | None) -> NodeRecord:
     return decode_node_record(member.node)
 
 
-def _status(
-    member: Member | None,
-    registered: RegistrationView | None,
-    standing: Standing,
-    *,
-    will_enter: bool,
-) -> responses.State:
-    if registered is not None and registered.unbonding:
-        return "unbonding"
-    if registered is None or registered.leaving:
-        return "leaving"
-    if will_enter and member is None:
-        return "entering"
-    if standing.jailed_until or registered.jailed:
-        return "jailed"
-    return "candidate" if member is None else "voting"
-
-
 def _reason(
     registered: RegistrationView | None, member: Member | None, standing: Standing, verdict: str
 ) -> str:
@@ -378,6 +410,15 @@ def _reason(
     if registered.leaving and registered.last_epoch is None:
         return "was in no set: its stake is free when the next epoch begins"
     return verdict or "the next election decides"
+
+
+def _attester_reason(registered: RegistrationView, electorate: Electorate, verdict: str) -> str:
+    """Why a validator has no seat where ballots decide. Only winners get a `verdict` there."""
+    if registered.leaving:
+        return "leaving"
+    if not electorate.stands(registered.operator):
+        return "attests: its own ballot does not name it for a seat"
+    return verdict or "attests until the ballots elect it"
 
 
 def _keys(

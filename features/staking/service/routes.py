@@ -3,7 +3,7 @@
 from typing import Final
 
 from outcry.answers.queries import Nothing
-from outcry.features.staking.service import resolution_routes, takeover_routes
+from outcry.features.staking.service import resolution_routes, stake_routes, takeover_routes
 from outcry.features.staking.service.directory import Validators
 from outcry.features.staking.types import queries
 from outcry.features.staking.types.queries import (
@@ -73,5 +73,6 @@ ROUTES = [
     Route.of(queries.SEALING, read_sealing),
     Route.of(queries.EVIDENCE, list_evidence),
     *resolution_routes.ROUTES,
+    *stake_routes.ROUTES,
     *takeover_routes.ROUTES,
 ]

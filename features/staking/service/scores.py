@@ -116,17 +116,20 @@ class Scores:
         self._began: list[float] = []
         self._blocks = self._count = self._refused = 0
 
-    async def score(self, operator: bytes, epoch: int | None = None) -> responses.ScoreView:
+    async def score(
+        self, operator: bytes, epoch: int | None = None, full_share: int | None = None
+    ) -> responses.ScoreView:
         """The score of a validator in `epoch`, or in the newest one that is over and in whose set
         it was; without such a one in the one that runs.
 
+        Where pay follows stake, `full_share` is its share of the rewards if it misses nothing.
         Errors: `EpochNotKept`, `EpochTooLong`, `NotInSet`, `TooManyRequests`.
         """
         kept = self._participation
         if epoch is None:
             epoch = self._newest(operator)
         if epoch == kept.epoch:
-            return await self._running(operator)
+            return await self._running(operator, full_share)
         report, last = self._report(epoch), self._opening(self._after(epoch)).height
         _check_member(operator, report.members)
         look: _Look | None = None
@@ -141,9 +144,9 @@ class Scores:
             last,
             closed=True,
         )
-        return _score_view(operator, judged, look)
+        return _score_view(operator, judged, look, full_share)
 
-    async def _running(self, operator: bytes) -> responses.ScoreView:
+    async def _running(self, operator: bytes, full_share: int | None) -> responses.ScoreView:
         """The epoch that runs, judged as if its newest block were its last."""
         kept = self._participation
         opening, members, standings = self._opening(kept.epoch), kept.in_force, kept.standings
@@ -158,7 +161,7 @@ class Scores:
         limit = None if kept.pace is None else partial(kept.pace.jailable, members)
         judgement = judge(kept.rules, measured, members, standings, jail_limit=limit)
         judged = _Epoch(opening, members, measured, judgement, standings, last, closed=False)
-        return _score_view(operator, judged, look)
+        return _score_view(operator, judged, look, full_share)
 
     def statistics(self) -> ScoresStatistics:
         return ScoresStatistics(self._count, self._blocks, self._refused, len(self._looks))
@@ -295,7 +298,9 @@ def _check_member(operator: bytes, members: ValidatorSet) -> None:
         raise NotInSet(operator, members.epoch)
 
 
-def _score_view(operator: bytes, judged: _Epoch, look: _Look | None) -> responses.ScoreView:
+def _score_view(
+    operator: bytes, judged: _Epoch, look: _Look | None, full_share: int | None
+) -> responses.ScoreView:
     member = judged.members.member(operator)
     assert member is not None  # `_check_member`
     judgement = judged.judgement
@@ -303,7 +308,7 @@ def _score_view(operator: bytes, judged: _Epoch, look: _Look | None) -> response
     duties = judged.measured.duties.get(operator, {})
     convicted = [item for item in judged.measured.convicted if item.operator == operator]
     before = _score_before(operator, judged, bool(convicted) or _had_chances(duties))
-    costs = _Costs(operator, judged, duties, {item.slot for item in convicted}, before)
+    costs = _Costs(operator, judged, duties, {item.slot for item in convicted}, before, full_share)
     if before is None and judged.before is not None and is_silent(duties):
         before = after.score  # silence has left the score as it was, and so has cost no power
     misses = look.misses[operator] if look is not None and look.last == judged.last else None
@@ -405,12 +410,14 @@ class _Costs:
         duties: Mapping[str, Tally],
         slots: Collection[int],
         before: int | None,
+        full_share: int | None,
     ) -> None:
         weights = dict(judged.judgement.weights)
         member = judged.members.member(operator)
         assert member is not None  # `_check_member`
         self._earns = member.power if weights[operator] else 0
         self._others = sum(weights.values()) - weights[operator]
+        self._full_share = full_share
         self._duties = duties
         self._slots = slots
         self._before = before
@@ -430,6 +437,8 @@ class _Costs:
 
     def reward(self, measured: int) -> int:
         """The share of the rewards with a quality of `measured`, in parts."""
+        if self._full_share is not None and self._earns:
+            return self._full_share * measured // SCORE_ONE
         weight = self._earns * measured
         total = self._others + weight
         return weight * SCORE_ONE // total if total else 0

@@ -9,6 +9,7 @@ ActionFault
   RegistrationLeaving      E227
   NotJailed                E228
   RotatedAlready           E230
+  NoDelegation             E992
 """
 
 from outcry.exchange.types.faults import NoStaking as NoStaking
@@ -66,3 +67,15 @@ class RotatedAlready(ActionFault, code="E230"):
     """A validator's keys can change only once an epoch."""
 
     advice = "repeat this in the next epoch, unless you sent one change twice"
+
+
+class NoDelegation(ActionFault, code="E992"):
+    """The network has no ballots, commissions or delegations: they need staking and version 9."""
+
+    advice = "see its version with outcry status"
+
+    def __init__(self) -> None:
+        super().__init__(
+            "ballots, commissions, delegations and partial unbonding need a network with staking "
+            f"and version 9 of the protocol; {self.advice}"
+        )

@@ -40,7 +40,7 @@ class SlashedView(msgspec.Struct, frozen=True, tag_field="type", tag="slashed"):
 
 class RewardedView(msgspec.Struct, frozen=True, tag_field="type", tag="rewarded"):
     """The account got the reward of its validator for the epoch before. `source`: emission,
-    fees."""
+    fees; or delegation, for the pay of a delegator."""
 
     token: Number
     units: Number

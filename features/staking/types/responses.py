@@ -22,10 +22,14 @@ class KeysView(msgspec.Struct, frozen=True):
 
 
 class UnbondingView(msgspec.Struct, frozen=True):
-    """Units of a stake that are free again when `epoch` begins."""
+    """Units of a stake that are free again when `epoch` begins.
+
+    From version 9 on, `time_ms` is the block time of that. Both assume epochs of today's length.
+    """
 
     units: int
     epoch: int
+    time_ms: int | None = None
 
 
 class ValidatorView(msgspec.Struct, frozen=True):
@@ -101,6 +105,10 @@ class ListingView(msgspec.Struct, frozen=True):
     The epoch ends with the first block whose time is at least `ends_ms`. `stake_wanted` is the
     smallest stake for a vote, as of the newest election. `in_force` are the members of the present
     set by place, and `others` all other registrations, oldest first.
+
+    From version 9 on, `stake_wanted` registers a validator, and ballots decide on its seat. If
+    there are more than 256 others, the youngest of those that no set needs are `omitted`:
+    `/v1/staking/validators` has them all.
     """
 
     epoch: int
@@ -114,6 +122,7 @@ class ListingView(msgspec.Struct, frozen=True):
     in_force: list[ValidatorView]
     following: NextSetView | None
     others: list[ValidatorView]
+    omitted: int = 0
 
 
 class SaidView(msgspec.Struct, frozen=True):
@@ -213,8 +222,8 @@ class ScoreView(msgspec.Struct, frozen=True):
     if it ended now.
 
     `first` to `last` are the heights of the epoch's blocks. `reward` is the validator's share of
-    its rewards. `score_before` is null if the node does not know the epoch before any more. `note`
-    says what is left out, and why.
+    its rewards, from version 9 on with its delegators and at the present stakes. `score_before` is
+    null if the node does not know the epoch before any more. `note` says what is left out, and why.
     """
 
     operator: str

@@ -48,6 +48,7 @@ from outcry.features.proven.types import terms as proven
 from outcry.features.rooms.types import MODERATORS_ITEMS_MAX
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.features.staking.service.scores import MISSES_ITEMS_MAX
+from outcry.features.staking.types.delegation import DELEGATIONS_ITEMS_MAX, UNBONDINGS_ITEMS_MAX
 from outcry.features.tokens.rules.admission import PROPOSALS_ITEMS_MAX
 from outcry.node.api.application import ROUTES
 from outcry.node.api.openapi import answers
@@ -87,7 +88,7 @@ CURSORS = {
     "to": """Candles.candles UdfBars.times UdfBars.opens UdfBars.highs UdfBars.lows UdfBars.closes
         UdfBars.volumes""",
     "offset": """ListingCards.listings ShieldingOwners.subaccounts SolverList.solvers
-        ProvenAccounts.accounts""",
+        ProvenAccounts.accounts ValidatorStakes.validators""",
     "since_ms": "SealedMessages.messages",
 }
 BOUNDS = [
@@ -103,6 +104,10 @@ BOUNDS = [
         "FundQueueList.queues AccountTickets.tickets TreasuryView.allocations",
     ),
     (FIRST_FUND_ID, "ValidatorIncome.sources"),
+    (FIRST_FUND_ID, "StakingView.rewards DelegationView.rewards"),
+    (VALIDATORS_ITEMS_MAX + 1, "ValidatorStakeView.ballot"),  # by default, itself and the founders
+    (DELEGATIONS_ITEMS_MAX, "AccountDelegations.delegations"),
+    (UNBONDINGS_ITEMS_MAX + 1, "DelegationView.unbonding"),
     (FIRST_FUND_ID, "EvmView.unpayable"),
     (len(get_args(Category)) * featured.PLACES, "PlacementAuctions.places"),
     (len(get_args(Category)) * featured.BIDS_ITEMS_MAX, "PlacementAuctions.bids"),

@@ -4,6 +4,7 @@ from outcry.features.crosschain import service as crosschain
 from outcry.features.marketdata.service import routes as marketdata
 from outcry.features.marketplace import service as shop
 from outcry.features.proven.service import routes as proven
+from outcry.features.staking.types.queries import STAKE, STAKES, STAKING
 from outcry.node.api.application import ROUTES
 from outcry.primitives.ipfs.cid import to_text
 from tests.features.marketplace.catalog.stall import SHOP_PATHS
@@ -19,6 +20,7 @@ ELSEWHERE |= {*FUND_PATHS}  # `tests.features.funds.service.test_monitor` asks t
 ELSEWHERE |= {route.path for route in crosschain.ROUTES}  # `test_lock_routes` asks them
 ELSEWHERE |= {route.path for route in proven.ROUTES}  # tests/features/proven asks them
 ELSEWHERE |= {route.path for route in marketdata.ROUTES}  # `test_public_routes` asks them
+ELSEWHERE |= {STAKING.path, STAKES.path, STAKE.path}  # tests/features/staking asks them
 ELSEWHERE.add("/v1/downloads")  # sends a file: tests/features/pricing asks it
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 
