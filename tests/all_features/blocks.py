@@ -26,11 +26,13 @@ from outcry.primitives.bls import AnchorKey
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.evm.anchors import OBJECTION, rollup_digest
 from outcry.primitives.prices import Price
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.generators.credential_actions import showing_reports
 from tests.all_features.generators.key_reports import key_reports
 from tests.all_features.generators.moderation_actions import declines
 from tests.all_features.generators.proven_chain import StateChain
 from tests.all_features.generators.shop_actions import review_keys
+from tests.all_features.generators.stake_actions import with_scores
 from tests.all_features.generators.token_actions import trials
 from tests.all_features.traffic import Traffic, Transaction
 from tests.all_features.values import Draw, within
@@ -73,7 +75,7 @@ class Blocks:
         transactions = tuple(self._transactions(height))
         has_epochs = height > 1 and exchange.staking is not None
         begins = has_epochs and (version > exchange.version or self._begins_epoch(time_ms))
-        epoch = self._epoch() if begins else None
+        epoch = self._epoch(version) if begins else None
         powers = exchange.inbox.powers if epoch is None else epoch.powers
         places = [place for place, power in enumerate(powers) if power and draw.chance(0.97)]
         if height == 1:
@@ -121,7 +123,7 @@ class Blocks:
     def _begins_epoch(self, _time_ms: int) -> bool:
         return self._draw.chance(self._scenario.rates.epoch)
 
-    def _epoch(self) -> EpochInput:
+    def _epoch(self, version: int) -> EpochInput:
         """Some validators are slashed, jailed or released, and those who may are elected."""
         draw, staking = self._draw, self._exchange.staking
         registered, before = staking.registrations(), self._exchange.inbox.holders
@@ -133,6 +135,8 @@ class Blocks:
         released = [one.operator for one in registered if one.unjail and draw.chance(0.7)]
         weights = [WeightInput(one, draw.one(0, 1, 7, AMOUNT_MAX)) for one in before if one]
         fit = [one.operator for one in registered if not one.leaving and not one.jailed]
+        if version >= BALLOTS_VERSION:  # the others are attesters
+            fit = [one for one in fit if draw.chance(0.93 if one in before else 0.3)]
         holders = [holder if holder in fit or not fit else b"" for holder in before]
         for newcomer in (operator for operator in fit if operator not in before):
             place = holders.index(b"") if b"" in holders else len(holders)
@@ -141,7 +145,8 @@ class Blocks:
         powers = [draw.one(1, 1, 2, 5) * scale if holder else 0 for holder in holders]
         judged = verdicts, released, weights
         self._epochs += 1
-        return EpochInput(self._epochs, *judged, holders, powers, bytes(32))
+        epoch = EpochInput(self._epochs, *judged, holders, powers, bytes(32))
+        return with_scores(draw, epoch) if version >= BALLOTS_VERSION else epoch
 
     def _observations(self, places: list[int]) -> tuple[tuple[int, Observation], ...]:
         """What validators see of the inbox and of rollup blocks, and now and then an accusation."""

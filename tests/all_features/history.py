@@ -21,7 +21,7 @@ from tests.all_features.conservation import check_conservation, check_reservatio
 from tests.all_features.findings import Finding, Outcome, Violation, require
 from tests.all_features.holdings import check_holdings
 from tests.all_features.ledger import Ledger
-from tests.all_features.ledgers import margin_ledger  # noqa: F401  # enters its rules
+from tests.all_features.ledgers import margin_ledger, stake_rules  # noqa: F401  # they enter rules
 from tests.all_features.ledgers.owner_ledgers import check_owner_ledgers
 from tests.all_features.ledgers.proven_ledger import ProvenAccounting
 from tests.all_features.proven_blocks import RestatedBlocks

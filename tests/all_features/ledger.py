@@ -34,7 +34,6 @@ from outcry.features.notes.types.events import Carried, Shielded, Unshielded
 from outcry.features.perpetuals.rules.margin import SCALE
 from outcry.features.perpetuals.types.events import BackstopPlaced, Isolated
 from outcry.features.pricing.types.events import ServicePaid
-from outcry.features.staking.types.events import Rewarded, Slashed, StakeChanged
 from outcry.features.tokens.types.events import TokenAdmitted
 from tests.all_features.findings import Violation, require
 from tests.all_features.ledgers.budget_ledger import BudgetLedger
@@ -42,6 +41,7 @@ from tests.all_features.ledgers.fund_ledger import FundLedger
 from tests.all_features.ledgers.lock_ledger import LockLedger
 from tests.all_features.ledgers.pool_ledger import PoolLedger
 from tests.all_features.ledgers.shop_ledger import ShopLedger
+from tests.all_features.ledgers.stake_ledger import StakeLedger
 from tests.all_features.mandates import ANY, Mandates
 from tests.all_features.values import PROVERS
 
@@ -91,6 +91,7 @@ class Ledger:
         self.funds = FundLedger(exchange, self.mandates, self.liquidity)
         self.locks = LockLedger(self.mandates, self.stake_token)
         self.budgets = BudgetLedger(exchange)
+        self.stakes = StakeLedger(exchange, self.mandates)
         self.orders: dict[int, Order] = {}
         self.bids: Counter[tuple[bytes, int]] = Counter()
         self.funding: Counter[tuple[bytes, int]] = Counter()
@@ -108,6 +109,7 @@ class Ledger:
         self.block, self.losses, self.understated = block, 0, set()
         self.verdicts += [] if block.epoch is None else block.epoch.verdicts
         self.mandates.read(block, result)
+        self.stakes.begin_block(block)
         for event in result.events:
             if (rule := RULES.get(type(event))) is not None:
                 try:
@@ -119,6 +121,7 @@ class Ledger:
         self.shop.end_block()
         self.funds.end_block()
         self.locks.end_block()
+        self.stakes.end_block()
         if self.exchange.staking not in self.exchange.pauses.features:  # else they wait
             self.verdicts = []
         booked, self.balances = self.balances, held_in(self.exchange)
@@ -419,7 +422,7 @@ def _received(ledger: Ledger, event: events.FeeShared) -> None:
     ledger.add(event.account, WALLET, event.token, event.units)
 
 
-# ---- bonds and stakes -------------------------------------------------------------------------
+# ---- bonds ------------------------------------------------------------------------------------
 
 
 @rule(events.Forfeited)
@@ -435,37 +438,3 @@ def _forfeited(ledger: Ledger, event: events.Forfeited) -> None:
         else exchange.genesis.fee_account
     )
     ledger.move(event.account, keeper, event.token, event.units)
-
-
-@rule(StakeChanged)
-def _stake_changed(ledger: Ledger, event: StakeChanged) -> None:
-    """Rule: deposits of the genesis' operators are staked."""
-    units = event.units * {"bonded": 1, "unbonding": 0, "released": -1}[event.change]
-    if units > 0 and event.reason != "genesis":
-        ledger.mandates.stakes[event.operator] -= units
-        require(ledger.mandates.stakes[event.operator] >= 0, "the operator has not asked for it")
-    ledger.add(event.operator, WALLET, ledger.stake_token, -units)
-    ledger.add(event.operator, STAKE, ledger.stake_token, units)
-
-
-@rule(Slashed)
-def _slashed(ledger: Ledger, event: Slashed) -> None:
-    """Rule: a verdict costs its part of a stake, and a true accusation all of it."""
-    block, stake = ledger.block, ledger.balances[event.operator, STAKE, ledger.stake_token]
-    parts = [one.slash_ppm for one in ledger.verdicts if one.operator == event.operator]
-    vault = ledger.exchange.genesis.chain_id, ledger.exchange.context.vault
-    if any(
-        seen.accusation and seen.accusation.is_true(*vault) for _, seen in block.observations[:1]
-    ):
-        parts.append(PPM)
-    require(any(event.units == stake * ppm // PPM for ppm in parts), "no verdict says so")
-    ledger.add(event.operator, STAKE, ledger.stake_token, -event.units)
-    ledger.add(ledger.reserve, WALLET, ledger.stake_token, event.units)
-
-
-@rule(Rewarded)
-def _rewarded(ledger: Ledger, event: Rewarded) -> None:
-    """Rule: the reserve and the pool of fees pay validators when an epoch begins."""
-    require(ledger.block.epoch, "no epoch begins")
-    payer = ledger.reserve if event.source == "emission" else ledger.pool
-    ledger.move(payer, event.operator, event.token, event.units)

@@ -43,6 +43,7 @@ from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.pricing.types.actions import BuyDownloads
 from outcry.features.pricing.types.events import ServicePaid
 from outcry.features.staking.types.actions import Join, TopUp
+from outcry.features.staking.types.delegation import Delegate, Unbond
 from outcry.features.tokens.types.actions import ProposeToken
 from outcry.primitives.faults import RemoteFault
 from tests.all_features.findings import Violation, require
@@ -233,11 +234,10 @@ class Mandates:
                 yield ("pay", action.token, payee), action.fee_max
             case core.CloseAccount():
                 yield ("close positions",), ALL
+                yield ("unbond",), ALL
                 for token in self._tokens:
                     yield ("transfer", token), ALL
                     yield ("withdraw", token, self.owner_of(sender)), ALL
-            case Join(stake=units) | TopUp(units=units):
-                yield ("stake",), units
             case ProposeToken() if staking := genesis.staking:
                 yield ("pay", staking.token, burn_address(self._network)), staking.stake_min // 10
             case shop.ShopAction():
@@ -260,6 +260,7 @@ class Mandates:
                 yield ("bid", action.token, action.discount_ppm), action.units
             case _:
                 yield from _allowed_in_pools(action)
+                yield from _allowed_in_staking(action)
 
 
 def _allowed_fee(action: core.Action) -> tuple[Purpose, int]:
@@ -267,6 +268,16 @@ def _allowed_fee(action: core.Action) -> tuple[Purpose, int]:
     if isinstance(action, BuyDownloads):
         return ("pay", ANY, action.recipient), action.fee_max
     return ("featured" if isinstance(action, BidForPlacement) else "service",), action.fee_max
+
+
+def _allowed_in_staking(action: core.Action) -> Iterator[tuple[Purpose, int]]:
+    match action:
+        case Join(stake=units) | TopUp(units=units):
+            yield ("stake",), units
+        case Delegate():
+            yield ("delegate", action.operator), action.units
+        case Unbond():
+            yield ("unbond", action.operator), action.units or ALL
 
 
 def _allowed_in_pools(action: core.Action) -> Iterator[tuple[Purpose, int]]:

@@ -56,6 +56,7 @@ LIMITS = re.compile(
     r"|EMPTY_LEVELS_MAX|ROLLUP_WITHDRAWALS_MAX|IMPACT_ORDERS_MAX|ALWAYS_FULL_ACCOUNTS_MAX"
     r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX|(PURCHASES|ARBITERS)_ITEMS_MAX"
     r"|TICKETS_MAX|OPEN_LOCKS_ITEMS_MAX|(PROVEN|ASSURED)_ORDERS_MAX|DEVELOPMENT_FLOOR_SIZES"
+    r"|(SETTLEMENT|PAYMENTS|COUNT)_WORK_MAX|SETTLED_PER_EPOCH_MAX|(DELEGATION|UNBONDING)S_ITEMS_MAX"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -194,6 +195,9 @@ def _genesis(rng: Random, topic: str) -> ExchangeGenesis:
     generous = FeeRules(USD, tiers, 100_000, 100_000, b"f" * 20, 100_000)
     operators = [OperatorGenesis(owner, 10_000) for owner in OWNERS[: len(VALIDATORS)]]
     is_bare = topic in ("orders", "triggers", "parents") and rng.random() < 0.2
+    staking = make_staking(operators=operators, unbonding_epochs=1)
+    if topic == "staking":
+        staking = replace(staking, day_ms=rng.choice([None, 2_000]), seats=rng.choice([4, 32]))
     return make_genesis(
         tokens=[*bonds, Token("ETH", 8, 100), Token("BTC", 8)],
         markets=[
@@ -201,7 +205,7 @@ def _genesis(rng: Random, topic: str) -> ExchangeGenesis:
             Market("ETH-USD", ETH, USD, 10**5, rng.choice([1, 100]), 0, 2_000, auctions),
         ],
         fee_account=rng.choice([FEES, FEES, FEES, OWNERS[-1]]),
-        staking=None if is_bare else make_staking(operators=operators, unbonding_epochs=1),
+        staking=None if is_bare else staking,
         fees=generous if topic == "money" else rng.choice([FeeRules(), generous, generous]),
         storage=StorageRules(free_bytes=2**20, units_per_gib=rng.choice([0, 10**6])),
         funding_ms=rng.choice([1_000, 60_000]),

@@ -33,6 +33,7 @@ PROVEN = (
     "provers' pay",
     "event ProvenConditionChanged",
 )
+PAY = ("event RewardsAccrued", "event FeesForfeited")
 WANTED = {
     *(kind.__name__ for kind in (*SINCE, *KINDS_OF_TRANSACTIONS)),
     *(f"entry {kind.name}" for kind in EntryKind),
@@ -47,6 +48,7 @@ WANTED = {
     "event TicketSponsored",
     *PROVEN,
     *OUTFLOW,
+    *PAY,
     "event Paused",
     "event Resumed",
 }
@@ -73,6 +75,7 @@ def test_everything_succeeds_in_some_history_and_no_check_fails():
     topics |= dict.fromkeys(("event TicketFilled", "event TicketSponsored"), "funds")
     topics |= dict.fromkeys(PROVEN, "proven")
     topics |= dict.fromkeys(OUTFLOW, "money")
+    topics |= dict.fromkeys(PAY, "staking")
     for seed in range(ROUNDS_MAX * len(TOPICS)):
         main = TOPICS[seed % len(TOPICS)]
         is_promising = any(topics.get(name, main) == main for name in WANTED - seen.keys())

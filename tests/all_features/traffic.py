@@ -38,6 +38,7 @@ from tests.all_features.generators import (  # noqa: F401
     moderation_actions,
     service_actions,
     shop_actions,
+    stake_actions,
     token_actions,
 )
 from tests.all_features.generators.pool_actions import rest_of_group

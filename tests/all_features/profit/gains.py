@@ -48,6 +48,7 @@ class Losses:
         in_pools = ledger.liquidity.claims()
         for owner, role in (*honest.items(), (ledger.insurance, "insurance fund")):
             taken = -self._owners.consent[owner]
+            taken -= outside_value(self._exchange, ledger.stake_token, ledger.stakes.slashed[owner])
             for token in self._exchange.context.tokens:
                 held = ledger.owned(owner, token) + in_pools[owner, token]
                 taken += outside_value(self._exchange, token, self._deposits[owner, token] - held)

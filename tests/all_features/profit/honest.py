@@ -7,6 +7,8 @@ from outcry.exchange.types.actions import Conditional, Lifetime, Side, Trigger
 from outcry.features.amm.types.actions import AddLiquidity, SetCover
 from outcry.features.marketplace.rules import Marketplace
 from outcry.features.marketplace.types import actions as shop
+from outcry.features.staking.types.delegation import Delegate, Unbond
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.profit.owners import Owners, Script
 from tests.all_features.profit.setting import (
     COIN,
@@ -18,6 +20,7 @@ from tests.all_features.profit.setting import (
     WATCHED,
     bound_at,
 )
+from tests.all_features.scenario import OWNERS
 from tests.exchange.world import buy, place, sell
 from tests.features.marketplace.rules.world import terms
 
@@ -127,4 +130,14 @@ def seller(owners: Owners) -> Script:
             owners.consent[owner] -= shipped.pop(number).total / DOLLAR * (1 - SELLING_COST)
 
 
-ROLES = maker, taker, holder, sponsor, provider, arbiters, seller, arbitrageur
+def delegator(owners: Owners) -> Script:
+    """Delegate to a founder and unbond half of it, and accept only that validator's slashes."""
+    if owners.draw.scenario.versions[1] < BALLOTS_VERSION:
+        return
+    owner = yield from owners.join(10_000, role="delegator")
+    owners.send(owner, Delegate(OWNERS[0], 10_000 * COIN))
+    yield from [None] * owners.draw.randint(10, 100)
+    owners.send(owner, Unbond(OWNERS[0], 5_000 * COIN))
+
+
+ROLES = maker, taker, holder, sponsor, provider, arbiters, seller, delegator, arbitrageur
