@@ -30,7 +30,7 @@ from outcry.primitives.text import document
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_json, parse_toml, read_text
 from outcry.settlement import Deployer, Gift, Order, TokenDeployment, TokenPlan
-from outcry.settlement.deploying.preparation import VAULT_VERSION
+from outcry.settlement.deploying.preparation import SIGNERS_MAX, VAULT_VERSION
 
 FILE_BYTES_MAX = 65_536  # a larger file, of the network or of a founder: refused with E431
 DAY_S = 86_400
@@ -94,6 +94,7 @@ class StakingSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     unbonding_epochs: int = 2
     day_s: Annotated[int, msgspec.Meta(ge=1, le=DAY_S)] | None = None
     admission: bool | None = None
+    seats: Annotated[int, msgspec.Meta(ge=genesis.SEATS_MIN, le=SIGNERS_MAX)] | None = None
 
 
 class FounderSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -138,9 +139,7 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     ]
     markets: list[MarketSection]
     staking: StakingSection
-    founders: Annotated[
-        list[FounderSection], msgspec.Meta(min_length=1, max_length=genesis.VALIDATORS_ITEMS_MAX)
-    ]
+    founders: Annotated[list[FounderSection], msgspec.Meta(min_length=1, max_length=SIGNERS_MAX)]
     epoch_s: Seconds = 3_600
     rollup_interval_s: Seconds = 60
     silence_s: Seconds = DAY_S
@@ -272,6 +271,7 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
             fee_share_ppm=spec.staking.fee_share_ppm,
             unbonding_epochs=spec.staking.unbonding_epochs,
             day_ms=None if spec.staking.day_s is None else 1_000 * spec.staking.day_s,
+            seats=_seats(spec),
         ),
         fees=_changed(genesis.FeeRules(), spec.fees),
         storage=_changed(genesis.StorageRules(), spec.storage),
@@ -292,6 +292,15 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
         for item, founder in zip(spec.founders, founders, strict=True)
     ]
     return NetworkPlan(draft, spec.tokens, peers, spec.silence_s, spec.deadline_s, spec.window_s)
+
+
+def _seats(spec: NetworkFile) -> int:
+    """The number of voters. Errors: `Malformed` if a founder would have no seat."""
+    founders = len(spec.founders)
+    seats = spec.staking.seats or max(genesis.SEATS_DEFAULT, founders)
+    if seats < founders:
+        raise Malformed(f"each founder needs a seat; set seats to {founders} or more")
+    return seats
 
 
 def _pool_fees(markets: list[MarketSection]) -> list[int] | None:

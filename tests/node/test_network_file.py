@@ -245,3 +245,10 @@ def test_a_network_on_a_real_chain_begins_with_admission(load, chain_id, line, i
     plan = load(("[staking]", f"[staking]\n{line}"))
     genesis = plan.draft.genesis(msgspec.structs.replace(DEPLOYMENT, chain_id=chain_id), 1)
     assert genesis.exchange.staking.admission is is_required
+
+
+def test_a_new_network_has_sixteen_seats_unless_its_file_says_otherwise(load):
+    assert load().draft.exchange.staking.seats == 16
+    assert load(("[staking]", "[staking]\nseats = 32")).draft.exchange.staking.seats == 32
+    with pytest.raises(GenesisInvalid, match="seats"):
+        load(("[staking]", "[staking]\nseats = 33"))

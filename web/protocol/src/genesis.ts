@@ -42,6 +42,7 @@ const STAKING = {
   unbonding_epochs: NUMBER,
   day_ms: [NUMBER, null],
   admission: FLAG,
+  seats: NUMBER,
 } as const;
 const FEES = {
   volume_token: NUMBER,
@@ -117,6 +118,7 @@ const GENESIS = {
 const LATER = new Map<string, number | boolean | null>([
   ["day_ms", null],
   ["admission", false],
+  ["seats", 32],
   ["funding_ms", 60_000],
   ["vault_version", 1],
   ["pool", null],
