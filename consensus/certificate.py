@@ -18,7 +18,7 @@ from outcry.consensus.faults import BadCertificate, WrongEpoch
 from outcry.primitives.codec import Bytes64, Record, Unsigned
 from outcry.primitives.ipfs.cid import CID_BYTES
 
-CERTIFICATE_BYTES_MAX = 8_192  # 32 signatures and a nested certificate fit: refused with E002
+CERTIFICATE_BYTES_MAX = 12_288  # 64 signatures and a nested certificate fit: refused with E002
 VOTE_DOMAIN = Slot.VOTE.domain
 TIMEOUT_DOMAIN = Slot.TIMEOUT.domain
 _ROUND_BYTES = 8

@@ -2,13 +2,13 @@
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, ClassVar
+from typing import TYPE_CHECKING, ClassVar, TypeVar
 
 from outcry.consensus.faults import BadVoteSignature, UnknownValidator
 from outcry.consensus.leaders import Leaders, Standing, prolonged
 from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
-from outcry.primitives.protocol_versions import RESPONSIVE_VERSION
+from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
 from outcry.primitives.signer import Signer as Signer
 from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX as VALIDATORS_ITEMS_MAX
 from outcry.primitives.validator_set import ValidatorSet
@@ -24,6 +24,7 @@ Verify = Callable[[bytes, bytes, bytes], bool]
 """(public key, message, signature): whether the signature is good."""
 Schedule = Callable[[int], int]
 """round -> index of its leader."""
+_Value = TypeVar("_Value")
 
 
 @dataclass(frozen=True)
@@ -75,6 +76,8 @@ class Committee:
         self._schedule = schedule
         self._version = version
         self._awaits_absent = version >= RESPONSIVE_VERSION if set_ is None else set_.is_responsive
+        self.is_by_ballots = version >= BALLOTS_VERSION if set_ is None else set_.is_by_ballots
+        """Whether the rules of version 9 hold: up to 64 voters, whose powers may be far apart."""
         self.weights = [validator.power for validator in validators]
         self._powers_of: dict[int, int] = {}
         self._verified: set[tuple[int, bytes, bytes]] = set()
@@ -135,6 +138,10 @@ class Committee:
         if not (0 <= index < len(self.validators) and self.weights[index]):
             raise UnknownValidator(f"there is no validator {index} among {len(self.validators)}")
         return self.weights[index]
+
+    def influence(self, index: int) -> int:
+        """A validator's weight in the rules that went by heads before version 9."""
+        return self.weights[index] if self.is_by_ballots else 1
 
     def power_of(self, members: int) -> int:
         """The power of the validators whose bits are set in `members`."""
@@ -213,16 +220,17 @@ class Committee:
         self._verified.add(cache_key)
 
     def weighted_median(self, values: Iterable[tuple[int, int]]) -> int:
-        """The lower power-weighted median of (value, validator index) pairs, at least one.
-
-        The smallest value such that those up to it hold at least half of the power present.
-        """
-        ordered = sorted(values)
+        """The `lower_median` by power of (value, validator index) pairs, at least one."""
         weights = self.weights
-        half = sum(weights[index] for _, index in ordered)
-        seen = 0
-        for value, index in ordered:
-            seen += 2 * weights[index]
-            if seen >= half:
-                return value
-        raise ValueError("the median of nothing")
+        return lower_median([(value, weights[index]) for value, index in values])
+
+
+def lower_median(weighted: Iterable[tuple[_Value, int]]) -> _Value:
+    """The smallest of (value, weight) such that those up to it hold at least half of the weight."""
+    ordered = sorted(weighted)
+    total, seen = sum(weight for _, weight in ordered), 0
+    for value, weight in ordered:
+        seen += weight
+        if 2 * seen >= total:
+            return value
+    raise ValueError("the median of nothing")

@@ -11,8 +11,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from outcry.consensus.certificate import QuorumCertificate
+from outcry.consensus.committee import Committee
 from outcry.primitives.codec import Bytes64, Record, Unsigned
-from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX, Place
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, VALIDATORS_ITEMS_MAX, Place
 
 LATE_ROUNDS_MAX = 10  # a vote that comes later than this was missed
 LATE_VOTES_ITEMS_MAX = 2 * VALIDATORS_ITEMS_MAX  # more wait for the next block
@@ -40,6 +41,11 @@ class Certified:
 
 Window = tuple[Certified, ...]
 """Certified ancestors of the last `LATE_ROUNDS_MAX` rounds, oldest first."""
+
+
+def late_votes_max(committee: Committee) -> int:
+    """How many late votes a block of this committee may carry."""
+    return LATE_VOTES_ITEMS_MAX if committee.is_by_ballots else 2 * LEGACY_VALIDATORS_MAX
 
 
 def voters_of(qc: QuorumCertificate) -> int:

@@ -12,7 +12,7 @@ from typing import Final
 from outcry.consensus.certificate import BlockId
 from outcry.consensus.epoch_start import Accused, EpochStart, Turns
 from outcry.primitives.codec import Bytes32, Record, Unsigned
-from outcry.primitives.validator_set import ValidatorSet
+from outcry.primitives.validator_set import PlaceMask, ValidatorSet
 
 POSITION_INTERVAL_MS: Final = 60_000  # of block time, counted from the beginning of the epoch
 POSITION_PENDING_ITEMS_MAX: Final = 150_000  # with more unordered envelopes a position is left out
@@ -27,7 +27,7 @@ class PendingEnvelope(Record):
     envelope: Bytes32
     height: Unsigned
     places: list[tuple[Unsigned, Unsigned]]
-    openers: Unsigned
+    openers: PlaceMask
     waits: bool
 
 
@@ -36,7 +36,7 @@ class QueuedCircle(Record):
 
     height: Unsigned
     names: list[Bytes32]
-    openers: list[Unsigned]
+    openers: list[PlaceMask]
     places: list[list[Unsigned]]
 
 
@@ -62,10 +62,10 @@ class CommittedTip(Record):
     frontier: list[tuple[Unsigned, bytes, Unsigned]]
     checkpoint_height: Unsigned
     accused: list[Accused]
-    dealt: Unsigned
+    dealt: PlaceMask
     standing: list[Turns]
     settled: list[Turns]
-    certified: list[tuple[Unsigned, Unsigned, BlockId, Unsigned]]
+    certified: list[tuple[Unsigned, Unsigned, BlockId, PlaceMask]]
     following: ValidatorSet | None
 
 

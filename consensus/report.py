@@ -11,13 +11,14 @@ import msgspec
 from msgspec.structs import replace
 
 from outcry.consensus.announcement import is_announcement
-from outcry.consensus.committee import VALIDATORS_ITEMS_MAX, Committee, Signer
+from outcry.consensus.committee import Committee, Signer
 from outcry.consensus.evidence import Index, Said, Slot, sign_whole, statement
 from outcry.consensus.faults import WrongEpoch
 from outcry.primitives import codec
-from outcry.primitives.codec import Bytes32, Bytes64, Record, Unsigned
+from outcry.primitives.codec import Bytes32, Bytes64, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest
 from outcry.primitives.prices import is_price_report
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, PlaceMask
 
 REPORT_ITEMS_MAX = 2_000  # more: the rest waits for the next link
 OBSERVATION_BYTES_MAX = 16_384  # what a validator reports of the EVM chain; larger: E001
@@ -28,8 +29,6 @@ LINK_DOMAIN = Slot.REPORT.domain
 _LINK_CONTENT = "outcry/report-content/1"
 _LINK_HASH = "outcry/report-link/1"
 FIRST_PREVIOUS = bytes(32)
-
-Places = Annotated[int, msgspec.Meta(ge=0, lt=2**VALIDATORS_ITEMS_MAX)]
 
 
 class ReportLink(Record):
@@ -57,8 +56,8 @@ class ReportLink(Record):
     shut: Annotated[list[Unsigned], msgspec.Meta(max_length=REPORT_ITEMS_MAX)] = msgspec.field(
         default_factory=list
     )
-    gave: Places = 0
-    withheld: Places = 0
+    gave: PlaceMask = 0
+    withheld: PlaceMask = 0
     answer: Annotated[bytes, msgspec.Meta(max_length=ANSWER_BYTES_MAX)] = b""
 
     @property
@@ -131,7 +130,9 @@ def decode_link(wire: bytes) -> ReportLink:
 
 
 def check_link(link: ReportLink, committee: Committee) -> None:
-    """Check what a link says by itself. Errors: `WrongEpoch`, `BadVoteSignature`."""
+    """Check what a link says by itself. Errors: `WrongEpoch`, `Malformed`, `BadVoteSignature`."""
     if link.epoch != committee.epoch:
         raise WrongEpoch(f"the report link is of epoch {link.epoch}")
+    if not committee.is_by_ballots and (link.gave | link.withheld) >> LEGACY_VALIDATORS_MAX:
+        raise Malformed(f"before version 9, a report link names {LEGACY_VALIDATORS_MAX} places")
     committee.check(link.author, LINK_DOMAIN, link.body(committee.network), link.signature)

@@ -20,6 +20,7 @@ from outcry.consensus.faults import BadRestart, RestartLacksQuorum
 from outcry.consensus.handover import check_handover, decode_handover
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes32, Bytes64, Record, Unsigned
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 RESTART_DOMAIN: Final = "outcry/restart/1"
 RESTART_SIGNERS_ITEMS_MAX: Final = 2 * VALIDATORS_ITEMS_MAX  # of two sets; more: E001
@@ -87,6 +88,8 @@ def check_restart(restart: Restart, end: bytes, begins: int, sets: Sequence[Comm
         raise BadRestart("the restart names another block or epoch")
     if begins < restart.epoch + EPOCHS_AHEAD_MIN:
         raise BadRestart("the restart skips no epoch")
+    if not sets[-1].is_by_ballots and len(restart.signatures) > 2 * LEGACY_VALIDATORS_MAX:
+        raise BadRestart("the restart has more signers than two sets have members")
     for committee in sets:
         power = signed_power(restart, committee)
         if not committee.is_quorum(power):

@@ -19,7 +19,14 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
 from outcry.devnet.wiring import LOOPBACK, write_config, write_configs
 from outcry.exchange.money.system_accounts import insurance_address, reserve_address
-from outcry.exchange.types.genesis import Market, PoolTerms, StorageRules, Token
+from outcry.exchange.types.genesis import (
+    NO_VAULT,
+    Market,
+    PoolTerms,
+    StorageRules,
+    Token,
+    seats_max,
+)
 from outcry.exchange.types.network import NetworkGenesis, ValidatorGenesis
 from outcry.node.creation import create_keystore
 from outcry.node.genesis.document import save_genesis
@@ -38,7 +45,9 @@ from outcry.primitives.notes.development import development_keys
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.text import document
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
+from outcry.settlement.deploying.preparation import VAULT_VERSION
 
 CHAIN_ID = 31_337
 VALIDATORS_MAX = 16  # more processes do not fit one machine: refused by the command line
@@ -157,7 +166,7 @@ def _trader(number: int) -> TraderState:
 def _deploy(evm: str, network: NetworkPlan, traders: list[TraderState]) -> Deployment:
     """Put tokens and vault on the chain; give validators and traders what they need."""
     with Deployer(evm, dev_key(0)) as deployer:
-        order = network.order(deployer, _GAS_WEI)
+        order = _deployable(network).order(deployer, _GAS_WEI)
         gifts = list(dict.fromkeys(order.gifts))  # each validator is its own operator
         order = structs.replace(order, tokens=PLANS, gifts=gifts)
         deployment = deployer.carry_out(deployer.prepare(order))
@@ -167,6 +176,15 @@ def _deploy(evm: str, network: NetworkPlan, traders: list[TraderState]) -> Deplo
             for token, (kind, funds) in enumerate(zip(TOKENS, _FUNDS_TOKENS, strict=True)):
                 deployer.mint(deployment, token, account, funds * 10**kind.decimals)
         return deployment
+
+
+def _deployable(network: NetworkPlan) -> NetworkPlan:
+    """With `NO_VAULT`, a contract with one signer brings the deposits, and gets no rollup block."""
+    draft = network.draft
+    if draft.exchange.vault_version != NO_VAULT:
+        return network
+    rules = structs.replace(draft.exchange, vault_version=VAULT_VERSION)
+    return replace(network, draft=replace(draft, exchange=rules, validators=draft.validators[:1]))
 
 
 def _undeployed() -> Deployment:
@@ -208,12 +226,13 @@ def first_deposits(genesis: NetworkGenesis) -> list[tuple[bytes, int]]:
 def _network_file(plan: Plan, founders: list[NodeState]) -> NetworkFile:
     """The network file that the founders of a development network would write."""
     staked = TOKENS[STAKE_TOKEN]
+    seats = max(LEGACY_VALIDATORS_MAX, len(founders))  # released programs can read no other number
     return NetworkFile(
         name="devnet",
         fee_account=checksum_address(EvmKey(FEE_SECRET).address),
         tokens=[_token_section(token, plan) for token in TOKENS],
         markets=[_market_section(market) for market in plan.markets],
-        staking=StakingSection(staked.symbol, _amount(STAKE_MIN_UNITS, staked)),
+        staking=StakingSection(staked.symbol, _amount(STAKE_MIN_UNITS, staked), seats=seats),
         founders=[
             FounderSection(
                 keys=node.name,
@@ -269,6 +288,8 @@ def _for_development(network: NetworkPlan, plan: Plan) -> NetworkPlan:
         funding_ms=plan.funding_ms,
         pool=_pool(),
     )
+    if plan.validators > seats_max(exchange):
+        exchange = structs.replace(exchange, vault_version=NO_VAULT, pool=None)
     draft = replace(network.draft, exchange=exchange, epoch_ms=plan.epoch_ms, version=plan.version)
     return replace(network, draft=draft)
 

@@ -73,8 +73,13 @@ _TOKEN_FIELDS: Final = {
     action: [name for name, kind in action.__annotations__.items() if kind == TokenId]
     for action in SINCE
 }
-_BY_TOKENS: Final = codec.AMOUNT_MAX  # for a version that depends on the tokens that are named
-_VERSIONS: Final = {kind: _BY_TOKENS if _TOKEN_FIELDS[kind] else SINCE[kind] for kind in SINCE}
+_BY_VALUES: Final = codec.AMOUNT_MAX  # for a version that depends on the values in an action
+_VERSIONS: Final = {
+    kind: _BY_VALUES
+    if _TOKEN_FIELDS[kind] or kind.version_needed is not Action.version_needed
+    else SINCE[kind]
+    for kind in SINCE
+}
 
 _EXITS: Final = frozenset(
     {CancelAfter}.union(*(one.exits + one.coupled for one in FEATURE_OF.values())) - {Place}
@@ -245,18 +250,18 @@ def check_actions(actions: Sequence[Action]) -> None:
 def version_of(actions: Sequence[Action]) -> int:
     """The first version of the protocol that knows all of these."""
     version = max([_VERSIONS[type(action)] for action in actions], default=1)
-    if version == _BY_TOKENS:
-        version = max(map(_version_by_tokens, actions))
+    if version == _BY_VALUES:
+        version = max(map(_version_by_values, actions))
     if version < WIDE_MARKETS_VERSION and any(map(needs_wide_markets, actions)):
         return WIDE_MARKETS_VERSION
     return version
 
 
-def _version_by_tokens(action: Action) -> int:
-    """The first version of the protocol that knows such an action, and the ids of its tokens."""
+def _version_by_values(action: Action) -> int:
+    """The first version of the protocol that knows such an action, and allows its values."""
     kind = type(action)
     is_wide = any(getattr(action, name) >= TOKENS_ITEMS_MAX for name in _TOKEN_FIELDS[kind])
-    return max(SINCE[kind], WIDE_TOKENS_VERSION if is_wide else 1)
+    return max(SINCE[kind], action.version_needed(), WIDE_TOKENS_VERSION if is_wide else 1)
 
 
 def _version_of_kind(transaction: Transaction) -> int:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Limits:
-    """Rates and sizes of one node; the defaults suit up to 32 validators.
+    """Rates and sizes of one node; the defaults suit up to 64 validators.
 
     Bounds that both ends must agree on are constants of `p2p.frames` and `p2p._gossip`.
     """

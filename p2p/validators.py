@@ -4,8 +4,9 @@ from collections.abc import Mapping
 from typing import Final
 
 from outcry.p2p.addresses import parse_peer_id
+from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
 
-VALIDATORS_MAX: Final = 32  # more: refused with a ValueError; bounds the links of a node
+VALIDATORS_MAX: Final = VALIDATORS_ITEMS_MAX  # more: ValueError; bounds the links of a node
 
 
 def checked_validators(validators: Mapping[str, int]) -> dict[str, int]:

@@ -17,20 +17,24 @@ import msgspec
 from outcry.primitives import codec
 from outcry.primitives.codec import Bytes20, Bytes32, Bytes64, Malformed, Record, Unsigned
 from outcry.primitives.hashing import digest
-from outcry.primitives.protocol_versions import RESPONSIVE_VERSION
+from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
 from outcry.primitives.statement import statement
 
-VALIDATORS_ITEMS_MAX = 32  # votes are broadcast; more would not scale: ValueError
+VALIDATORS_ITEMS_MAX = 64  # votes are broadcast; more would not scale: ValueError
+LEGACY_VALIDATORS_MAX = 32  # in a set that was elected before version 9; more: E313
 NODE_BYTES_MAX = 512  # what a member says of its node; larger: E001
-SET_BYTES_MAX = 32_768  # a whole set; larger: E002
-SIGNATURES_BYTES_MAX = 4_096  # those of 32 validators fit
+SET_BYTES_MAX = 40_960  # a whole set; larger: E002
+SIGNATURES_BYTES_MAX = 8_192  # those of 64 validators fit
 SET_CERTIFICATE_BYTES_MAX = SET_BYTES_MAX + SIGNATURES_BYTES_MAX  # larger: refused with E002
 SET_DOMAIN = "outcry/set/1"  # under which validators sign the next set
 CHECKPOINT_DOMAIN = "outcry/checkpoint/1"  # under which they sign a state root
 _DIGEST = "outcry/validator-set/1"
 _RESPONSIVE_MARK = b"leaders/2"  # too long to begin a random seed by chance
+_BALLOTS_MARK = _RESPONSIVE_MARK + b"ballots"
 
 Place = Annotated[int, msgspec.Meta(ge=0, lt=VALIDATORS_ITEMS_MAX)]
+PlaceMask = Annotated[int, msgspec.Meta(ge=0)]
+"""A bit for each place. It needs all 64 bits of msgpack's integers, one more than `Unsigned`."""
 
 
 class BadValidatorSet(Malformed, code="E313"):
@@ -78,6 +82,11 @@ class ValidatorSet(Record):
         """Whether it was elected under `RESPONSIVE_VERSION` or a later one; see `seed_under`."""
         return self.seed.startswith(_RESPONSIVE_MARK)
 
+    @property
+    def is_by_ballots(self) -> bool:
+        """Whether it was elected under `BALLOTS_VERSION` or a later one; see `seed_under`."""
+        return self.seed.startswith(_BALLOTS_MARK)
+
     def digest(self, network: bytes) -> bytes:
         """32 bytes that name the set."""
         return digest(_DIGEST, network, codec.encode(self))
@@ -106,9 +115,11 @@ def seed_under(version: int, beacon: bytes = bytes(32)) -> bytes:
     """The seed of a set that is elected under this version of the protocol.
 
     Only execution knows the version, and the agreement never waits for it. So the seed has a mark,
-    from which all nodes know an epoch's rules for leaders before its first block.
+    from which all nodes know an epoch's rules and limits before its first block.
     """
     mark = _RESPONSIVE_MARK if version >= RESPONSIVE_VERSION else b""
+    if version >= BALLOTS_VERSION:
+        mark = _BALLOTS_MARK
     return mark + beacon[len(mark) :]
 
 
@@ -128,6 +139,8 @@ def check_validator_set(found: ValidatorSet) -> None:
     members = found.members
     if any(a.place >= b.place for a, b in itertools.pairwise(members)):
         raise BadValidatorSet("the members of the set do not ascend by place")
+    if not found.is_by_ballots and any(item.place >= LEGACY_VALIDATORS_MAX for item in members):
+        raise BadValidatorSet(f"before version 9, a set has {LEGACY_VALIDATORS_MAX} places at most")
     for field in ("operator", "consensus"):
         if len({getattr(item, field) for item in members}) < len(members):
             raise BadValidatorSet(f"two members of the set have the same {field}")

@@ -296,7 +296,7 @@ class Index(IndexView, HistoryQueries):
         self._change_rollup(
             "UPDATE rollups SET absent = ?2, signature = ?3 WHERE number = ?1",
             number,
-            absent,
+            absent - (absent >> 63 << 64),  # SQLite's integers are signed
             signature,
         )
 

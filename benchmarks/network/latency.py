@@ -1,8 +1,10 @@
 """The agreement's latency with faulty leaders and at a distance, under protocols 7 and 8.
 
     python -m benchmarks.network.latency --voters 7 --seconds 15
+    python -m benchmarks.network.latency --voters 52 --seconds 2 --case region
 
-Real replicas run on virtual time, so the figures are the same on every machine.
+Real replicas run on virtual time, so the figures are the same on every machine. More than 32
+voters, and unequal ones, run under protocol 9.
 """
 
 import argparse
@@ -14,12 +16,14 @@ from typing import NamedTuple
 
 from outcry.devnet.lab.simulation.latency import TimedOrder, TimedWorld, distances
 from outcry.devnet.report import percentile
-from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, VALIDATORS_ITEMS_MAX
 
 VERSIONS = (7, 8)
 VOTERS_MIN = 4  # fewer cannot do without one
 WARM_BLOCKS = 20
 FAULTY = 1  # its place
+LARGE_VOTERS, LARGE_POWER = 5, 190  # of 52 unequal voters, five have 19% each and the others 0.1%
 
 
 class Case(NamedTuple):
@@ -28,6 +32,7 @@ class Case(NamedTuple):
     spread: str
     rate: float = 40
     disturb: Callable[[TimedWorld], None] = lambda _: None
+    is_unequal: bool = False
 
 
 CASES = {
@@ -37,12 +42,15 @@ CASES = {
     "lone-orders": Case("region", rate=0.5),
     "continent": Case("continent"),
     "world": Case("world"),
+    "unequal": Case("region", is_unequal=True),
 }
 
 
 def measure(case: Case, version: int, voters: int, seconds: int) -> list[TimedOrder]:
     """The orders of so many seconds after the disturbance."""
-    world = TimedWorld(distances(case.spread, voters), version)
+    large = LARGE_VOTERS if case.is_unequal else 0
+    powers = tuple(LARGE_POWER if place < large else 1 for place in range(voters))
+    world = TimedWorld(distances(case.spread, voters), version, powers=powers)
     while len(world.node(0).history().blocks) < WARM_BLOCKS:
         world.trade(round(1_000 / case.rate), case.rate)
     case.disturb(world)
@@ -63,13 +71,14 @@ def main(arguments: list[str] | None = None) -> None:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument("--case", action="append", choices=CASES, help="default: all")
-    parser.add_argument("--voters", type=int, default=7, help="validators of equal power")
+    parser.add_argument("--voters", type=int, default=7, help="size of the set")
     parser.add_argument("--seconds", type=int, default=15, help="of virtual time for each line")
     options = parser.parse_args(arguments)
     if not VOTERS_MIN <= options.voters <= VALIDATORS_ITEMS_MAX or options.seconds <= 1:
         parser.error(f"choose {VOTERS_MIN} to {VALIDATORS_ITEMS_MAX} voters, and 2 seconds or more")
     for name in options.case or CASES:
-        for version in VERSIONS:
+        needs_ballots = options.voters > LEGACY_VALIDATORS_MAX or CASES[name].is_unequal
+        for version in (BALLOTS_VERSION,) if needs_ballots else VERSIONS:
             orders = measure(CASES[name], version, options.voters, options.seconds)
             final = _summary([order.final_ms for order in orders])
             signed = _summary([order.signed_ms - order.final_ms for order in orders])

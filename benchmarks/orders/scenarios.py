@@ -6,6 +6,8 @@ from dataclasses import dataclass, field
 from outcry.devnet.aged.size import AgedSize
 from outcry.devnet.funding import Account, load_accounts
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 BASELINE = "1b100bd"  # release 0.3.0
 ETCD = "etcd"
@@ -63,6 +65,11 @@ class Scenario:
         """How many of the first validators run a node."""
         return 1 if self.is_mirror else self.validators
 
+    def runs_on(self, version: int) -> bool:
+        """Whether another release, with this version of the protocol, can be measured as well."""
+        has_room = self.validators <= LEGACY_VALIDATORS_MAX or version >= BALLOTS_VERSION
+        return has_room and not self.by_sdk
+
     def senders(self, genesis: NetworkGenesis) -> list[Account]:
         """The accounts of the load. They are new also in an aged network."""
         return load_accounts(genesis, self.accounts, first=self.aged.accounts if self.aged else 0)
@@ -84,6 +91,7 @@ _ALL = (
     Scenario(
         "sixteen", 100, validators=16, aims={"mean_ms": 95}, ratios={BASELINE: {"mean_ms": 0.85}}
     ),
+    Scenario("fifty-two", 100, validators=52, aims={"mean_ms": None}),
     Scenario("five-100", 100, is_mirror=False, aims={"mean_ms": 120}),
     Scenario(
         "five-most",

@@ -39,7 +39,7 @@ class Measured:
             other.build()
         for scenario in scenarios:
             self._measure(scenario, THIS)
-            if other is not None and not scenario.by_sdk:
+            if other is not None and scenario.runs_on(other.version):
                 self._measure(replace(scenario, settings=(), aged=None), other)
 
     def run_references(self) -> None:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from outcry.devnet.lab.simulation.runner import Report
 
 WORKERS_MAX = 256
-VALIDATORS_MIN, VALIDATORS_MAX = 4, 16
+VALIDATORS_MIN, VALIDATORS_MAX = 4, 64
 SEEDS_ITEMS_MAX = 100_000_000  # in one range; more is wrong use
 FAILURES_SHOWN_ITEMS_MAX = 10  # more are only counted
 KEEP = Path("devnet-state") / "failures"

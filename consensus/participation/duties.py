@@ -17,9 +17,9 @@ from collections import Counter, deque
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from fractions import Fraction
-from statistics import median_low
 from typing import Any, Generic, TypeVar
 
+from outcry.consensus.committee import lower_median
 from outcry.consensus.late import LATE_ROUNDS_MAX
 from outcry.consensus.participation.records import Tally
 from outcry.consensus.participation.remembered import (
@@ -88,14 +88,18 @@ class Duty(ABC, Generic[R]):
     """Counts one duty of the validators at the places `members` over one epoch.
 
     With `misses_max` it remembers up to so many misses of each, as long as it lives: they are not
-    in its record.
+    in its record. With `powers` by place, as from version 9 on, medians go by them, not by heads.
     """
 
     name: str
 
-    def __init__(self, members: Sequence[int], misses_max: int = 0) -> None:
+    def __init__(
+        self, members: Sequence[int], misses_max: int = 0, powers: Sequence[int] = ()
+    ) -> None:
         self._members = tuple(members)
         self._everybody = sum(1 << place for place in members)
+        self._is_by_power = bool(powers)
+        self._weights = {place: powers[place] if powers else 1 for place in members}
         self._misses_max = misses_max
         self._chances = dict.fromkeys(members, 0)
         self._missed = dict.fromkeys(members, 0)
@@ -153,8 +157,10 @@ class VoteDuty(Duty[VotesRecord]):
 
     name = "vote"
 
-    def __init__(self, members: Sequence[int], misses_max: int = 0) -> None:
-        super().__init__(members, misses_max)
+    def __init__(
+        self, members: Sequence[int], misses_max: int = 0, powers: Sequence[int] = ()
+    ) -> None:
+        super().__init__(members, misses_max, powers)
         self._open: dict[int, tuple[int, int]] = {}  # by round: height, voters
         self._blocks = 0
 
@@ -228,8 +234,10 @@ class ReportDuty(Duty[ReportsRecord]):
 
     name = "report"
 
-    def __init__(self, members: Sequence[int], misses_max: int = 0) -> None:
-        super().__init__(members, misses_max)
+    def __init__(
+        self, members: Sequence[int], misses_max: int = 0, powers: Sequence[int] = ()
+    ) -> None:
+        super().__init__(members, misses_max, powers)
         self._linked: deque[int] = deque(maxlen=REPORT_BLOCKS_MAX)
         self._blocks = 0
 
@@ -258,14 +266,16 @@ class OpenDuty(Duty[SharesRecord]):
     """The duty to send decryption shares of sealed envelopes in time.
 
     Blocks do not hold shares, so this goes by what the links of others say of them. The peers are
-    ranked by how much of it they saw withheld, and the one in the middle is believed: liars are
-    less than half of them (`docs/internals/participation.md`).
+    ranked by how much of it they saw withheld, and the one in the middle is believed: liars have
+    less than half of their weight (`docs/internals/participation.md`).
     """
 
     name = "open"
 
-    def __init__(self, members: Sequence[int], misses_max: int = 0) -> None:
-        super().__init__(members, misses_max)
+    def __init__(
+        self, members: Sequence[int], misses_max: int = 0, powers: Sequence[int] = ()
+    ) -> None:
+        super().__init__(members, misses_max, powers)
         self._reported: Counter[tuple[int, int, int]] = (
             Counter()
         )  # author, gave, withheld: few differ
@@ -307,20 +317,28 @@ class OpenDuty(Duty[SharesRecord]):
     def close(self) -> None:
         self._add_up()
         for place in self._members:
-            ranked = sorted(
-                (Fraction(*seen[place]), peer)
-                for peer, seen in self._seen.items()
-                if seen[place][1] and peer != place
-            )
-            if not ranked:
+            believed = self._believed(place)
+            if believed is None:
                 continue
-            _, believed = ranked[(len(ranked) - 1) // 2]
             self._missed[place], self._chances[place] = self._seen[believed][place]
             self._misses[place] = [
                 item
                 for author, places, item in self._withheld
                 if author == believed and places >> place & 1
             ][: self._misses_max]
+
+    def _believed(self, place: int) -> int | None:
+        """The peer whose account of a member counts.
+
+        By power, peers that say nothing rank first. A small voter may hold no shares, so that
+        honest peers never mention it, and a single liar would be the median of the rest.
+        """
+        ranked = [
+            ((Fraction(*seen[place]) if seen[place][1] else -1, peer), self._weights[peer])
+            for peer, seen in self._seen.items()
+            if peer != place and (seen[place][1] or self._is_by_power)
+        ]
+        return lower_median(ranked)[1] if ranked else None
 
 
 class StoreDuty(DecidedDuty):
@@ -341,14 +359,16 @@ class OracleDuty(Duty[PricesRecord | None]):
     """The duty to report prices near those of the others, in each round of `PRICES_ROUND_MS`.
 
     A round begins with a block that has prices, and each member's last report in it counts. Every
-    market that more than half of the members have priced is a chance for all: liars are fewer, so
+    market that more than half of the weight has priced is a chance for all: liars have less, so
     they cannot make one up. A round that the epoch cuts short counts for nobody.
     """
 
     name = "oracle"
 
-    def __init__(self, members: Sequence[int], misses_max: int = 0) -> None:
-        super().__init__(members, misses_max)
+    def __init__(
+        self, members: Sequence[int], misses_max: int = 0, powers: Sequence[int] = ()
+    ) -> None:
+        super().__init__(members, misses_max, powers)
         self._due = 0
         self._since_ms: int | None = None
         self._reported: dict[int, dict[int, int]] = {}  # by place, then by market: ticks
@@ -369,9 +389,10 @@ class OracleDuty(Duty[PricesRecord | None]):
                 for place, reported in self._reported.items()
                 if market in reported
             }
-            if 2 * len(given) <= len(self._members):
+            weighted = [(ticks, self._weights[place]) for place, ticks in given.items()]
+            if 2 * sum(weight for _, weight in weighted) <= sum(self._weights.values()):
                 continue
-            middle = median_low(given.values())
+            middle = lower_median(weighted)
             near = sum(
                 1 << place
                 for place, ticks in given.items()

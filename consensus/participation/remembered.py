@@ -11,7 +11,7 @@ from outcry.consensus.epoch_start import Turns
 from outcry.consensus.leaders import Failures, Standing
 from outcry.consensus.participation.records import Conviction
 from outcry.primitives.codec import Bytes20, Record, Unsigned
-from outcry.primitives.validator_set import ValidatorSet
+from outcry.primitives.validator_set import PlaceMask, ValidatorSet
 
 
 class OpeningRecord(Record):
@@ -36,7 +36,7 @@ class CertifiedRecord(Record):
     """A block that was certified in `round`, for which late votes still count."""
 
     round: Unsigned
-    voters: Unsigned
+    voters: PlaceMask
 
 
 class VotesRecord(Record):
@@ -62,7 +62,7 @@ class ReportsRecord(Record):
 
     blocks: Unsigned
     missed: list[Unsigned]
-    linked: list[Unsigned]
+    linked: list[PlaceMask]
 
 
 class SharesRecord(Record):

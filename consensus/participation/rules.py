@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, VALIDATORS_ITEMS_MAX
 
 PPM = 1_000_000
 
@@ -22,7 +22,7 @@ class Rules:
     jail_idle_epochs: int = 1
     idle_epochs_max: int = 3
     grace_closings: int = 1
-    members_max: int = VALIDATORS_ITEMS_MAX
+    members_max: int = LEGACY_VALIDATORS_MAX
 
     def __post_init__(self) -> None:
         if self.stake_min < 1:

@@ -117,7 +117,10 @@ class Witness:
         self._standing = self._settled = opening.standing
         self._round = 0
         self._members = committee.members
-        self._duties: list[Duty[Any]] = [kind(self._members, self._misses_max) for kind in DUTIES]
+        powers = committee.weights if committee.is_by_ballots else ()
+        self._duties: list[Duty[Any]] = [
+            kind(self._members, self._misses_max, powers) for kind in DUTIES
+        ]
         self._convicted: list[Conviction] = []
 
     @property

@@ -8,7 +8,7 @@ right seems to be ahead by as long as the message took: the least of what an aut
 lately comes nearest to the truth, and the median over the authors is moved by no single one.
 """
 
-from statistics import median_low
+from outcry.consensus.committee import lower_median
 
 SPAN_MS = 30_000  # links of this and the span before count; what is older is forgotten
 
@@ -19,12 +19,14 @@ class Clocks:
     def __init__(self) -> None:
         self._leads: dict[int, int] = {}
         self._before: dict[int, int] = {}
+        self._weights: dict[int, int] = {}
         self._since_ms = 0
 
-    def said(self, author: int, time_ms: int, now_ms: int) -> None:
+    def said(self, author: int, time_ms: int, now_ms: int, weight: int = 1) -> None:
         """The validator at place `author` signed at its `time_ms` what is read at our `now_ms`."""
         if now_ms - self._since_ms >= SPAN_MS:
             self._before, self._leads, self._since_ms = self._leads, {}, now_ms
+        self._weights[author] = weight
         lead = now_ms - time_ms
         self._leads[author] = min(lead, self._leads.get(author, lead))
 
@@ -32,8 +34,9 @@ class Clocks:
         """By how much our clock is ahead of the others' median, negative if it is behind; None
         before anybody has said the time."""
         authors = self._leads.keys() | self._before.keys()
+        spans = self._leads, self._before
         leads = [
-            min(span[author] for span in (self._leads, self._before) if author in span)
+            (min(span[author] for span in spans if author in span), self._weights[author])
             for author in authors
         ]
-        return median_low(leads) if leads else None
+        return lower_median(leads) if leads else None

@@ -21,7 +21,7 @@ from outcry.consensus.faults import (
     RoundTooFar,
     UnknownValidator,
 )
-from outcry.consensus.late import LATE_VOTES_ITEMS_MAX, Certified, LateVote
+from outcry.consensus.late import Certified, LateVote, late_votes_max
 
 ROUNDS_AHEAD_MAX = 256  # votes and timeouts further ahead are refused with E304
 ROUNDS_BEHIND_MAX = 16  # older ones are of no use
@@ -126,7 +126,7 @@ class VoteCollector:
 
     def late(self, slots: Iterable[Certified], author: int) -> list[LateVote]:
         """Votes at hand that certificates lack, for a block of `author`, whose own do not count:
-        ascending, at most `LATE_VOTES_ITEMS_MAX`."""
+        ascending, at most `late_votes_max`."""
         found: list[LateVote] = []
         for slot in sorted(slots, key=lambda item: item.round):
             votes = self._late.get(slot.round, {}) | self._rounds.get(slot.round, {})
@@ -135,7 +135,7 @@ class VoteCollector:
                 lacks = vote.block == slot.block and not slot.voters >> voter & 1
                 if lacks and voter != author and self._is_good(vote):
                     found.append(LateVote(slot.round, voter, vote.signature))
-        return found[:LATE_VOTES_ITEMS_MAX]
+        return found[: late_votes_max(self._committee)]
 
     def _is_good(self, vote: Vote) -> bool:
         """Check a late vote once; a wrong one is dropped."""

@@ -1,8 +1,8 @@
 """Report links that came in and are not committed yet, by author and sequence."""
 
-from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator, Sequence
 from dataclasses import dataclass
+from heapq import merge
 
 from outcry.consensus.block import BLOCK_LINKS_BYTES_MAX, BLOCK_LINKS_ITEMS_MAX, Block
 from outcry.consensus.committee import Committee
@@ -13,6 +13,7 @@ from outcry.consensus.report import LINK_BYTES_MAX, ReportLink, check_link, link
 
 LINKS_BYTES_MAX = 16 << 20  # an author's links beyond this wait with their author: E308
 LINKS_AHEAD_ITEMS_MAX = 1_024  # links this far beyond the committed tip are refused with E308
+_SLOT_BYTES = BLOCK_LINKS_BYTES_MAX // BLOCK_LINKS_ITEMS_MAX  # a shorter link takes as much room
 
 IsNews = Callable[[ReportLink], bool]
 """Whether a block should be made for a link."""
@@ -104,19 +105,29 @@ class LinkPool:
         frontier after them."""
         chosen: list[list[bytes]] = [[] for _ in frontier]
         tips = list(frontier)
-        waiting = [self._next(author, tip) for author, tip in enumerate(frontier)]
         size = count = 0
-        turns = deque(range(len(tips)))  # one link of each in turn: nobody's crowds others out
-        while turns and count < BLOCK_LINKS_ITEMS_MAX:
-            author = turns.popleft()
-            found = next(waiting[author], None)
-            if found is None or size + len(found.wire) > BLOCK_LINKS_BYTES_MAX:
+        queues = [self._queued(author, tip) for author, tip in enumerate(frontier)]
+        for _, author, found in merge(*queues):
+            if count == BLOCK_LINKS_ITEMS_MAX:
+                break
+            if size + len(found.wire) > BLOCK_LINKS_BYTES_MAX:
+                queues[author].close()
                 continue
             size, count = size + len(found.wire), count + 1
             chosen[author].append(found.wire)
             tips[author] = found.tip
-            turns.append(author)
         return [wire for wires in chosen for wire in wires], tuple(tips)
+
+    def _queued(self, author: int, tip: ReportTip) -> Generator[tuple[int, int, _Held], None, None]:
+        """An author's next links as (turn, author, link), so that nobody's crowd others out.
+
+        From version 9 on, a full block is shared by power (weighted fair queueing): nine tiny
+        voters could otherwise fill it. Before, each author has one link in each turn.
+        """
+        committee, used = self._committee, 0
+        for found in self._next(author, tip):
+            used += max(len(found.wire), _SLOT_BYTES) if committee.is_by_ballots else 1
+            yield used * committee.total // committee.influence(author), author, found
 
     def _next(self, author: int, tip: ReportTip) -> Iterator[_Held]:
         """An author's links from `tip` on, each following the one before."""

@@ -89,7 +89,7 @@ from outcry.consensus.replica.state import BLOCK_KIND, PROPOSAL_KIND, Genesis, J
 from outcry.consensus.replica.tail import tail_of
 from outcry.consensus.replica.tree import Node
 from outcry.consensus.replica.watch import Watch
-from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, decode_link
+from outcry.consensus.report import LINKS_WANTED_BYTES_MAX, LinksWanted, ReportLink, decode_link
 from outcry.consensus.restart import check_certified, check_restart, restart_in
 from outcry.consensus.set_agreement import SET_VOTE_BYTES_MAX, SetVote
 from outcry.consensus.states import Learned, Voice
@@ -1165,7 +1165,13 @@ class Replica:
         """Compare clocks by a block that is new: who is no validator hears no links of its own."""
         for link in block.links:
             if link.author != self._state.own_index:
-                self._clocks.said(link.author, link.time_ms, now_ms)
+                self._hear_clock(link, now_ms)
+
+    def _hear_clock(self, link: ReportLink, now_ms: int) -> None:
+        """A fetched block may be of another epoch, and name a place that no longer exists."""
+        committee = self._state.committee
+        weight = committee.influence(link.author) if link.author < len(committee) else 0
+        self._clocks.said(link.author, link.time_ms, now_ms, weight)
 
     # Epochs
 
@@ -1333,7 +1339,7 @@ class Replica:
             self._quick.heard_news()
         self._rest.hear_link(link, now_ms)
         self._marking.reported(link)
-        self._clocks.said(sender, link.time_ms, now_ms)
+        self._hear_clock(link, now_ms)
         gap = self._state.links.gap(sender)
         if gap is None or not self._links_wanted.permits(sender, now_ms):
             return []

@@ -1,6 +1,6 @@
 """Block validity checks: by itself, and on its parent (docs/internals/consensus.md, The rules)."""
 
-from outcry.consensus.block import Block
+from outcry.consensus.block import LEGACY_SEED_BYTES_MAX, Block
 from outcry.consensus.certificate import (
     VOTE_DOMAIN,
     KnownVote,
@@ -13,7 +13,7 @@ from outcry.consensus.evidence import Slot, check_evidence
 from outcry.consensus.faults import BadBlock, NotTheLeader, WrongEpoch
 from outcry.consensus.frontier import Frontier, block_time, extend
 from outcry.consensus.handover import check_handover, decode_handover
-from outcry.consensus.late import open_slots
+from outcry.consensus.late import late_votes_max, open_slots
 from outcry.consensus.replica.epochs import Beginning, Epochs
 from outcry.consensus.replica.links import LinkPool
 from outcry.consensus.replica.tree import Node
@@ -46,6 +46,7 @@ class Validity:
         committee.check(block.author, Slot.PROPOSAL.domain, block.body(), block.signature)
         if block.parent != block.qc.block:
             raise BadBlock("the certificate in the block is not its parent's")
+        self._check_sizes(block)
         self._check_rounds(block)
         check_quorum(block.qc, committee, self._beginning.cid, self._known)
         if block.tc is not None:
@@ -68,6 +69,13 @@ class Validity:
                 raise WrongEpoch(f"the evidence in the block is of epoch {item.epoch}")
             check_evidence(item, self._epochs.committee(item.epoch))
         self._check_handover(block)
+
+    def _check_sizes(self, block: Block) -> None:
+        """Decoding allows the sizes of version 9, and earlier epochs have smaller limits."""
+        if len(block.late) > late_votes_max(self._committee):
+            raise BadBlock("the block has too many late votes")
+        if not self._committee.is_by_ballots and len(block.seed or b"") > LEGACY_SEED_BYTES_MAX:
+            raise BadBlock(f"before version 9, a seed has at most {LEGACY_SEED_BYTES_MAX} bytes")
 
     def _check_handover(self, block: Block) -> None:
         """Blocks on an epoch's start, and no others, prove that the epoch before is over."""

@@ -65,6 +65,10 @@ class Action(Record):
     def prove(self, account: bytes, network: bytes) -> None:
         """Check what takes long and depends on no state, before a place is given."""
 
+    def version_needed(self) -> int:
+        """The first version of the protocol that allows its values, if one has raised a limit."""
+        return 1
+
     def only_releases(self) -> bool:
         """Whether it only frees its account's reserved money, and so may go on during a pause."""
         return False

@@ -15,17 +15,19 @@ from outcry.exchange.types.service_prices import ServicePrices
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.liquidity.curve import SPACINGS
 from outcry.primitives.notes.keys import VerifyingKeys
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
+from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX as VALIDATORS_ITEMS_MAX
 
 PPM: Final = 1_000_000
 TOKENS_ITEMS_MAX = 16
 VAULT_TOKENS_MAX = 256  # as in the vault; an action that names a higher id is refused with E101
 MARKETS_ITEMS_MAX = 64
-VALIDATORS_ITEMS_MAX = 32
 SEATS_MIN = 4  # fewer voters could not do without one of them: the genesis is refused
-SEATS_MAX = 64  # of any network; see `seats_max`
+SEATS_MAX = VALIDATORS_ITEMS_MAX  # of any network; see `seats_max`
 SEATS_DEFAULT = 16  # of a new network, unless it has more founders
 NO_VAULT: Final = 0  # the `vault_version` of simulations and benchmarks, which settle nothing
 VAULT_SIGNERS_MAX: Final = {1: 32, 2: 32}  # by version of the vault
+COPIES_MAX = 32  # of a leased file; more: the genesis is refused
 AUCTION_MS_MAX = 86_400_000  # a longer time between two auctions: the genesis is refused
 REVEAL_MS_MIN = 2_000  # less time to reveal committed orders: the genesis is refused. One block
 #                        takes 500 ms off it at most, so there are four however slow they are
@@ -208,7 +210,7 @@ class StorageRules(Record):
     units_per_gib  of the stake token, for each further GiB and epoch; 0: there is no more
     """
 
-    copies: Annotated[int, msgspec.Meta(ge=1, le=VALIDATORS_ITEMS_MAX)] = 3
+    copies: Annotated[int, msgspec.Meta(ge=1, le=COPIES_MAX)] = 3
     bytes_max: Annotated[int, msgspec.Meta(ge=0, le=2**50)] = 50 * 2**30
     free_bytes: Annotated[int, msgspec.Meta(ge=0, le=2**40)] = 2**30
     units_per_gib: Annotated[int, msgspec.Meta(ge=0, le=10**12)] = 0
@@ -247,7 +249,7 @@ class StakingGenesis(Record):
     unbonding_epochs: Annotated[int, msgspec.Meta(ge=1, le=UNBONDING_EPOCHS_MAX)]
     day_ms: Annotated[int, msgspec.Meta(ge=1, le=VALIDATOR_DAY_MS_MAX)] | None = None
     admission: bool = False
-    seats: Annotated[int, msgspec.Meta(ge=SEATS_MIN, le=SEATS_MAX)] = 32
+    seats: Annotated[int, msgspec.Meta(ge=SEATS_MIN, le=SEATS_MAX)] = LEGACY_VALIDATORS_MAX
 
 
 class PoolTerms(Record):

@@ -10,6 +10,7 @@ Where the set never changes it is that of the genesis.
 from collections.abc import Iterable
 
 from outcry.consensus import ValidatorSet
+from outcry.consensus.turns import in_turn
 from outcry.exchange.types.network import NetworkGenesis, NodeRecord, decode_node_record
 
 
@@ -71,6 +72,12 @@ class Members:
     def peers(self) -> dict[str, int]:
         """Places by libp2p id."""
         return {item.peer_id: place for place, item in self._nodes.items()}
+
+    def turns(self, number: int) -> list[int]:
+        """The places in the order of their turns at the rollup block with this number."""
+        if self.set is not None and self.set.is_by_ballots:
+            return in_turn({item.place: item.power for item in self.set.members}, number)
+        return in_turn(dict.fromkeys(self._nodes, 1), number)
 
     def addresses(self) -> Iterable[str]:
         """Where validators said that they can be dialled."""

@@ -16,10 +16,12 @@ from outcry.primitives import bls
 from outcry.primitives.codec import Malformed
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.ipfs.peer_id import public_key_in
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text import document
 from outcry.primitives.text.text_files import TextUnreadable, parse_json, read_text
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 from outcry.settlement import Deployment, TokenDeployment
 
 GENESIS_BYTES_MAX = 1 << 20  # larger files are refused with E431
@@ -41,6 +43,11 @@ def check_genesis(genesis: NetworkGenesis) -> None:
     if genesis.version > FIRST_VERSION:
         _check_version(genesis.version)
     validators = genesis.validators
+    if genesis.version < BALLOTS_VERSION and len(validators) > LEGACY_VALIDATORS_MAX:
+        raise GenesisInvalid(
+            f"version {genesis.version} of the protocol allows {LEGACY_VALIDATORS_MAX} validators; "
+            f"begin with version {BALLOTS_VERSION} or a later one"
+        )
     for field in ("name", "consensus", "peer_id", "sealing", "anchor", "evm"):
         if len({getattr(item, field) for item in validators}) < len(validators):
             raise GenesisInvalid(f"two validators have the same {field}")

@@ -207,9 +207,8 @@ class Anchor:
 
     def _distance(self, number: int) -> int:
         """How many validators come before this one in the turns for a rollup block."""
-        places = sorted(self._members.peers().values())
         assert self._members.place is not None
-        return (places.index(self._members.place) - number) % len(places)
+        return self._members.turns(number).index(self._members.place)
 
     def _is_my_turn(self, item: PendingRollup) -> bool:
         """Turns rotate with the number; they are counted from when the chain could take it."""

@@ -16,7 +16,7 @@ import structlog
 import trio
 
 from outcry.exchange import Accusation
-from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, NO_VAULT
 from outcry.node.keys import NodeKeys
 from outcry.node.settlement.gas_account import GasAccount
 from outcry.node.settlement.observer import Observer
@@ -74,7 +74,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         node.members,
         tokens=node.exchange.context.tokens,
         turn_ms=evm.turn_ms,
-        may_send=votes,
+        may_send=votes and node.genesis.exchange.vault_version != NO_VAULT,
     )
     gas_account = GasAccount(chain, chain.address) if votes else None
     return Bridge(anchor, observer, gas_account, health.SettlementHealth(node, anchor, observer))

@@ -16,7 +16,7 @@ from outcry.primitives import codec
 from outcry.primitives.codec import Unsigned
 from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX, ValidatorSet
 
-SIGNERS_BYTES_MAX = 4_096  # the keys and powers of 32 validators fit
+SIGNERS_BYTES_MAX = 4_096  # the keys and powers of 64 validators fit
 
 Signers = Annotated[
     list[tuple[AnchorPublic, Unsigned]], msgspec.Meta(max_length=VALIDATORS_ITEMS_MAX)

@@ -23,7 +23,7 @@ from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX, Place
 PACKED_ITEMS_MAX = 512  # envelopes in one message; more are packed into the next
 PACKED_BYTES_MAX = 256 << 10  # likewise; gossip carries twice as much
 SHARES_ITEMS_MAX = 500 + VALIDATORS_ITEMS_MAX  # a batch has no more envelopes, and seeds
-SHARES_BYTES_MAX = 512 << 10  # of one validator for one batch; larger: E002
+SHARES_BYTES_MAX = 4 << 20  # of one validator for one batch, whatever its power; larger: E002
 SHARES_WANTED_BYTES_MAX = 64
 ROLLUP_SIGNATURE_BYTES_MAX = 256
 ROLLUP_SIGNATURES_BYTES_MAX = VALIDATORS_ITEMS_MAX * ROLLUP_SIGNATURE_BYTES_MAX

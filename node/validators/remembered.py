@@ -17,6 +17,7 @@ from outcry.consensus.participation.remembered import ConvictionRecord, OpeningR
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
 from outcry.primitives.sealing import Sealed
 from outcry.primitives.sections import Form
+from outcry.primitives.validator_set import PlaceMask
 
 
 class TalliesRecord(Record):
@@ -40,8 +41,8 @@ class ShownRecord(Record):
     """The stored outcome of storage challenges, whose time was over with the block of `height`."""
 
     height: Unsigned
-    asked: Unsigned
-    answered: Unsigned
+    asked: PlaceMask
+    answered: PlaceMask
 
 
 class EpochRecord(Record):

@@ -29,7 +29,8 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.rates import RateTable
 
 FORMAT: Final = "outcry/address-book/1"
-ENTRIES_MAX: Final = 2 * VALIDATORS_MAX  # with more, the oldest of a former validator is dropped
+# Released nodes refuse a larger book.
+ENTRIES_MAX: Final = VALIDATORS_MAX  # with more, the oldest of a former validator is dropped
 BOOK_BYTES_MAX: Final = (ENTRIES_MAX + 2) * RECORD_BYTES_MAX
 UPDATE_INTERVAL_S: Final = 10  # a validator's records are ignored while they come more often
 UPDATES_AT_ONCE: Final = 8  # so many are taken without that interval

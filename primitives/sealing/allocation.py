@@ -5,6 +5,10 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import accumulate, count, pairwise, starmap
 
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, VALIDATORS_ITEMS_MAX
+
+SHARES_MAX = 13 * VALIDATORS_ITEMS_MAX // 2  # no set has more: S = 6n, and half a share for each
+
 
 @dataclass(frozen=True)
 class Allocation:
@@ -42,14 +46,18 @@ def allocate(powers: Sequence[int]) -> Allocation:
     S = 12n with threshold 4n always does, for n validators: below a third of the power hold less
     than 12n / 3 shares; above 5/12 more than 5n, less what rounding took, under 1 each.
 
+    With more than 32 places, so many shares would not fit into an envelope. There they are rounded
+    to the nearest number, which halves each error, so that S = 6n does.
+
     Errors: ValueError when nobody has power.
     Source: docs/fairness.md, Sealed envelopes.
     """
     total = sum(powers)
     if total <= 0:
         raise ValueError("an allocation needs somebody with power")
+    rounding = total // 2 if len(powers) > LEGACY_VALIDATORS_MAX else 0
     for size in count(1):
-        shares = tuple(power * size // total for power in powers)
+        shares = tuple((power * size + rounding) // total for power in powers)
         if threshold := _threshold(powers, shares):
             return Allocation(shares, threshold)
     raise AssertionError("unreachable: S = 12n was enough")
@@ -58,6 +66,8 @@ def allocate(powers: Sequence[int]) -> Allocation:
 def _threshold(powers: Sequence[int], shares: Sequence[int]) -> int:
     """The fewest shares of a coalition above 5/12; 0 if one below a third holds as many."""
     total, issued = sum(powers), sum(shares)
+    if _is_plainly_unfit(powers, shares):
+        return 0
     least = [0] + [total] * issued  # the least power that holds so many shares, a knapsack
     for power, held in zip(powers, shares, strict=True):
         if held:
@@ -66,3 +76,16 @@ def _threshold(powers: Sequence[int], shares: Sequence[int]) -> int:
     rest = max(held for held, power in enumerate(least) if 12 * power < 7 * total)
     threshold = issued - rest  # a group above 5/12 faces a rest below 7/12
     return threshold if threshold > below_third else 0
+
+
+def _is_plainly_unfit(powers: Sequence[int], shares: Sequence[int]) -> bool:
+    """Whether greedy coalitions already rule out a threshold, which saves most of the knapsacks."""
+    holders = [(power, held) for power, held in zip(powers, shares, strict=True) if held]
+    holders.sort(key=lambda holder: holder[0] // holder[1])
+    taken = 0
+    for twelfths in (4, 7):
+        room = twelfths * sum(powers)
+        for power, held in holders:
+            if 12 * power < room:
+                room, taken = room - 12 * power, taken + held
+    return taken >= sum(shares)

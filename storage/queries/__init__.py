@@ -23,6 +23,11 @@ _LEAVES_PAGE: Final = "(rollup, leaf) < (?, ?) ORDER BY rollup DESC, leaf DESC L
 Place = tuple[int, int]  # of a withdrawal: its rollup block and its leaf
 
 
+def _with_mask(row: RollupRow) -> RollupRow:
+    """Restore the bit of the 64th signer, which is stored as the sign of `absent`."""
+    return row._replace(absent=row.absent % 2**64)
+
+
 def _leaves_page(limit: int, before: Place | None) -> tuple[int, int, int]:
     """The values of `_LEAVES_PAGE`."""
     rollup, leaf = before or (INTEGER_MAX, INTEGER_MAX)
@@ -60,28 +65,31 @@ class Queries(ChatQueries):
 
     def rollup(self, number: int) -> RollupRow | None:
         """A rollup block, or None."""
-        return self._one(
+        row = self._one(
             RollupRow, f"SELECT {_ROLLUP_COLUMNS} FROM rollups WHERE number = ?", integer(number)
         )
+        return None if row is None else _with_mask(row)
 
     def rollups(self, limit: int, before: int | None = None) -> list[RollupRow]:
         """Rollup blocks with numbers below `before`."""
-        return self._many(
+        rows = self._many(
             RollupRow,
             f"SELECT {_ROLLUP_COLUMNS} FROM rollups WHERE number < ? ORDER BY number DESC LIMIT ?",
             cursor(before),
             rows_at_most(limit),
         )
+        return list(map(_with_mask, rows))
 
     def unsettled_rollups(self, limit: int, after: int) -> list[RollupRow]:
         """The next ones with numbers above `after` that the chain may still lack; they ascend."""
-        return self._many(
+        rows = self._many(
             RollupRow,
             f"""SELECT {_ROLLUP_COLUMNS} FROM unsettled CROSS JOIN rollups USING(number)
             WHERE number > ? ORDER BY number LIMIT ?""",
             integer(after),
             rows_at_most(limit),
         )
+        return list(map(_with_mask, rows))
 
     def rollup_changes(self, number: int) -> bytes | None:
         """The changes of a rollup block as they were recorded; None where they are not kept."""

@@ -306,6 +306,12 @@ def test_a_key_is_answered_for_the_time_asked(index):
     assert index.key_at(b"b" * 20, key, 5_000) is None
 
 
+def test_the_64th_signer_of_a_rollup_can_be_absent(index, record_of):
+    index.record_block(record_of(0))
+    index.sign_rollup(0, 2**63 + 5, b"signature")
+    assert index.rollup(0).absent == index.rollups(1)[0].absent == 2**63 + 5
+
+
 def test_a_rollup_gets_its_signatures_and_its_transaction(index, record_of):
     index.record_block(record_of(0))
     index.sign_rollup(0, 0b101, b"signature")

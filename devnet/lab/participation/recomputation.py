@@ -20,7 +20,7 @@ from outcry.consensus.participation import POWER_TOTAL, Candidate, Rules, Witnes
 from outcry.consensus.report import ReportLink
 from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.ipfs.cid import cid_of
-from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 EPOCH_BLOCKS = 10_000
 RECOMPUTATION_SECONDS_MAX = 1.0
@@ -49,8 +49,8 @@ class Recomputation:
 def measure_recomputation(blocks: int = EPOCH_BLOCKS) -> Recomputation:
     """Make an epoch of `blocks` blocks up and compute it again."""
     members = [
-        Member(_operator(place), place, _key(place), POWER_TOTAL // VALIDATORS_ITEMS_MAX, 0, b"")
-        for place in range(VALIDATORS_ITEMS_MAX)
+        Member(_operator(place), place, _key(place), POWER_TOTAL // LEGACY_VALIDATORS_MAX, 0, b"")
+        for place in range(LEGACY_VALIDATORS_MAX)
     ]
     in_force = ValidatorSet(1, members)
     candidates = [
@@ -93,7 +93,7 @@ def _key(number: int) -> bytes:
 
 def _blocks(count: int) -> list[Block]:
     """The blocks of an epoch, and the first of the next one."""
-    places = range(VALIDATORS_ITEMS_MAX)
+    places = range(LEGACY_VALIDATORS_MAX)
     links = [ReportLink(1, place, 1, bytes(32), [], 0, b"", _SIGNATURE) for place in places]
     cid = cid_of(b"")
     blocks: list[Block] = []
@@ -104,9 +104,9 @@ def _blocks(count: int) -> list[Block]:
         epoch = 1 if height <= count else 2
         skipped = not first and height % SKIPPED_EVERY_BLOCKS == 0
         round_ = parent_round + 1 + skipped
-        voters = sorted((height + place) % VALIDATORS_ITEMS_MAX for place in range(VOTERS))
+        voters = sorted((height + place) % LEGACY_VALIDATORS_MAX for place in range(VOTERS))
         late = sorted(
-            (height + VOTERS + place) % VALIDATORS_ITEMS_MAX for place in range(LATE_VOTES)
+            (height + VOTERS + place) % LEGACY_VALIDATORS_MAX for place in range(LATE_VOTES)
         )
         signatures = [] if first else [VoteSignature(place, _SIGNATURE) for place in voters]
         reporting = [links[p] for p in places if (p + height) % LINKS_EVERY_BLOCKS == 0]
@@ -118,7 +118,7 @@ def _blocks(count: int) -> list[Block]:
                 round=round_,
                 height=height,
                 parent=cid,
-                author=round_ % VALIDATORS_ITEMS_MAX,
+                author=round_ % LEGACY_VALIDATORS_MAX,
                 time_ms=0,
                 qc=QuorumCertificate(epoch, parent_round, cid, signatures),
                 tc=None,

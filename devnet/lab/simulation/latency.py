@@ -85,16 +85,22 @@ class TimedOrder:
 
 
 class TimedWorld(World):
-    """Validators of equal power, the first of which takes all orders.
+    """Validators of `powers`, or else of equal ones, the first of which takes all orders.
 
     A message takes 1 or 2 ms more than `distances_ms` says, which may be changed at any time.
     """
 
     def __init__(
-        self, distances_ms: list[list[int]], version: int, *, seed: int = 1, epoch_ms: int = 0
+        self,
+        distances_ms: list[list[int]],
+        version: int,
+        *,
+        seed: int = 1,
+        epoch_ms: int = 0,
+        powers: tuple[int, ...] = (),
     ) -> None:
         count = len(distances_ms)
-        powers = (1,) * count
+        powers = powers or (1,) * count
         scenario = Scenario(
             seed=seed,
             nodes="agreement",

@@ -12,6 +12,7 @@ from typing import Final
 import structlog
 import trio
 
+from outcry.consensus.turns import in_turn
 from outcry.exchange import Exchange
 from outcry.features.loans.lib.discovery import EXPOSE_MS, LATE_MS, Discovery
 from outcry.features.loans.lib.keeper import Keeper
@@ -29,6 +30,7 @@ from outcry.primitives.bn254.field import to_word
 from outcry.primitives.faults import Fault
 from outcry.primitives.notes.entries import Round, decode_entry
 from outcry.primitives.notes.operations import Quote
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 
 log = structlog.get_logger(__name__)
 
@@ -96,12 +98,14 @@ class Proposer:
 
     async def _propose_in_turn(self, blocks: Blocks) -> None:
         """The turns move on with each round."""
-        members, quote = list(self._loans.watch.members()), self.discovery.quote
+        members, quote = self._loans.watch.members(), self.discovery.quote
         if self.provers is None or quote is None or self._account.address not in members:
             return
-        place, rounds = members.index(self._account.address), len(self._loans.rounds.entries)
+        is_by_power = self._exchange.version >= BALLOTS_VERSION
+        weights = members if is_by_power else dict.fromkeys(members, 1)
+        rank = in_turn(weights, len(self._loans.rounds.entries)).index(self._account.address)
         try:
-            if batch := self.discovery.batch((place - rounds) % len(members)):
+            if batch := self.discovery.batch(rank):
                 await self._propose(self.provers, batch, quote, blocks)
         except Fault as fault:
             log.warning("proposal_failed", code=fault.code, reason=fault.sentence)

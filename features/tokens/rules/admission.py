@@ -152,7 +152,7 @@ class Tokens(StakedFeature):
         Errors: `TokenRefused`, `SymbolTaken`.
         """
         context = self.context
-        if context.genesis.vault_version == 1:
+        if context.genesis.vault_version <= 1:
             raise TokenRefused(
                 "this network's vault does not accept new tokens; move to a new one first"
             )

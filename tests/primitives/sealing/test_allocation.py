@@ -76,3 +76,11 @@ def test_points_are_counted_from_one_in_order_of_place():
 def test_nobody_with_power_gets_no_allocation(powers):
     with pytest.raises(ValueError, match="power"):
         allocate(powers)
+
+
+@given(st.lists(st.integers(1, 10**6), min_size=1, max_size=8))
+def test_with_more_than_32_places_the_same_coalitions_need_half_as_many_shares(powers):
+    allocation = allocate([0] * 32 + powers)
+    below_third, above = bounds(powers, allocation.shares[32:])
+    assert below_third < allocation.threshold == above
+    assert allocation.total <= 6.5 * len(powers)

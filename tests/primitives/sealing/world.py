@@ -9,7 +9,7 @@ from nacl.bindings import crypto_scalarmult_base
 from outcry.primitives.sealing import Group, Sealed, allocate, open_box
 
 CONTEXT = b"c" * 32
-PRIVATE = [bytes([place + 1]) * 32 for place in range(32)]
+PRIVATE = [bytes([place + 1]) * 32 for place in range(64)]
 PUBLIC = [crypto_scalarmult_base(private) for private in PRIVATE]
 
 some_powers = st.lists(st.integers(0, 60), min_size=1, max_size=7).filter(any)

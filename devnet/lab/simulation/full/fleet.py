@@ -12,6 +12,8 @@ import random
 from collections.abc import Callable, Sequence
 from functools import cache
 
+from msgspec import structs
+
 from outcry.consensus import Committee, Genesis, Signer, Timing, Validator
 from outcry.devnet.lab.simulation.full.files import OpenJournal, empty_image, open_journal
 from outcry.devnet.lab.simulation.full.node import FullGenesis, FullNode
@@ -28,6 +30,7 @@ from outcry.primitives import ed25519
 from outcry.primitives.hashing import digest
 from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.secp256k1 import EvmKey
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 START_MS = 1_000_000  # virtual time begins here, which is the time of the genesis
 TRADERS = 4
@@ -210,6 +213,7 @@ def _staking(count: int) -> genesis.StakingGenesis:
         inflation_ppm=genesis.INFLATION_DEFAULT_PPM,
         fee_share_ppm=genesis.FEE_SHARE_DEFAULT_PPM,
         unbonding_epochs=UNBONDING_EPOCHS,
+        seats=max(count, LEGACY_VALIDATORS_MAX),
     )
 
 
@@ -247,6 +251,9 @@ def _network(
     exchange = genesis.ExchangeGenesis(
         1, tokens, [market], b"\x0f" * 20, list(powers), ROLLUP_INTERVAL_MS, staking
     )
+    if len(powers) > genesis.seats_max(exchange):
+        chain_id = min(genesis.DEVELOPMENT_CHAINS)
+        exchange = structs.replace(exchange, chain_id=chain_id, vault_version=genesis.NO_VAULT)
     contracts = [TokenContract(bytes([number + 2]) * 20, 1) for number in range(_TOKENS)]
     return NetworkGenesis(
         name="sim",

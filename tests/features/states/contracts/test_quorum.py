@@ -9,8 +9,8 @@ from outcry.features.states.types.slots import Slot, account_key
 from outcry.primitives import bls
 from outcry.primitives.evm.anchors import entry_accumulator, keccak, rollup_digest, word
 from outcry.primitives.evm.gas import EXECUTION_GAS_MAX
-from outcry.primitives.validator_set import VALIDATORS_ITEMS_MAX
 from outcry.settlement.artifacts import FIRST_VAULT
+from outcry.settlement.deploying.preparation import SIGNERS_MAX
 from tests.features.states.contracts.machines import (
     ALICE,
     BOB,
@@ -67,7 +67,7 @@ def test_a_quorum_commits_and_the_fees_reach_the_provers(rig, vault):
 
 @both_vaults
 def test_the_largest_set_hands_over_to_a_smaller_one(rig, vault):
-    quorum = QuorumRig(rig, vault, Validators([1] * VALIDATORS_ITEMS_MAX))
+    quorum = QuorumRig(rig, vault, Validators([1] * SIGNERS_MAX))
     quorum.commit(absent=(1 << 10) - 1 << 22)
     successors = Validators(first=1)
     quorum.post_rollup(successors)
@@ -185,7 +185,7 @@ def gas_of(rig, validators):
     }
 
 
-@pytest.mark.parametrize("validators", [5, VALIDATORS_ITEMS_MAX])
+@pytest.mark.parametrize("validators", [5, SIGNERS_MAX])
 def test_a_quorum_adds_the_gas_that_sizing_expects(rig, validators):
     print(gas := gas_of(rig, validators))
     assert gas["commit"] == pytest.approx(quorum_gas(validators), rel=0.01)
@@ -197,4 +197,4 @@ def test_the_calls_of_the_largest_set_fit_a_transaction(rules, monkeypatch):
     monkeypatch.setattr("outcry.settlement.endpoints.ANSWER_TIMEOUT_S", 300)  # EthereumJS is slow
     gas_max = EXECUTION_GAS_MAX if rules == "osaka" else CALL_GAS
     with ethereumjs(rules) as url, RemoteEvm(url, gas_max) as evm:
-        print(rules, gas_of(Rig(evm, full_sized_keys()), VALIDATORS_ITEMS_MAX))
+        print(rules, gas_of(Rig(evm, full_sized_keys()), SIGNERS_MAX))

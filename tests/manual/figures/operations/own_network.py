@@ -4,10 +4,11 @@ runs its steps."""
 from outcry.cli.doctor.fee_checks import DECIMALS_MAX
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
 from outcry.evm.polling import POLL_S
-from outcry.exchange.types.genesis import TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
+from outcry.exchange.types.genesis import SEATS_DEFAULT, TOKENS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.config import OWN_CHAIN_POLL_MS
 from outcry.node.genesis.pool import FEES_PER_DAY, FEES_PER_TOKEN
+from outcry.settlement.deploying.preparation import SIGNERS_MAX
 from tests.evm.idling import REQUESTS_PER_DAY_MAX
 from tests.test_tidy import ROOT
 
@@ -16,7 +17,8 @@ _TIMES = {2: "twice"}
 assert f"up to {DECIMALS_MAX}\n" in (ROOT / "docs/operations/own-network.md").read_text()
 
 FIGURES = [
-    f"`[[founders]]` table for each, up to {VALIDATORS_ITEMS_MAX}. ",
+    f"`[[founders]]` table for each, up to {SIGNERS_MAX}. ",
+    f"The default is {SEATS_DEFAULT}, or the number of founders",
     f"and {STAKE_FLOOR_PERCENT}% of the median. ",
     f"There can be 2 to {TOKENS_ITEMS_MAX} tokens",
     f"Do this within {BACKING_EPOCHS_MAX} epochs",

@@ -1,5 +1,7 @@
 // How many shares of a sealing key each validator holds, as `primitives.sealing.allocation`.
 
+const ROUNDED_DOWN_PLACES_MAX = 32; // with more, shares are rounded to the nearest number
+
 export interface Allocation {
   /** By place, 0 where nobody is or the power is too small. */
   shares: number[];
@@ -11,8 +13,9 @@ export function allocate(given: readonly (number | bigint)[]): Allocation {
   const powers = given.map(BigInt);
   const total = powers.reduce((sum, power) => sum + power, 0n);
   if (total <= 0n) throw new RangeError("an allocation needs somebody with power");
+  const rounding = powers.length > ROUNDED_DOWN_PLACES_MAX ? total / 2n : 0n;
   for (let size = 1n; ; size++) {
-    const shares = powers.map((power) => Number((power * size) / total));
+    const shares = powers.map((power) => Number((power * size + rounding) / total));
     const threshold = thresholdOf(powers, shares, total);
     if (threshold) return { shares, threshold };
   }
