@@ -37,6 +37,7 @@ GROUPS = (
     "consensus.elections",
     "consensus.sets",
     "stakes",
+    "consensus.attesters",
     "consensus.fairness",
     "consensus.leaving",
     "consensus.sealing",

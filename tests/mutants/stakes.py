@@ -37,14 +37,14 @@ def burn_what_is_slashed() -> AbstractContextManager[None]:
 
 
 def release_at_once() -> AbstractContextManager[None]:
-    end = Staking._end
+    end = Staking.end
 
     def end_and_release(self, registrant, reason):
         end(self, registrant, reason)
         if registrant.is_listed:
             self._release(registrant)
 
-    return patched((Staking, "_end", end_and_release))
+    return patched((Staking, "end", end_and_release))
 
 
 def release_an_epoch_early() -> AbstractContextManager[None]:

@@ -27,7 +27,7 @@ from tests.mutants import (
     versions,
 )
 from tests.mutants.__main__ import main
-from tests.mutants.consensus import changing, sealing
+from tests.mutants.consensus import attesters, changing, sealing
 from tests.mutants.consensus.changing import Changing
 from tests.mutants.consensus.society import Society
 from tests.mutants.engines import Directed, Seeded, Twins, scenario
@@ -79,6 +79,7 @@ INVARIANTS = "".join(
         notes,
         loans,
         liquidity,
+        attesters,
     )
 )
 MUTANTS = {mutant.name: mutant for mutant in all_mutants()}

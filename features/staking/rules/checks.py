@@ -12,6 +12,7 @@ from typing import Final
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
 from outcry.exchange.orders.action_context import ActionContext
+from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput, ScoredEpochInput
 from outcry.features.staking.rules.stakes import Staking
@@ -25,6 +26,7 @@ from outcry.primitives.sections import Form
 ROUNDS: Final = 16  # in an epoch; a block takes one at the most
 ROUNDS_EPOCH_PARTS: Final = 8  # they are spread over this part of an epoch
 ANSWER_EPOCH_PARTS: Final = 4  # after this part of an epoch, an answer is refused with E979
+OPENINGS_MAX: Final = 3  # free accounts for one validator's nodes; then one per unbonding period
 
 _ROUND: Final = "outcry/check-round/1"
 _BLOCK: Final = "outcry/check-block/1"
@@ -57,13 +59,17 @@ NEWCOMER: Final = Merit()
 
 
 class ChecksRecord(Record):
-    """The stored `Checks`. `results` has the passed and all closed checks of this epoch."""
+    """The stored `Checks`. `results` has the passed and all closed checks of this epoch.
+
+    `openings` has the block time at which an operator has all its free accounts again.
+    """
 
     epoch_ms: Unsigned
     rounds: list[Round]
     open: list[tuple[Bytes20, OpenCheck]]
     results: list[tuple[Bytes20, tuple[Unsigned, Unsigned]]]
     merits: list[tuple[Bytes20, Merit]]
+    openings: list[tuple[Bytes20, Unsigned]]
 
 
 class Checks(StakedFeature):
@@ -82,6 +88,7 @@ class Checks(StakedFeature):
         self._staking = context.the(Staking)
         self._rounds: list[Round] = []
         self._results: dict[bytes, tuple[int, int]] = {}
+        self._openings: dict[bytes, int] = {}
         self.epoch_ms = 0
         self.open: dict[bytes, OpenCheck] = {}
         self.merits: dict[bytes, Merit] = {}
@@ -109,17 +116,23 @@ class Checks(StakedFeature):
             self.epoch_ms = epoch.length_ms
             self.merits |= {one.operator: Merit(one.score, one.quality) for one in epoch.voters}
         self._staking.registry.forget_others(self.merits)
+        self._staking.registry.forget_others(self._openings)
         self._rounds, self._results, self.open, self.answers = [], {}, {}, {}
 
+    def on_pauses_changed(self) -> None:
+        """Drop the checks that a pause keeps attesters from answering."""
+        if self in self.context.the(Pauses).features:
+            self._rounds, self.open, self.answers = [], {}, {}
+
     def on_beacon(self, beacon: bytes) -> None:
-        """Draw the rounds. The first epoch of a network has none, as no attester is paid for it."""
+        """Draw the rounds. An attester has no check in the epoch in which it registers."""
         context, staking = self.context, self._staking
         if not self.epoch_ms:
             return
         attesters = [
             item.operator
             for item in staking.registry.all()
-            if item.last_epoch != staking.epoch and item.release_epoch is None
+            if item.is_listed and item.last_epoch != staking.epoch and item.release_epoch is None
         ]
         draws = digest_each(_ROUND, context.network, [beacon + one for one in attesters])
         step_ms = self.epoch_ms // (ROUNDS_EPOCH_PARTS * ROUNDS)
@@ -148,9 +161,17 @@ class Checks(StakedFeature):
             if (registrant := self._staking.registry.get(operator)) is not None:
                 self.answers[operator] = answer = self._answer(block, operator)
                 self.open[operator] = OpenCheck(self._commitment(answer), deadline_ms)
-                sender = registrant.node.evm
-                if accounts.get(sender) is None and accounts.can_open(sender):
-                    context.touched.add(accounts.open(sender))
+                self._open_account(operator, registrant.node.evm)
+
+    def _open_account(self, operator: bytes, sender: bytes) -> None:
+        """Open a node's account without a deposit, unless its operator has had too many lately."""
+        context, period_ms = self.context, self._staking.unbonding_ms
+        if context.accounts.get(sender) is not None or not context.accounts.can_open(sender):
+            return
+        refilled_ms = max(self._openings.get(operator, 0), context.time_ms) + period_ms
+        if refilled_ms <= context.time_ms + OPENINGS_MAX * period_ms:
+            self._openings[operator] = refilled_ms
+            context.touched.add(context.accounts.open(sender))
 
     def _answer(self, block: bytes, operator: bytes) -> bytes:
         """The hash of an operator, a block's changes, and an account drawn from the whole state."""
@@ -198,9 +219,10 @@ class Checks(StakedFeature):
             list(self.open.items()),
             list(self._results.items()),
             list(self.merits.items()),
+            list(self._openings.items()),
         )
 
     def restore(self, record: ChecksRecord) -> None:
         self.epoch_ms, self._rounds = record.epoch_ms, list(record.rounds)
         self.open, self._results = dict(record.open), dict(record.results)
-        self.merits = dict(record.merits)
+        self.merits, self._openings = dict(record.merits), dict(record.openings)

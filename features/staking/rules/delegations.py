@@ -18,6 +18,7 @@ from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput
 from outcry.exchange.types.events import NO_SOURCE
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.exchange.types.genesis import PPM
 from outcry.features.staking.rules.pools import (
     Delegation,
     DelegationRecord,
@@ -70,6 +71,7 @@ class Delegations(StakedFeature):
         super().__init__(context)
         self._staking = context.the(Staking)
         self._staking.on_slash = self._note_slash
+        self._staking.has_pooled_stake = self._has_pooled_stake
         self._registry, self._token = self._staking.registry, self._staking.token
         self.pools: dict[int, StakePool] = {}
         self._all = OrderedDict[Key, Delegation]()
@@ -120,7 +122,7 @@ class Delegations(StakedFeature):
         if not item.waiting:
             self._waiting[item.key], item.waits_epoch = None, self._staking.epoch
         self._restake(item, item.earning, item.waiting + action.units)
-        self._reserve(account, action.units)
+        self._add_units(item, action.units)
         self._announce(source, item, action.units, "delegated")
 
     def _undelegate(self, account: Account, action: Unbond, source: bytes) -> None:
@@ -166,7 +168,7 @@ class Delegations(StakedFeature):
         item = found or self._open(account, registrant)
         self._settle(item)
         self._staking.unbond(account, units)
-        self._reserve(account, units)
+        self._add_units(item, units)
         self._begin_unbonding(item, units, source)
 
     def leave(self, account: Account, source: bytes) -> None:
@@ -270,6 +272,10 @@ class Delegations(StakedFeature):
         heappush(self._releases, (time_ms, epoch, item.key))
         self._announce(source, item, units, "unbonding")
 
+    def _add_units(self, item: Delegation, units: int) -> None:
+        item.pool.is_wiped = False
+        self._reserve(item.account, units)
+
     def _reserve(self, account: Account, units: int) -> None:
         """Reserve units of the stake token, or free them if `units` is negative."""
         self.context.money.change(account, self._token, -units, units)
@@ -282,10 +288,16 @@ class Delegations(StakedFeature):
 
     # ---- epochs and blocks --------------------------------------------------------------------
 
+    def _has_pooled_stake(self, registrant: Registrant) -> bool:
+        pool = self.pools.get(registrant.number)
+        return pool is not None and not pool.is_wiped
+
     def _note_slash(self, operator: bytes, ppm: int) -> None:
-        pool = self.pools.get(self._registry.known(operator).number)
-        if pool is not None and ppm:
+        registrant = self._registry.known(operator)
+        if ppm and self._has_pooled_stake(registrant):
+            pool = self.pools[registrant.number]
             pool.slashes.append(ppm)
+            pool.is_wiped = ppm == PPM
             self._settle_soon(pool)
 
     def _settle_soon(self, pool: StakePool) -> None:
@@ -360,11 +372,8 @@ class Delegations(StakedFeature):
     def audit(self) -> None:
         """Raise `StateCorrupt` if a pool's sums are wrong, or it owes more pay than it has."""
         for pool in self.pools.values():
-            items, registrant, owed = (
-                pool.delegations.values(),
-                self._registrant(pool),
-                Counter[int](),
-            )
+            items, registrant = pool.delegations.values(), self._registrant(pool)
+            owed = Counter[int]()
             for item in items:
                 owed.update(dict(item.rewards()))
             if owed - pool.unpaid:

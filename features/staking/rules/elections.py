@@ -33,6 +33,7 @@ class ElectionsRecord(Record):
     """The stored `Elections`. `count` is the poll of an unfinished count, and its work so far."""
 
     ballots: list[tuple[Bytes20, tuple[Bytes20, ...]]]
+    founders: tuple[Bytes20, ...]
     count: tuple[Poll, Unsigned] | None
     newest: Result
     adopted: Result
@@ -51,12 +52,13 @@ class Elections(StakedFeature):
         assert genesis is not None
         self.seats = genesis.seats
         self.ballots: dict[bytes, tuple[bytes, ...]] = {}
-        self._founders = tuple(operator.account for operator in genesis.operators)
         self._staking, self._checks = context.the(Staking), context.the(Checks)
         self._admission = context.the(ValidatorAdmission)
         self._registry = self._staking.registry
         self._registry.capacity = VALIDATORS_REGISTERED_MAX
+        self._founders = tuple(item.operator for item in self._registry.all() if item.is_genesis)
         self._begun: EpochInput | None = None  # only within the first block of an epoch
+        self._replaced: dict[bytes, tuple[bytes, ...]] = {}  # the ballots before that block
         self._count: Count | None = None
         self._newest = Result()
         self._adopt(self._newest)
@@ -79,12 +81,20 @@ class Elections(StakedFeature):
         assert isinstance(action, SetBallot)
         operator = self._registry.known(request.account.address).operator
         choices = sorted({self._registry.candidate(choice).operator for choice in action.choices})
+        if self._begun is not None:  # the ballot that was just paid for has to be counted
+            self._replaced.setdefault(operator, self.choices(operator))
         self.ballots[operator] = tuple(choices)
         self.context.engine.emit(BallotSet(request.source, operator, choices))
 
     def begin_epoch(self, epoch: EpochInput) -> None:
+        """Drop the approvals of registrations that have ended, so that no new one inherits them."""
+        registered = self._registry.operators()
         self._registry.forget_others(self.ballots)
-        self._begun = epoch
+        for operator, choices in self.ballots.items():
+            if not registered.issuperset(choices):
+                self.ballots[operator] = tuple(one for one in choices if one in registered)
+        self._founders = tuple(one for one in self._founders if one in registered)
+        self._begun, self._replaced = epoch, {}
 
     def end_block(self) -> None:
         """Go on with the count. One that outlasts its epoch is finished before another begins."""
@@ -112,7 +122,7 @@ class Elections(StakedFeature):
             if item.leaving:
                 continue
             operator, stake = item.operator, self._staking.stake_of(item)
-            choices = self.choices(operator)
+            choices = self._replaced.get(operator, self.choices(operator))
             if weight := weight_of(stake + item.delegated, self._checks.merit(operator).score):
                 ballots.append(Ballot(weight, choices))
             if operator in choices and self._may_stand(item, stake, jailed):
@@ -145,10 +155,12 @@ class Elections(StakedFeature):
 
     def record(self) -> ElectionsRecord:
         count = None if self._count is None else (self._count.poll, self._count.work)
-        return ElectionsRecord(list(self.ballots.items()), count, self._newest, self.adopted)
+        ballots = list(self.ballots.items())
+        return ElectionsRecord(ballots, self._founders, count, self._newest, self.adopted)
 
     def restore(self, record: ElectionsRecord) -> None:
-        self.ballots, self._newest = dict(record.ballots), record.newest
+        self.ballots, self._founders = dict(record.ballots), record.founders
+        self._newest = record.newest
         self._adopt(record.adopted)
         if record.count is not None:
             poll, work = record.count

@@ -35,6 +35,7 @@ class PoolRecord(Record):
     number: Unsigned
     operator: Bytes20
     is_closed: bool
+    is_wiped: bool
     indexes: StoredIndexes
     slashes: list[Unsigned]
     unpaid: list[tuple[Unsigned, Unsigned]]
@@ -58,6 +59,7 @@ class StakePool:
     """All that is delegated to the registration with this `number`.
 
     is_closed    the registration has ended, so all delegations unbond
+    is_wiped     a slash has taken all its units, and none were added since
     indexes      by token; replaced and never changed, so that delegations can share it
     slashes      each in ppm, the oldest first
     unpaid       the pay by token that its delegations have not been given yet
@@ -68,6 +70,7 @@ class StakePool:
     number: int
     operator: bytes
     is_closed: bool = False
+    is_wiped: bool = False
     indexes: Mapping[int, int] = field(default_factory=dict)
     slashes: list[int] = field(default_factory=list)
     unpaid: Counter[int] = field(default_factory=Counter)
@@ -84,12 +87,12 @@ class StakePool:
 
     def record(self) -> PoolRecord:
         details = _stored(self.indexes), list(self.slashes), sorted(self.unpaid.items())
-        return PoolRecord(self.number, self.operator, self.is_closed, *details)
+        return PoolRecord(self.number, self.operator, self.is_closed, self.is_wiped, *details)
 
     @classmethod
     def restored(cls, record: PoolRecord) -> "StakePool":
         details = _loaded(record.indexes), list(record.slashes), Counter(dict(record.unpaid))
-        return cls(record.number, record.operator, record.is_closed, *details)
+        return cls(record.number, record.operator, record.is_closed, record.is_wiped, *details)
 
 
 @dataclass(slots=True, eq=False)

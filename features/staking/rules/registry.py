@@ -8,10 +8,11 @@ Room. Up to the registry's `capacity`, validators may register. Beyond it, one m
 place of the registration with the smallest stake, the youngest of several, if it brings more: so
 no number of small stakes keeps a large one out. Those of the genesis and those in the set are
 never displaced: nobody is voted out by the account with the most money for a moment.
+From version 9 on, the winners of an election are spared as well.
 
 A validator that is about to leave counts no more, once an election has seen it. Before that its
 place is taken until the next epoch begins, so one stake cannot displace one registration after the
-other. Registrations that were in no set end with that epoch too; those that were are few.
+other. Before version 9, registrations that were in no set end with that epoch too.
 
 Names, peer ids and consensus keys are unique. Those that were replaced stay reserved for many
 epochs: a set that is not replaced, for want of a certificate, still holds them.
@@ -82,6 +83,7 @@ class RegistryRecord(Record):
 class Registrant:
     """A validator's registration. Its stake is in its account: `bonded`, then `unbonding`.
 
+    operator       the address of that account
     unbacked       units of a genesis stake that no deposit has brought yet
     leaving        why it ends ("leave", "displaced", "convicted"), empty while it does not
     release_epoch  when its unbonding units become free
@@ -105,6 +107,7 @@ class Registrant:
         "leaving",
         "node",
         "number",
+        "operator",
         "release_epoch",
         "release_ms",
         "rotated_epoch",
@@ -115,6 +118,7 @@ class Registrant:
 
     def __init__(self, account: Account, consensus: bytes, node: NodeRecord) -> None:
         self.account = account
+        self.operator = account.address
         self.consensus = consensus
         self.node = node
         self.number = 0
@@ -130,11 +134,6 @@ class Registrant:
         self.unjail = False
         self.delegated = 0
         self.release_ms = 0
-
-    @property
-    def operator(self) -> bytes:
-        """The address of the account that answers for it."""
-        return self.account.address
 
     def registration(self, stake: int) -> Registration:
         """The registration as an election looks at it."""
@@ -177,6 +176,7 @@ class Registry:
         self._taken: dict[KeyUse, bytes] = {}
         self._reserved: dict[KeyUse, tuple[bytes, int]] = {}  # operator, first epoch without
         self._reserved_wire = b""  # canonical, empty when they have changed: there may be thousands
+        self._reserving: set[bytes] = set()  # the operators that may have such keys
         self._count = 0
         self.capacity = REGISTRATIONS_ITEMS_MAX
         self.elected: Collection[bytes] | None = None
@@ -187,6 +187,10 @@ class Registry:
     def all(self) -> list[Registrant]:
         """In the order in which they were made."""
         return list(self._by_operator.values())
+
+    def operators(self) -> set[bytes]:
+        """The addresses of all operators."""
+        return set(self._by_operator)
 
     def get(self, operator: bytes) -> Registrant | None:
         """The registration of `operator`, if there is one."""
@@ -259,7 +263,8 @@ class Registry:
             return None
         # Never empty: genesis and set together have far fewer places.
         outside = [i for i in counted if not i.is_genesis and i.last_epoch != epoch]
-        return min(outside, key=lambda item: (item.account.bonded + item.delegated, -item.number))
+        losers = [i for i in outside if i.operator not in (self.elected or ())] or outside
+        return min(losers, key=lambda item: (item.account.bonded + item.delegated, -item.number))
 
     def _counted(self) -> list[Registrant]:
         return [i for i in self._by_operator.values() if not (i.leaving and i.is_listed)]
@@ -283,6 +288,8 @@ class Registry:
                 del self._taken[use]
                 if reserves:
                     self._reserved[use] = (registrant.operator, epoch + KEYS_RESERVED_EPOCHS)
+        if reserves:
+            self._reserving.add(registrant.operator)
         if reserves and registrant.node.anchor != node.anchor:
             had = _ANCHOR, registrant.node.anchor + registrant.operator
             self._reserved[had] = (registrant.operator, epoch + KEYS_RESERVED_EPOCHS)
@@ -298,7 +305,9 @@ class Registry:
         del self._by_operator[operator]
         for use in _uses(registrant.consensus, registrant.node):
             del self._taken[use]
-        self._keep_reserved({u: held for u, held in self._reserved.items() if held[0] != operator})
+        if operator in self._reserving:
+            self._reserving.remove(operator)
+            self._keep_reserved({u: at for u, at in self._reserved.items() if at[0] != operator})
 
     def forget_keys(self, epoch: int) -> None:
         """Free the replaced keys that nobody needs from `epoch` on."""
@@ -351,6 +360,7 @@ class Registry:
             )
             for kept in record.reserved
         }
+        self._reserving = {kept.operator for kept in record.reserved}
         self._reserved_wire = b""
 
     def digest(self) -> bytes:

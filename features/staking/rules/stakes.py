@@ -10,7 +10,7 @@ units are *unbonding*, and free `unbonding_epochs` later, once the vault has the
 names its successors: before that its signature still counts there. Until then all of them can be
 slashed.
 One whose validator never was in a set cannot have done wrong: its units are free with the next
-epoch. From version 9 on a stake has elected voters even so, and all unbond for `unbonding_ms`, too.
+epoch. From version 9 on it may have elected or displaced others, so all wait for `unbonding_ms`.
 
 Operators of the genesis are registered from the start, with nothing staked: what deposits bring
 to their accounts is bonded up to the stake that the genesis names. So those stakes, too, are
@@ -34,33 +34,24 @@ from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.network import FIRST_EPOCH, check_founders
 from outcry.exchange.types.registration import Registration, RegistrationView
 from outcry.exchange.validators import ValidatorRegistry
+from outcry.features.staking.rules.operator_actions import OperatorActions
 from outcry.features.staking.rules.registry import Registrant, Registry, RegistryRecord, view
 from outcry.features.staking.rules.rewards import Rewards
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
-from outcry.features.staking.types.errors import (
-    AlreadyRegistered,
-    NotJailed,
-    RegistrationLeaving,
-    RotatedAlready,
-    StakeTooSmall,
-)
 from outcry.features.staking.types.events import (
     EpochClosed,
     Jailed,
-    Joined,
-    KeysRotated,
     LeaveAnnounced,
     Released,
     Slashed,
     StakeChanged,
-    Unjailed,
 )
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sections import Form
 
 BACKING_EPOCHS_MAX = 16  # so long a genesis stake counts that deposits have not brought yet
-_LEAVE, _DISPLACED, _CONVICTED = "leave", "displaced", "convicted"
+_DISPLACED, _CONVICTED = "displaced", "convicted"
 
 
 class StakesRecord(Record):
@@ -110,7 +101,10 @@ class Staking(StakedFeature, ValidatorRegistry):
         self.unbonding_epochs, self.unbonding_ms = genesis.unbonding_epochs, 0
         self.on_slash: Callable[[bytes, int], None] | None = None
         """Hears of each slash, with its operator and ppm; set by the delegations."""
+        self.has_pooled_stake: Callable[[Registrant], bool] = lambda _: False
+        """Says whether a slash would take delegated or partly unbonded units; set likewise."""
         self.registry = Registry(context.network)
+        self._actions = OperatorActions(self)
         self._emit = context.engine.emit
         self._moved: set[Account] = set()  # whose stake changed since it was counted
         self._digest = b""  # of the registry, empty when that has changed
@@ -135,122 +129,13 @@ class Staking(StakedFeature, ValidatorRegistry):
 
         Errors: the `ActionFault` of the action's own handler; then nothing changed.
         """
-        account, action, source = request.account, request.action, request.source
-        if self.context.version < BALLOTS_VERSION or isinstance(action, Join):
-            self.context.engine.meter.look(len(self.registry))
-        if isinstance(action, Join):
-            self._join(account, action, source)
-        elif isinstance(action, RotateKeys):
-            self._rotate(account, action, source)
-        elif isinstance(action, TopUp):
-            self._top_up(account, action)
-        elif isinstance(action, Leave):
-            self._leave(account)
-        else:
-            self._unjail(account, source)
+        self._actions.act(request)
         self._digest = b""
-
-    def _join(self, account: Account, action: Join, source: bytes) -> None:
-        """Register a validator.
-
-        From: an envelope of its operator with scope STAKE; its proofs were checked on admission.
-        Checks: no registration yet, stake, funds, unused name and keys, room.
-        Effects: `Joined` and `StakeChanged`; at the limit another registration begins to end. It
-            also asks for release from the jail in which an earlier registration may have ended.
-        Errors: `AlreadyRegistered`, `StakeTooSmall`, `InsufficientFunds`, `KeyTaken`,
-            `RegistryFull`.
-        """
-        operator, keys, stake = account.address, action.keys, action.stake
-        if self.registry.get(operator) is not None:
-            raise AlreadyRegistered(
-                f"account 0x{operator.hex()} already has a validator; {AlreadyRegistered.advice}"
-            )
-        if stake < self.stake_min:
-            raise StakeTooSmall(
-                f"a stake of {stake} units of token {self.token} is below the minimum; stake "
-                f"{self.stake_min} units of token {self.token} or more"
-            )
-        self._check_free(account, stake)
-        node = keys.node_record()
-        self.registry.check_unused(operator, keys.consensus, node)
-        displaced = self.registry.displaced_by(stake, self.token, self.epoch)
-        if displaced is not None:
-            self._displace(displaced)
-        registrant = Registrant(account, keys.consensus, node)
-        registrant.unjail = True
-        self.registry.add(registrant)
-        self._emit(Joined(source, operator, keys.consensus, node, stake))
-        self._bond(account, stake, "join")
-
-    def _top_up(self, account: Account, action: TopUp) -> None:
-        """Stake more.
-
-        From: an envelope of a registered operator with scope STAKE.
-        Checks: the registration stays, funds.
-        Effects: `StakeChanged`. What a genesis stake still lacks is less by as much.
-        Errors: `NotRegistered`, `RegistrationLeaving`, `InsufficientFunds`.
-        """
-        registrant = self._staying(account)
-        self._check_free(account, action.units)
-        registrant.unbacked = max(0, registrant.unbacked - action.units)
-        self._bond(account, action.units, "topup")
-
-    def _leave(self, account: Account) -> None:
-        """End a registration; a jailed validator may leave, too.
-
-        From: an envelope of a registered operator with scope STAKE.
-        Checks: it is not leaving already.
-        Effects: `LeaveAnnounced`; the stake follows when the validator is in no set.
-        Errors: `NotRegistered`, `RegistrationLeaving`.
-        """
-        self._end(self._staying(account), _LEAVE)
 
     def retire(self, request: ActionContext) -> None:
         found = self.registration(request.account.address)
         if found is not None and not found.leaving:
             self.act(replace(request, action=Leave()))
-
-    def _unjail(self, account: Account, source: bytes) -> None:
-        """Ask to be released from jail.
-
-        From: an envelope of a registered operator with scope STAKE.
-        Checks: it is in jail and has not asked yet.
-        Effects: `Unjailed`; the election that sees it may release the validator.
-        Errors: `NotRegistered`, `RegistrationLeaving`, `NotJailed`.
-        """
-        registrant = self._staying(account)
-        if not registrant.jailed:
-            raise NotJailed("the validator is not in jail; do nothing")
-        if registrant.unjail:
-            raise NotJailed(f"the validator has already asked for its release; {NotJailed.advice}")
-        registrant.unjail = True
-        self._emit(Unjailed(source, registrant.operator))
-
-    def _rotate(self, account: Account, action: RotateKeys, source: bytes) -> None:
-        """Replace a validator's keys, name and address.
-
-        From: an envelope of a registered operator with scope STAKE; the proofs of the new keys
-            were checked on admission.
-        Checks: the registration stays, once an epoch, the keys and the name are unused.
-        Effects: `KeysRotated`; in force with the next set. The old keys stay reserved until then.
-        Errors: `NotRegistered`, `RegistrationLeaving`, `RotatedAlready`, `KeyTaken`.
-        """
-        registrant, keys = self._staying(account), action.keys
-        if registrant.rotated_epoch == self.epoch:
-            raise RotatedAlready(
-                f"the keys were replaced in epoch {self.epoch} already; {RotatedAlready.advice}"
-            )
-        node = keys.node_record()
-        self.registry.check_unused(account.address, keys.consensus, node)
-        self.registry.rotate(registrant, keys.consensus, node, self.epoch)
-        self._emit(KeysRotated(source, account.address, keys.consensus, node))
-
-    def _staying(self, account: Account) -> Registrant:
-        """Return the account's registration, or raise `NotRegistered` or `RegistrationLeaving`."""
-        registrant = self.registry.known(account.address)
-        if registrant.leaving:
-            raise RegistrationLeaving(f"the validator is leaving; {RegistrationLeaving.advice}")
-        return registrant
 
     def check_means(self, account: Account) -> None:
         """Whether an account has a registration, or what the smallest stake takes, be it in open
@@ -263,15 +148,6 @@ class Staking(StakedFeature, ValidatorRegistry):
                 f"{self.stake_min} units of token {self.token}; deposit more"
             )
 
-    def _check_free(self, account: Account, units: int) -> None:
-        """Raise `InsufficientFunds` if the free balance does not cover the stake."""
-        free = account.wallets[self.token].free
-        if free < units:
-            raise InsufficientFunds(
-                f"{free} units of token {self.token} are free, and {units} units of token "
-                f"{self.token} were to be staked; deposit more, or cancel orders"
-            )
-
     # ---- where units go -----------------------------------------------------------------------
 
     def credited(self, account: Account, token: int, units: int) -> None:
@@ -282,10 +158,11 @@ class Staking(StakedFeature, ValidatorRegistry):
         bonding = min(units, registrant.unbacked)
         if bonding:
             registrant.unbacked -= bonding
-            self._bond(account, bonding, "genesis")
+            self.bond(account, bonding, "genesis")
             self._digest = b""
 
-    def _bond(self, account: Account, units: int, reason: str) -> None:
+    def bond(self, account: Account, units: int, reason: str) -> None:
+        """Move free units into an operator's stake. Effects: `StakeChanged`."""
         self.context.money.take(account, self.token, units)
         account.bonded += units
         self._touch(account)
@@ -297,15 +174,15 @@ class Staking(StakedFeature, ValidatorRegistry):
         self.context.money.give(account, self.token, units)
         self._touch(account)
 
-    def _end(self, registrant: Registrant, reason: str) -> None:
+    def end(self, registrant: Registrant, reason: str) -> None:
         """Begin to end a registration."""
         registrant.leaving = reason
         self._emit(LeaveAnnounced(registrant.operator, reason))
 
-    def _displace(self, registrant: Registrant) -> None:
+    def displace(self, registrant: Registrant) -> None:
         """Make room for a larger stake; at once if no election has seen this one."""
         if not registrant.leaving:
-            self._end(registrant, _DISPLACED)
+            self.end(registrant, _DISPLACED)
         if not registrant.is_listed:
             self._release(registrant)
 
@@ -388,7 +265,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         return [
             item.operator
             for item in self.registry.accountable(anchor)
-            if item.account.bonded + item.account.unbonding
+            if item.account.bonded + item.account.unbonding or self.has_pooled_stake(item)
         ]
 
     def convict(self, operator: bytes) -> None:
@@ -400,7 +277,7 @@ class Staking(StakedFeature, ValidatorRegistry):
         self._slash(registrant.account, PPM)
         registrant.unbacked = 0
         if not registrant.leaving:
-            self._end(registrant, _CONVICTED)
+            self.end(registrant, _CONVICTED)
         self._digest = b""
 
     def _age(self, registrant: Registrant, is_member: bool, rollup: int, settled: int) -> None:
@@ -408,13 +285,14 @@ class Staking(StakedFeature, ValidatorRegistry):
         if is_member:
             registrant.last_epoch = self.epoch
         elif registrant.leaving and registrant.release_epoch is None:
-            if registrant.last_epoch is None and not (self.unbonding_ms and registrant.is_listed):
+            if registrant.last_epoch is None and not self.unbonding_ms:
                 self._release(registrant)
                 return
             account, units = registrant.account, registrant.account.bonded
             registrant.release_epoch = self.epoch + self.unbonding_epochs
             registrant.release_ms = self.unbonding_ms and self.context.time_ms + self.unbonding_ms
             registrant.successors = rollup
+            registrant.is_listed = True  # or a newcomer in this block would release it
             account.bonded, account.unbonding = 0, units
             self._touch(account)
             self._emit(StakeChanged(account.address, units, "unbonding", registrant.leaving))
