@@ -27,7 +27,7 @@ from outcry.consensus.participation.power import (
 )
 from outcry.consensus.participation.records import Candidate, Standing
 from outcry.consensus.participation.rules import Rules
-from outcry.consensus.participation.seats import NOT_ELECTED, by_ballots, target_powers
+from outcry.consensus.participation.seats import NOT_ELECTED, by_ballots, handed_over, target_powers
 from outcry.primitives.validator_set import Member, ValidatorSet
 
 CHANGE_POWER_MAX = POWER_TOTAL // CHANGE_DIVISOR  # in one epoch, unless one entrant takes more
@@ -93,8 +93,9 @@ def elect(
         raise ValueError(f"the set of epoch {in_force.epoch} is in force, not before {epoch}")
     field = sort_out(rules, in_force, standings, candidates, epoch)
     if any(item.backing is not None for item in candidates):
-        field = by_ballots(field, in_force)
-    field = _spared(field, in_force) if may_change else _without(field, ())
+        field = by_ballots(field, _old_powers(field, in_force))
+    may_go = may_change and _can_spare(field, in_force, standings, epoch)
+    field = _spared(field, in_force) if may_go else _without(field, ())
     if field.shares is not None:  # a lone member can be replaced only by way of two
         rules = replace(rules, members_max=max(len(field.shares), len(field.stayers), 2))
     if not field.stayers and not field.entrants:
@@ -130,6 +131,8 @@ def _spared(field: Field, in_force: ValidatorSet) -> Field:
     """
     going: list[Contender] = []
     power, total = 0, sum(member.power for member in in_force.members)
+    if field.shares is not None:
+        total = sum(_old_powers(field, in_force).values())
     for item in field.failing:
         power += _power(in_force, item) * POWER_TOTAL // total
         if going and power > CHANGE_POWER_MAX:
@@ -138,6 +141,17 @@ def _spared(field: Field, in_force: ValidatorSet) -> Field:
     if not field.stayers:
         going = []  # somebody has to stay; they go once others have entered
     return _without(field, going)
+
+
+def _can_spare(
+    field: Field, in_force: ValidatorSet, standings: Mapping[bytes, Standing], epoch: int
+) -> bool:
+    """Whether failing members may go. Under ballots they stay while a quorum depends on them."""
+    if field.shares is None or not field.failing:
+        return True
+    after = _spared(field, in_force)
+    plan = _handover(field.shares, list(after.stayers), _old_powers(after, in_force), epoch, 0)
+    return plan is not None and _is_safe(plan, _silent(after, standings))
 
 
 def _without(field: Field, going: Sequence[Contender]) -> Field:
@@ -218,11 +232,13 @@ def _planned(
     chosen = largest([*field.stayers, *entering], rules.members_max)
     if sum(item.entrant for item in chosen) < len(entering):
         return None
-    seated = {item.candidate.operator for item in chosen}
-    members = (*field.stayers, *field.failing)
-    old = {item.candidate.operator: _power(in_force, item) for item in members}
-    kept = {name: power for name, power in old.items() if name in seated}
-    base, target = _base_and_target(field, chosen, kept, epoch)
+    old = _old_powers(field, in_force)
+    if field.shares is not None:
+        return _handover(field.shares, chosen, old, epoch, change_max)
+    cap = cap_of(len(chosen))
+    raw = {item.candidate.operator: _raw(item, field, epoch) for item in chosen}
+    kept = {name: power for name, power in old.items() if name in raw}
+    base, target = _base(kept, cap), water_filled(raw, cap)
     if not kept:
         return None if old else _Plan(chosen, target, target, 0, change_max)
     lost = -(-(sum(old.values()) - sum(kept.values())) * POWER_TOTAL // sum(old.values()))
@@ -241,16 +257,41 @@ def _planned(
     return _Plan(chosen, target, powers, lost + moved(base, powers), moved_max)
 
 
-def _base_and_target(
-    field: Field, chosen: Sequence[Contender], kept: Mapping[bytes, int], epoch: int
-) -> tuple[dict[bytes, int], dict[bytes, int]]:
-    """The powers from which those who stay start, and those towards which all `chosen` move."""
-    if field.shares is not None:
-        base = _base(kept, POWER_TOTAL)
-        return base, target_powers(field.shares, chosen, base, epoch)
-    cap = cap_of(len(chosen))
-    raw = {item.candidate.operator: _raw(item, field, epoch) for item in chosen}
-    return _base(kept, cap), water_filled(raw, cap)
+def _handover(
+    shares: Mapping[bytes, int],
+    chosen: list[Contender],
+    old: Mapping[bytes, int],
+    epoch: int,
+    change_max: int,
+) -> _Plan | None:
+    """The plan under ballots; None if too many of the `chosen` enter for one epoch.
+
+    The power of a member that goes passes straight to the winners that lack it, and so counts once.
+    `change_max` changes hands, or the power of one seat, whichever is more.
+    """
+    present = water_filled(old, POWER_TOTAL) if old else {}
+    seated = [item.candidate.operator for item in chosen]
+    kept = {name: present[name] for name in seated if name in present}
+    target = target_powers(shares, chosen, kept, epoch)
+    if not kept:
+        return None if old else _Plan(chosen, target, target, 0, change_max)
+    entering = [target[name] for name in seated if name not in kept]
+    lost = POWER_TOTAL - sum(kept.values())
+    if len(entering) > 1 and moved(present, target) > change_max:
+        return None
+    if entering and len(present) - len(kept) > 1 and lost > change_max:
+        return None
+    moved_max = max(change_max, lost, *entering)
+    powers = handed_over(kept, target, moved_max)
+    if not all(powers.values()):
+        return None
+    return _Plan(chosen, target, powers, moved(present, powers), moved_max)
+
+
+def _old_powers(field: Field, in_force: ValidatorSet) -> dict[bytes, int]:
+    """The powers in force of the members that neither leave nor are jailed."""
+    members = (*field.stayers, *field.failing)
+    return {item.candidate.operator: _power(in_force, item) for item in members}
 
 
 def _base(kept: Mapping[bytes, int], cap: int) -> dict[bytes, int]:
@@ -402,7 +443,8 @@ def _held(rules: Rules, item: Contender, field: Field, plan: _Plan, epoch: int) 
             when = "a closing at which fewer are to go"
         notes.append(f"{field.graces[operator]}: out at {when}")
     sixths = ramp_sixths(item.since, epoch)
-    if sixths < RAMP_SIXTHS[-1]:
+    is_short = field.shares is None or power < field.shares.get(operator, 0)
+    if sixths < RAMP_SIXTHS[-1] and is_short:
         entered = "enters" if item.entrant else f"entered with epoch {item.since}"
         notes.append(f"{entered}: {_SHARES[sixths]} of its power")
     if field.shares is None and power == cap_of(len(plan.chosen)) < POWER_TOTAL:

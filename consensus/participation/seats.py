@@ -1,7 +1,7 @@
 """The seats and powers that follow from a count of ballots (docs/internals/elections.md).
 
 The exchange counts the ballots. The set then moves towards that result under the limit of change,
-and on the way nobody gains power beyond its share of the result.
+and on the way power passes from members that have more than their share to those that have less.
 """
 
 from bisect import bisect_left
@@ -12,51 +12,49 @@ from typing import Final
 from outcry.consensus.participation.eligibility import Contender, Field, largest
 from outcry.consensus.participation.power import (
     CAP_OF_MORE,
+    CHANGE_DIVISOR,
     POWER_TOTAL,
     RAMP_SIXTHS,
     apportioned,
     cap_of,
     ramp_sixths,
+    stepped,
     water_filled,
 )
 from outcry.consensus.participation.records import SCORE_ONE
-from outcry.primitives.validator_set import ValidatorSet
 
 LIFT_PERCENT_MAX: Final = 110  # of its backing; the cap yields before it gives a voter more
+ENTRANT_POWER_MAX: Final = CAP_OF_MORE  # in its first epoch; the rest of its share follows
+SURPLUS_POWER_MAX: Final = POWER_TOTAL // 3  # a loser with more hands it over before its seat ends
+NEGLIGIBLE_POWER_MAX: Final = POWER_TOTAL // 1_000  # the same, while winners wait for seats
 NOT_ELECTED: Final = "the ballots do not elect it"
 
 
-def by_ballots(field: Field, in_force: ValidatorSet) -> Field:
-    """The field in which the winners of the count rank by their backing, and only they may enter.
+def by_ballots(field: Field, old: Mapping[bytes, int]) -> Field:
+    """The field in which only the winners of the count may enter, and losers make room for them.
 
     A member that has lost keeps its seat until a winner takes it. If no winner waits for that seat,
-    the member fails like one whose stake is too small. Without a winner, members keep their powers.
+    the member fails like one whose stake is too small. Without a winner, the `old` powers remain.
     """
-    powers = {member.operator: member.power for member in in_force.members}
-    backing = {
-        item.candidate.operator: item.candidate.backing
-        for item in (*field.stayers, *field.entrants)
-        if item.candidate.backing
-    }
-    if backing:
-        shares = capped_shares(backing)
-    else:
-        present = (item.candidate.operator for item in (*field.stayers, *field.failing))
-        kept = {operator: powers[operator] for operator in present}
-        shares = water_filled(kept, POWER_TOTAL) if kept else {}
+    powers = water_filled(old, POWER_TOTAL) if old else {}
+    eligible = [item.candidate for item in (*field.stayers, *field.entrants)]
+    backing = {item.operator: item.backing for item in eligible if item.backing}
+    shares = capped_shares(backing) if backing else powers
 
     def ranked(contenders: Sequence[Contender], *, elected: bool) -> list[Contender]:
-        """Winners by their shares; losers come after them, by their present powers."""
         chosen = [item for item in contenders if (item.candidate.operator in shares) == elected]
         return largest([_with_rank(item, shares, powers) for item in chosen], len(chosen))
 
     entrants, losers = ranked(field.entrants, elected=True), ranked(field.stayers, elected=False)
-    replaced, surplus = losers[: len(entrants)], losers[len(entrants) :]
+    power_max = NEGLIGIBLE_POWER_MAX if entrants else SURPLUS_POWER_MAX
+    small = [item for item in reversed(losers) if powers[item.candidate.operator] <= power_max]
+    surplus = small[: max(0, len(losers) - len(entrants))]
+    remaining = [item for item in losers if item not in surplus]
     return replace(
         field,
-        stayers=(*ranked(field.stayers, elected=True), *replaced),
-        failing=(*(_with_rank(one, shares, powers) for one in field.failing), *reversed(surplus)),
-        entrants=tuple(sorted(entrants, key=lambda item: item.waits)),
+        stayers=(*ranked(field.stayers, elected=True), *remaining),
+        failing=(*(_with_rank(item, shares, powers) for item in field.failing), *surplus),
+        entrants=tuple(entrants),
         refusals={**field.refusals, **_not_elected(ranked(field.entrants, elected=False))},
         graces={**field.graces, **_not_elected(losers)},
         shares=shares,
@@ -66,9 +64,16 @@ def by_ballots(field: Field, in_force: ValidatorSet) -> Field:
 def _with_rank(
     item: Contender, shares: Mapping[bytes, int], powers: Mapping[bytes, int]
 ) -> Contender:
-    operator = item.candidate.operator
-    rank = -shares.get(operator, 0), item.entrant, -powers.get(operator, 0), item.rank[-1]
-    return replace(item, rank=rank)
+    """Rank winners first, then losers that exceed the limit of change, and otherwise by the draw.
+
+    If an owner could choose the order, by sizes or by timing, its new validators would enter first
+    and its old ones go last, and one stake would count twice.
+    """
+    operator, draw = item.candidate.operator, item.rank[-1]
+    if operator in shares:
+        return replace(item, rank=(0, item.entrant, 0, draw))
+    steps = powers.get(operator, 0) * CHANGE_DIVISOR // POWER_TOTAL
+    return replace(item, rank=(1, item.entrant, -steps, draw))
 
 
 def _not_elected(contenders: Sequence[Contender]) -> dict[bytes, str]:
@@ -89,20 +94,37 @@ def capped_shares(backing: Mapping[bytes, int]) -> dict[bytes, int]:
 
 
 def target_powers(
-    shares: Mapping[bytes, int], chosen: Sequence[Contender], base: Mapping[bytes, int], epoch: int
+    shares: Mapping[bytes, int], chosen: Sequence[Contender], kept: Mapping[bytes, int], epoch: int
 ) -> dict[bytes, int]:
-    """The powers towards which the `chosen` move from their present ones, the `base`.
+    """The powers towards which the `chosen` move; `kept` are the present ones of those that stay.
 
-    What winners cannot take yet, because they wait for a seat or have just entered, stays with the
-    members that have more than their share. If it were spread over all, the winners that enter
-    first would get many times their backing.
+    What winners cannot take yet, because they wait for a seat or have just entered, stays where it
+    is. If its holder goes, it shortens the ramps, and only the rest is spread over those that stay.
+    Otherwise the winners that are seated first would get many times their backing.
     """
-    due = {}
+    full, due = {}, {}
     for item in chosen:
-        operator, sixths = item.candidate.operator, ramp_sixths(item.since, epoch)
-        due[operator] = shares.get(operator, 0) * sixths // RAMP_SIXTHS[-1]
-    if base:
-        excess = {name: max(0, base.get(name, 0) - power) for name, power in due.items()}
-        kept = apportioned(POWER_TOTAL - sum(due.values()), excess)
-        due = {name: power + kept[name] for name, power in due.items()}
-    return water_filled({name: max(1, power) for name, power in due.items()}, POWER_TOTAL)
+        name = item.candidate.operator
+        share = shares.get(name, 0)
+        ramped = share * ramp_sixths(item.since, epoch) // RAMP_SIXTHS[-1]
+        full[name] = min(share, ENTRANT_POWER_MAX) if item.entrant and kept else share
+        due[name] = min(full[name], max(ramped, kept.get(name, 0)))
+    due = _filled(_filled(due, kept), full)
+    holders = {name: max(1, due[name]) for name in kept or due}
+    rest = apportioned(POWER_TOTAL - sum(due.values()), holders)
+    return water_filled({name: max(1, due[name] + rest.get(name, 0)) for name in due}, POWER_TOTAL)
+
+
+def handed_over(
+    kept: Mapping[bytes, int], target: Mapping[bytes, int], limit: int
+) -> dict[bytes, int]:
+    """Move `limit` of the power towards `target`, beginning with all that is not `kept`."""
+    base = _filled({name: kept.get(name, 0) for name in target}, target)
+    return stepped(base, target, limit - (POWER_TOTAL - sum(kept.values())))
+
+
+def _filled(powers: Mapping[bytes, int], ceilings: Mapping[bytes, int]) -> dict[bytes, int]:
+    """Give what `powers` lack of the total to those below their `ceilings`, as far as it fits."""
+    room = {name: max(0, ceilings.get(name, 0) - power) for name, power in powers.items()}
+    added = apportioned(min(POWER_TOTAL - sum(powers.values()), sum(room.values())), room)
+    return {name: power + added[name] for name, power in powers.items()}

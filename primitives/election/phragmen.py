@@ -35,14 +35,27 @@ def count(
     ballots: Sequence[Ballot], candidates: Sequence[bytes], sitting: Collection[bytes], seats: int
 ) -> Steps[dict[bytes, int]]:
     """Return the winners, each with the weight that backs it. The earlier candidate wins a tie."""
-    winners = yield from _elect(ballots, candidates, sitting, seats)
-    return (yield from _balance(ballots, winners))
+    winners = yield from seat_prices(ballots, candidates, sitting, seats)
+    return (yield from balance(ballots, list(winners)))
 
 
-def _elect(
+def finished(steps: Steps[T]) -> T:
+    """Take all steps at once, and return their result."""
+    try:
+        while True:
+            next(steps)
+    except StopIteration as end:
+        result: T = end.value
+        return result
+
+
+def seat_prices(
     ballots: Sequence[Ballot], candidates: Sequence[bytes], sitting: Collection[bytes], seats: int
-) -> Steps[list[bytes]]:
-    """Give each seat to the candidate whose backers then carry the least load for their weight."""
+) -> Steps[dict[bytes, int]]:
+    """Give each seat to the candidate whose backers then carry the least load for their weight.
+
+    Return the winners in order, each with the weight that a newcomer must exceed to precede it.
+    """
     backers = defaultdict[bytes, list[int]](list)
     approval = defaultdict[bytes, int](int)
     for number, ballot in enumerate(ballots):
@@ -54,12 +67,12 @@ def _elect(
         one: INCUMBENT_PERCENT if one in sitting else 100 for one in candidates if one in approval
     }
     carried, loads = dict.fromkeys(approval, SEAT_LOAD), [0] * len(ballots)
-    winners: list[bytes] = []
+    winners: dict[bytes, int] = {}
     while percents and len(winners) < seats:
         winner = min(percents, key=lambda one: percents[one] * carried[one] // approval[one])
         load = carried[winner] // approval[winner]
-        winners.append(winner)
-        del percents[winner]
+        discounted = percents.pop(winner) * carried[winner]
+        winners[winner] = 100 * SEAT_LOAD * approval[winner] // discounted
         yield 2 * len(percents)
         for number in backers[winner]:
             ballot = ballots[number]
@@ -70,7 +83,7 @@ def _elect(
     return winners
 
 
-def _balance(ballots: Sequence[Ballot], winners: Sequence[bytes]) -> Steps[dict[bytes, int]]:
+def balance(ballots: Sequence[Ballot], winners: Sequence[bytes]) -> Steps[dict[bytes, int]]:
     """Spread each ballot's weight over the winners that it approves, the least backed first."""
     backing = dict.fromkeys(winners, 0)
     given: dict[int, list[int]] = {}

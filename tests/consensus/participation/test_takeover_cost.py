@@ -3,8 +3,9 @@
 import pytest
 
 from outcry.consensus.participation import POWER_TOTAL
-from outcry.consensus.participation.takeover import cheapest_third
+from outcry.consensus.participation.takeover import cheapest_third, cheapest_third_by_ballots
 from tests.consensus.participation import registry
+from tests.consensus.participation.electorate import OWNER, Electorate, ballot, informed
 from tests.consensus.participation.registry import FULL, RULES, STAKE, candidate
 
 EPOCHS = 16  # until the powers have settled
@@ -35,3 +36,36 @@ def test_the_estimate_buys_a_third_and_a_little_less_does_not(count, score):
 
 def test_against_members_without_stakes_the_minimum_suffices():
     assert cheapest_third(RULES, [(0, FULL)] * 4) == (2 * RULES.stake_min, 2)
+
+
+HABITS = {
+    "one founder": {0: ballot([0])},
+    "free seats": {one: ballot([one]) for one in range(5)},
+    "no ballots": {one: ballot([one, *range(5)]) for one in range(40)},
+    "capped voters": {one: ballot([one, 0, 1]) for one in range(100)},
+    "informed": informed(40, range(20)),
+    "only themselves": {one: ballot([one]) for one in range(40)},
+}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("habit", HABITS)
+def test_under_ballots_the_estimate_buys_a_third_and_no_split_of_less_does(habit):
+    def settled():
+        world = Electorate(min(16, len(HABITS[habit])), 16, HABITS[habit])
+        world.settle()
+        return world
+
+    def share(stake, validators):
+        world, own = settled(), range(OWNER, OWNER + validators)
+        world.ballots = world.ballots | {one: ballot([one], stake // validators) for one in own}
+        world.settle()
+        return world.owner_share
+
+    stake, validators = cheapest_third_by_ballots(RULES, *settled().poll())
+    assert share(stake * 1_001 // 1_000, validators) > 1 / 3
+    assert max(share(stake * 98 // 100, count) for count in range(1, 17)) < 1 / 3
+
+
+def test_without_any_ballot_the_minimum_suffices():
+    assert cheapest_third_by_ballots(RULES, [], [], (), 16) == (RULES.stake_min, 1)
