@@ -1,5 +1,6 @@
 """What `outcry status` says of a node, and what its operator is told to do next."""
 
+import re
 from typing import Any
 
 import pytest
@@ -218,4 +219,7 @@ def test_the_cost_of_a_third_stands_beside_the_value_of_the_vault(outcry, outcry
         outcry_node.wallet(XOM=50, USD=7)
         assert buyer.validators.takeover().vault_value - priced.vault_value == 107 * 10**6
     shown = outcry("status", "--node", url).out
-    assert "costs about 8,500.00 XOM (17,000.00 USD); the vault holds" in shown
+    assert re.search(r"costs about [34],[\d.]+ XOM \([78],[\d.]+ USD\); the vault holds", shown)
+    # Its score gives the founder a weight of 8,750 to 10,000, and the cap lifts others by a tenth.
+    assert 8_750 / 2.3 < priced.stake / 10**8 < 10_010 / 2.3
+    assert priced.stake_value == 2 * priced.stake // 100

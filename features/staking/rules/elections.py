@@ -100,7 +100,8 @@ class Elections(StakedFeature):
         """Go on with the count. One that outlasts its epoch is finished before another begins."""
         begun, self._begun = self._begun, None
         if begun is not None and self._count is None:
-            self._count = Count(self._poll(begun))
+            jailed = set(begun.jailed if isinstance(begun, ScoredEpochInput) else ())
+            self._count = Count(self.poll(list(filter(None, begun.holders)), jailed))
         if self._count is not None and (result := self._count.advance(COUNT_WORK_MAX)) is not None:
             self._count, self._newest = None, result
         if begun is not None:
@@ -114,9 +115,8 @@ class Elections(StakedFeature):
         self._registry.elected = frozenset(operator for operator, _ in result.backing)
         self._admission.is_forced = result.needs_admission
 
-    def _poll(self, epoch: EpochInput) -> Poll:
+    def poll(self, sitting: list[bytes], jailed: Collection[bytes] = ()) -> Poll:
         """The present ballots and candidates. Jail may be censorship, so it ends no ballot."""
-        jailed = set(epoch.jailed if isinstance(epoch, ScoredEpochInput) else ())
         ballots, candidates, admitted = [], [], []
         for item in self._registry.all():
             if item.leaving:
@@ -130,7 +130,7 @@ class Elections(StakedFeature):
                 if item.last_epoch is not None or self._admission.has_admitted(operator):
                     admitted.append(operator)
         standing = admitted if self._admission.is_required else candidates
-        return Poll(ballots, standing, admitted, list(filter(None, epoch.holders)), self.seats)
+        return Poll(ballots, standing, admitted, sitting, self.seats)
 
     def _may_stand(self, item: Registrant, stake: int, jailed: Collection[bytes]) -> bool:
         """Whether a validator can be in the next set. A voter with too little stake has a grace."""

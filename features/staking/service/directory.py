@@ -18,7 +18,11 @@ from outcry.answers.node import OwnView
 from outcry.consensus import Member, Slot, ValidatorSet
 from outcry.consensus.participation import Standing, first_standing, keepers
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
-from outcry.consensus.participation.takeover import Takeover, cheapest_third
+from outcry.consensus.participation.takeover import (
+    Takeover,
+    cheapest_third,
+    cheapest_third_by_ballots,
+)
 from outcry.exchange import RegistrationView
 from outcry.exchange.types.faults import NoStaking
 from outcry.exchange.types.network import FIRST_EPOCH, NodeRecord, decode_node_record
@@ -64,6 +68,8 @@ class Validators(Service):
         self._certified: tuple[int, SetCertificate | None] = (FIRST_EPOCH, None)  # served last
         self._own = b""  # the operator of this node's validator, once it was looked for
         self._electorate: Electorate | None = None
+        self._third: tuple[int, Takeover] | None = None  # with the epoch of its ballots
+        self._estimating = trio.Lock()
 
     async def listing(self) -> responses.ListingView:
         """Everybody. Errors: `NoStaking`."""
@@ -127,14 +133,28 @@ class Validators(Service):
         stakes = [found.stake for one in members if (found := staking.registration(one.operator))]
         return max(wanted, min(stakes, default=0) + 1)
 
-    def cheapest_third(self) -> Takeover:
+    async def cheapest_third(self) -> Takeover:
         """The stake that an outsider needs for a third of the power. Errors: `NoStaking`."""
         known = self._participation()
+        if (elections := self._exchange.context.get(Elections)) is not None:
+            return await self._third_by_ballots(known, elections)
         stakes = {item.operator: item.stake for item in self._exchange.roster()}
         operators = [member.operator for member in known.in_force.members]
         standings = [known.standings.get(one) or first_standing(one) for one in operators]
         members = [(stakes.get(item.operator, 0), item.score) for item in standings]
         return cheapest_third(known.rules, members)
+
+    async def _third_by_ballots(self, known: Participation, elections: Elections) -> Takeover:
+        """The estimate takes a whole count, so a thread makes it once in an epoch."""
+        async with self._estimating:
+            if self._third is None or self._third[0] != known.epoch:
+                poll = elections.poll([member.operator for member in known.in_force.members])
+                epoch, given = known.epoch, (poll.ballots, poll.candidates, set(poll.sitting))
+                third = await trio.to_thread.run_sync(
+                    cheapest_third_by_ballots, known.rules, *given, poll.seats
+                )
+                self._third = epoch, third
+            return self._third[1]
 
     async def sealing(self, epoch: int | None = None) -> responses.SealingView:
         """The validators to seal to in `epoch`, by default the current one. Errors: `NoStaking`."""

@@ -2,6 +2,8 @@
 
 from random import Random
 
+from msgspec.structs import replace
+
 from outcry.consensus.participation import (
     CHANGE_POWER_MAX,
     POWER_TOTAL,
@@ -11,8 +13,10 @@ from outcry.consensus.participation import (
     elect,
     judge,
 )
+from outcry.consensus.participation.seats import capped_shares
 from outcry.primitives.election.phragmen import Ballot, count, finished
-from outcry.primitives.validator_set import check_validator_set
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
+from outcry.primitives.validator_set import check_validator_set, seed_under
 from tests.consensus.participation import registry
 from tests.consensus.participation.registry import RULES, STAKE, operator
 
@@ -97,11 +101,11 @@ class Electorate:
         }
         measured = Measurement(epoch, duties, ())
         self.standings = judge(RULES, measured, before, election.standings).standings
-        self.set = election.set if is_agreed else type(before)(epoch + 1, before.members)
+        self.set = election.set if is_agreed else replace(before, epoch=epoch + 1)
         return election
 
     def _check(self, election, may_change):
-        check_validator_set(election.set)
+        check_validator_set(replace(election.set, seed=seed_under(BALLOTS_VERSION, bytes(32))))
         after = {int.from_bytes(one.operator): one.power for one in election.set.members}
         assert sum(after.values()) == POWER_TOTAL
         assert len(after) <= max(len(self.backing), len(self.members), 2)
@@ -129,7 +133,8 @@ class Electorate:
             before = self.powers
             self.step()
             peak = max(peak, self.owner_share)
-            is_same = self.powers == before and self.members == self.backing.keys()
+            shares = capped_shares({operator(one): part for one, part in self.backing.items()})
+            is_same = before == self.powers == {int.from_bytes(one): shares[one] for one in shares}
             unchanged = unchanged + 1 if is_same else 0
             if unchanged == 2:
                 return peak
