@@ -1,5 +1,6 @@
 """`outcry devnet participation`: how validators gain and lose power over many epochs."""
 
+from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -10,7 +11,7 @@ from outcry.cli.output import check_target, counted, print_table, write_json
 from outcry.cli.running import sigterm_interrupts
 
 if TYPE_CHECKING:
-    from outcry.devnet.lab.participation import Report
+    from outcry.devnet.lab.participation import Check, Report
 
 EPOCHS_MIN, EPOCHS_MAX = 2, 2_000
 BLOCKS_MIN, BLOCKS_MAX = 16, 200
@@ -50,7 +51,6 @@ def participation(
 
 
 def _run(epochs: int, blocks: int, seed: int, json_file: Path | None, plot: Path | None) -> None:
-    from outcry.devnet.faults import ParticipationFailed
     from outcry.devnet.lab.participation import draw, require_matplotlib, simulate
 
     if plot is not None:
@@ -62,16 +62,27 @@ def _run(epochs: int, blocks: int, seed: int, json_file: Path | None, plot: Path
     if plot is not None:
         draw(outcome.history, outcome.cast.calendar, plot)
     _show(report)
-    broken = [check for check in report.checks if check.passed is False]
+    command = f"outcry devnet participation --epochs {epochs} --blocks {blocks} --seed {seed}"
+    show_checks(report.checks, command)
+
+
+def show_checks(checks: "Sequence[Check]", command: str) -> None:
+    """Print the checks of the simulation that `command` repeats. Errors: `ParticipationFailed`."""
+    from outcry.devnet.faults import ParticipationFailed
+
+    marks = {True: "holds", False: "BROKEN", None: "not reached"}
+    for check in checks:
+        typer.echo(f"{marks[check.passed]}  {check.asked}")
+        typer.echo(f"       {check.seen}")
+    broken = [check for check in checks if check.passed is False]
     if broken:
         raise ParticipationFailed(
-            f"{len(broken)} of {len(report.checks)} checks failed, first {broken[0].name}: "
-            f"{broken[0].seen}; {ParticipationFailed.advice}: outcry devnet participation --epochs "
-            f"{epochs} --blocks {blocks} --seed {seed}"
+            f"{len(broken)} of {len(checks)} checks failed, first {broken[0].name}: "
+            f"{broken[0].seen}; {ParticipationFailed.advice}: {command}"
         )
-    unreached = sum(check.passed is None for check in report.checks)
+    unreached = sum(check.passed is None for check in checks)
     typer.echo(
-        f"{len(report.checks) - unreached} of {len(report.checks)} checks hold"
+        f"{len(checks) - unreached} of {len(checks)} checks hold"
         + (f"; {unreached} need more epochs." if unreached else ".")
     )
 
@@ -106,10 +117,6 @@ def _show(report: "Report") -> None:
             for row in report.rows
         ],
     )
-    marks = {True: "holds", False: "BROKEN", None: "not reached"}
-    for check in report.checks:
-        typer.echo(f"{marks[check.passed]}  {check.asked}")
-        typer.echo(f"       {check.seen}")
 
 
 def _epochs(found: list[int], shown_max: int = 6) -> str:

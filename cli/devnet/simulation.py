@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.devnet.cluster import SEEDS_END, JsonFileOption
+from outcry.cli.devnet.elections import ElectionOptions, run_elections
 from outcry.cli.output import check_folder, check_target, print_table, write_json
 from outcry.cli.running import sigterm_interrupts
 
@@ -24,11 +25,30 @@ FATES = ("crashes>", "messages>", "lost>", "evidence>")
 EXAMPLES = (
     "Examples: outcry devnet simulate --seeds 0:200 | "
     "outcry devnet simulate --seeds 7 --nodes full | "
+    "outcry devnet simulate --elections 1000 --plot elections.png | "
     "outcry devnet simulate --replay devnet-state/failures/seed-7-full.json --step"
 )
 
+ValidatorsOption = Annotated[
+    int | None,
+    typer.Option(
+        min=VALIDATORS_MIN,
+        max=VALIDATORS_MAX,
+        help="Number of validators. Default: each seed chooses.",
+    ),
+]
+DaskOption = Annotated[
+    str | None,
+    typer.Option(
+        metavar="ADDRESS",
+        help="Run the seeds on the workers of this Dask scheduler; they need this version of "
+        "Outcry.",
+    ),
+]
+
 
 def simulate(
+    options: ElectionOptions,
     seeds: Annotated[
         str,
         typer.Option(
@@ -42,25 +62,11 @@ def simulate(
             help="agreement: consensus alone, fast; full: also exchange and storage.",
         ),
     ] = "agreement",
-    validators: Annotated[
-        int | None,
-        typer.Option(
-            min=VALIDATORS_MIN,
-            max=VALIDATORS_MAX,
-            help="Number of validators. Default: each seed chooses.",
-        ),
-    ] = None,
+    validators: ValidatorsOption = None,
     workers: Annotated[
         int, typer.Option(min=1, max=WORKERS_MAX, help="Number of processes to use.")
     ] = 1,
-    dask: Annotated[
-        str | None,
-        typer.Option(
-            metavar="ADDRESS",
-            help="Run the seeds on the workers of this Dask scheduler; they need this version of "
-            "Outcry.",
-        ),
-    ] = None,
+    dask: DaskOption = None,
     keep: Annotated[
         Path, typer.Option(metavar="DIR", help="Directory for the files of failing seeds.")
     ] = KEEP,
@@ -88,7 +94,14 @@ def simulate(
         raise typer.BadParameter("--step needs --replay FILE")
     if nodes not in ("agreement", "full"):
         raise typer.BadParameter(f"--nodes cannot be {nodes!r}; choose agreement or full")
-    if explain is not None:
+    if options != ElectionOptions():
+        if any(one is not None for one in (validators, dask, explain, replay_file)):
+            raise typer.BadParameter(
+                "elections take no --validators, --dask, --explain or --replay"
+            )
+        with sigterm_interrupts():
+            run_elections(options, _range(seeds)[0], json_file)
+    elif explain is not None:
         _explain(explain, nodes, validators)
     elif replay_file is not None:
         _replay(replay_file, step=step)

@@ -23,7 +23,6 @@ from msgspec import structs
 
 from outcry.consensus import Block, Committee, Evidence, Member, ValidatorSet
 from outcry.consensus.participation import (
-    Candidate,
     Election,
     Judgement,
     Measurement,
@@ -40,12 +39,13 @@ from outcry.consensus.participation import (
 )
 from outcry.consensus.participation.remembered import conviction_records, convictions_of
 from outcry.consensus.upgrades import FIRST_VERSION
-from outcry.exchange import EpochInput, Registration, VerdictInput, WeightInput
-from outcry.exchange.types.block import ScoredEpochInput, VoterInput
+from outcry.exchange import EpochInput, Registration
+from outcry.exchange.types.block import ScoredEpochInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.features.leases.rules import Leases
 from outcry.node.validators.beacon import Seed, Seeds, mix
 from outcry.node.validators.challenges import Challenges, Shown
+from outcry.node.validators.epoch_inputs import candidates_of, epoch_input, with_scores
 from outcry.node.validators.remembered import (
     ElectionRecord,
     EpochRecord,
@@ -292,37 +292,11 @@ class Participation:
         """Adopt the standings of a judgement, and return what the exchange has to carry out."""
         self._standings = judgement.standings
         in_force = self._witness.in_force
-        powers = in_force.powers()
-        holders = [b""] * len(powers)
-        for member in in_force.members:
-            holders[member.place] = member.operator
-        return EpochInput(
-            epoch=in_force.epoch,
-            verdicts=[
-                VerdictInput(item.operator, item.slash_ppm, item.jailed)
-                for item in judgement.verdicts
-            ],
-            released=list(self._released),
-            weights=[WeightInput(operator, weight) for operator, weight in judgement.weights],
-            holders=holders,
-            powers=powers,
-            binding=self._binding(in_force),
-        )
+        return epoch_input(in_force, judgement, self._released, self._binding(in_force))
 
     def with_scores(self, begun: EpochInput) -> ScoredEpochInput:
         """Add to the input of the epoch that has just begun what ballots and pay depend on."""
-        members, standings = self.reports[-1].members.members, self._standings
-        return ScoredEpochInput(
-            **structs.asdict(begun),
-            voters=[
-                VoterInput(
-                    one.operator, one.power, paid.weight // one.power, standings[one.operator].score
-                )
-                for one, paid in zip(members, begun.weights, strict=True)
-            ],
-            jailed=[name for name, one in standings.items() if one.jailed_until > begun.epoch + 1],
-            length_ms=self._epoch_ms,
-        )
+        return with_scores(begun, self.reports[-1].members, self._standings, self._epoch_ms)
 
     def mix_beacon(
         self, openings: Mapping[bytes, Opened], leases: Leases | None, time_ms: int
@@ -351,20 +325,7 @@ class Participation:
     def after(self, roster: Iterable[Registration], version: int = FIRST_VERSION) -> None:
         """Compute the set of the next epoch; once, after an epoch's first block."""
         in_force, standings = self._witness.in_force, self._standings
-        candidates = [
-            Candidate(
-                operator=item.operator,
-                consensus=item.consensus,
-                stake=item.stake,
-                leaving=item.leaving,
-                unjail=item.unjail,
-                node=item.node,
-                backing=item.backing,
-                score=item.score,
-            )
-            for item in roster
-            if not item.awaits_admission or in_force.member(item.operator)
-        ]
+        candidates = candidates_of(roster, in_force)
         if self.pace is None:
             election = elect(self.rules, in_force, standings, candidates, in_force.epoch + 1)
         else:

@@ -28,7 +28,7 @@ EVENT_LEVELS = 3  # lines of text one above the other, where events are close to
 EVENT_APART = 0.105  # of the epochs: closer ones are written on different levels
 COLOURS = 48
 _REFERENCE = "diligent"
-_STYLES: tuple[tuple[Any, str, float], ...] = (
+STYLES: tuple[tuple[Any, str, float], ...] = (
     ("-", "#000000", 2.2),
     ("--", "#1f5fa8", 1.6),
     (":", "#b3400e", 2.2),
@@ -66,27 +66,41 @@ def require_matplotlib() -> None:
 
 def draw(history: History, calendar: Calendar, path: Path) -> None:
     """Write the picture to `path`. Errors: `PlotLibraryMissing`."""
+    panels = [panel for panel in panels_of(history, calendar) if panel.profiles]
+    figure, axes = new_figure(
+        f"Proof of Participation: power by profile over {history.last_epoch} epochs "
+        f"(seed {history.seed})",
+        len(panels),
+    )
+    for axis, panel in zip(axes, panels, strict=True):
+        _draw_panel(axis, history, panel)
+    axes[-1].set_xlabel("epoch")
+    save(figure, path)
+
+
+def new_figure(title: str, panels: int) -> "tuple[Figure, list[Axes]]":
+    """A figure with so many panels, one above the other. Errors: `PlotLibraryMissing`."""
     require_matplotlib()
     from matplotlib.backends.backend_agg import FigureCanvasAgg
     from matplotlib.figure import Figure
 
-    panels = [panel for panel in panels_of(history, calendar) if panel.profiles]
-    height = PANEL_INCHES * len(panels) + 0.9
+    height = PANEL_INCHES * panels + 0.9
     figure = Figure(figsize=(WIDTH_INCHES, height), dpi=DOTS_PER_INCH, layout="constrained")
     FigureCanvasAgg(figure)
-    figure.suptitle(
-        f"Proof of Participation: power by profile over {history.last_epoch} epochs "
-        f"(seed {history.seed})",
-        fontsize=13,
-    )
-    axes = figure.subplots(len(panels), 1, sharex=True, squeeze=False)[:, 0]
-    for axis, panel in zip(axes, panels, strict=True):
-        _draw_panel(axis, history, panel)
-    axes[-1].set_xlabel("epoch")
-    _save(figure, path)
+    figure.suptitle(title, fontsize=13)
+    return figure, list(figure.subplots(panels, 1, sharex=True, squeeze=False)[:, 0])
 
 
-def _save(figure: "Figure", path: Path) -> None:
+def style_panel(axis: "Axes", title: str, unit: str) -> None:
+    """Give a panel its title, the label of its vertical axis, and a grid."""
+    axis.set_title(title, fontsize=10.5, loc="left")
+    axis.set_ylabel(unit)
+    axis.grid(axis="y", color="#e5e5e5", linewidth=0.8)
+    for side in ("top", "right"):
+        axis.spines[side].set_visible(False)
+
+
+def save(figure: "Figure", path: Path) -> None:
     """As a PNG of few colours: a fraction of the size, and nothing is lost to the eye."""
     from PIL import Image
 
@@ -159,7 +173,7 @@ def _draw_panel(axis: "Axes", history: History, panel: Panel) -> None:
         axis.plot(epochs, reference, color="#bbbbbb", linewidth=3.5, zorder=1)
         ends.append((reference[-1], "(diligent)", "#999999"))
     for place, profile in enumerate(panel.profiles):
-        style, colour, width = _STYLES[place % len(_STYLES)]
+        style, colour, width = STYLES[place % len(STYLES)]
         shares = _shares(history, profile)
         first = max(0, next((at for at, share in enumerate(shares) if share), 1) - 1)
         axis.plot(
@@ -170,13 +184,9 @@ def _draw_panel(axis: "Axes", history: History, panel: Panel) -> None:
         top = max(top, *shares)
     axis.set_ylim(-0.03 * top, top * HEADROOM)
     axis.set_xlim(1, epochs[-1])
-    axis.set_title(panel.title, fontsize=10.5, loc="left")
-    axis.set_ylabel("share of the power\nof one validator, %")
-    axis.grid(axis="y", color="#e5e5e5", linewidth=0.8)
-    for side in ("top", "right"):
-        axis.spines[side].set_visible(False)
+    style_panel(axis, panel.title, "share of the power\nof one validator, %")
     _write_events(axis, panel.events, epochs[-1], top)
-    _label_ends(axis, ends, epochs[-1])
+    label_ends(axis, ends, epochs[-1])
 
 
 def _write_events(axis: "Axes", events: Sequence[Event], last: int, top: float) -> None:
@@ -206,7 +216,7 @@ def _write_events(axis: "Axes", events: Sequence[Event], last: int, top: float) 
         )
 
 
-def _label_ends(axis: "Axes", ends: Sequence[tuple[float, str, str]], last: int) -> None:
+def label_ends(axis: "Axes", ends: Sequence[tuple[float, str, str]], last: float) -> None:
     """Names beside the line ends, moved apart where they would cover each other."""
     low, high = axis.get_ylim()
     gap = (high - low) * LABEL_GAP

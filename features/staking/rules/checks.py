@@ -6,11 +6,13 @@ An answer depends on the operator, so it cannot be copied, and on the state both
 the block, so no snapshot gives it away. See docs/internals/elections.md.
 """
 
+from collections.abc import Iterable
 from operator import attrgetter
 from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER
+from outcry.exchange.money.accounts import Account
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.pauses import Pauses
 from outcry.exchange.staked_feature import StakedFeature
@@ -154,12 +156,11 @@ class Checks(StakedFeature):
         context, accounts = self.context, self.context.accounts
         if not self._rounds or context.time_ms < self._rounds[0].time_ms:
             return
-        changed = map(accounts.content, sorted(context.touched, key=attrgetter("index")))
-        block = digest(_BLOCK, context.network, context.history, codec.encode(list(changed)))
+        block = self.block_digest(context.history, context.touched)
         deadline_ms = context.time_ms + self.epoch_ms // ANSWER_EPOCH_PARTS
         for operator in self._rounds.pop(0).operators:
             if (registrant := self._staking.registry.get(operator)) is not None:
-                self.answers[operator] = answer = self._answer(block, operator)
+                self.answers[operator] = answer = self.answer(block, operator)
                 self.open[operator] = OpenCheck(self._commitment(answer), deadline_ms)
                 self._open_account(operator, registrant.node.evm)
 
@@ -173,7 +174,12 @@ class Checks(StakedFeature):
             self._openings[operator] = refilled_ms
             context.touched.add(context.accounts.open(sender))
 
-    def _answer(self, block: bytes, operator: bytes) -> bytes:
+    def block_digest(self, history: bytes, changed: Iterable[Account]) -> bytes:
+        """The hash of the `history` before a block, and of the accounts that it has `changed`."""
+        records = map(self.context.accounts.content, sorted(changed, key=attrgetter("index")))
+        return digest(_BLOCK, self.context.network, history, codec.encode(list(records)))
+
+    def answer(self, block: bytes, operator: bytes) -> bytes:
         """The hash of an operator, a block's changes, and an account drawn from the whole state."""
         network, accounts = self.context.network, self.context.accounts
         draw = digest(_ANSWER, network, block, operator)
