@@ -23,6 +23,7 @@ RemoteFault
     ShareWaits        E498  too many envelopes of the same owner wait
     Denied            E841  the operator has denied this file, listing or account
   SnapshotInvalid     E437  a snapshot of the network's state cannot be used
+  NoRoomForFollower   E955  this node serves as many followers as it may
 LocalFault
   SecretUnreadable    E421  the file with the passphrase cannot be used (`node.passphrase`)
   PortTaken           E422  the node cannot listen at the address of its API
@@ -388,3 +389,9 @@ class ProcessStuck(LocalFault, code="E883"):
     """One of a validator's two processes does not respond to the other, so the node stops."""
 
     advice = "see whether a process was suspended or its disk hangs, and start the node again"
+
+
+class NoRoomForFollower(RemoteFault, code="E955"):
+    """A node already sends blocks and heights to as many followers as it may."""
+
+    advice = "no action is needed: the follower asks another node, or polls"

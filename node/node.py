@@ -53,6 +53,7 @@ from outcry.node.settlement.observer import Observer
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.settlement.tables import BalanceTables
 from outcry.node.sync.progress import report_catching_up
+from outcry.node.sync.push.registrations import Registrations
 from outcry.node.sync.repair import Repair
 from outcry.node.sync.snapshots.local import LocalSnapshots, local_folder
 from outcry.node.sync.snapshots.service import Snapshots
@@ -144,7 +145,8 @@ class Node:
             folder, index, network, self.replica, genesis, self.agreement.sign_snapshot
         )
         self.local_snapshots = LocalSnapshots(local_folder(folder), self.ledger.work)
-        self.ledger.before = self._take_snapshots
+        self._registrations = Registrations(self.exchange, self.agreement, keys.peer_id())
+        self.ledger.before = self._before_block
         self.pruning = Pruning(index, config.storage.keep, self.snapshots.restartable_at)
         self._indexing = IndexerService(index, self.network)
         self._repair = Repair(index, network, folder, genesis)
@@ -217,6 +219,10 @@ class Node:
                 self.post(consensus.SetComputed(self.ledger.next_set))
             await self._start_execution(nursery)
             task_status.started()
+
+    def _before_block(self, commit: consensus.Finalized, state: Callable[[], State]) -> None:
+        self._registrations.before_block(commit.block.epoch, self.ledger.upgrades.version)
+        self._take_snapshots(commit, state)
 
     def _take_snapshots(self, commit: consensus.Finalized, state: Callable[[], State]) -> None:
         """Begin a snapshot before a block, if one is due; the signed one comes first."""

@@ -282,6 +282,28 @@ class Network:
         """
         self._targets.register(address)
 
+    def follow(self, addresses: Mapping[str, str], *, is_exclusive: bool) -> None:
+        """Keep these peers connected instead of the last ones; a validator's address may be empty.
+
+        If `is_exclusive`, the node also hangs up on all other validators and their gateways.
+        """
+        for peer in self._targets.follow(addresses, is_exclusive=is_exclusive):
+            stays = not peer.is_spared if peer.is_trusted else self._peers.is_expected(peer.text)
+            if self._nursery is not None and not stays:
+                self._nursery.start_soon(self._guard.disconnect, peer)
+
+    def expect(self, is_expected: Callable[[str], bool]) -> None:
+        """Have other strangers make room for the peers that pass this test."""
+        self._peers.is_expected = is_expected
+
+    def is_configured(self, peer: str) -> bool:
+        """Whether the operator has given an address of this peer."""
+        return (known := self._peers.get(peer)) is not None and known.is_configured
+
+    def gateways(self) -> dict[str, list[str]]:
+        """Return the gateways that each validator names in its address record."""
+        return {one.peer: [relay.peer for relay in one.relays] for one in self._book.others()}
+
     @property
     def port(self) -> int:
         """The TCP port on which this node listens."""
@@ -309,8 +331,9 @@ class Network:
             await self._guard.disconnect(known)
 
     def peers(self) -> list[PeerStatus]:
-        """All peers that are remembered, validators first."""
+        """All peers that are remembered, validators first; not those that `follow` has left."""
         others = [peer for peer in self._peers if peer.text != self.peer_id]
+        others = [peer for peer in others if peer.connected or not peer.is_spared]
         others.sort(key=lambda peer: (peer.validator is None, peer.validator or 0, peer.text))
         return [self._status(peer) for peer in others]
 

@@ -2,7 +2,7 @@
 
 import time
 from collections import Counter, OrderedDict
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Final
@@ -36,7 +36,8 @@ class Peer:
     the streams that it may open whatever the rate, to bring what it was asked for. `blame` counts
     what no honest peer does, and falls with time. `ip` is the address that it came from, and `host`
     the part of that by which limits count. `relays_for` has the validators whose records name it
-    as their relay; for `relay` see `PeerStatus`.
+    as their relay; for `relay` see `PeerStatus`. A validator `is_spared` while this node neither
+    dials nor probes it, see `Network.follow`.
     """
 
     def __init__(self, peer: ID, validator: int | None) -> None:
@@ -53,6 +54,7 @@ class Peer:
         self.linked = False
         self.named = False
         self.sought = False
+        self.is_spared = False
         self.since_ms = 0
         self.joined = trio.Event()
         self.lost = trio.Event()
@@ -221,6 +223,7 @@ class PeerTable:
         self._validators: dict[str, int] = {}
         self._peers: OrderedDict[str, Peer] = OrderedDict()
         self._forgotten = Totals()
+        self.is_expected: Callable[[str], bool] = lambda _peer: False
         self.set_validators(validators)
 
     def __iter__(self) -> Iterator[Peer]:
@@ -268,14 +271,17 @@ class PeerTable:
         """The stranger that has to go if strangers hold more connections than that.
 
         It is the newest of the address that holds most: so others find room, whatever one does.
-        Strangers that this node wants count towards the limit, but may keep a connection each way.
+        Wanted and expected strangers count towards the limit, but may keep a connection each way.
         """
         held: Counter[str] = Counter()
         guests = [peer for peer in self._peers.values() if peer.connected and not peer.is_trusted]
         for peer in guests:
             held[peer.host] += peer.connections
-        guests = [peer for peer in guests if not peer.is_wanted or peer.connections > 2]
-        if held.total() <= connections_max or not guests:
+        if held.total() <= connections_max:
+            return None
+        expected = {peer for peer in guests if connections_max and self.is_expected(peer.text)}
+        guests = [p for p in guests if not (p.is_wanted or p in expected) or p.connections > 2]
+        if not guests:
             return None
         return max(guests, key=lambda peer: (held[peer.host], peer.since_ms, peer.connections))
 

@@ -35,6 +35,9 @@ from outcry.node.orders.intake import Intake
 from outcry.node.orders.mempool import Mempool
 from outcry.node.orders.status import held_status
 from outcry.node.orders.unsealing import Unsealing
+from outcry.node.sync.push.receiver import BundleReceiver
+from outcry.node.sync.push.sender import BundleSender
+from outcry.node.sync.push.tree import Tree, TreeNode
 from outcry.node.sync.requests import Sync
 from outcry.node.sync.server import SyncServer
 from outcry.node.sync.snapshots.signing import Signatures
@@ -110,9 +113,17 @@ class Agreement:
             fetch_chain=self.sync.want_chain,
             checkpoint=lambda effect: execution.checkpoint_reached(effect.certificate),
             epoch_started=self._on_epoch,
-            stepped=self._tell_progress,
+            stepped=self._on_step,
             clock=clock,
         )
+        self._sender = BundleSender(p2p, self._sync_server)
+        self._receiver = BundleReceiver(
+            p2p, self.replica, self.members, self.sync.pushed, self.driver.post
+        )
+        self._connect_parts()
+
+    def _connect_parts(self) -> None:
+        self.batches.on_executed = self._on_executed
         self.sync.driver = self.intake.driver = self.batches.driver = self.driver
         self.batches.commits = self.driver.commits
         self.batches.fetch = self.sync.fetch_batch
@@ -127,6 +138,7 @@ class Agreement:
             recover_replica, self.replica, self._index, entries, starts
         )
         self._stored = self.replica.height
+        self._on_executed(self._stored)
         log.info("agreement_recovered", blocks=blocks, height=self._stored)
         is_watching = self.journal is not None and self.journal.watch
         voice = consensus.Voice.WATCHING if is_watching else consensus.Voice.ASKING
@@ -152,6 +164,7 @@ class Agreement:
         check = JournalCheck(self._p2p, self.replica, self.members, self._execution, self._keys)
         frames = Frames(self._p2p, self.intake, self.unsealing, self._execution)
         self._sync_server.serve()
+        self._sender.serve()
         check.serve()
         async with trio.open_nursery() as nursery:
             self._nursery = nursery
@@ -159,6 +172,7 @@ class Agreement:
             nursery.start_soon(check.run, self.driver)
             nursery.start_soon(self.sync.run)
             nursery.start_soon(self.sync.ask_strangers)
+            nursery.start_soon(self._receiver.run)
             if self.sync.sources is not None:
                 nursery.start_soon(self.sync.sources.run)
                 nursery.start_soon(self.sync.ask_sources)
@@ -199,6 +213,8 @@ class Agreement:
         self._install_members()
         if was_member and not self.members.is_member:
             self.intake.repeat_to_all()
+        if was_member != self.members.is_member:
+            self._receiver.seat_changed()
         self._nursery.start_soon(self.intake.look_again)
         log.info(
             "epoch_started",
@@ -230,6 +246,14 @@ class Agreement:
             except RemoteFault as fault:
                 log.warning("address_refused", code=fault.code, reason=fault.sentence)
 
+    def _on_executed(self, height: int) -> None:
+        self.sync.pushed.executed(height)
+        self._sender.executed(height)
+
+    def _on_step(self) -> None:
+        self._tell_progress()
+        self._receiver.stepped()
+
     def _tell_progress(self) -> None:
         replica = self.replica
         linked = self._observation_hash if replica.is_linked(self._observation) else b""
@@ -250,6 +274,8 @@ class Agreement:
         if isinstance(event, consensus.Observed):
             self._observation = event.observation
             self._observation_hash = sha256(event.observation).digest()
+        elif isinstance(event, consensus.BlocksWanted):
+            self._receiver.want_blocks()
         self.driver.post(event)
 
     async def recall_key(self, consensus_key: bytes, sealing: bytes) -> None:
@@ -259,6 +285,15 @@ class Agreement:
     def silent_from(self, epoch: int) -> None:
         self.replica.silent_from(epoch)
         self.batches.unknown_from = epoch
+
+    def registered(self, nodes: list[TreeNode]) -> None:
+        if self.members.set is not None:
+            tree = Tree(self.members.set.seed, self.members.peers(), nodes)
+            self._sender.plan(tree)
+            self._receiver.plan(tree)
+
+    def expect_seat(self, *, is_elected: bool) -> None:
+        self._receiver.expect_seat(is_elected=is_elected)
 
     def take_gossip(self) -> None:
         self._p2p.subscribe(TOPIC_ENVELOPES, self.intake.on_gossip)
@@ -316,6 +351,8 @@ class Agreement:
             "mempool": self.mempool,
             "intake": self.intake,
             "sync": self.sync,
+            "push_in": self._receiver,
+            "push_out": self._sender,
             "p2p": self._p2p,
             "driver": self.driver,
             "signer": self._keys.signer,

@@ -15,6 +15,7 @@ from outcry.exchange.types.receipt import Receipt
 from outcry.node.ipc.channel import droppable
 from outcry.node.orders.admission_state import Checks
 from outcry.node.orders.batches import BatchSource
+from outcry.node.sync.push.tree import TreeNode
 from outcry.node.sync.wire import RollupSignature
 from outcry.p2p import GossipMessage, PeerStatus
 from outcry.primitives.faults import RemoteFault
@@ -80,6 +81,12 @@ class AgreementInterface(EventSink, Protocol):
 
     def silent_from(self, epoch: int) -> None:
         """Sign and release nothing from this epoch on, whose rules this program does not know."""
+
+    def registered(self, nodes: list[TreeNode]) -> None:
+        """Take all registered validators, from which this epoch's tree of followers is drawn."""
+
+    def expect_seat(self, *, is_elected: bool) -> None:
+        """Note whether this node's validator may enter the next set."""
 
     def take_gossip(self) -> None:
         """Take the envelopes that gateways hand on from now on: the state can judge them."""

@@ -347,6 +347,8 @@ class ChatNode:
         while True:
             connected = {peer.peer_id for peer in self._network.peers() if peer.connected}
             others = [item for item in self._members.peers() if item in connected]
+            if not (others or self._members.is_member):  # most attesters reach no voter
+                others = sorted(connected)
             self._connected = trio.Event()
             if others:
                 self._turn += 1

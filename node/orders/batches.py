@@ -75,6 +75,7 @@ class Batches:
         self._put_back: list[ReadyBatch | None] = []
         self.driver: Driver | None = None
         self.fetch: FetchBatch | None = None
+        self.on_executed: Callable[[int], None] = lambda _height: None
         self.unknown_from: int | None = None
         """The first epoch whose rules this program does not know: it releases no shares there."""
 
@@ -122,6 +123,7 @@ class Batches:
 
     def executed(self, height: int, batch: Collection[bytes]) -> None:
         finished = self._mempool.executed(batch, height)
+        self.on_executed(height)
         if self.driver is not None:
             self.driver.envelopes_finished(finished)
             for counted in self._unsealing.judged():

@@ -21,6 +21,7 @@ from outcry.node.agreement.members import Members
 from outcry.node.execution.batch import Batch, decode_batch
 from outcry.node.faults import HistoryPruned
 from outcry.node.orders.unsealing import Unsealing
+from outcry.node.sync.push.buffer import PushedBatches
 from outcry.node.sync.wire import (
     ENVELOPES_WANTED_ITEMS_MAX,
     PROTOCOL_BATCHES,
@@ -48,7 +49,7 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 REQUEST_DEADLINE_MS = 5_000
-POLL_MS = 200  # how often a node that is no validator asks for new blocks
+POLL_MS = 200  # how often a node without a seat and without a parent asks for new blocks
 QUIET_MS_MAX = 2_000  # a validator to which nothing became final for so long asks, too
 FALLBACK_PEERS_MAX = 8  # peers that are no validators, asked when the others brought nothing
 CHAIN_PAUSE_MS = 50  # between two requests for blocks
@@ -115,6 +116,8 @@ class Sync:
         )
         self._is_pruned = False  # whether a peer has lately said so of the next block
         self._sourced_height = 0  # of the newest block that has come from the sources
+        self._tried_height = 0  # of the newest pushed batch whose proofs were handed out
+        self.pushed = PushedBatches()
         self.sources: Sources | None = None
         self.driver: Driver | None = None
         self.arrived: Arrived | None = None
@@ -127,7 +130,7 @@ class Sync:
         self._wake.set()
 
     async def run(self) -> None:
-        """Fetch blocks whenever they are wanted. Who is no validator hears of none, and asks.
+        """Fetch blocks whenever they are wanted. A follower asks unless they are pushed to it.
 
         So does a validator after a silence: the others may be in an epoch whose set does not hold
         it, or not under this key, and then they send it nothing.
@@ -143,7 +146,8 @@ class Sync:
             if self._replica.height != height or self._replica.is_resting:
                 height, moved_at = self._replica.height, now
             is_quiet = now > moved_at + QUIET_MS_MAX / 1_000
-            if wanted is None and self._members.is_member and not is_quiet:
+            hears = not is_quiet if self._members.is_member else self.pushed.is_fed
+            if wanted is None and hears:
                 continue
             moved_at = now
             await self._catch_up(wanted.peer if wanted is not None else None)
@@ -265,7 +269,11 @@ class Sync:
         of the next heights come along, so that a node that was away catches up at more than one
         block a round trip.
         """
+        if height not in self._ahead:
+            await self.pushed.wait_for(height)
         found = self._from_ahead(height, missing)
+        if height not in self._ahead and not missing <= found.keys():
+            self.pushed.reject(height)
         request = codec.encode(BatchesWanted(height, BATCHES_AHEAD_ITEMS_MAX))
         while not missing <= found.keys():
             for target in self._with_sources(self._targets([]), height):
@@ -296,15 +304,16 @@ class Sync:
         return {name: wire for name, wire in named.items() if name in missing}
 
     def _batch_ahead(self, height: int) -> Batch:
-        """The batch in an earlier answer, or an empty one."""
+        """The batch in an earlier answer or in a bundle, or an empty one."""
         empty = Batch(height, b"", None, b"", (), ())
-        data = self._ahead.get(height)
+        data = self._ahead.get(height, self.pushed.get(height))
         if data is None:
             return empty
         try:
             return decode_batch(data, self._network_id)
         except RemoteFault as fault:
-            del self._ahead[height]
+            if self._ahead.pop(height, None) is None:
+                self.pushed.reject(height)
             self._counts["failures"] += 1
             log.warning("batch_refused", height=height, code=fault.code, reason=fault.sentence)
             return empty
@@ -320,6 +329,8 @@ class Sync:
 
         A node that is far behind asks all of them, because only an archive may still have it.
         """
+        if proofs := await self._pushed_proofs(height):
+            return proofs
         request = codec.encode(BatchesWanted(height, BATCHES_AHEAD_ITEMS_MAX))
         targets = self._targets([])
         if self._replica.height >= height + FAR_BEHIND_HEIGHTS:
@@ -330,6 +341,19 @@ class Sync:
             await self._ask_batches(target, request, height)
             if proofs := self.proofs_at_hand(height):
                 return proofs
+        return {}
+
+    async def _pushed_proofs(self, height: int) -> dict[bytes, bytes]:
+        """Return the proofs in a bundle once: if they are wanted again, they were wrong."""
+        if self._tried_height != height:
+            await self.pushed.wait_for(height)
+            if self.pushed.get(height) is None:
+                return {}
+            self._tried_height = height
+            self._ahead.pop(height, None)
+            if proofs := self.proofs_at_hand(height):
+                return proofs
+        self.pushed.reject(height)
         return {}
 
     def _with_sources(self, peers: list[str], height: int) -> list[str]:
@@ -354,6 +378,7 @@ class Sync:
         Chance chooses them, validators or not: those who left the set with the batch have shares
         in it, too.
         """
+        await self.pushed.wait_for(height)
         connected = [peer.peer_id for peer in self._network.peers() if peer.connected]
         async with trio.open_nursery() as nursery:
             for target in random.sample(connected, min(SHARES_PEERS_MAX, len(connected))):

@@ -83,11 +83,15 @@ class SyncServer:
         Errors: `Malformed`, `HistoryPruned`.
         """
         wanted = codec.decode(ChainWanted, request, bytes_max=REQUEST_BYTES_MAX)
+        return codec.encode(await self.chain(peer, wanted.height))
+
+    async def chain(self, peer: str, above: int) -> ChainAnswer:
+        """Read the blocks above a height for a peer. Errors: `HistoryPruned`."""
         stored = await trio.to_thread.run_sync(
-            self._stored_blocks, wanted.height, limiter=self._threads_for(peer)
+            self._stored_blocks, above, limiter=self._threads_for(peer)
         )
         full = len(stored) > CHAIN_BLOCKS_ITEMS_MAX
-        tail, high_qc = self._replica.tail(wanted.height + len(stored))
+        tail, high_qc = self._replica.tail(above + len(stored))
         if full:
             tail = []
         blocks: list[bytes] = []
@@ -97,9 +101,9 @@ class SyncServer:
             if number == CHAIN_BLOCKS_ITEMS_MAX or (blocks and size > CHAIN_BYTES_MAX):
                 # The next block carries the certificate of the last one that fits.
                 following = decode_block(wire, self._network_id)
-                return codec.encode(ChainAnswer(blocks, following.qc, more=True))
+                return ChainAnswer(blocks, following.qc, more=True)
             blocks.append(wire)
-        return codec.encode(ChainAnswer(blocks, high_qc, more=False))
+        return ChainAnswer(blocks, high_qc, more=False)
 
     async def _serve_envelopes(self, _peer: str, request: bytes) -> bytes:
         """Envelopes by id, those that are at hand.
@@ -130,8 +134,12 @@ class SyncServer:
         Errors: `Malformed`.
         """
         wanted = codec.decode(BatchesWanted, request, bytes_max=REQUEST_BYTES_MAX)
+        return codec.encode(await self.batches(peer, wanted.first, wanted.count))
+
+    async def batches(self, peer: str, first: int, count: int) -> BatchesAnswer:
+        """Read up to `count` executed batches from a height on for a peer."""
         batches = await trio.to_thread.run_sync(
-            self._stored_batches, wanted.first, wanted.count, limiter=self._threads_for(peer)
+            self._stored_batches, first, count, limiter=self._threads_for(peer)
         )
         out: list[bytes] = []
         size = 0
@@ -140,7 +148,7 @@ class SyncServer:
             if out and size > CHAIN_BYTES_MAX:
                 break
             out.append(data)
-        return codec.encode(BatchesAnswer(out))
+        return BatchesAnswer(out)
 
     async def _serve_shares(self, _peer: str, request: bytes) -> bytes:
         """Everybody's shares in a final batch, those that are at hand.

@@ -35,10 +35,13 @@ REQUEST_BYTES_MAX = 16_384
 RESPONSE_BYTES_MAX = 9 << 20  # a batch of the largest size fits
 CHAIN_BLOCKS_ITEMS_MAX = 128  # blocks in one answer; the rest is asked for again
 CHAIN_BYTES_MAX = 2 * BLOCK_BYTES_MAX  # bytes in one answer
+BUNDLE_BYTES_MAX = RESPONSE_BYTES_MAX + CHAIN_BYTES_MAX  # an answer of batches and one of blocks
+HEIGHTS_BYTES_MAX = 64  # of a request for a bundle, and of an answer without one
 
 PROTOCOL_ENVELOPES = "envelopes/1"
 PROTOCOL_CHAIN = "chain/1"
 PROTOCOL_BATCHES = "batches/1"
+PROTOCOL_BUNDLES = "bundles/1"
 PROTOCOL_SHARES = "shares/1"
 PROTOCOL_CHAT = "chat/1"
 PROTOCOL_SNAPSHOTS = "snapshots/1"
@@ -171,6 +174,29 @@ class BatchesAnswer(Record):
     """Batches in ascending order of height, as their DAG-CBOR blocks."""
 
     batches: Annotated[list[bytes], msgspec.Meta(max_length=CHAIN_BLOCKS_ITEMS_MAX)]
+
+
+class BundleWanted(Record):
+    """A standing request of a follower that has `blocks` and `batches` up to these heights."""
+
+    blocks: Unsigned
+    batches: Unsigned
+    wants_bundle: bool
+
+
+class Bundle(Record):
+    """The next executed batches, and the blocks and certificate that prove them final."""
+
+    chain: ChainAnswer
+    batches: BatchesAnswer
+
+
+class BundleAnswer(Record):
+    """The sender's executed `height`, and whether it `has_room` for the follower as a child."""
+
+    height: Unsigned
+    has_room: bool
+    bundle: Bundle | None
 
 
 def pack(wires: list[bytes]) -> list[list[bytes]]:

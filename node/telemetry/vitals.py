@@ -47,6 +47,8 @@ SHOWN: Final[Mapping[str, Shown]] = {
         frozenset({"chain_requests", "blocks_fetched", "envelopes_fetched", "batches_fetched"})
         | {"failures"}
     ),
+    "push_in": Shown(frozenset({"bundles", "parents", "failures"})),
+    "push_out": Shown(frozenset({"bundles", "bytes"})),
     "chat": Shown(frozenset({"synchronised", "absorbed", "failures", "taken"})),
     "feed": Shown(frozenset({"published", "cut_off"})),
     "p2p": Shown(

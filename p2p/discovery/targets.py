@@ -5,7 +5,8 @@ If another peer than the expected one answers at an address, as it does after a 
 address passes to that peer. The operator's trust does not pass with it.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
@@ -16,7 +17,7 @@ from multiaddr.multiaddr import Multiaddr
 from outcry.p2p.addresses import PeerAddress, parse_address, parse_transport
 from outcry.p2p.configuration import NetworkConfig
 from outcry.p2p.discovery.book import AddressBook
-from outcry.p2p.faults import AddressesExceeded
+from outcry.p2p.faults import AddressesExceeded, AddressMalformed
 from outcry.p2p.peers import PEERS_MAX, Peer, PeerTable
 from outcry.p2p.transport.dialler import Dialler
 from outcry.primitives.rates import RateTable
@@ -39,6 +40,8 @@ class DialTargets:
         self._dialler = dialler
         self._configured: list[PeerAddress] = []
         self._registered: dict[ID, PeerAddress] = {}
+        self._followed: Mapping[str, str] = {}
+        self._is_exclusive = False
         self._answered_by: dict[Multiaddr, ID] = {}
         self._passes = RateTable(1 / PASS_INTERVAL_S, PEERS_MAX)
         dialler.on_other_peer = self._pass_address
@@ -80,6 +83,15 @@ class DialTargets:
             self._registered.pop(peer.id, None)
         self.update()
 
+    def follow(self, addresses: Mapping[str, str], *, is_exclusive: bool) -> list[Peer]:
+        """See `Network.follow`. Return the peers that are no longer dialled."""
+        if (addresses, is_exclusive) == (self._followed, self._is_exclusive):
+            return []
+        dialled = [peer for peer in self._peers if peer.addresses]
+        self._followed, self._is_exclusive = addresses, is_exclusive
+        self.update()
+        return [peer for peer in dialled if not peer.addresses]
+
     def update(self, renewed: Iterable[str] = ()) -> None:
         """Give each peer its addresses. The `renewed` ones return to the peers that claim them."""
         claimed = self._in_dialling_order([*self._configured, *self._learned()])
@@ -88,7 +100,9 @@ class DialTargets:
         found: dict[ID, dict[Multiaddr, PeerAddress]] = {}
         for address in claimed:
             owner = self._answered_by.get(address.transport, address.peer)
-            found.setdefault(owner, {}).setdefault(address.transport, replace(address, peer=owner))
+            if self._is_needed(str(owner), address):
+                owned = replace(address, peer=owner)
+                found.setdefault(owner, {}).setdefault(address.transport, owned)
         clients: dict[ID, set[str]] = {}
         for record in self._book.others():
             for relay in record.relays:
@@ -99,6 +113,14 @@ class DialTargets:
                 peer = self._peers.of(name)
                 peer.relays_for = clients.get(name, set())
                 self._dialler.set_addresses(peer, list(found.get(name, {}).values()))
+        for peer in self._peers:
+            is_unused = self._is_exclusive and peer.text not in self._followed
+            peer.is_spared = is_unused and peer.validator is not None
+
+    def _is_needed(self, peer: str, address: PeerAddress) -> bool:
+        if not self._is_exclusive or self._has_sentries or peer in self._followed:
+            return True
+        return not address.is_learned and self._peers.validator(peer) is None
 
     def _in_dialling_order(self, addresses: list[PeerAddress]) -> list[PeerAddress]:
         """Put public IP addresses last that no record announces: their peer may have moved."""
@@ -119,11 +141,21 @@ class DialTargets:
             for transport in record.transports:
                 yield _learned_address(record.peer, transport)
         yield from self._registered.values()
+        yield from self._followed_addresses()
         for record in records:
             for relay in record.relays:
                 # A validator's addresses are only its own to state.
                 if relay.transport and self._peers.validator(relay.peer) is None:
                     yield _learned_address(relay.peer, relay.transport)
+
+    def _followed_addresses(self) -> list[PeerAddress]:
+        """Their owners have stated them, so one that is malformed or another peer's is ignored."""
+        found = []
+        for peer, text in self._followed.items():
+            with suppress(AddressMalformed):
+                if text and str((address := parse_address(text)).peer) == peer:
+                    found.append(replace(address, is_learned=True))
+        return found
 
     def _pass_address(self, transport: Multiaddr, peer: ID) -> None:
         if self._passes.take(transport, trio.current_time()):

@@ -54,7 +54,7 @@ class Routes:
         while True:
             with trio.move_on_after(delay_s):
                 await target.joined.wait()
-            if not target.connected:
+            if not (target.connected or target.is_spared):
                 await self._find_relay(target, failed, circuits)
             if target.connected:
                 failed, since_s = target.relay, trio.current_time()

@@ -45,6 +45,8 @@ from outcry.node.settlement.health import SettlementStatistics
 from outcry.node.settlement.observer import ObserverStatistics
 from outcry.node.settlement.rollups import RollupsStatistics
 from outcry.node.signing.remote import RemoteStatistics
+from outcry.node.sync.push.receiver import ReceiverStatistics
+from outcry.node.sync.push.sender import SenderStatistics
 from outcry.node.sync.repair import RepairStatistics
 from outcry.node.sync.requests import SyncStatistics
 from outcry.node.telemetry import vitals
@@ -89,6 +91,8 @@ PARTS = {
     "mempool": (MempoolStatistics,),
     "intake": (IntakeStatistics,),
     "sync": (SyncStatistics,),
+    "push_in": (ReceiverStatistics,),
+    "push_out": (SenderStatistics,),
     "chat": (ChatNodeStatistics,),
     "feed": (FeedStatistics,),
     "p2p": (
