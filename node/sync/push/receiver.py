@@ -70,7 +70,7 @@ class BundleReceiver:
         self._post = post
         self._parents = Parents()
         self._tree: Tree | None = None
-        self._tasks: dict[tuple[str, bool], trio.CancelScope] = {}
+        self._tasks: dict[tuple[str, bool], trio.Event] = {}
         self._changed = trio.Event()
         self._wished = trio.Event()
         self._stepped = trio.lowlevel.ParkingLot()
@@ -127,9 +127,9 @@ class BundleReceiver:
         addresses = {peer: tree.addresses.get(peer, "") for peer in links}
         self._network.follow(addresses, is_exclusive=bool(links) and self._needs_no_voters(tree))
         for link in self._tasks.keys() - links.items():
-            self._tasks.pop(link).cancel()
+            self._tasks.pop(link).set()
         for link in links.items() - self._tasks.keys():
-            self._tasks[link] = trio.CancelScope()
+            self._tasks[link] = trio.Event()
             nursery.start_soon(self._listen, link, self._tasks[link])
 
     def _candidates(self, tree: Tree) -> list[str]:
@@ -148,23 +148,23 @@ class BundleReceiver:
             return False
         return self._replica.is_answered and loop_ms() < self._moved_ms + ISOLATED_MS
 
-    async def _listen(self, link: tuple[str, bool], scope: trio.CancelScope) -> None:
+    async def _listen(self, link: tuple[str, bool], ended: trio.Event) -> None:
+        """Ask until the link has `ended`. A cancelled request would be logged as a fault there."""
         peer, wants_bundle = link
-        with scope:
-            try:
-                while True:
-                    height, asked_s = self._batches.height, trio.current_time()
-                    await self._ask(peer, wants_bundle=wants_bundle)
-                    if not wants_bundle or self._batches.height == height:
-                        await trio.sleep_until(asked_s + BUNDLE_MS / 1_000)
-            except RemoteFault as fault:
-                if self._tasks.get(link) is scope:
-                    del self._tasks[link]
-                self._drop(peer, fault.code)
-
-    async def _ask(self, peer: str, *, wants_bundle: bool) -> None:
-        """Take one answer. Errors: `Malformed`, those of `Network.request`."""
         await self._batches.wait_for_room()
+        while not ended.is_set():
+            height, asked_s = self._batches.height, trio.current_time()
+            try:
+                await self._ask(peer, ended, wants_bundle=wants_bundle)
+            except RemoteFault as fault:
+                if not ended.is_set():
+                    self._drop(peer, fault.code)
+            if not wants_bundle or self._batches.height == height:
+                await trio.sleep_until(asked_s + BUNDLE_MS / 1_000)
+            await self._batches.wait_for_room()
+
+    async def _ask(self, peer: str, ended: trio.Event, *, wants_bundle: bool) -> None:
+        """Take one answer. Errors: `Malformed`, those of `Network.request`."""
         wanted = BundleWanted(self._replica.height, self._batches.height, wants_bundle)
         bytes_max = BUNDLE_BYTES_MAX if wants_bundle else HEIGHTS_BYTES_MAX
         self._parents.asked(peer)
@@ -175,6 +175,8 @@ class BundleReceiver:
             deadline_ms=ANSWER_MS_MAX,
             response_bytes_max=bytes_max,
         )
+        if ended.is_set():
+            return
         answer = codec.decode(BundleAnswer, data, bytes_max=bytes_max)
         if wants_bundle and answer.bundle is not None:
             await self._take(peer, wanted.batches + 1, answer.bundle)
@@ -187,15 +189,15 @@ class BundleReceiver:
         self._bundles += 1
         self._batches.add(peer, first, bundle.batches.batches)
         self._post(ChainArrived(tuple(chain.blocks), chain.high_qc, chain.more))
-        try:
-            await self._stepped.park()
-        finally:
-            self._batches.truncate(self._replica.height)
+        await self._stepped.park()
+        self._batches.truncate(self._replica.height)
 
     def _drop(self, peer: str, reason: str) -> None:
         log.debug("parent_dropped", peer=peer, reason=reason)
         self._failures += 1
         self._parents.drop(peer, loop_ms())
+        for link in [link for link in self._tasks if link[0] == peer]:
+            self._tasks.pop(link).set()
         self._changed.set()
 
     async def _pass_wishes(self) -> None:
