@@ -196,6 +196,8 @@ class Status(msgspec.Struct, frozen=True):
     proven_trouble         what holds up its duties in proven markets; empty if nothing does
     unreachable            names of validators that it reaches neither directly nor through a relay
     p2p                    its own addresses; null if a node of release 0.3.0 or earlier answers
+    pending_proposals      how many accepted proposals will change parameters; see /v1/proposals
+    parameters_height      the block with which parameters last changed; 0 if they never have
     """
 
     name: str
@@ -237,6 +239,8 @@ class Status(msgspec.Struct, frozen=True):
     proven_trouble: str = ""
     unreachable: list[str] = []
     p2p: P2pView | None = None
+    pending_proposals: Annotated[int, ALWAYS] = 0
+    parameters_height: Annotated[int, ALWAYS] = 0
 
 
 class Health(msgspec.Struct, frozen=True):

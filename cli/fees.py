@@ -58,7 +58,8 @@ def shares(options: QueryOptions) -> None:
     """Show all fees collected so far, and how they were shared."""
 
     async def work(viewer: "Viewer") -> dict[str, Any]:
-        return _as_json(viewer, await viewer.fees()) | await _breakdown(viewer)
+        fees = await viewer.fees()
+        return _as_json(viewer, fees) | await _breakdown(viewer, fees)
 
     result = ask(options.node, work)
     if options.as_json:
@@ -97,24 +98,27 @@ def refer(
 app.add_commands(*subcommands("fees"))
 
 
-async def _breakdown(viewer: "Viewer") -> dict[str, Any]:
+async def _breakdown(viewer: "Viewer", fees: "FeesView") -> dict[str, Any]:
     """The validators' income by source, and the budgets of the company and the fund."""
     from msgspec.structs import asdict
 
     from outcry.client import text
+    from outcry.exchange.types.genesis import PPM
 
     sources = []
     for row in map(asdict, await viewer.pricing.validator_income()):
         token = viewer.known_tokens[row.pop("token")]
         sources.append({"token": token.symbol} | {name: text(row[name], token) for name in row})
+    genesis, in_force = viewer.genesis.exchange, {"fund": fees.fund_ppm}
+    in_force["company"] = PPM - fees.validators_ppm - fees.fund_ppm
     budgets = [
         {
             "name": one.name,
             "share": one.share,
             "account": f"0x{one.account.hex()}",
-            "percent": ppm_percent(one.ppm),
+            "percent": ppm_percent(one.ppm * in_force[one.share] // genesis.share(one.share)[1]),
         }
-        for one in viewer.genesis.exchange.budgets or ()
+        for one in genesis.budgets or ()
     ]
     return {"validator_sources": sources, "budgets": budgets}
 

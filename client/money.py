@@ -151,8 +151,13 @@ class Money(Withdrawing):
 
         Errors: `PaidToNobody`; `TokenUnpayable` if the token's issuer has frozen the payment.
         """
-        action = self.withdrawal(token, amount, recipient, fee=fee)
+        action, known = (
+            self.withdrawal(token, amount, recipient, fee=fee),
+            self._known.parameters_height,
+        )
         status = await self._status_for_signing(action)
+        if self._known.parameters_height != known:  # the payout fee may be among the changes
+            action = self.withdrawal(token, amount, recipient, fee=fee)
         await self._check_payable(action, status)
         if status is None or not _has_signed_withdrawals(status):
             return await self.batch([action])

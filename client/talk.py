@@ -88,7 +88,8 @@ class AllSaid(msgspec.Struct, frozen=True):
 
 def room_name(text: str) -> str:
     """Return a room's canonical name, such as `#pit`, `listing-7` or a market symbol."""
-    return text.lower() if re.match(r"#|listing-[0-9]+\Z", text) else market_symbol(text)
+    is_lower_case = re.match(r"#|(listing|proposal)-[0-9]+\Z", text)
+    return text.lower() if is_lower_case else market_symbol(text)
 
 
 def room_path(room: str) -> str:

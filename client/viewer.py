@@ -91,7 +91,7 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         self.network = genesis.network_id()
         self._known = KnownMarkets(genesis)
         self.known_tokens = self._known.tokens
-        self._grids: dict[str, Grid] = {}  # by symbol; a known market never changes
+        self._grids: dict[str, Grid] = {}  # by symbol; a market's steps never change
 
     @cached_property
     def _seals(self) -> Seals | None:
@@ -137,8 +137,15 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
         return await Namespace(self)._query(query, **parameters)
 
     async def status(self) -> views.Status:
-        """Return the status of the connected node."""
-        return await self._nodes.get("/v1/status", views.Status)
+        """Return the status of the connected node, and load any parameters that have changed."""
+        status = await self._nodes.get("/v1/status", views.Status)
+        await self._follow_parameters(status)
+        return status
+
+    async def _follow_parameters(self, status: views.Status) -> None:
+        self._known.pending_proposals = status.pending_proposals
+        if status.ready and status.parameters_height != self._known.parameters_height:
+            await self.governance._refresh(status.parameters_height)
 
     async def horizons(self) -> Horizons:
         """Return how far back the node has each kind of history, and the archives that it lists."""
@@ -293,6 +300,7 @@ class Viewer(Listener, AccountOrderQueries, ViewerFeatures):
             and not self._known.perpetual_symbols()
         ):
             await self.perpetuals()
+        await self._follow_parameters(status)
 
     def rates(self, market: str) -> list[RateView]:
         """Return a market's fee rates in parts per million: the base rate, then each tier."""

@@ -68,7 +68,8 @@ class Status(msgspec.Struct, frozen=True):
     `proven_trouble` says what holds up its duties in proven markets.
     A network that is `resting` makes no blocks because nothing is due. `unreachable` names the
     validators that the node reaches neither directly nor through a relay, and `p2p` has the node's
-    own addresses.
+    own addresses. `pending_proposals` were accepted and will change parameters, which last changed
+    with the block at `parameters_height`.
     """
 
     name: str
@@ -110,6 +111,8 @@ class Status(msgspec.Struct, frozen=True):
     proven_trouble: str = ""
     unreachable: list[str] = []
     p2p: P2pView | None = None
+    pending_proposals: int = 0
+    parameters_height: int = 0
 
 
 class AccountView(msgspec.Struct, frozen=True):

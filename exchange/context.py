@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, TypeVar
 
+from msgspec.structs import replace
+
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Account, Accounts
 from outcry.exchange.money.system_accounts import fee_collector_address
@@ -105,6 +107,11 @@ class ExchangeContext:
         for feature in self.features.values():
             feature.open_market(number, market)
         return number
+
+    def set_fee(self, number: int, field: str, ppm: int) -> None:
+        """Change a market's "maker_ppm" or "taker_ppm", also for the orders in its book."""
+        self.markets[number] = market = replace(self.markets[number], **{field: ppm})
+        self.engine.books[number].set_fees(market, self.genesis.fees.tiers)
 
     def add_token(self, admitted: AdmittedToken) -> None:
         """Add a token behind all others, and notify all features."""

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 
     from outcry.exchange.context import ExchangeContext
     from outcry.exchange.envelope import Admitted, Refused
+    from outcry.exchange.governance.parameters import Parameter
     from outcry.exchange.money.accounts import Account
     from outcry.exchange.orders.action_context import ActionContext
     from outcry.exchange.types.actions import Action
@@ -169,6 +170,10 @@ class Feature:
 
     def add_token(self) -> None:
         """Handle a newly listed token: call `ExchangeContext.widen` on lists indexed by token."""
+
+    def parameters(self) -> Iterable[Parameter]:
+        """Declare the numbers that proposals can change. Once declared, a parameter has to stay."""
+        return ()
 
     # ---- pauses, see `exchange.pauses` ---------------------------------------------------------
 

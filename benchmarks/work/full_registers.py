@@ -10,6 +10,8 @@ from outcry.exchange.money.nonces import NONCE_WINDOW
 from outcry.exchange.types import actions as core
 from outcry.features.credentials.rules.feature import ISSUERS_ITEMS_MAX, SHOWINGS_ITEMS_MAX
 from outcry.features.credentials.types import actions as credentials
+from outcry.features.governance.rules import SCHEDULED_ITEMS_MAX, Governance
+from outcry.features.governance.types import actions as proposing
 from outcry.features.marketplace.rules.arbiters import ARBITERS_ITEMS_MAX
 from outcry.features.marketplace.rules.feature import Marketplace
 from outcry.features.marketplace.rules.listings import SELLER_LISTINGS_ITEMS_MAX
@@ -62,6 +64,22 @@ def many_applicants(world: LargeWorld) -> Iterator[Sample]:
     yield world.repeat(operator, credentials.AdmitIssuer(issuers[-1]))
     yield world.repeat(operator, AdmitToken(1, "T1X", (1).to_bytes(20), 1))
     yield world.time(owner, lambda: list(islice(proposals, 8)))
+
+
+def many_proposals(world: LargeWorld) -> Iterator[Sample]:
+    """Time the largest proposals, and votes while as many as possible are scheduled."""
+    governance, operator = world.exchange.context.the(Governance), world.operators[0]
+    chosen = islice(governance.declared().values(), proposing.CHANGES_ITEMS_MAX)
+    changes = [proposing.ParameterChange(one.name, one.subject, one.value) for one in chosen]
+    proposal = proposing.ProposeChanges("x" * proposing.TEXT_CHARS_MAX, changes)
+    for _ in world.many(SCHEDULED_ITEMS_MAX - 1):
+        world.build(operator, [proposal])
+        world.resolve([proposing.AcceptProposal(governance.proposed)])
+    yield world.repeat(operator, proposing.CancelProposal(governance.proposed))
+    numbers = count(governance.proposed + 1)
+    yield world.time(operator, lambda: [proposal, proposing.WithdrawProposal(next(numbers))])
+    world.build(operator, [proposal])
+    yield world.repeat(operator, proposing.AcceptProposal(governance.proposed))
 
 
 def many_keys(world: LargeWorld) -> Iterator[Sample]:

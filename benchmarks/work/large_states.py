@@ -11,6 +11,7 @@ from benchmarks.work.full_registers import (
     many_candidates,
     many_keys,
     many_listings,
+    many_proposals,
     many_stops,
 )
 from benchmarks.work.timing import Sample
@@ -317,6 +318,7 @@ STATES: dict[str, Callable[[LargeWorld], Iterator[Sample]]] = {
     "locks with wallets' signatures": signed_locks,
     "256 registrations, 504 votes": many_candidates,
     "256 arbiters and showings, 63 issuers, 64 proposed tokens": many_applicants,
+    "15 accepted proposals": many_proposals,
     "32 keys of each owner": many_keys,
     "5,000 listings of one seller, 1,000 purchases": many_listings,
     "10,000 trailing stops": many_stops,

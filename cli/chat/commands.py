@@ -83,7 +83,9 @@ def join(
         async with open_room(room, node, opened, wallet, account) as place:
             await check_room(place)
             await place.enter()
-            has_market = not (place.name.startswith(("#", "listing-")) or is_private(room))
+            has_market = not (
+                place.name.startswith(("#", "listing-", "proposal-")) or is_private(room)
+            )
             traded = market.upper() or (place.name if has_market else "")
             session = Session(
                 place, TradingPanel(place.viewer, traded) if traded else None, quiet=quiet

@@ -6,17 +6,21 @@
 
 The genesis is proven by the network's id. For markets that were opened later, the node is trusted.
 The terms of perpetual markets follow from the genesis; if an upgrade has brought them, the node
-tells their numbers. For those that operators have listed, it also tells the steps.
+tells their numbers. For those that operators have listed, it also tells the steps. It is also
+trusted for the fees and margins that proposals have changed.
 """
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from msgspec import structs
 
 from outcry.client.faults import UnknownSymbol
 from outcry.client.markets.known_tokens import KnownTokens
 from outcry.client.markets.words import market_symbol
 from outcry.client.views import MarketView
 from outcry.exchange.types.actions import MARKETS_EVER_ITEMS_MAX
-from outcry.exchange.types.genesis import Market, MarketRules
+from outcry.exchange.types.genesis import PPM, Market, MarketRules
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.features.listings.types import is_possible
 from outcry.features.perpetuals.rules.terms import Terms, terms_of
@@ -33,6 +37,9 @@ class KnownMarkets:
         self._markets = dict(enumerate(genesis.exchange.markets))
         self._genesis = genesis.exchange
         self._terms: dict[int, Terms] = {}
+        self._parameters: Mapping[tuple[str, str], int] = {}
+        self.parameters_height = 0  # of the last change that is known
+        self.pending_proposals = 0  # as in the last status
         if genesis.version >= PERPETUALS_VERSION:
             self._open(dict(enumerate(terms_of(self._genesis), len(self._markets))))
 
@@ -82,6 +89,28 @@ class KnownMarkets:
     def _open(self, opened: dict[int, Terms]) -> None:
         self._terms |= opened
         self._markets |= {number: terms.market for number, terms in opened.items()}
+        self._apply_parameters(opened)
+
+    def parameter(self, name: str, first: int, subject: str = "") -> int:
+        """The value in force of a parameter; its `first` one if no change is known."""
+        return self._parameters.get((name, subject), first)
+
+    def learn_parameters(self, values: Mapping[tuple[str, str], int]) -> None:
+        """Take in the values in force, by name and subject."""
+        self._parameters = values
+        self._apply_parameters(self._markets)
+
+    def _apply_parameters(self, numbers: Iterable[int]) -> None:
+        for number in numbers if self._parameters else ():
+            market = self._markets[number]
+            self._markets[number] = market = structs.replace(
+                market,
+                maker_ppm=self.parameter("maker_fee", market.maker_ppm, market.symbol),
+                taker_ppm=self.parameter("taker_fee", market.taker_ppm, market.symbol),
+            )
+            if (terms := self._terms.get(number)) is not None:
+                least_ppm = min(self.parameter("initial_margin", 0, market.symbol), PPM)
+                self._terms[number] = replace(terms.with_least_margin(least_ppm), market=market)
 
     def learn(self, told: Iterable[MarketView]) -> None:
         """Take in what a node says of markets that are not known yet, if they can be what it says:

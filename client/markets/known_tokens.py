@@ -9,6 +9,8 @@ The genesis is proven by the network's id. For later tokens, the node is trusted
 import re
 from collections.abc import Iterable, Iterator, Mapping
 
+from msgspec.structs import replace
+
 from outcry.answers.markets import LaterTokenView
 from outcry.client.faults import UnknownSymbol
 from outcry.exchange.types.genesis import VAULT_TOKENS_MAX, Token
@@ -54,6 +56,13 @@ class KnownTokens(Mapping[int, Token]):
             self._tokens[view.id] = Token(view.symbol, view.decimals, 0, view.payout_fee_units)
             self.contracts[view.id] = TokenContract(bytes.fromhex(view.contract[2:]), view.scale)
             self.later[view.id] = view
+
+    def set_payout_fees(self, fees: Mapping[int, int]) -> None:
+        """Take in the units that proposals have set, by token."""
+        for number, units in fees.items():
+            self._tokens[number] = replace(self._tokens[number], payout_fee_units=units)
+            if number in self.later:
+                self.later[number] = replace(self.later[number], payout_fee_units=units)
 
     def _is_possible(self, view: LaterTokenView) -> bool:
         if view.id in self._tokens or view.id not in self._later_ids:

@@ -98,6 +98,11 @@ class Resolutions(StakedFeature):
         """The block time until which owners can leave in the usual way; 0 without a successor."""
         return 0 if self.moving is None else self.moving.ends_ms
 
+    @property
+    def vote_count(self) -> int:
+        """The number of open votes, all of which `drop_votes` looks at."""
+        return len(self._votes)
+
     def begin_epoch(self, epoch: EpochInput) -> None:
         self._votes = {key: vote for key, vote in self._votes.items() if key[0] in epoch.holders}
 
@@ -131,7 +136,7 @@ class Resolutions(StakedFeature):
         self.context.engine.meter.look(len(self._votes))
         check(motion)
         self._votes[operator, motion.topic()] = motion
-        ppm = self._support(motion).ppm
+        ppm = self.support_for(motion).ppm
         is_resolved = ppm >= motion.majority_ppm
         if is_resolved:
             self.drop_votes({motion.topic()})
@@ -195,10 +200,10 @@ class Resolutions(StakedFeature):
     def support(self) -> list[Support]:
         """All that somebody is for, the best supported first."""
         motions: dict[bytes, Motion] = {vote.name(): vote for vote in self._votes.values()}
-        return sorted(map(self._support, motions.values()), key=lambda found: -found.ppm)
+        return sorted(map(self.support_for, motions.values()), key=lambda found: -found.ppm)
 
-    def _support(self, motion: Motion) -> Support:
-        """The part of the power is rounded down."""
+    def support_for(self, motion: Motion) -> Support:
+        """The operators who are for a motion. Their part of the power is rounded down."""
         inbox = self.context.the(Inbox)
         powers = dict(zip(inbox.holders, inbox.powers, strict=True))
         operators = tuple(key[0] for key, vote in self._votes.items() if vote == motion)

@@ -369,12 +369,8 @@ class Book:
         self.tick_units: Final = parameters.tick_units
         self.size_max = AMOUNT_MAX // parameters.lot_units
         self.notional_max: Final = AMOUNT_MAX // parameters.tick_units
-        self.maker_ppm: Final = rates(
-            parameters.maker_ppm, [tier.maker_discount_ppm for tier in tiers]
-        )
-        self.taker_ppm: Final = rates(
-            parameters.taker_ppm, [tier.taker_discount_ppm for tier in tiers]
-        )
+        self.maker_ppm: tuple[int, ...] = ()
+        self.taker_ppm: tuple[int, ...] = ()
         self.bids: Final = BookSide(Side.BUY, self)
         self.asks: Final = BookSide(Side.SELL, self)
         self.auction_ms: Final = parameters.rules.auction_ms
@@ -388,8 +384,14 @@ class Book:
         self.trades = 0
         self.watched = 0
         self.places: dict[Account, int] = {}
+        self.set_fees(parameters, tiers)
         if parameters.rules.auction_ms or parameters.rules.opening_ms:
             self.call()
+
+    def set_fees(self, parameters: Market, tiers: Sequence[FeeTier]) -> None:
+        """Charge this market's fees from now on. Orders reserve nothing for fees."""
+        self.maker_ppm = rates(parameters.maker_ppm, [tier.maker_discount_ppm for tier in tiers])
+        self.taker_ppm = rates(parameters.taker_ppm, [tier.taker_discount_ppm for tier in tiers])
 
     @property
     def sequence(self) -> int:

@@ -30,7 +30,7 @@ from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types.actions import Refer, Side
 from outcry.exchange.types.events import FeeShared, Filled, Referred
 from outcry.exchange.types.faults import NoReferrals, ReferralFixed, StateCorrupt, UnknownReferrer
-from outcry.exchange.types.genesis import PPM
+from outcry.exchange.types.genesis import PPM, FeeRules
 from outcry.exchange.views import StandingView
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
@@ -78,8 +78,8 @@ class Fees(Feature):
     def __init__(self, context: ExchangeContext) -> None:
         super().__init__(context)
         genesis = context.genesis
-        self._rules = rules = genesis.fees
-        self._validators_ppm = 0 if genesis.staking is None else genesis.staking.fee_share_ppm
+        self.rules = rules = genesis.fees
+        self.validators_ppm = 0 if genesis.staking is None else genesis.staking.fee_share_ppm
         self._rebates = [0, *(tier.rebate_ppm for tier in rules.tiers)]
         pool = pool_address(context.network)
         self._pool = None if genesis.staking is None else context.accounts.known(pool)
@@ -91,6 +91,8 @@ class Fees(Feature):
         self._traders = [0] * tokens
         self._to_pool = [0] * tokens
         self._to_fund = [0] * tokens
+        self.settled: dict[int, tuple[int, int, int]] = {}
+        """By token, the net fees until the shares last changed, and the two `_shares` of them."""
         self.on_collected: Callable[[int, int], None] | None = None
         """Hears of the token and units of each fee outside trades; set by the allowances."""
         context.touched.update(
@@ -101,6 +103,23 @@ class Fees(Feature):
     def volumes(self) -> Volumes:
         """What owners have traded."""
         return self.context.the(Volumes)
+
+    @property
+    def fund_ppm(self) -> int:
+        """The development fund's share, as far as the validators leave it."""
+        return min(self.rules.fund_ppm, PPM - self.validators_ppm)
+
+    def set_shares(self, validators_ppm: int, rules: FeeRules) -> None:
+        """Divide later fees by other shares."""
+        tokens = range(len(self._owed))
+        self.settled = {token: (self._net(token), *self._shares(token)) for token in tokens}
+        self.validators_ppm, self.rules = validators_ppm, rules
+
+    def average_validators_ppm(self, token: int) -> int:
+        """The validators' share of all fees so far, which may have had several values."""
+        if token not in self.settled:
+            return self.validators_ppm
+        return PPM * self._shares(token)[0] // max(1, self._net(token))
 
     def add_token(self) -> None:
         self.context.widen(self._owed, self._traders, self._to_pool, self._to_fund)
@@ -134,7 +153,7 @@ class Fees(Feature):
         """
         account, action = request.account, request.action
         assert isinstance(action, Refer)
-        if not self._rules.referral_ppm and not self._rules.referred_ppm:
+        if not self.rules.referral_ppm and not self.rules.referred_ppm:
             raise NoReferrals("this network pays nothing for referrals; trade without a referrer")
         owner = account.owner
         if owner is not account:
@@ -158,7 +177,7 @@ class Fees(Feature):
 
         Effects: `TierChanged`, and `FeeShared` for each trader who gets whole units.
         """
-        if self._rules.tiers or self._rules.referral_ppm or self._rules.referred_ppm:
+        if self.rules.tiers or self.rules.referral_ppm or self.rules.referred_ppm:
             if fills := self.context.engine.fills():
                 self._pay_traders(self._earnings(fills))
             self.volumes.count(fills, self.context.time_ms)
@@ -190,8 +209,8 @@ class Fees(Feature):
         referrer = self._referrers.get(account.owner.address)
         if referrer is None:
             return
-        _add(found, (referrer, token, REFERRAL), fee * self._rules.referral_ppm)
-        _add(found, (account, token, REFERRED), fee * self._rules.referred_ppm)
+        _add(found, (referrer, token, REFERRAL), fee * self.rules.referral_ppm)
+        _add(found, (account, token, REFERRED), fee * self.rules.referred_ppm)
 
     def _pay_traders(self, found: dict[Earner, int]) -> None:
         for earner, millionths in found.items():
@@ -220,12 +239,18 @@ class Fees(Feature):
 
     def _shares(self, token: int) -> tuple[int, int]:
         """What validators and the fund are due of all fees so far."""
-        kept = -(-self._owed[token] // PPM)
-        net = self.context.engine.collected[token] - self._traders[token] - kept
-        to_pool = net * self._validators_ppm // PPM
+        settled, pool_had, fund_had = self.settled.get(token, (0, 0, 0))
+        net = self._net(token) - settled
+        to_pool = net * self.validators_ppm // PPM
         if self._fund is None:
-            return to_pool, 0
-        return to_pool, (net - to_pool) * self._rules.fund_ppm // (PPM - self._validators_ppm)
+            return pool_had + to_pool, 0
+        to_fund = (net - to_pool) * self.fund_ppm // (PPM - self.validators_ppm)
+        return pool_had + to_pool, fund_had + to_fund
+
+    def _net(self, token: int) -> int:
+        """All fees so far, less what traders have earned of them."""
+        kept = -(-self._owed[token] // PPM)
+        return self.context.engine.collected[token] - self._traders[token] - kept
 
     def _move(self, account: Account, token: int, units: int) -> None:
         if units:

@@ -165,8 +165,8 @@ class LightRollups(Feature):
 
     def price(self, token: int) -> int | None:
         """Return what a full block costs now; None if it cannot be had for this token."""
-        tokens = self.context.genesis.tokens
-        if token >= len(tokens) or self._rollups.is_vault_behind:
+        tokens = self.context.tokens
+        if token >= len(self.context.genesis.tokens) or self._rollups.is_vault_behind:
             return None
         if not self._can_be_large or self.full_due_ms <= self._soonest_full_ms:
             return 0

@@ -7,6 +7,8 @@ balance, and a request through the vault counts as executed.
 """
 
 from collections import Counter, OrderedDict, deque
+from collections.abc import Iterator
+from functools import partial
 from typing import Final
 
 from msgspec.structs import replace
@@ -14,6 +16,7 @@ from msgspec.structs import replace
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NEVER, NOW
 from outcry.exchange.feature import Feature
+from outcry.exchange.governance.parameters import Parameter, around
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.conservation import DAY_MS
 from outcry.exchange.money.daily_limits import Day, Limit, floor_sizes
@@ -24,6 +27,7 @@ from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
 TOKEN_DAY_PARTS: Final = 10  # 1/N of a token may leave in a day, or the floor; more is held
+DAY_PARTS_FACTOR: Final = 2  # by which proposals can change that N
 TURNS_PER_BLOCK_MAX: Final = 256  # more owners get their room with the next blocks
 
 
@@ -65,11 +69,22 @@ class OutflowLimits(Feature):
         self._passed: Counter[tuple[int, int]] = Counter()
         self.missing: Counter[int] = Counter()
         self.count = 0
+        self.parts = TOKEN_DAY_PARTS
         self._day = Day(0, [], list(context.supply))
         self._begin_day()
 
     def add_token(self) -> None:
         self.context.widen(self._day.staying, self._day.lowest)
+
+    def parameters(self) -> Iterator[Parameter]:
+        yield Parameter(
+            "outflow_divisor",
+            "the number by which a token's holdings are divided to give its daily outflow limit",
+            "count",
+            self.parts,
+            around(TOKEN_DAY_PARTS, DAY_PARTS_FACTOR),
+            partial(setattr, self, "parts"),
+        )
 
     # ---- the limit ----------------------------------------------------------------------------
 
@@ -77,7 +92,7 @@ class OutflowLimits(Feature):
         """Today's limit of a token; None if all of it may leave."""
         if self in self.context.the(Pauses).features:
             return None
-        return self._day.limit(token, self._remaining(token), self._floor(token), TOKEN_DAY_PARTS)
+        return self._day.limit(token, self._remaining(token), self._floor(token), self.parts)
 
     def _remaining(self, token: int) -> int:
         """The units that have not been given room to leave."""
@@ -94,7 +109,7 @@ class OutflowLimits(Feature):
     def _begin_day(self) -> None:
         tokens = range(len(self.context.supply))
         remaining, floors = list(map(self._remaining, tokens)), list(map(self._floor, tokens))
-        self._day = self._day.next(self.context.time_ms, remaining, floors, TOKEN_DAY_PARTS)
+        self._day = self._day.next(self.context.time_ms, remaining, floors, self.parts)
         self._passed.clear()
 
     # ---- new withdrawals ----------------------------------------------------------------------
@@ -195,7 +210,7 @@ class OutflowLimits(Feature):
         while day.staying[0] > max(0, left):
             day = day.after(0, day.staying[0])
             midnight_ms = (day.number + 1) * DAY_MS
-            day = day.next(midnight_ms, day.lowest, [self._floor(token)], TOKEN_DAY_PARTS)
+            day = day.next(midnight_ms, day.lowest, [self._floor(token)], self.parts)
         return max(0, day.number * DAY_MS - self.context.time_ms)
 
     # ---- what is kept -------------------------------------------------------------------------

@@ -202,6 +202,10 @@ class WithdrawalQueue(Feature):
     def defer_dust(self) -> None:
         """Apply `DustAwaitsRollups` from now on, also to the withdrawals that wait already."""
         self._is_dust_urgent = False
+        self.count_urgent()
+
+    def count_urgent(self) -> None:
+        """Count the `urgent` ones again, after a change of what makes one urgent."""
         waiting = chain.from_iterable(self._waiting.values())
         self.urgent = self._count - sum(not self._pays(withdrawal) for _, withdrawal in waiting)
 

@@ -2,11 +2,15 @@
 
 from typing import Final
 
+from outcry.exchange.money.fee_parameters import FeeParameters
 from outcry.exchange.protocol.rules import Rules
+from outcry.exchange.work.parameters import WorkParameters
+from outcry.features.governance.rules import Governance
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.rules.commissions import Commissions
 from outcry.features.staking.rules.delegations import Delegations
 from outcry.features.staking.rules.elections import Elections
+from outcry.features.staking.rules.parameters import StakingParameters
 from outcry.features.staking.rules.payouts import Payouts
 from outcry.features.staking.rules.unbonding import LongUnbonding
 
@@ -14,7 +18,8 @@ RULES: Final[Rules] = Rules(
     9,
     "all validators elect the voters by ballots; attesters answer checks; "
     "pay follows stake and quality; stake can be delegated and unbonded in part; "
-    "unbonding lasts three weeks",
+    "unbonding lasts three weeks; "
+    "proposals change parameters after a notice",
     (
         LongUnbonding,
         Checks,
@@ -22,5 +27,9 @@ RULES: Final[Rules] = Rules(
         Delegations,
         Payouts,
         Commissions,
+        StakingParameters,
+        WorkParameters,
+        Governance,
+        FeeParameters,
     ),
 )

@@ -11,8 +11,9 @@ DOLLAR: Final[int] = 10**DOLLAR_DECIMALS  # costs are in millionths of a dollar
 MONTH_MS: Final = 30 * 86_400_000
 GB: Final = 10**9
 TB: Final = 10**12
+COST_MAX: Final = 1_000_000 * DOLLAR
 
-Cost = Annotated[int, msgspec.Meta(ge=1, le=1_000_000 * DOLLAR)]
+Cost = Annotated[int, msgspec.Meta(ge=1, le=COST_MAX)]
 
 
 class ServicePrices(Record):

@@ -19,6 +19,8 @@ REASON_CHARS_MAX: Final = 200  # a report with a longer one says nothing
 
 Verdict = Literal["sound", "unsound", "untried"]
 
+PAYOUT_FEES: Final = "payout_fees"  # names the counter with those that proposals have changed
+
 
 class AdmittedToken(Record):
     """A token after genesis. Deposits in pools are sized in multiples of `size_units`."""

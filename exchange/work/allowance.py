@@ -54,15 +54,15 @@ class Allowance:
         self.updated_ms = 0
         self.exits = Bucket(EXIT_UNITS_MAX, EXIT_WORK_PER_S)
         self.signed = Bucket(EXIT_UNITS_MAX, EXIT_WORK_PER_S)
-        self._known_rate = self._known_for = 0
+        self._known_rate = self._known_for = self._known_refill = 0
 
     @property
     def _rate(self) -> int:
         """Its refill in millionths of a unit a second, cached because this needs long integers."""
-        sharing = self._table.sharing
-        if self._known_for != sharing:
-            self._known_rate = self.funds * REFILL_WORK_PER_S * _FINE // sharing
-            self._known_for = sharing
+        sharing, refill = self._table.sharing, self._table.refill_per_s
+        if self._known_for != sharing or self._known_refill != refill:
+            self._known_rate = self.funds * refill * _FINE // sharing
+            self._known_for, self._known_refill = sharing, refill
         return self._known_rate
 
     @property
@@ -108,7 +108,7 @@ class Allowance:
 
     def credit_fee(self, token: int, units: int, now_ms: int) -> None:
         """Add the work that a fee has paid for, rounded down."""
-        paid = self._table.value(token, units * WORK_PER_FEE_CENT)
+        paid = self._table.value(token, units * self._table.work_per_cent)
         self.spent = max(self._spent_at(now_ms) - paid, -ALLOWANCE_UNITS_MAX * SCALE)
         self.updated_ms = now_ms
 
@@ -135,6 +135,8 @@ class AllowanceTable:
     def __init__(self, cent_units: list[int]) -> None:
         self.by_owner: dict[int, Allowance] = {}
         self.cent_units = cent_units
+        self.refill_per_s = REFILL_WORK_PER_S
+        self.work_per_cent = WORK_PER_FEE_CENT
         self.funds = 0
         self.bursts = Bucket(BURST_UNITS_MAX, BURST_WORK_PER_S)
         self.exits = Bucket(BURST_UNITS_MAX, BURST_WORK_PER_S)

@@ -39,12 +39,11 @@ from outcry.exchange.types.pauses import TransactionPaused
 from outcry.exchange.work.allowance import Allowance
 from outcry.exchange.work.allowances import Allowances
 from outcry.exchange.work.bucket import Bucket
-from outcry.exchange.work.carry_over import Carried, CarryOver
+from outcry.exchange.work.carry_over import BLOCK_UNITS_MAX, Carried, CarryOver
 from outcry.exchange.work.pacing import PLACE_WORK, PLACES_ITEMS_MIN, SMALL_ACTIONS_MAX, Pace
 from outcry.primitives import codec
 
 # Not final, so that tests can give the compiled scheduler a small budget.
-BLOCK_UNITS_MAX = 20_000  # of envelopes; those that have not begun wait for the next block
 ENVELOPE_WORK: Final = 6  # for the key, the nonce and the account's leaf
 SEALED_WORK: Final = 150  # that nodes expect of a sealed envelope: about that of 64 resting orders
 VERDICTS_ITEMS_MAX: Final = 2_000  # kept for the carry-over; a block checks further proofs itself
@@ -192,7 +191,8 @@ class MeteredScheduler(Scheduler):
 
     def begin_block(self, block: BlockInput) -> None:
         carry_over = self._carry_over
-        self._budget, self._done, self._resumed = BLOCK_UNITS_MAX, carry_over.done, []
+        self._budget = carry_over.budget or BLOCK_UNITS_MAX
+        self._done, self._resumed = carry_over.done, []
         earlier = list(self._verdicts.items())[-VERDICTS_ITEMS_MAX:] if carry_over.queue else []
         self._verdicts = {**dict(earlier), **block.proofs} if earlier else block.proofs
         self._context.verdicts = self._verdicts

@@ -48,7 +48,7 @@ class Speakers:
         """Answers `missing_claim`; set by the feature that restricts rooms."""
         self.screen: Callable[[Message], bool] = lambda _message: False
         """Answers `hides`; set by the feature that has discussions."""
-        self._discussions: Callable[[str], DiscussionState] | None = None
+        self._discussions: list[Callable[[str], DiscussionState]] = []
 
     @property
     def rooms(self) -> tuple[str, ...]:
@@ -72,12 +72,15 @@ class Speakers:
 
     def host_discussions(self, state_of: Callable[[str], DiscussionState]) -> None:
         """Have the discussions that `state_of` knows. Call it before the chat is opened."""
-        self._discussions = state_of
+        self._discussions.append(state_of)
         self._rules[DISCUSSIONS_LANE] = RoomRules()
 
     def discussion_state(self, room: str) -> DiscussionState:
         """See `Authority.discussion_state`."""
-        return "unknown" if self._discussions is None else self._discussions(room)
+        for state_of in self._discussions:
+            if (state := state_of(room)) != "unknown":
+                return state
+        return "unknown"
 
     def hides(self, message: Spoken) -> bool:
         """See `Authority.hides`."""

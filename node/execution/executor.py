@@ -390,6 +390,7 @@ class Execution:
                 self.exchange.hear_beacon(beacon)
             self.participation.count_in_days(self.exchange.validator_day_ms, block.time_ms)
             if given.epoch is not None:
+                self.participation.follow_parameters(self.exchange)
                 self.participation.after(self.exchange.roster(), given.version)
         if given.version >= RESPONSIVE_VERSION:
             envelopes = len(given.transactions) + len(result.carried)

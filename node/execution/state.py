@@ -120,6 +120,7 @@ def read_state(
             if record is None:
                 raise Unreadable("it lacks the work of the validators")
             participation = Participation.restored(genesis, committee, record, PACE.unpack(kept))
+            participation.follow_parameters(exchange)
             committee = participation.committee
         # What was announced before a state without that shows in what members say afterwards.
         if announced is None:

@@ -71,7 +71,7 @@ async def claims_of(
 def _dust_by_token(context: ExchangeContext) -> list[int]:
     """A later token has no void bond; its size amount stands for one."""
     tokens = context.tokens | {
-        number: replace(one.token, void_bond_units=one.size_units)
+        number: replace(context.tokens[number], void_bond_units=one.size_units)
         for number, one in context.later_tokens.items()
     }
     return [dust_units(tokens[one]) if one in tokens else 1 for one in range(len(context.supply))]

@@ -39,7 +39,7 @@ from outcry.consensus.participation import (
 )
 from outcry.consensus.participation.remembered import conviction_records, convictions_of
 from outcry.consensus.upgrades import FIRST_VERSION
-from outcry.exchange import EpochInput, Registration
+from outcry.exchange import EpochInput, Exchange, Registration
 from outcry.exchange.types.block import ScoredEpochInput
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.features.leases.rules import Leases
@@ -316,6 +316,11 @@ class Participation:
             self.challenges.draw(self._beacon, leases, before, self.in_force, time_ms)
             leases.give_keys(self._beacon)
         return self._beacon
+
+    def follow_parameters(self, exchange: Exchange) -> None:
+        """Take over what proposals can change: before each election, and after a restore."""
+        assert exchange.staking is not None
+        self.rules = replace(self.rules, stake_min=exchange.staking.stake_min)
 
     def count_in_days(self, day_ms: int, time_ms: int) -> None:
         """Apply the limits of `Pace` from the block of `time_ms` on, unless `day_ms` is 0."""

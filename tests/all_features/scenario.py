@@ -85,6 +85,13 @@ class Scenario:
     rates: "Rates"
     has_small_limits: bool
 
+    changes_parameters = True
+
+    @property
+    def is_governed(self) -> bool:
+        """Whether operators keep changing parameters, whatever the topics are."""
+        return self.changes_parameters and self.seed // len(TOPICS) % 3 == 1
+
     @property
     def dollar(self) -> int:
         """The units of one dollar."""

@@ -42,6 +42,7 @@ from tests.all_features.generators import (  # noqa: F401
     token_actions,
 )
 from tests.all_features.generators.pool_actions import rest_of_group
+from tests.all_features.generators.proposal_actions import agreed_proposal
 from tests.all_features.generators.proven_actions import preferred_action
 from tests.all_features.scenario import BTC, ETH, OWNERS, TOKENS, USD, XOM
 from tests.all_features.values import SUBACCOUNTS, Draw
@@ -80,6 +81,9 @@ class Traffic:
         """The transactions of a block in which traders are active."""
         draw, rates = self.draw, self.draw.scenario.rates
         batch = self._upkeep()
+        for operator, action in agreed_proposal(draw):
+            draw.account = draw.exchange.accounts.known(operator)
+            batch.append(self.envelope([action]))
         for _ in range(draw.one(0, 1, 1, 2, 3, 5)):
             draw.account, draw.market = draw.trader(), draw.any_market()
             batch += self._trade() if draw.chance(rates.trade) else self._requests()

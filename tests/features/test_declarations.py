@@ -57,6 +57,7 @@ def test_each_optional_feature_refuses_with_its_released_code():
         "Tokens": "NoStaking",
         "ValidatorAdmission": "NoStaking",
         "Loans": "NoLoans",
+        "Governance": "NoStaking",
         "Moderation": "NoStaking",
         "Notes": "PoolClosed",
         "Perpetuals": "NotPerpetual",

@@ -97,7 +97,7 @@ def share_by_percentage() -> AbstractContextManager[None]:
     def shares(self, token):
         kept = -(-self._owed[token] // PPM)
         net = self.context.engine.collected[token] - self._traders[token] - kept
-        return net * self._validators_ppm // PPM, net * self._rules.fund_ppm // PPM
+        return net * self.validators_ppm // PPM, net * self.rules.fund_ppm // PPM
 
     return patched((Fees, "_shares", shares))
 

@@ -124,7 +124,7 @@ def share_each_blocks_fees() -> AbstractContextManager[None]:
         seen = self.__dict__.setdefault("seen", Counter())
         units = self.context.engine.collected[token]
         new, seen[token] = units - seen[token], units
-        return self._to_pool[token] + new * self._validators_ppm // PPM, 0
+        return self._to_pool[token] + new * self.validators_ppm // PPM, 0
 
     return patched((Fees, "_shares", shares))
 

@@ -6,8 +6,8 @@ import msgspec
 
 from outcry.answers.queries import Query
 from outcry.answers.texts import Hex20, Number, one_of
+from outcry.exchange.governance.parameters import ParameterUnit
 
-ParameterUnit = Literal["ppm", "units", "microdollars", "ms", "count"]
 ProposalState = Literal["voting", "scheduled", "applied", "expired", "withdrawn", "cancelled"]
 
 

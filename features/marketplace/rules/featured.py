@@ -157,8 +157,9 @@ class Placements(StakedFeature):
         free = PLACES - sum(place.category == category for place in self.places.values())
         waiting = (bid for bid in self.bids.values() if bid.listing not in self.places)
         bids, until_ms = self.ranked(waiting, category), self.context.time_ms + WEEK_MS
-        cost = bids[free].cost if len(bids) > free else self._pricing.table.featured_min
+        price = bids[free].cost if len(bids) > free else self._pricing.table.featured_min
         for bid in bids[:free]:
+            cost = min(price, bid.cost)  # the lowest bid may have been raised since
             units = ceil_div(bid.units * cost, bid.cost)
             self._end_bid(bid, "won", source)
             self._pricing.pay(self.context.accounts.known(bid.seller), "featured", units, source)

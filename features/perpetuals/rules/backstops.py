@@ -26,7 +26,6 @@ from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.order_entry import Named, OrderEntry
 from outcry.features.perpetuals.rules.plan import ROUND_UP, Party, Plan
 from outcry.features.perpetuals.rules.requirements import direction
-from outcry.features.perpetuals.rules.terms import MAKER_PPM
 from outcry.features.perpetuals.types.actions import Backstop
 from outcry.features.perpetuals.types.events import BackstopPlaced
 from outcry.primitives.codec import Record, Unsigned
@@ -114,7 +113,7 @@ class Backstops:
                 if clearing.is_safeguarded:
                     break
                 continue
-            party = Party(clearing.of(offer.account), side, MAKER_PPM, offer.carry)
+            party = Party(clearing.of(offer.account), side, contract.book.maker_ppm[0], offer.carry)
             part = min(lots, offer.left)
             reason, _ = Plan(clearing, contract).trade(party, liquidated[0], part, price)
             if not reason:

@@ -19,6 +19,7 @@ from typing import Final
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.due import NOW
+from outcry.exchange.governance.parameters import Parameter
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.custody import Custodian
 from outcry.exchange.money.rollups import Rollups
@@ -63,6 +64,7 @@ from outcry.features.perpetuals.rules.margin import (
 from outcry.features.perpetuals.rules.markets import PerpetualMarket
 from outcry.features.perpetuals.rules.oracle import Oracle
 from outcry.features.perpetuals.rules.order_entry import OrderEntry
+from outcry.features.perpetuals.rules.parameters import parameters_of
 from outcry.features.perpetuals.rules.queries import PerpetualQueries, check_leverage
 from outcry.features.perpetuals.rules.records import PerpetualsRecord
 from outcry.features.perpetuals.rules.requirements import exposures, free
@@ -101,7 +103,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         accounts, is_development = context.accounts, context.genesis.chain_id in DEVELOPMENT_CHAINS
         insurance = accounts.open(address) if accounts.can_open(address) else accounts.fees
         context.the(Rollups).ask(self, insurance)
-        self._terms = {terms.market: terms for terms in terms_of(context.genesis)}
+        self._terms = {terms.market.symbol: terms for terms in terms_of(context.genesis)}
         self._opening_updates = DEVELOPMENT_OPENING_UPDATES if is_development else OPENING_UPDATES
         self._is_listed = False
         self._markets = {}
@@ -128,13 +130,13 @@ class Perpetuals(PerpetualQueries, Custodian):
 
     def add_terms(self, terms: Terms) -> None:
         """Know the terms of a further market, before it is opened."""
-        self._terms[terms.market] = terms
+        self._terms[terms.market.symbol] = terms
 
     def open_market(self, number: int, market: Market) -> None:
         if not market.is_perpetual:
             return
         clearing, book = self.clearing, self.context.engine.books[number]
-        contract = clearing.contracts[number] = Contract(self._terms[market], book, clearing)
+        contract = clearing.contracts[number] = Contract(self._terms[market.symbol], book, clearing)
         book.order_entry = self._order_entries[contract] = order_entry = OrderEntry(
             clearing, contract
         )
@@ -142,6 +144,10 @@ class Perpetuals(PerpetualQueries, Custodian):
         self.alarms.watch(contract)
         funding = Funding(self.context.genesis.funding_ms)
         self._markets[number] = PerpetualMarket(clearing, contract, order_entry, Guard(), funding)
+
+    def parameters(self) -> Iterable[Parameter]:
+        for contract in self.clearing.contracts.values():
+            yield from parameters_of(self.clearing, contract)
 
     def own_markets(self) -> Iterable[int]:
         return self._markets
@@ -168,7 +174,7 @@ class Perpetuals(PerpetualQueries, Custodian):
         """They come behind all markets that there are; one whose name is taken is left out."""
         context, self._is_listed = self.context, True
         taken = {market.symbol for market in context.markets}
-        for market in self._terms:
+        for market in (terms.market for terms in self._terms.values()):
             if market.symbol not in taken and len(context.markets) < MARKETS_EVER_ITEMS_MAX:
                 context.open_market(market)
 

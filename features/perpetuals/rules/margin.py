@@ -42,6 +42,7 @@ class Contract:
                the instalments without their signs
     pot        funding that was paid and is not received yet; of it, `dust` parts of a unit were
                left by positions that have ended, and nobody will receive them
+    fee_ppm    the highest rate that an order can pay
     open_lots  of all long positions
     holders    the margins with a position here, in no order that may matter
     posted     lots of its asset in all margins, as collateral
@@ -50,8 +51,10 @@ class Contract:
     __slots__ = (
         "_clearing",
         "book",
+        "cap_ppm",
         "drift",
         "dust",
+        "fee_ppm",
         "first_ppm",
         "first_units",
         "funding",
@@ -70,17 +73,24 @@ class Contract:
 
     def __init__(self, terms: Terms, book: Book, clearing: Clearinghouse) -> None:
         self._clearing: Final = clearing
-        self.terms: Final = terms
+        self.terms = terms
         self.book: Final = book
         self.number: Final[int] = book.market
         self.tick_units: Final[int] = book.tick_units
-        self.first_ppm: Final[int] = terms.tiers[0][1]
+        self.first_ppm = self.fee_ppm = 0
+        self.cap_ppm = PPM
         self.first_units: Final[int] = terms.tiers[1][0]
         self.mark = self.index = self.lot_worth = 0
         self.is_good = False
         self.funding = self.drift = self.pot = self.dust = 0
         self.open_lots = self.posted = 0
         self.holders: Final[dict[Margin, Position]] = {}
+        self.set_terms(terms)
+
+    def set_terms(self, terms: Terms) -> None:
+        """Apply these fees and margins from now on."""
+        self.terms, self.first_ppm = terms, terms.tiers[0][1]
+        self.fee_ppm = max(terms.market.maker_ppm, terms.market.taker_ppm)
 
     def limits(self) -> RiskLimits | None:
         """Return the present limits on its open interest; None before version 8 or a first mark."""
@@ -88,7 +98,9 @@ class Contract:
         if not clearing.has_risk_limits or not self.lot_worth:
             return None
         markets = len(clearing.contracts)
-        return limits_for(clearing.insured, markets, self.terms.dollar, self.lot_worth)
+        return limits_for(
+            clearing.insured, markets, self.terms.dollar, self.lot_worth, self.cap_ppm
+        )
 
     def tiered(self, notional: int) -> int:
         """The initial margin of a position of this value, in millionths of a unit.

@@ -44,7 +44,6 @@ from outcry.features.perpetuals.rules.requirements import (
     room_lots,
     without_price,
 )
-from outcry.features.perpetuals.rules.terms import MAKER_PPM, TAKER_PPM
 from outcry.features.perpetuals.types.errors import (
     BeingLiquidated,
     FarFromMark,
@@ -85,7 +84,9 @@ class OrderEntry:
         Errors: those of `check`; then nothing changed.
         """
         margin, action = self._clearing.of(account), self.cut(account, action)
-        self._carry_out(taker_of(margin, action), action, source, self.check(margin, action))
+        self._carry_out(
+            taker_of(margin, self.contract, action), action, source, self.check(margin, action)
+        )
 
     def replace(self, old: Order, new: Place, source: bytes) -> None:
         """Place an order in the stead of one that is open; it is reduce-only if that one is.
@@ -95,7 +96,7 @@ class OrderEntry:
         margin, action = self._clearing.of(old.account), self.successor(old, new)
         plan = self.check(margin, action, {old.number})
         self._engine.remove(old, "replaced")
-        self._carry_out(taker_of(margin, action), action, source, plan)
+        self._carry_out(taker_of(margin, self.contract, action), action, source, plan)
 
     def force(self, margin: Margin, action: Reduce, backstop: Callable[[Named, int], int]) -> int:
         """Place the order of a liquidation; the lots that rest.
@@ -120,8 +121,8 @@ class OrderEntry:
         """
         clearing, contract, side = self._clearing, self.contract, direction(offer.side)
         parties = (
-            Party(clearing.of(owner), side, MAKER_PPM),
-            Party(clearing.of(taker), -side, TAKER_PPM),
+            Party(clearing.of(owner), side, contract.book.maker_ppm[0]),
+            Party(clearing.of(taker), -side, contract.book.taker_ppm[0]),
         )
         for party in parties:
             self._check_market(party.margin)
@@ -167,7 +168,7 @@ class OrderEntry:
             return False
         action = self.cut(account, action)
         plan = Plan(self._clearing, self.contract, action.size)
-        plan.match(taker_of(self._clearing.of(account), action), action)
+        plan.match(taker_of(self._clearing.of(account), self.contract, action), action)
         return plan.left > 0 and not plan.reason
 
     def successor(self, old: Order, new: Place) -> Place:
@@ -217,7 +218,7 @@ class OrderEntry:
                 return plan
         check_lifetime(account, action, against, last_key, 0)
         if is_taking:
-            plan.match(taker_of(margin, action), action)
+            plan.match(taker_of(margin, self.contract, action), action)
         if plan.reason == CAP and (not plan.steps or action.lifetime is Lifetime.FOK):
             raise self._cap_refusal()
         if plan.left and action.lifetime is Lifetime.FOK:

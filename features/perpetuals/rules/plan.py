@@ -1,7 +1,7 @@
 """A dry run of an order against the book of a perpetual market.
 
     plan = Plan(clearing, contract, order.size)
-    plan.match(taker_of(margin, order), order)
+    plan.match(taker_of(margin, contract, order), order)
     plan.steps, plan.left, plan.reason
 
 Every trade is tried on copies of both margins. So a fill-or-kill order knows beforehand whether it
@@ -24,7 +24,6 @@ from outcry.features.perpetuals.rules.requirements import (
     objection,
     within_band,
 )
-from outcry.features.perpetuals.rules.terms import MAKER_PPM, TAKER_PPM
 
 FOK_ORDERS_MAX: Final = 20  # that a fill-or-kill order may meet, as failing costs it nothing: E206
 MAKERS_MAX: Final = 500  # that any order may meet from version 8 on; its rest is cancelled
@@ -51,7 +50,8 @@ class Party:
         """That of an order in the book."""
         forced = order.number == margin.forced
         side = direction(order.level.side.side)
-        return cls(margin, side, 0 if forced else MAKER_PPM, order.carry, forced, rests=True)
+        ppm = 0 if forced else order.level.side.book.maker_ppm[0]
+        return cls(margin, side, ppm, order.carry, forced, rests=True)
 
     def fee(self, notional: int) -> int:
         """That on a further trade; see `exchange.matching.engine` for the carry."""
@@ -209,9 +209,9 @@ def is_beyond_band(clearing: Clearinghouse, contract: Contract, way: int, price:
     return clearing.is_safeguarded and within_band(contract, way, price) != price
 
 
-def taker_of(margin: Margin, action: Place) -> Party:
+def taker_of(margin: Margin, contract: Contract, action: Place) -> Party:
     """The side of an order that has just come."""
-    return Party(margin, direction(action.side), TAKER_PPM)
+    return Party(margin, direction(action.side), contract.book.taker_ppm[0])
 
 
 def limit_key(action: Place, against: BookSide) -> int:

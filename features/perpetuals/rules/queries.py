@@ -117,7 +117,7 @@ class PerpetualQueries:
             raise PriceUncertain(
                 f"{contract.book.symbol} has no price yet; {PriceUncertain.advice}"
             )
-        leverage = leverage or before.leverage.get(contract) or contract.terms.leverage_default
+        leverage = leverage or _leverage(before, contract)
         check_leverage(contract, leverage)
         before.leverage = before.leverage | {contract: leverage}
         if isolated_units:
@@ -128,7 +128,7 @@ class PerpetualQueries:
         except ActionFault as fault:
             refusal = fault.code, fault.sentence
         price = self._likely_price(contract, order)
-        fee = taker_of(before, order).fee(order.size * price * contract.tick_units)
+        fee = taker_of(before, contract, order).fee(order.size * price * contract.tick_units)
         after = after_trade(before, contract, direction(order.side) * order.size, price, fee)
         open_lots = expected_open_lots(before, contract, order)
         needed = max(0, initial(after, {}, open_lots) - initial(before, {}, {}))
@@ -259,7 +259,8 @@ def _position(margin: Margin, contract: Contract) -> PositionView:
 
 
 def _leverage(margin: Margin, contract: Contract) -> int:
-    return margin.leverage.get(contract) or contract.terms.leverage_default
+    terms = contract.terms
+    return min(margin.leverage.get(contract) or terms.leverage_default, terms.leverage_max)
 
 
 def _health(margin: Margin) -> str:

@@ -20,7 +20,6 @@ from outcry.exchange.types.actions import SIZE_LOTS_MAX, Place, Side
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.risk_limits import GAP_PPM
-from outcry.features.perpetuals.rules.terms import TAKER_PPM
 
 BAND_PPM: Final = 50_000  # no trade is further from the mark; before version 6, none that closes
 STAYING_PPM: Final = 100_000  # of the value of all positions, when money is taken out
@@ -63,7 +62,7 @@ class Exposure:
         else:
             self.sells += times * lots
             worse = -worse
-        fee = -(-per_tick * price * TAKER_PPM // PPM)
+        fee = -(-per_tick * price * contract.fee_ppm // PPM)
         self.cost += times * (fee + worse * per_tick if worse > 0 else fee)
 
     def count_open(self, contract: Contract, order: Order, times: int = 1) -> None:

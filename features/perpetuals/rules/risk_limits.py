@@ -30,11 +30,14 @@ class RiskLimits(NamedTuple):
     cap: int
 
 
-def limits_for(insured: int, markets: int, dollar: int, lot_worth: int) -> RiskLimits:
+def limits_for(
+    insured: int, markets: int, dollar: int, lot_worth: int, cap_ppm: int = PPM
+) -> RiskLimits:
     """Compute the limits of one of the `markets` that share a fund of `insured` units.
 
-    Both are rounded down. `dollar` and `lot_worth` are in units too, and above 0.
+    Both are rounded down. `dollar` and `lot_worth` are in units too, and above 0. Proposals can
+    scale the cap by `cap_ppm`.
     """
     budget = max(insured // max(DAILY_PARTS, markets), DAILY_DOLLARS_MIN * dollar)
-    cap = max(CAP_BUDGETS * budget, CAP_DOLLARS_MIN * dollar)
+    cap = max(CAP_BUDGETS * budget, CAP_DOLLARS_MIN * dollar) * cap_ppm // PPM
     return RiskLimits(budget * PPM // GAP_PPM // lot_worth, cap // lot_worth)

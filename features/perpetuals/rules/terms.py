@@ -78,6 +78,17 @@ class Terms:
     crowded: tuple[int, int]
     collateral: Collateral | None
     is_listed: bool = False  # by a resolution
+    former_tiers: tuple[tuple[int, int], ...] = ()  # those that proposals have replaced
+
+    @property
+    def opening_tiers(self) -> tuple[tuple[int, int], ...]:
+        """The tiers with which the market was opened."""
+        return self.former_tiers or self.tiers
+
+    def with_least_margin(self, least_ppm: int) -> "Terms":
+        """These terms, with no tier's initial margin below `least_ppm`."""
+        tiers = tuple((bound, max(ppm, least_ppm)) for bound, ppm in self.opening_tiers)
+        return replace(self, tiers=tiers, former_tiers=self.opening_tiers)
 
     @property
     def is_simulated(self) -> bool:

@@ -2,6 +2,8 @@
 
 from typing import Final
 
+from msgspec.structs import asdict
+
 from outcry.answers.queries import Query, Response
 from outcry.client.faults import NOT_FOUND, RefusedByNode
 from outcry.client.namespace import Namespace
@@ -26,8 +28,12 @@ class PricingViewer(Namespace):
 
     @property
     def table(self) -> ServicePrices:
-        """The table of service prices defined in the genesis."""
-        return self._client.genesis.exchange.prices
+        """The table of service prices in force when the client last asked for the status."""
+        first, in_force = (
+            asdict(self._client.genesis.exchange.prices),
+            self._client._known.parameter,
+        )
+        return ServicePrices(**{name: in_force(f"{name}_price", first[name]) for name in first})
 
     async def is_available(self) -> bool:
         """Return whether the network sells services."""
@@ -39,6 +45,8 @@ class PricingViewer(Namespace):
         Errors: `NoPaidServices`.
         """
         if found := await self._if_sold(queries.PRICES):
+            if asdict(found.table) != asdict(self.table):
+                await self._client.status()  # loads the changed parameters
             return found
         raise NoPaidServices
 

@@ -1,16 +1,20 @@
 """The feature that charges for services, and keeps subscriptions."""
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
-from typing import Protocol
+from collections.abc import Iterator, Mapping, Sequence
+from functools import partial
+from typing import Final, Protocol
+
+from msgspec.structs import replace
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.governance.parameters import Parameter, around
 from outcry.exchange.money.accounts import Account
 from outcry.exchange.money.fees import Fees
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.events import Event, Filled
-from outcry.exchange.types.service_prices import MONTH_MS
+from outcry.exchange.types.service_prices import COST_MAX, MONTH_MS
 from outcry.features.leases.types import Leased
 from outcry.features.pricing.rules.dollar_prices import DollarPrices, TradedHours
 from outcry.features.pricing.types.actions import MONTHS_MAX, BuySubscription
@@ -21,6 +25,19 @@ from outcry.features.staking.rules.stakes import Staking
 from outcry.features.staking.types.events import EpochClosed
 from outcry.primitives.codec import AMOUNT_MAX, Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
+
+PRICE_FACTOR: Final = 10  # by which a price can differ from that of the genesis
+
+_MEANINGS: Final = {
+    "premium_listing": "the price of a premium listing for a year",
+    "featured_min": "the lowest bid for a week in a featured place",
+    "featured_max": "the highest bid for a week in a featured place",
+    "premium_chat": "the price of premium chat for a month",
+    "group_video": "the price of group video for a month",
+    "storage": "the price of storing a GB for a month",
+    "downloads": "the price of downloading a TB",
+    "showing": "the price of one check of a credential",
+}
 
 
 class TokenPrices(Protocol):
@@ -59,6 +76,23 @@ class Pricing(StakedFeature):
         self.collected: Counter[tuple[PaidService, int]] = Counter()
         self.emitted = self.rent = 0
         self._subscriptions: dict[tuple[bytes, Plan], int] = {}
+
+    def parameters(self) -> Iterator[Parameter]:
+        first = self.context.genesis.prices
+        middle = (first.featured_min + first.featured_max) // 2  # neither passes the other
+        limits = {"featured_min": (1, middle), "featured_max": (middle, COST_MAX)}
+        for name, meaning in _MEANINGS.items():
+            yield Parameter(
+                f"{name}_price",
+                meaning,
+                "microdollars",
+                getattr(self.table, name),
+                around(getattr(first, name), PRICE_FACTOR, *limits.get(name, (1, COST_MAX))),
+                partial(self._set_price, name),
+            )
+
+    def _set_price(self, name: str, cost: int) -> None:
+        self.table = replace(self.table, **{name: cost})
 
     # ---- for other features -------------------------------------------------------------------
 

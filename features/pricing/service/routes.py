@@ -55,13 +55,14 @@ async def read_subscriptions(call: Call[AccountQuery, Nothing]) -> OwnerSubscrip
 async def read_validator_income(call: Call[Nothing, Nothing]) -> ValidatorIncome:
     """Return the validators' income by source. What rounding leaves counts as trading."""
     exchange = call.node.exchange
-    pricing, staking = exchange.context.get(Pricing), exchange.genesis.staking
-    if pricing is None or staking is None:
+    pricing = exchange.context.get(Pricing)
+    if pricing is None:
         return ValidatorIncome([])
     sources, fees = [], exchange.fees.statistics().validators
     for token in exchange.context.tokens:
+        share_ppm = exchange.fees.average_validators_ppm(token)
         chat, shop = (
-            sum(pricing.collected[one, token] for one in group) * staking.fee_share_ppm // PPM
+            sum(pricing.collected[one, token] for one in group) * share_ppm // PPM
             for group in (_CHAT_AND_STORAGE, _MARKETPLACE)
         )
         emitted, rent = (pricing.emitted, pricing.rent) if token == pricing.token else (0, 0)

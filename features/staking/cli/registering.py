@@ -131,7 +131,7 @@ def join(
     if config is None:
         request, owner = _review(source, "join", node, wallet, yes=yes)
     else:
-        check_least(source, stake)
+        check_least(source, stake, node)
         files, owner = open_files(source), open_wallet(wallet)
 
     is_repeated = False

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from outcry.cli.connect import UNREACHABLE_S_MAX, finish, open_trader, through_restarts
+from outcry.cli.connect import UNREACHABLE_S_MAX, ask, finish, open_trader, through_restarts
 from outcry.cli.faults import NotAValidator, WaitedInVain
 from outcry.cli.options import passphrase
 from outcry.cli.output import print_table, progress, waiting_may_end
@@ -71,7 +71,7 @@ def open_files(path: Path) -> NodeFiles:
     return NodeFiles(path, config, keystore, genesis, keys, given)
 
 
-def check_least(path: Path, stake: str) -> None:
+def check_least(path: Path, stake: str, node: str) -> None:
     """Refuse a stake below the network's minimum, before any key is opened.
 
     Errors: `ConfigInvalid`, `GenesisInvalid`, `AmountOffGrid`, `StakeTooSmall`.
@@ -86,6 +86,9 @@ def check_least(path: Path, stake: str) -> None:
     if exchange.staking is None:
         return  # the network refuses the request with a better message
     token, least = exchange.tokens[exchange.staking.token], exchange.staking.stake_min
+    if units(stake, token) < least:  # a proposal may have lowered it
+        found = ask(node, lambda viewer: viewer.governance.parameters())
+        least = next((one.value for one in found if one.name == "minimum_stake"), None) or least
     if units(stake, token) < least:
         wanted = f"{text(least, token)} {token.symbol}"
         raise StakeTooSmall(

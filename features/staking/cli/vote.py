@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Literal
 import typer
 
 from outcry.cli.connect import as_trader, ask, finish, open_viewer
+from outcry.cli.extensions import subcommands
 from outcry.cli.option_groups import App, OwnerOptions, QueryOptions
 from outcry.cli.output import instant, print_json, print_table, say
 from outcry.features.staking.cli import admission
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
     from outcry.features.staking.types.resolution_responses import MotionView, ResolutionsView
 
 app = App(
-    help="Vote as an operator: on tokens, markets, issuers, private payments, a move or a pause.",
+    help="Vote as an operator: on parameters, tokens, markets, issuers, a move or a pause.",
     no_args_is_help=True,
     epilog="Example: outcry vote list",
 )
@@ -222,8 +223,8 @@ def admit_token(
 ) -> None:
     """Vote to admit a proposed token that has passed its trial.
 
-    Operators with four fifths of the power have to give the same amounts, which never change
-    afterwards. Positions in liquidity pools are compared in multiples of --size. Before the first
+    Operators with four fifths of the power have to give the same amounts. The size never
+    changes. Positions in liquidity pools are compared in multiples of --size. Before the first
     admission, tell all traders to save their exit kits again.
     """
     from outcry.cli.exits.vault import OLD_KITS
@@ -307,7 +308,8 @@ def abstain(options: OwnerOptions) -> None:
     cast_vote(motion, options)
 
 
-app.add_commands(admission.app)
+for further in admission.app, *subcommands("votes"):
+    app.add_commands(further)
 
 
 def cast_vote(motion: "Callable[[Trader], Awaitable[Action]]", options: OwnerOptions) -> None:

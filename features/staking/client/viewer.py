@@ -62,7 +62,8 @@ class StakingViewer(Namespace):
 
     async def check_joining(self, units: int) -> None:
         """Raise `StakeTooSmall` if a stake of `units` is not enough to join now."""
-        wanted = max(self._client.staking.stake_min, (await self._client.validators()).stake_wanted)
+        least = self._client._known.parameter("minimum_stake", self._client.staking.stake_min)
+        wanted = max(least, (await self._client.validators()).stake_wanted)
         if units < wanted:
             raise StakeTooSmall(
                 f"a stake of {self._client.stake_text(units)} is too small: a validator needs "

@@ -27,7 +27,7 @@ def standing_view(node: NodeInterface, account: Account) -> StandingView:
 async def read_fees(call: Call[Nothing, Nothing]) -> FeesView:
     exchange = call.node.exchange
     genesis, found = exchange.genesis, exchange.fees.statistics()
-    rules, staking = genesis.fees, genesis.staking
+    rules = exchange.fees.rules
     collected = [
         CollectedView(
             token=number,
@@ -47,9 +47,9 @@ async def read_fees(call: Call[Nothing, Nothing]) -> FeesView:
         tiers=[TierView(*msgspec.structs.astuple(tier)) for tier in rules.tiers],
         referral_ppm=rules.referral_ppm,
         referred_ppm=rules.referred_ppm,
-        validators_ppm=0 if staking is None else staking.fee_share_ppm,
-        fund_ppm=rules.fund_ppm,
-        fund=hexed(rules.fund) if rules.fund_ppm else None,
+        validators_ppm=exchange.fees.validators_ppm,
+        fund_ppm=exchange.fees.fund_ppm,
+        fund=hexed(rules.fund) if genesis.fees.fund_ppm else None,
         company=hexed(genesis.fee_account),
         collected=collected[: len(genesis.tokens)],
         later_collected=collected[len(genesis.tokens) :],

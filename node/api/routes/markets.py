@@ -106,7 +106,7 @@ def later_token_views(exchange: Exchange) -> list[LaterTokenView]:
             hexed(one.contract),
             one.scale,
             one.size_units,
-            one.token.payout_fee_units,
+            exchange.context.tokens[one.id].payout_fee_units,
         )
         for one in exchange.context.later_tokens.values()
     ]

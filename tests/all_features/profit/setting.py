@@ -58,6 +58,8 @@ def bound_at(price: int) -> int:
 class ProfitScenario(Scenario):
     """A scenario with one version of the protocol, in which more limits can be small."""
 
+    changes_parameters = False  # the honest owners have agreed to those of the genesis
+
     @contextmanager
     def limits(self) -> Iterator[None]:
         with (

@@ -32,6 +32,8 @@ from outcry.features.amm.types.terms import OWNER_POSITIONS_MAX, SPONSORS_MAX
 from outcry.features.credentials.rules.feature import CLAIMS_PER_OWNER_ITEMS_MAX, ISSUERS_ITEMS_MAX
 from outcry.features.credentials.types.requirements import COUNTRIES_ITEMS_MAX
 from outcry.features.funds.types.terms import FUNDS_MAX, LEVELS
+from outcry.features.governance.rules import ENDED_ITEMS_MAX, SCHEDULED_ITEMS_MAX
+from outcry.features.governance.types.actions import CHANGES_ITEMS_MAX
 from outcry.features.leases.rules import LEASES_PER_OWNER_ITEMS_MAX
 from outcry.features.leases.service import routes
 from outcry.features.leases.types import Lease
@@ -157,6 +159,10 @@ BOUNDS = [
     (shop.SHIPPING_ITEMS_MAX, "ShopListingView.shipping"),
     (shop.NAMED_ARBITERS_ITEMS_MAX, "ShopListingView.arbiters"),
     (shop.LANGUAGES_ITEMS_MAX, "ArbiterView.languages"),
+    (VALIDATORS_ITEMS_MAX + SCHEDULED_ITEMS_MAX + ENDED_ITEMS_MAX, "ProposalList.proposals"),
+    (VALIDATORS_ITEMS_MAX, "ProposalView.operators"),
+    (CHANGES_ITEMS_MAX, "ProposalView.changes"),
+    (MARKETS_EVER_ITEMS_MAX, "ParameterList.parameters"),  # listed spot markets have none
     (TIERS_ITEMS_MAX, "FeesView.tiers"),
     (PEERS_MAX, "Status.peers"),
     (ANNOUNCED_ITEMS_MAX, "P2pView.addresses"),

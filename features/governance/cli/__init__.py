@@ -1,0 +1,1 @@
+"""The subcommands of `outcry vote` for proposals, and the notice of pending changes."""
