@@ -7,6 +7,7 @@ from benchmarks.work.timing import Sample
 from benchmarks.work.world import PRICE, LargeWorld
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.money.nonces import NONCE_WINDOW
+from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.types import actions as core
 from outcry.features.credentials.rules.feature import ISSUERS_ITEMS_MAX, SHOWINGS_ITEMS_MAX
 from outcry.features.credentials.types import actions as credentials
@@ -17,32 +18,53 @@ from outcry.features.marketplace.rules.feature import Marketplace
 from outcry.features.marketplace.rules.listings import SELLER_LISTINGS_ITEMS_MAX
 from outcry.features.marketplace.rules.purchases import BUYER_PURCHASES_ITEMS_MAX
 from outcry.features.marketplace.types.actions import Delist, SetArbiter, SetListing, Variant
-from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
+from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.types.actions import Join, RotateKeys, TopUp
 from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
+from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
+from outcry.features.staking.types.checks import AnswerCheck
+from outcry.features.staking.types.delegation import Delegate, SetCommission, Unbond
 from outcry.features.tokens.rules.admission import PROPOSALS_ITEMS_MAX
 from outcry.features.tokens.types.actions import AdmitToken, ProposeToken
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ipfs.cid import cid_of
 from tests.exchange.perpetual_world import XOM
 from tests.exchange.staking.staking_world import STAKE_MIN, unproved
-from tests.exchange.world import buy, sell
+from tests.exchange.world import Trader, buy, sell
 from tests.features.marketplace.rules.world import order, terms
 
 
 def many_candidates(world: LargeWorld) -> Iterator[Sample]:
-    """Time registrations in a full registry, and votes among votes for all its candidates."""
+    """Time registrations in a full registry, and votes among votes for many candidates."""
     world.resolve([SetAdmission(True)])
     keys = map(unproved, count(10))
-    candidates = [world.owner() for _ in world.many(REGISTRATIONS_ITEMS_MAX - 4)]
+    candidates = [world.owner() for _ in world.many(252)]
     for candidate in candidates:
         world.build(candidate, [Join(next(keys), STAKE_MIN)])
+    others = world.open_accounts(VALIDATORS_REGISTERED_MAX - 256)
+    for account in map(world.exchange.accounts.known, others):
+        world.exchange.context.act(
+            ActionContext(account, Join(next(keys), STAKE_MIN), bytes(32), 0)
+        )
     for operator in world.operators[1:3]:
         world.build(operator, (AdmitValidator(one.address) for one in candidates))
     yield world.time(world.owner(), lambda: [Join(next(keys), STAKE_MIN)], 50)
     yield world.time_senders(candidates, lambda: [RotateKeys(next(keys))], runs=1)
     yield world.repeat(candidates[0], TopUp(1))
     yield world.repeat(world.operators[1], AdmitValidator(candidates[0].address))
+    yield from _ballots_and_delegations(world, candidates, others[:CHOICES_ITEMS_MAX])
+
+
+def _ballots_and_delegations(
+    world: LargeWorld, operators: list[Trader], others: list[bytes]
+) -> Iterator[Sample]:
+    sender, crowd = operators[0], operators[:8]
+    yield world.repeat(sender, SetBallot(others))
+    yield world.repeat(sender, SetCommission(1))
+    yield world.repeat(sender, AnswerCheck(sender.address, bytes(32)))
+    yield world.time_senders(crowd, lambda: [Delegate(one, STAKE_MIN) for one in others], runs=1)
+    yield world.repeat(sender, Delegate(operators[1].address, STAKE_MIN))
+    yield world.time_senders(crowd, lambda: [Unbond(one, 1) for one in others], runs=3)
 
 
 def many_applicants(world: LargeWorld) -> Iterator[Sample]:

@@ -316,7 +316,7 @@ STATES: dict[str, Callable[[LargeWorld], Iterator[Sample]]] = {
     "notes with their trees, 256 bids": private_notes,
     "150 leases of one owner, all featured places": full_shop,
     "locks with wallets' signatures": signed_locks,
-    "256 registrations, 504 votes": many_candidates,
+    "4,096 registrations, 504 votes": many_candidates,
     "256 arbiters and showings, 63 issuers, 64 proposed tokens": many_applicants,
     "15 accepted proposals": many_proposals,
     "32 keys of each owner": many_keys,

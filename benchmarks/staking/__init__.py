@@ -1,0 +1,1 @@
+"""Benchmarks of elections, checks and pay."""
