@@ -9,7 +9,7 @@ from tests.all_features.values import Draw
 
 @generates(AdmitValidator, "staking", 0.7, "validators")
 def _admit(draw: Draw) -> Action:
-    waiting = [one.operator for one in draw.exchange.roster() if one.awaits_admission]
+    waiting = sorted(filter(draw.exchange.awaits_admission, OWNERS))
     return AdmitValidator(draw.one(*(waiting or OWNERS)))
 
 
