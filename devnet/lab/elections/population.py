@@ -148,10 +148,13 @@ class Population:
         profile = self.profiles[operator]
         if profile is Profile.SELFISH:
             self.chain.send(operator, SetBallot([operator]))
-        elif profile not in (Profile.NO_BALLOT, Profile.CARTEL):
+        elif profile not in (Profile.NO_BALLOT, Profile.CARTEL, Profile.SPLIT):
             choices = self._rng.sample(self._having(*STANDING), CHOICES_ITEMS_MAX - 1)
             own = [operator] if profile in STANDING else []
             self.chain.send(operator, SetBallot(choices + own))
+            if profile is Profile.WHOLE:  # the split stake must differ in nothing else
+                for part in self._having(Profile.SPLIT):
+                    self.chain.send(part, SetBallot(choices))
 
     def _move_cartel(self) -> None:
         """Back few or many other validators, in the hope that the old ones keep their power."""

@@ -9,7 +9,7 @@ from outcry.consensus.participation import POWER_TOTAL
 from tests.consensus.participation.electorate import OWNER, Electorate, informed, owned
 
 SEATS, VALIDATORS, KNOWN = 52, 250, 100
-SPLITS = (1, 3, 8, 16, 52)
+SPLITS = ((1, 16), (2, 2), (3, 16), (8, 3), (16, 1), (16, 16), (52, 8))  # before and after a move
 
 
 def largest_voter():
@@ -19,11 +19,11 @@ def largest_voter():
     return max(world.powers.values()) / POWER_TOTAL
 
 
-def owner_shares(share, split, *, seats=SEATS, validators=VALIDATORS, known=KNOWN):
+def owner_shares(share, splits, *, seats=SEATS, validators=VALIDATORS, known=KNOWN):
     """An owner's power if a tenth of the others back nobody: settled, and at its peaks."""
     honest = informed(validators, range(known), idle=validators // 10)
     changed = informed(validators, range(known, 2 * known), idle=validators // 10)
-    own, moved = owned(honest, share, split), owned(honest, share, 16, first=2 * OWNER)
+    own, moved = owned(honest, share, splits[0]), owned(honest, share, splits[1], first=2 * OWNER)
     world = Electorate(5, seats, honest | own)
     found = {"growing": world.settle(), "settled": world.owner_share}
     for name, ballots in (
@@ -40,7 +40,7 @@ def owner_shares(share, split, *, seats=SEATS, validators=VALIDATORS, known=KNOW
 def main():
     print(f"largest of {SEATS} voters: {largest_voter():.3%}")
     for share in (0.1, 0.2, 0.3):
-        runs = [owner_shares(share, split) for split in SPLITS]
+        runs = [owner_shares(share, splits) for splits in SPLITS]
         worst = (f"{name} {max(run[name] for run in runs):.1%}" for name in runs[0])
         print(f"owner of {share:.0%}:", ", ".join(worst))
 

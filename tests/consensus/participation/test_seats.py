@@ -87,7 +87,7 @@ def test_stake_without_a_seat_defends_against_slightly_larger_stakes(names, seat
 @pytest.mark.long
 @pytest.mark.parametrize("split", [1, 3, 10])
 def test_an_owner_gains_little_while_seats_change_hands(split):
-    found = owner_shares(0.3, split, seats=32, validators=100, known=40)
+    found = owner_shares(0.3, (split, 16), seats=32, validators=100, known=40)
     assert found.pop("all move") < 0.5
     assert 0.25 < min(found.values()) <= max(found.values()) < 0.3 * 1.15
 
