@@ -64,8 +64,9 @@ class ReferencePriceList(msgspec.Struct, frozen=True):
 class HoldingRow(msgspec.Struct, frozen=True):
     """An account's `units` of a token in one place; below 0 they are a debt or a loss.
 
-    place     balance, orders, margin, pool, fund, escrow, lock, bond, stake, proven or transit;
-              on the owner's device also notes, lending and loan. Later versions may add others
+    place     balance, orders, margin, pool, fund, escrow, lock, bond, stake, delegation, proven or
+              transit; on the owner's device also notes, lending and loan. Later versions may add
+              others
     item      what it is there, such as a market; may be empty
     value     null if the token has no price
     locked    why the owner cannot free it at once; otherwise empty

@@ -113,6 +113,7 @@ class OwnView(msgspec.Struct, frozen=True):
     score          in parts of 10**9
     needed         whether the node has to go on running, for a set or to sign a rollup block
     backs_voter    whether its ballot approves a voter; null before version 9
+    stands         whether its ballot approves itself for a seat; null before version 9
     quality        of its last duties or checks, in parts of 10**9; null before version 9
     """
 
@@ -125,7 +126,18 @@ class OwnView(msgspec.Struct, frozen=True):
     score: Annotated[int, ALWAYS] = 0
     needed: Annotated[bool, ALWAYS] = True
     backs_voter: bool | None = None
+    stands: bool | None = None
     quality: int | None = None
+
+    @property
+    def attests(self) -> bool:
+        """Whether it works without a seat, as validators can from version 9 on."""
+        return self.status == "candidate" and self.stands is not None
+
+    @property
+    def needs_gas(self) -> bool:
+        """Whether it has a seat or may get one, and so has to send rollup blocks."""
+        return not self.attests or bool(self.stands)
 
 
 class GasView(msgspec.Struct, frozen=True):
@@ -194,6 +206,7 @@ class Status(msgspec.Struct, frozen=True):
     paused                 the parts of the exchange that are paused after a block has failed
     resting                whether the network makes no blocks because nothing is due
     proven_trouble         what holds up its duties in proven markets; empty if nothing does
+    idle_stake_ppm         the share of the stake that backs no voter; null before version 9
     unreachable            names of validators that it reaches neither directly nor through a relay
     p2p                    its own addresses; null if a node of release 0.3.0 or earlier answers
     pending_proposals      how many accepted proposals will change parameters; see /v1/proposals
@@ -241,6 +254,7 @@ class Status(msgspec.Struct, frozen=True):
     p2p: P2pView | None = None
     pending_proposals: Annotated[int, ALWAYS] = 0
     parameters_height: Annotated[int, ALWAYS] = 0
+    idle_stake_ppm: int | None = None
 
 
 class Health(msgspec.Struct, frozen=True):

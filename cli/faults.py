@@ -111,6 +111,7 @@ class NodeBehind(LocalFault, code="E489"):
             f"the validator's node is at block {height} of {wanted}, and could not vote yet; "
             "repeat the command when it has caught up: outcry status shows its height"
         )
+        self.height = height
 
 
 class ValidatorsUnreachable(LocalFault, code="E547"):

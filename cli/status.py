@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import ask
-from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose
+from outcry.cli.doctor.diagnosis import CLOCK_AHEAD_MS_WARN, clock_text, diagnose, idle_stake_text
 from outcry.cli.doctor.findings import COLOURS
 from outcry.cli.extensions import Remark, further_markets
 from outcry.cli.option_groups import App, QueryOptions
@@ -82,6 +82,7 @@ def status(
             "rollup": str(found.rollup),
             **_window_line(found.evm.window_s),
             **({} if found.pool is None else {"pool": _pool(found.pool)}),
+            **_stake_line(found.idle_stake_ppm),
             **{remark.place: harmless(remark.text) for remark in remarks},
             "memory": f"{found.rss_mb:.0f} MB",
         }
@@ -135,6 +136,10 @@ def _link_lines(found: "Status") -> dict[str, str]:
     return {name: harmless(", ".join(items)) for name, items in lines.items() if items}
 
 
+def _stake_line(idle_ppm: int | None) -> dict[str, str]:
+    return {} if idle_ppm is None else {"stake": idle_stake_text(idle_ppm)}
+
+
 def _window_line(window_s: int | None) -> dict[str, str]:
     """Whether a forged rollup block can be disputed; nothing if the node does not say."""
     if window_s is None:
@@ -148,6 +153,8 @@ def _signing(found: "Status") -> str:
     """Whether the node signs; `diagnose` says why not."""
     if found.role != "validator":
         return "no, only validators do"
+    if found.own is not None and found.own.attests:
+        return f"no, it has no seat ({harmless(found.own.reason)})"
     return "yes" if found.signing else "NO"
 
 

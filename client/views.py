@@ -70,6 +70,7 @@ class Status(msgspec.Struct, frozen=True):
     validators that the node reaches neither directly nor through a relay, and `p2p` has the node's
     own addresses. `pending_proposals` were accepted and will change parameters, which last changed
     with the block at `parameters_height`.
+    `idle_stake_ppm` is the share of the stake that backs no voter.
     """
 
     name: str
@@ -113,6 +114,7 @@ class Status(msgspec.Struct, frozen=True):
     p2p: P2pView | None = None
     pending_proposals: int = 0
     parameters_height: int = 0
+    idle_stake_ppm: int | None = None
 
 
 class AccountView(msgspec.Struct, frozen=True):

@@ -30,6 +30,7 @@ from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.notes.cover import STANDARD_DIGITS
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.runtime.installing import EXTRAS
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from tests.test_faults import ERRORS

@@ -17,7 +17,7 @@ import trio
 
 from outcry.answers.node import Status
 from outcry.cli.doctor.diagnosis import check_clock as diagnosed_clock
-from outcry.cli.doctor.diagnosis import diagnose, gas_findings
+from outcry.cli.doctor.diagnosis import diagnose, gas_findings, idle_stake_text
 from outcry.cli.doctor.findings import Finding, blamed, fail, ok, warn
 from outcry.consensus.upgrades import first_unknown
 from outcry.exchange.types.network import NetworkGenesis
@@ -188,6 +188,8 @@ def check_running(
     what = f"runs as process {status.pid}, at height {status.height}"
     others = {"clock", "gas"}  # `check_clock` and `check_chain` look at these, running or not
     found = [item for item in diagnose(status) if item.check not in others]
+    if status.idle_stake_ppm is not None:
+        found.append(ok("stake", idle_stake_text(status.idle_stake_ppm)))
     return status, [ok("node", what), *found]
 
 

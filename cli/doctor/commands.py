@@ -57,7 +57,7 @@ def doctor(
     else:
         given = passphrase()
         with progress("checking"):
-            findings = [*_findings(config, given, nodes), *check_installation()]
+            findings = node_findings(config, given, nodes)
     report(findings, as_json=as_json)
 
 
@@ -70,13 +70,25 @@ def report(findings: "list[Finding]", *, as_json: bool) -> None:
         ]
         print_json({"ok": all(item.state != "fail" for item in findings), "checks": rows})
     else:
-        for item in findings:
-            state = typer.style(f"{item.state:<4}", fg=COLOURS[item.state])
-            typer.echo(f"{state}  {item.check:<9} {item.what}")
-            if item.advice:
-                typer.echo(f"                {item.advice}")
+        print_findings(findings)
     if any(item.state == "fail" for item in findings):
         raise typer.Exit(1)
+
+
+def print_findings(findings: "list[Finding]", *, err: bool = False) -> None:
+    """Print each finding with its advice, on standard output or on standard error."""
+    for item in findings:
+        state = typer.style(f"{item.state:<4}", fg=COLOURS[item.state])
+        typer.echo(f"{state}  {item.check:<9} {item.what}", err=err)
+        if item.advice:
+            typer.echo(f"                {item.advice}", err=err)
+
+
+def node_findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
+    """All findings about the node with this configuration and passphrase, and its installation."""
+    from outcry.cli.doctor.installation_checks import check_installation
+
+    return [*_findings(path, given, nodes), *check_installation()]
 
 
 def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
@@ -99,7 +111,11 @@ def _findings(path: Path, given: str, nodes: list[str]) -> "list[Finding]":
     if genesis is not None and running is None:
         of_running += check_stored_version(config, genesis)
     of_chain = [*checks.check_chain(config, genesis, keys)]
-    if genesis is not None and all(item.state != "fail" for item in of_chain):
+    if running is not None and running.own is not None and not running.own.needs_gas:
+        of_chain = [item for item in of_chain if item.check != "gas"]
+    if genesis is not None and all(
+        item.state != "fail" or item.check == "gas" for item in of_chain
+    ):
         evm = config.evm
         of_chain += vault_checks.check_capabilities(genesis, evm.endpoints, evm.confirmations)
         of_chain += vault_checks.check_vault(genesis, evm.endpoints)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 from outcry.cli.doctor.findings import Finding, fail, warn
 from outcry.cli.doctor.known_faults import check_version
 from outcry.cli.output import instant
+from outcry.cli.scores import SCORE_PARTS, percent, ppm_percent
 from outcry.primitives.text.human_text import harmless
 
 if TYPE_CHECKING:
@@ -72,7 +73,7 @@ def diagnose(status: "Status") -> Iterator[Finding]:
     yield from _stalled(status)
     if status.role == "validator":
         yield from _duty(status)
-        if status.own is None or not _has_left(status.own):
+        if status.own is None or (status.own.needs_gas and not _has_left(status.own)):
             yield from check_gas(status)
     if status.signing or not status.stalled_s:  # else it has heard only old messages
         yield from check_clock(status.clock_ahead_ms)
@@ -145,6 +146,10 @@ def _duty(status: "Status") -> Iterator[Finding]:
             yield warn("signing", "signs nothing while it catches up", "leave it running")
         return
     own = status.own
+    if own is not None and own.status in ("candidate", "entering", "voting"):
+        yield from _pay(own)
+        if own.attests:
+            return
     found = None if own is None else _standing(own, status.epoch)
     if found is not None:
         yield found
@@ -152,6 +157,21 @@ def _duty(status: "Status") -> Iterator[Finding]:
         yield warn("signing", _ASKS, "connect it to other validators, and leave it running")
     elif not (status.signing or status.signer_trouble or status.stalled_s):
         yield warn("signing", _WATCHES, _RUNS_ON)
+
+
+def _pay(own: "OwnView") -> Iterator[Finding]:
+    """Why a validator and its delegators earn less than they could."""
+    if own.backs_voter is False:
+        what = "its ballot backs no voter, so its stake earns nothing and defends nothing"
+        yield warn("ballot", what, "approve more validators: outcry validator ballot NAME NAME")
+    if own.attests and own.quality is not None and own.quality < SCORE_PARTS:
+        what = f"has passed {percent(own.quality, 0)} of its last checks, and is paid that share"
+        yield warn("checks", what, "keep the node running, connected and caught up")
+
+
+def idle_stake_text(idle_ppm: int) -> str:
+    """How much of all stake defends nothing."""
+    return f"{ppm_percent(idle_ppm):.1f}% of all stake backs no voter"
 
 
 def _standing(own: "OwnView", epoch: int) -> Finding | None:

@@ -212,7 +212,7 @@ def make_node(
 
     Errors: BadParameter, `NodeExists`; then nothing has been written.
     """
-    _check_plan(plan)
+    check_plan(plan)
     config, keystore = directory / CONFIG_NAME, directory / KEYSTORE_NAME
     wanted = config, keystore, *([directory / GENESIS_NAME] if genesis else [])
     if existing := [path for path in wanted if path.exists()]:
@@ -220,23 +220,29 @@ def make_node(
         raise NodeExists(existing[0], leftovers=leftovers)
     given = passphrase(confirm=True)
 
-    from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
-    from outcry.node.genesis.document import save_genesis
     from outcry.primitives.text import document
 
     with progress("encrypting the keys"):
         keys = create_keystore(directory, given, light=light)
+    write_settings(plan, directory, genesis)
+    print_json(document.render(keys.public(plan.name, plan.power)))
+    typer.echo(f"wrote {config} and {keystore}", err=True)
+
+
+def write_settings(plan: Plan, directory: Path, genesis: "NetworkGenesis | None") -> None:
+    """Write the genesis if there is one, and then the configuration."""
+    from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS
+    from outcry.node.genesis.document import save_genesis
+
     if genesis is not None:
         save_genesis(directory / GENESIS_NAME, genesis)
     settings = dict(plan.settings())
     if genesis is not None and genesis.exchange.chain_id in DEVELOPMENT_CHAINS:
         settings["evm.confirmations"] = 0  # it mines on demand, so nothing would become final
-    write_config(config, settings)
-    print_json(document.render(keys.public(plan.name, plan.power)))
-    typer.echo(f"wrote {config} and {keystore}", err=True)
+    write_config(directory / CONFIG_NAME, settings)
 
 
-def _check_plan(plan: Plan) -> None:
+def check_plan(plan: Plan) -> None:
     """Raise BadParameter if an option for the new node is invalid."""
     from outcry.node.config import EVM_ENDPOINTS_MAX, HOST_PATTERN, split_listen
 

@@ -47,6 +47,7 @@ OTHER_NAMES = {
     "export": ("tax",),
     "page": ("ui", "web"),
     "validator join": ("stake",),
+    "stake unbond": ("undelegate",),
     "validator leave": ("unstake",),
     "devnet faucet": ("faucet", "airdrop"),
     "--version": ("version",),

@@ -53,10 +53,10 @@ async def make_plan(trader: Trader, chosen: Sequence[Planner], progress: Stages)
         raise NotOwnAccounts("withdrawing everything covers all accounts of the wallet")
     views = await _accounts(trader)
     draft = Draft(trader, (await trader.status()).time_ms, progress)
+    await _read_holdings(draft, views)
     if views:
         _choose_key(draft, views)
     draft.accounts = {one.subaccount: draft.trader.subaccount(one.subaccount) for one in views}
-    await _read_holdings(draft, views)
     for_key, before_payout = len(draft.tasks), None
     for planner in chosen:
         await _consult(planner, draft)
@@ -144,7 +144,9 @@ def _choose_key(draft: Draft, views: list[AccountView]) -> None:
     Its owner may have limited or revoked that key for a reason, so it never gets further rights.
     """
     trader, wallet = draft.trader, draft.trader.wallet
-    scope = SCOPE_DEFAULT | Scope.STAKE if any(one.bonded for one in views) else SCOPE_DEFAULT
+    delegates = any(row.place == "delegation" for row in draft.rows)
+    has_stake = delegates or any(one.bonded for one in views)
+    scope = SCOPE_DEFAULT | Scope.STAKE if has_stake else SCOPE_DEFAULT
 
     def may_act(holder: Wallet) -> bool:
         key = views[0].key(holder.trading.public)

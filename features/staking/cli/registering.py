@@ -25,6 +25,7 @@ from outcry.cli.options import (
 from outcry.cli.output import confirm, print_json, say
 from outcry.features.staking.cli.shared import (
     FollowOption,
+    NodeFiles,
     act,
     check_least,
     effect_text,
@@ -91,17 +92,25 @@ def request_join(
 
     The file holds no secret. Submit it there with outcry validator join --request FILE.
     """
-    from outcry.cli.running import run
     from outcry.client import parse_address
-    from outcry.features.staking.cli.requesting import join_request
 
     account, files = parse_address(operator), open_files(config)
+    request = checked_request(options.node, files, account, address, elsewhere=elsewhere)
+    _write(request, out, "--stake AMOUNT --wait", as_json=options.as_json)
+
+
+def checked_request(
+    node: str, files: NodeFiles, account: bytes, address: str, *, elsewhere: bool
+) -> "Request":
+    """The request to join, after checking the node unless it runs `elsewhere`."""
+    from outcry.cli.running import run
+    from outcry.features.staking.cli.requesting import join_request
 
     async def make() -> "Request":
-        async with open_viewer(options.node, files.genesis.network_id()) as viewer:
+        async with open_viewer(node, files.genesis.network_id()) as viewer:
             return await join_request(viewer, files, account, address, elsewhere=elsewhere)
 
-    _write(run(make), out, "--stake AMOUNT --wait", as_json=options.as_json)
+    return run(make)
 
 
 @app.command(
@@ -123,13 +132,14 @@ def join(
 
     Give the --request that outcry validator request-join wrote, or --config if the node is on this
     machine. The account becomes the validator's operator. Keep the node running, because a
-    validator that does not vote is jailed. It votes from the epoch after the next one on, at first
-    with half its power. If --wait was interrupted, repeat the command: it stakes nothing twice.
+    validator that does not vote is jailed. If it is elected, it votes from the epoch after the next
+    one on, at first with half its power. --wait waits for that seat. If it was interrupted, repeat
+    the command: it stakes nothing twice.
     """
     source = _source(request_file, config, address=address, elsewhere=elsewhere)
     files = None
     if config is None:
-        request, owner = _review(source, "join", node, wallet, yes=yes)
+        request, owner = review(source, "join", node, wallet, yes=yes)
     else:
         check_least(source, stake, node)
         files, owner = open_files(source), open_wallet(wallet)
@@ -210,7 +220,7 @@ def rotate_keys(
     source = _source(request_file, config, address=address, light=light)
     local: dict[str, Any] = {}
     if config is None:
-        request, owner = _review(source, "rotate-keys", node, wallet, yes=yes)
+        request, owner = review(source, "rotate-keys", node, wallet, yes=yes)
     else:
         from outcry.features.staking.cli.requesting import rotation_request
         from outcry.node.keys import next_keystore
@@ -246,7 +256,7 @@ async def _has_joined(trader: "Trader", consensus: bytes, stake: str) -> bool:
     """Whether the account's validator has this key and this stake, and votes or is going to."""
     from outcry.client import amounts
 
-    known = (await trader.validators()).find("0x" + trader.address.hex())
+    known = await trader.validators.find("0x" + trader.address.hex())
     return (
         known is not None
         and known.status in ("candidate", "entering", "voting")
@@ -279,7 +289,7 @@ def _write(request: "Request", out: Path, options: str, *, as_json: bool) -> Non
     say(f"  outcry validator {request.command} --request {quote(out.name)} {options}")
 
 
-def _review(
+def review(
     path: Path, command: str, node: str, wallet: Path, *, yes: bool
 ) -> "tuple[Request, Wallet]":
     """Check and show a request, and return it with the opened wallet if the operator agrees."""

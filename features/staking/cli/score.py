@@ -6,11 +6,14 @@ import typer
 
 from outcry.cli.connect import ask
 from outcry.cli.option_groups import App, QueryOptions
-from outcry.cli.output import print_json, print_table
+from outcry.cli.output import print_json, print_table, warn
 from outcry.cli.scores import factor_text, percent, ppm_percent
+from outcry.features.staking.cli.shared import stake_if_known
+from outcry.features.staking.cli.stake_texts import pay_warnings, rate
 
 if TYPE_CHECKING:
     from outcry.client import CostView, DutyView, ScoreView, ValidatorsView, Viewer
+    from outcry.features.staking.types.stake_responses import ValidatorStakeView
 
 EPOCHS_MAX = 2**63 - 1
 
@@ -37,7 +40,10 @@ def score(
         bool, typer.Option("--explain", help="List each missed duty, its block and its cost.")
     ] = False,
 ) -> None:
-    """Show how well a validator did its duties in an epoch, and what its misses cost."""
+    """Show how well a validator did its duties in an epoch, and what its misses cost.
+
+    For an attester, show the result of its last checks.
+    """
     if validator is None:
         if epoch is not None or explain:
             raise typer.BadParameter(
@@ -50,16 +56,29 @@ def score(
         _show_all(ask(options.node, everybody), as_json=options.as_json)
         return
 
-    async def work(viewer: "Viewer") -> "ScoreView":
-        return await viewer.validators.score(validator, epoch)
-
-    found = ask(options.node, work)
+    stake = None if epoch else ask(options.node, lambda viewer: stake_if_known(viewer, validator))
+    if stake is not None and stake.status in ("candidate", "entering"):
+        print_json(stake) if options.as_json else _show_attester(stake)
+        return
+    found = ask(options.node, lambda viewer: viewer.validators.score(validator, epoch))
     if options.as_json:
         print_json(found)
         return
     _show(found)
     if explain:
         _show_missed(found)
+
+
+def _show_attester(found: "ValidatorStakeView") -> None:
+    lines = {
+        "validator": f"{found.name}, attester, operator {found.operator}",
+        "quality": "no check yet" if found.quality is None else percent(found.quality),
+        "score": f"{percent(found.score)} (weight x {factor_text(found.score)})",
+        "rewards": f"{rate(found.reward_ppm)} of an epoch's, with its delegators",
+    }
+    for name, value in lines.items():
+        typer.echo(f"{name:<11} {value}")
+    warn(pay_warnings(found))
 
 
 def _show_all(found: "ValidatorsView", *, as_json: bool) -> None:

@@ -17,6 +17,7 @@ from outcry.primitives.amounts import format_units
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader, ValidatorsView, ValidatorView, Viewer, Wallet
     from outcry.exchange.types.network import NetworkGenesis
+    from outcry.features.staking.types.stake_responses import ValidatorStakeView
     from outcry.node.config import Config
     from outcry.node.keys import NodeKeys
 
@@ -42,8 +43,8 @@ class NodeFiles:
     """The passphrase of the keystore."""
 
 
-def open_files(path: Path) -> NodeFiles:
-    """Read a validator's files; asks for the passphrase if the environment has none.
+def open_files(path: Path, given: str | None = None) -> NodeFiles:
+    """Read a validator's files; asks for the passphrase unless it is known.
 
     Errors: `ConfigInvalid`, `GenesisInvalid`, `NotAValidator`, those of the keystore.
     """
@@ -61,7 +62,8 @@ def open_files(path: Path) -> NodeFiles:
         )
     genesis = load_genesis(config.path(config.node.genesis))
     keystore = config.path(config.node.keystore)
-    given = passphrase(of="the node's keys")
+    if given is None:
+        given = passphrase(of="the node's keys")
     with progress("opening the node's keys"):
         keys = paid_by(config, load_keys(keystore, given))
         signer = signer_of(config, keys)
@@ -105,6 +107,17 @@ async def allow_staking(trader: "Trader") -> None:
         typer.echo("the wallet's trading key may now also stake", err=True)
 
 
+async def stake_if_known(viewer: "Viewer", who: str) -> "ValidatorStakeView | None":
+    """A validator's stake and ballot; None without ballots, or if its registration has ended."""
+    from outcry.client import RefusedByNode
+    from outcry.features.staking.types.errors import NoDelegation
+
+    try:
+        return await viewer.validators.stake(who)
+    except (NoDelegation, RefusedByNode):
+        return None
+
+
 # ---- showing ----------------------------------------------------------------------------------
 
 
@@ -131,6 +144,8 @@ def show_validators(found: "ValidatorsView", decimals: int, only: str | None = N
         ],
         [_row(item, found, decimals) for item in found.validators],
     )
+    if found.omitted:
+        typer.echo(f"and {found.omitted} more; see all with: outcry stake validators")
     if found.following is None:
         typer.echo("the next set is computed when the next epoch begins")
     else:
@@ -259,7 +274,7 @@ async def follow(
     while True:
         asked_at = trio.current_time()
         try:
-            found = await through_restarts(viewer.validators)
+            found = await through_restarts(lambda: viewer.validators(including=who))
         except NodeUnreachable:
             raise WaitedInVain(
                 f"no node has answered for {UNREACHABLE_S_MAX // 60} minutes, so it is unknown "

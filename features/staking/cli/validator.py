@@ -1,7 +1,7 @@
 """`outcry validator`: registering a validator and leaving, its stake, jail and keys."""
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, NamedTuple
 
 import typer
 
@@ -30,20 +30,31 @@ from outcry.cli.options import (
     OnlyTokenArgument,
     WalletOption,
 )
-from outcry.cli.output import clear_terminal, print_json, print_json_line
+from outcry.cli.output import clear_terminal, print_json, print_json_line, say
 from outcry.cli.whole_balance import check_token, free_amount
-from outcry.features.staking.cli import registering
-from outcry.features.staking.cli.shared import FollowOption, act, effect_text, show_validators
+from outcry.features.staking.cli import registering, terms
+from outcry.features.staking.cli.setup import command as setup
+from outcry.features.staking.cli.shared import (
+    FollowOption,
+    act,
+    effect_text,
+    show_validators,
+    stake_if_known,
+)
+from outcry.features.staking.cli.stake_texts import pay_warnings, stake_lines
 
 if TYPE_CHECKING:
     from outcry.client import Submission, Trader, ValidatorsView, Viewer
     from outcry.exchange.types.network import NetworkGenesis
+    from outcry.features.staking.types.stake_responses import ValidatorStakeView
 
 app = App(
     help="Set up and register a validator; manage its stake, keys and status.",
     no_args_is_help=True,
     epilog="Example: outcry validator status",
 )
+
+app.add_commands(setup.app)
 
 WATCH_PAUSE_S = 2.0
 
@@ -114,7 +125,7 @@ def init(
     )
 
 
-app.registered_commands += registering.app.registered_commands
+app.add_commands(registering.app, terms.app)
 
 
 @app.command("leave", epilog="Example: outcry validator leave --wait")
@@ -124,7 +135,7 @@ def leave(
     wait: FollowOption = False,
     as_json: JsonOption = False,
 ) -> None:
-    """End the registration of the wallet's validator, and free its stake some epochs later.
+    """End the registration of the wallet's validator, and begin to unbond its stake.
 
     Keep the node running until the validator has left the set: --wait tells you when.
     """
@@ -191,6 +202,12 @@ def unjail(
             typer.echo("keep its node running: a validator that does not vote is jailed again")
 
 
+class _Look(NamedTuple):
+    viewer: "Viewer"
+    listing: "ValidatorsView"
+    stake: "ValidatorStakeView | None"
+
+
 @app.command("status", epilog="Example: outcry validator status eve --follow")
 def status(
     options: QueryOptions,
@@ -204,32 +221,31 @@ def status(
 ) -> None:
     """Show all validators with status, stake, score and power, or one in detail."""
 
-    async def look(viewer: "Viewer") -> "tuple[ValidatorsView, Viewer]":
-        found = await viewer.validators()
-        if name is not None and found.find(name) is None:
-            await viewer.validators.get(name)  # the node's own words
-        return found, viewer
+    async def look(viewer: "Viewer") -> _Look:
+        found = await viewer.validators(including=name)
+        if name is None:
+            return _Look(viewer, found, None)
+        one = found.find(name) or await viewer.validators.get(name)  # the node's own words
+        stake = None if options.as_json else await stake_if_known(viewer, one.operator)
+        return _Look(viewer, found, stake)
 
     async def go_on() -> None:
         import trio
 
         async with open_viewer(options.node) as viewer:
             while True:
-                found, _ = await look(viewer)
-                _show(viewer, found, name, as_json=options.as_json, lines=True)
+                _show(await look(viewer), name, as_json=options.as_json, lines=True)
                 await trio.sleep(WATCH_PAUSE_S)
 
     if watch:
         from outcry.cli.running import run
 
         run(go_on)
-    found, viewer = ask(options.node, look)
-    _show(viewer, found, name, as_json=options.as_json, lines=False)
+    _show(ask(options.node, look), name, as_json=options.as_json, lines=False)
 
 
-def _show(
-    viewer: "Viewer", found: "ValidatorsView", name: str | None, *, as_json: bool, lines: bool
-) -> None:
+def _show(look: _Look, name: str | None, *, as_json: bool, lines: bool) -> None:
+    viewer, found, stake = look
     if as_json:
         value = found if name is None else found.find(name)
         print_json_line(value) if lines else print_json(value)
@@ -237,3 +253,8 @@ def _show(
     if lines:
         clear_terminal()
     show_validators(found, viewer.stake_token.decimals, name)
+    if stake is not None:
+        for label, value in stake_lines(viewer, stake).items():
+            typer.echo(f"{label:<10} {value}")
+        for line in pay_warnings(stake):
+            say(f"warning: {line}")

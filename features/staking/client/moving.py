@@ -1,7 +1,12 @@
-"""The step that begins to unbond an operator's stake."""
+"""The steps that begin to unbond an operator's stake, and delegations."""
+
+from contextlib import suppress
 
 from outcry.client.unwinding.draft import NOTHING, Draft, Planner, Stage
 from outcry.features.staking.types.actions import Leave
+from outcry.features.staking.types.delegation import Unbond
+from outcry.features.staking.types.errors import NoDelegation
+from outcry.primitives.text.wording import duration_text
 
 
 async def _plan(draft: Draft) -> None:
@@ -13,9 +18,29 @@ async def _plan(draft: Draft) -> None:
             warning = "keep the validator's node running until it has left: outcry validator status"
             draft.release(number, "stake", what, NOTHING, Leave(), warning=warning)
         if units := draft.take(number, "stake", "bonded", locked=True):
-            epochs = trader.staking.unbonding_epochs
-            reason = f"free {epochs} epochs after the validator has left the set"
+            wait = f"{trader.staking.unbonding_epochs} epochs"
+            with suppress(NoDelegation):
+                if unbonding_ms := (await trader.validators.overview()).unbonding_ms:
+                    wait = duration_text(unbonding_ms)
+            reason = f"free {wait} after the validator has left the set"
             draft.wait(number, "stake", "bonded", units, reason)
 
 
-PLANNERS = [Planner(Stage.RELEASE, ("stake",), _plan)]
+async def _plan_delegations(draft: Draft) -> None:
+    for number, trader in draft.holders("delegation"):
+        for one in await trader.validators.delegations(trader.address):
+            if not one.units or one.validator is None:
+                continue
+            what = f"the delegation to {one.validator.name}"
+            action = Unbond(bytes.fromhex(one.operator[2:]), 0)
+            rewards = {reward.token: reward.units for reward in one.rewards}
+            draft.take(number, "delegation", one.operator, locked=True)
+            draft.release(number, "delegation", f"unbond {what}", rewards, action)
+            units = {trader.staking.token: one.units}
+            draft.wait(number, "delegation", what, units, "free when it has unbonded")
+
+
+PLANNERS = [
+    Planner(Stage.RELEASE, ("stake",), _plan),
+    Planner(Stage.RELEASE, ("delegation",), _plan_delegations),
+]

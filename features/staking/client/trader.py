@@ -1,31 +1,107 @@
-"""The actions of a validator's operator: stake, leave, return from jail, rotate keys."""
+"""The actions of operators and delegators."""
 
 from collections.abc import Sequence
+from typing import Final
 
 from outcry.client import amounts
 from outcry.client.amounts import Amount
 from outcry.client.envelopes.submission import Submission
 from outcry.client.namespace import TraderNamespace
-from outcry.client.wallet import AUTHORIZED_S, SCOPE_DEFAULT
+from outcry.client.wallet import AUTHORIZED_S, SCOPE_DEFAULT, parse_address
 from outcry.exchange.envelope import Scope
 from outcry.exchange.types.actions import Action
 from outcry.exchange.types.faults import InsufficientFunds
+from outcry.exchange.types.genesis import PPM
 from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.staking.client.viewer import StakingViewer
 from outcry.features.staking.types.actions import Join, Leave, RotateKeys, TopUp, Unjail
 from outcry.features.staking.types.admission import AdmitValidator, SetAdmission
-from outcry.features.staking.types.errors import AlreadyRegistered
+from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
+from outcry.features.staking.types.delegation import Delegate, SetCommission, Unbond
+from outcry.features.staking.types.errors import AlreadyRegistered, BallotSize
+
+_ADDRESS_CHARS: Final = 42  # no name is that long
+
+
+def check_ballot_size(choices: int) -> None:
+    """Raise `BallotSize` unless a ballot can have so many choices."""
+    if not 0 < choices <= CHOICES_ITEMS_MAX:
+        raise BallotSize(
+            f"the ballot has {choices} choices; name 1 to {CHOICES_ITEMS_MAX} validators"
+        )
 
 
 class StakingTrader(StakingViewer, TraderNamespace):
-    """`trader.validators`: the actions of a validator's operator."""
+    """`trader.validators`: the actions of a validator's operator, and of a delegator."""
 
-    async def join(self, keys: ValidatorKeys, stake: Amount) -> Submission:
+    async def join(
+        self, keys: ValidatorKeys, stake: Amount, *, ballot: Sequence[str | bytes] | None = None
+    ) -> Submission:
         """Register a validator, using `keys` from `prove_keys`.
 
-        The trading key needs the `stake` scope.
+        The trading key needs the `stake` scope. A `ballot` is cast in the same block, as with
+        `set_ballot`. Without one, the validator approves itself and the founders.
         """
-        return await self._client.batch([Join(keys, await self._client.check_stake(stake))])
+        actions: list[Action] = [Join(keys, await self._client.check_stake(stake))]
+        if ballot is not None:
+            actions.append(await self._ballot(ballot, keys.name))
+        return await self._client.batch(actions)
+
+    async def set_ballot(self, choices: Sequence[str | bytes]) -> Submission:
+        """Approve these validators as voters, and no others. Each is a name or an address.
+
+        The account's validator stands for a seat only if it is among them.
+
+        Errors: `NoDelegation`, `BallotSize`.
+        """
+        return await self._client.batch([await self._ballot(choices)])
+
+    async def set_commission(self, percent: Amount) -> Submission:
+        """Set the validator's share of its delegators' pay. A rise applies after a notice.
+
+        Errors: `NoDelegation`.
+        """
+        await self.overview()
+        return await self._client.batch([SetCommission(amounts.ppm_or_zero(percent, PPM))])
+
+    async def delegate(self, validator: str | bytes, amount: Amount) -> Submission:
+        """Delegate free stake tokens to the validator with this name or address.
+
+        The trading key needs the `stake` scope.
+
+        Errors: `NoDelegation`, `InsufficientFunds`.
+        """
+        await self.overview()
+        units = await self._client.check_stake(amount, joins=False)
+        return await self._client.batch([Delegate(await self._operator(validator), units)])
+
+    async def unbond(self, validator: str | bytes, amount: Amount | None = None) -> Submission:
+        """Begin to unbond an amount that is delegated to a validator, by default all of it.
+
+        An operator that names its own validator unbonds its stake, down to the minimum.
+
+        Errors: `NoDelegation`.
+        """
+        await self.overview()
+        units = 0 if amount is None else amounts.units(amount, self._client.stake_token)
+        return await self._client.batch([Unbond(await self._operator(validator), units)])
+
+    async def _ballot(
+        self, choices: Sequence[str | bytes], own_name: str | None = None
+    ) -> SetBallot:
+        distinct = [choices] if isinstance(choices, str) else list(dict.fromkeys(choices))
+        check_ballot_size(len(distinct))
+        await self.overview()
+        own = self._client.address
+        return SetBallot(
+            [await self._operator(own if one == own_name else one) for one in distinct]
+        )
+
+    async def _operator(self, who: str | bytes) -> bytes:
+        """The address of a validator's operator. Only for a name is the node believed."""
+        if isinstance(who, bytes):
+            return who
+        return parse_address(who if len(who) == _ADDRESS_CHARS else (await self.get(who)).operator)
 
     async def top_up(self, amount: Amount) -> Submission:
         """Add to the validator's stake."""
@@ -43,21 +119,12 @@ class StakingTrader(StakingViewer, TraderNamespace):
         if joins:
             await self._check_unregistered()
             await self._client.check_joining(units)
-        held = await self._client.account(self._client.address)
-        free = held.free(self._client.staking.token)
-        if free < units:
-            short = amounts.text(units - free, self._client.stake_token)
-            raise InsufficientFunds(
-                f"{self._client.stake_text(units)} were to be staked and "
-                f"{self._client.stake_text(free)} are "
-                f"free; outcry wallet deposit {short} {self._client.stake_token.symbol}, then "
-                "repeat this"
-            )
+        await self.check_funds(self._client.address, units)
         return units
 
     async def _check_unregistered(self) -> None:
         """Raise `AlreadyRegistered` if the account already has a validator."""
-        known = (await self._client.validators()).find("0x" + self._client.address.hex())
+        known = await self.find("0x" + self._client.address.hex())
         if known is not None:
             raise AlreadyRegistered(
                 f"the account has a validator, {known.name}, which is {known.status}; "

@@ -1,12 +1,19 @@
 """Reading about validators: their stakes, scores and resolutions."""
 
-from msgspec.structs import astuple
+from typing import Final, TypeVar
 
+from msgspec.structs import astuple, replace
+
+from outcry.answers.queries import Query
 from outcry.answers.takeover import TakeoverView
+from outcry.client import amounts
+from outcry.client.faults import NOT_FOUND, RefusedByNode
 from outcry.client.namespace import Namespace
 from outcry.client.viewer import ROWS_DEFAULT
+from outcry.exchange.types.faults import InsufficientFunds
 from outcry.features.staking.types import queries
-from outcry.features.staking.types.errors import StakeTooSmall
+from outcry.features.staking.types.errors import NoDelegation, StakeTooSmall
+from outcry.features.staking.types.queries import StakeOrder
 from outcry.features.staking.types.resolution_responses import ResolutionsView
 from outcry.features.staking.types.responses import (
     ContradictionView,
@@ -14,6 +21,16 @@ from outcry.features.staking.types.responses import (
     ScoreView,
     ValidatorView,
 )
+from outcry.features.staking.types.stake_responses import (
+    DelegationView,
+    Role,
+    StakingView,
+    ValidatorStakes,
+    ValidatorStakeView,
+)
+
+Response = TypeVar("Response")
+_NO_SUCH_VALIDATOR: Final = "E470"
 
 
 class ValidatorsView(ListingView, frozen=True):
@@ -33,10 +50,27 @@ class ValidatorsView(ListingView, frozen=True):
 class StakingViewer(Namespace):
     """The SDK's queries about validators. docs/operations/validating.md has their rules."""
 
-    async def __call__(self) -> ValidatorsView:
-        """Return all registered validators."""
-        found = await self._query(queries.VALIDATORS)
-        return ValidatorsView(*astuple(found))
+    async def __call__(self, *, including: str | None = None) -> ValidatorsView:
+        """Return the voters and the other registered validators.
+
+        A large network omits some of the others, but never the one with the name or address
+        `including`. Use `stakes` to page through all of them.
+        """
+        found = ValidatorsView(*astuple(await self._query(queries.VALIDATORS)))
+        if including is None or not found.omitted or found.find(including):
+            return found
+        if (wanted := await self.find(including)) is None:
+            return found
+        return replace(found, others=[*found.others, wanted], omitted=found.omitted - 1)
+
+    async def find(self, who: str) -> ValidatorView | None:
+        """Look up a validator as `get` does, but return None if there is none."""
+        try:
+            return await self.get(who)
+        except RefusedByNode as fault:
+            if fault.code != _NO_SUCH_VALIDATOR:
+                raise
+        return None
 
     async def get(self, who: str) -> ValidatorView:
         """Look up a validator by its name or its operator's address."""
@@ -59,6 +93,66 @@ class StakingViewer(Namespace):
     async def takeover(self) -> TakeoverView:
         """Estimate the cost of acquiring a third of the voting power, and the vault's value."""
         return await self._query(queries.TAKEOVER)
+
+    async def overview(self) -> StakingView:
+        """Return the seats, the terms of delegation, and the share of stake that backs no voter.
+
+        Errors: `NoDelegation` before version 9 of the protocol.
+        """
+        return await self._query_stakes(queries.STAKING)
+
+    async def stakes(
+        self,
+        *,
+        sort: StakeOrder = "stake",
+        role: Role | None = None,
+        search: str | None = None,
+        offset: int = 0,
+        limit: int = ROWS_DEFAULT,
+    ) -> ValidatorStakes:
+        """Return a page of voters and attesters, with stake, commission, yield and ballot.
+
+        `search` is a part of a name, or the beginning of an operator's address.
+
+        Errors: `NoDelegation`.
+        """
+        return await self._query_stakes(
+            queries.STAKES, sort=sort, role=role, search=search, offset=offset, limit=limit
+        )
+
+    async def stake(self, who: str) -> ValidatorStakeView:
+        """Return one validator's stake, commission, yield and ballot, by name or address.
+
+        Errors: `NoDelegation`.
+        """
+        return await self._query_stakes(queries.STAKE, who=who)
+
+    async def delegations(self, address: bytes) -> list[DelegationView]:
+        """Return an account's delegations, with unpaid rewards and unbonding amounts."""
+        return (await self._query(queries.DELEGATIONS, address="0x" + address.hex())).delegations
+
+    async def _query_stakes(self, query: Query[Response], **parameters: object) -> Response:
+        """A query that nodes of earlier releases do not know. Errors: `NoDelegation`."""
+        try:
+            return await self._query(query, **parameters)
+        except RefusedByNode as fault:
+            is_unknown = fault.code == NOT_FOUND and query is queries.STAKING
+            if is_unknown or fault.code == NoDelegation.code:
+                raise NoDelegation from None
+            if fault.code == NOT_FOUND:
+                await self.overview()
+            raise
+
+    async def check_funds(self, address: bytes, units: int) -> None:
+        """Raise `InsufficientFunds` if an account has fewer free `units` of the stake token."""
+        client = self._client
+        free = (await client.account(address)).free(client.staking.token)
+        if free < units:
+            short = amounts.text(units - free, client.stake_token)
+            raise InsufficientFunds(
+                f"{client.stake_text(units)} were to be staked and {client.stake_text(free)} are "
+                f"free; outcry wallet deposit {short} {client.stake_token.symbol}, then repeat this"
+            )
 
     async def check_joining(self, units: int) -> None:
         """Raise `StakeTooSmall` if a stake of `units` is not enough to join now."""

@@ -45,6 +45,7 @@ from outcry.primitives.validator_set import SET_CERTIFICATE_BYTES_MAX, SetCertif
 
 OTHERS_ITEMS_MAX: Final = 256  # from version 9 on, a listing only counts further registrations
 OPERATOR_CHARS = 42  # 0x and 20 bytes: a text like this names an operator, any other a name
+_FREE_SOON: Final = "was in no set: its stake is free when the next epoch begins"
 _SCORES_SHOWN: Final = Shown(frozenset({"looks", "blocks", "refused"}))
 
 
@@ -218,6 +219,7 @@ class Validators(Service):
             score=shown.score,
             needed=not shown.is_outside,
             backs_voter=electorate.backs_voter(found.operator) if electorate else None,
+            stands=electorate.stands(found.operator) if electorate else None,
             quality=electorate.quality(found.operator) if electorate else None,
         )
 
@@ -303,7 +305,7 @@ class Validators(Service):
             verdict = f"waits until operators admit it: outcry vote validator 0x{operator.hex()}"
         reason = _reason(registered, later or member, standing, verdict)
         if electorate and registered and not (member or later or standing.jailed_until):
-            reason = _attester_reason(registered, electorate, verdict)
+            reason = _attester_reason(self._staking().registry.known(operator), electorate, verdict)
         release_ms = registered.release_ms if registered else 0
         return responses.ValidatorView(
             operator="0x" + operator.hex(),
@@ -428,14 +430,14 @@ def _reason(
     if member is not None or registered is None:
         return verdict
     if registered.leaving and registered.last_epoch is None:
-        return "was in no set: its stake is free when the next epoch begins"
+        return _FREE_SOON
     return verdict or "the next election decides"
 
 
-def _attester_reason(registered: RegistrationView, electorate: Electorate, verdict: str) -> str:
+def _attester_reason(registered: Registrant, electorate: Electorate, verdict: str) -> str:
     """Why a validator has no seat where ballots decide. Only winners get a `verdict` there."""
     if registered.leaving:
-        return "leaving"
+        return "leaving" if registered.is_listed else _FREE_SOON
     if not electorate.stands(registered.operator):
         return "attests: its own ballot does not name it for a seat"
     return verdict or "attests until the ballots elect it"

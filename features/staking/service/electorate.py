@@ -111,6 +111,7 @@ class Electorate:
         pool = self._delegations.pools.get(item.number)
         delegators = () if pool is None else pool.delegations
         pending = self._commissions.pending.get(operator)
+        paid = 0 if item.jailed else self._checks.merit(operator).quality
         return views.ValidatorStakeView(
             operator="0x" + operator.hex(),
             name=item.node.name,
@@ -128,6 +129,7 @@ class Electorate:
             if pending is None
             else views.PendingCommissionView(pending.commission_ppm, pending.from_ms),
             yield_ppm=self._yield_ppm(item),
+            reward_ppm=PPM * self.full_share(operator) * paid // SCORE_ONE**2,
             ballot=[self._choice(choice) for choice in self._elections.choices(operator)],
             has_ballot=operator in self._elections.ballots,
             backs_voter=self.backs_voter(operator),

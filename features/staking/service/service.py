@@ -23,7 +23,9 @@ class StakingService(Service):
     def extend_status(self, status: Status) -> Status:
         resolutions = self._node.exchange.context.get(Resolutions)
         ends_ms = 0 if resolutions is None else resolutions.ends_ms
-        return replace(status, own=self._own(), ends_ms=ends_ms)
+        electorate = self._node.service(Validators).electorate()
+        idle_ppm = None if electorate is None else electorate.idle_ppm
+        return replace(status, own=self._own(), ends_ms=ends_ms, idle_stake_ppm=idle_ppm)
 
     def metrics(self) -> Iterator[Metric]:
         if self._node.closed() is None:  # in old blocks it may have been jailed

@@ -34,4 +34,4 @@ class BallotSet(AccountEvent, tag=300, gc=False):
 class UnknownCandidate(ActionFault, code="E978"):
     """An address on a ballot or in a delegation has no validator, or one that is leaving."""
 
-    advice = "choose among the validators that outcry validator status lists"
+    advice = "choose among the validators that outcry stake validators lists"

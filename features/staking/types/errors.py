@@ -10,6 +10,7 @@ ActionFault
   NotJailed                E228
   RotatedAlready           E230
   NoDelegation             E992
+  BallotSize               E995
 """
 
 from outcry.exchange.types.faults import NoStaking as NoStaking
@@ -79,3 +80,9 @@ class NoDelegation(ActionFault, code="E992"):
             "ballots, commissions, delegations and partial unbonding need a network with staking "
             f"and version 9 of the protocol; {self.advice}"
         )
+
+
+class BallotSize(ActionFault, code="E995"):
+    """A ballot is empty, or names too many validators."""
+
+    advice = "change the ballot, and cast it again"

@@ -70,6 +70,7 @@ class ValidatorStakeView(msgspec.Struct, frozen=True):
     backing_ppm  the part of all ballots' weight that elected it; 0 if it has not won
     power_ppm    its part of the votes in this epoch
     yield_ppm    a delegator's in a year, at this quality and commission; see `StakingView`
+    reward_ppm   its part of an epoch's rewards at this quality, with its delegators
     has_ballot   false while `ballot` is the default: itself and the founders
     backs_voter  whether the ballot approves a voter or a winner; if not, its stake earns nothing
     """
@@ -88,6 +89,7 @@ class ValidatorStakeView(msgspec.Struct, frozen=True):
     commission_ppm: int
     pending_commission: PendingCommissionView | None
     yield_ppm: int
+    reward_ppm: int
     ballot: list[BallotChoiceView]
     has_ballot: bool
     backs_voter: bool

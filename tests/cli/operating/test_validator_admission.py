@@ -33,6 +33,6 @@ def test_a_candidate_is_elected_only_after_its_admission(outcry, tmp_path):
         assert f"outcry vote validator {waiting.operator}" in waiting.reason
 
         assert vote("validator", eve.wallet.address).code == 0
-        assert eve.validators.get("eve").reason == "the next election decides"
+        assert eve.validators.get("eve").reason == "attests until the ballots elect it"
         node.advance(1.25 * EPOCH_S, step=EPOCH_S / 8)
         assert eve.validators.get("eve").status == "entering"

@@ -41,7 +41,7 @@ def answering(*listings):
     """A viewer whose node gives these (height, validator), and then never answers again."""
     left = list(listings)
 
-    async def validators():
+    async def validators(**_):
         if not left:
             raise NodeUnreachable("http://127.0.0.1:1", "refused")
         height, one = left.pop(0)

@@ -21,6 +21,8 @@ from outcry.features.perpetuals.types.queries import ROWS
 from outcry.features.proven.service.routes import SHOWN_FILLS_MAX
 from outcry.features.proven.service.views import SHOWN_BLOCKS_MAX
 from outcry.features.proven.types.queries import PAGE_ACCOUNTS_MAX
+from outcry.features.staking.service.directory import OTHERS_ITEMS_MAX
+from outcry.features.staking.types.queries import STAKES_ITEMS_MAX
 from outcry.node.api.allowance import (
     DEPTH_MS_PER_SECOND_MAX,
     ENTRIES_PER_SECOND_MAX,
@@ -59,6 +61,8 @@ _POWERS = {2**40: "2⁴⁰"}
 
 EXPLAINED = {"(by default 1m)": "`topics.topic_of` sets it for a subscription without one"}
 FIGURES = [
+    f"at most {OTHERS_ITEMS_MAX} others",
+    f"a page of up to {STAKES_ITEMS_MAX} rows",
     f"a page has at most {shop.PAGE_ITEMS_MAX} rows",
     f"the first {TERMS_ITEMS_MAX} terms",
     f"A term of {PREFIX_CHARS_MIN} or more letters",

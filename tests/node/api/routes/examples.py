@@ -20,7 +20,7 @@ ELSEWHERE |= {*FUND_PATHS}  # `tests.features.funds.service.test_monitor` asks t
 ELSEWHERE |= {route.path for route in crosschain.ROUTES}  # `test_lock_routes` asks them
 ELSEWHERE |= {route.path for route in proven.ROUTES}  # tests/features/proven asks them
 ELSEWHERE |= {route.path for route in marketdata.ROUTES}  # `test_public_routes` asks them
-ELSEWHERE |= {STAKING.path, STAKES.path, STAKE.path}  # tests/features/staking asks them
+ELSEWHERE |= {STAKING.path, STAKES.path, STAKE.path}  # `test_api_stakes` asks them
 ELSEWHERE.add("/v1/downloads")  # sends a file: tests/features/pricing asks it
 READ = [route for route in ROUTES if route.method == "GET" and route.path not in ELSEWHERE]
 

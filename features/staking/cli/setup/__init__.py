@@ -1,0 +1,1 @@
+"""The guided command that takes a validator from the installation to its registration."""
