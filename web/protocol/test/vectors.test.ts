@@ -215,6 +215,11 @@ test("shares are allocated as in Python", () => {
   }
 });
 
+test("with more than 32 places, shares are rounded to the nearest number", () => {
+  const { shares, threshold } = allocate(Array.from({ length: 64 }, (_, place) => place + 1));
+  assert.deepEqual([shares.reduce((sum, held) => sum + held), threshold], [170, 64]);
+});
+
 test("each set of validators is proven from the genesis, also if all founders have left", async () => {
   for (const { wire, epoch, keys, shares, threshold } of vectors.certificates) {
     const group = groupOf(await skipTo(unhex(wire), first, id, certificateOf));

@@ -2,7 +2,7 @@
 
 from outcry.client.envelopes.submission import LIFETIME_BLOCKS
 from outcry.consensus import Evidence, Slot, Timing
-from outcry.consensus.block import BLOCK_EVIDENCE_ITEMS_MAX
+from outcry.consensus.block import BLOCK_EVIDENCE_ITEMS_MAX, LEGACY_SEED_BYTES_MAX, SEED_BYTES_MAX
 from outcry.consensus.checkpoint_schedule import CHECKPOINT_GAP_MS
 from outcry.consensus.evidence import Said
 from outcry.consensus.late import LATE_ROUNDS_MAX, LATE_VOTES_ITEMS_MAX
@@ -47,6 +47,7 @@ from outcry.node.sync.requests import CHAIN_TURN_MS_MAX, QUIET_MS_MAX
 from outcry.node.sync.wire import CHAIN_BLOCKS_ITEMS_MAX, CHAIN_BYTES_MAX
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import CID_BYTES
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX, VALIDATORS_ITEMS_MAX
 
 USUAL = Timing()
 EVERY = {1_000: "every second"}
@@ -107,6 +108,8 @@ FIGURES = [
     f"if that is {FORWARD_QC_MS} ms late with its proposal",
     f"waits up to {GATHER_MS_MAX} ms until a quorum has reported",
     f"in time ({USUAL.round_timeout_ms / 1_000} s at first)",
+    f"| places | {LEGACY_VALIDATORS_MAX} | {VALIDATORS_ITEMS_MAX} |",
+    f"| bytes of a sealed seed | {LEGACY_SEED_BYTES_MAX:,} | {SEED_BYTES_MAX:,} |",
     f"one every {BLOCK_PAUSE_MS} ms",
     f"at most {LATE_VOTES_ITEMS_MAX} each, for certified ancestors of the last "
     f"{LATE_ROUNDS_MAX} rounds",

@@ -4,7 +4,7 @@ runs its steps."""
 from outcry.cli.doctor.fee_checks import DECIMALS_MAX
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
 from outcry.evm.polling import POLL_S
-from outcry.exchange.types.genesis import SEATS_DEFAULT, TOKENS_ITEMS_MAX
+from outcry.exchange.types.genesis import SEATS_DEFAULT, SEATS_MIN, TOKENS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.config import OWN_CHAIN_POLL_MS
 from outcry.node.genesis.pool import FEES_PER_DAY, FEES_PER_TOKEN
@@ -18,7 +18,7 @@ assert f"up to {DECIMALS_MAX}\n" in (ROOT / "docs/operations/own-network.md").re
 
 FIGURES = [
     f"`[[founders]]` table for each, up to {SIGNERS_MAX}. ",
-    f"The default is {SEATS_DEFAULT}, or the number of founders",
+    f"from {SEATS_MIN} to {SIGNERS_MAX}. The default is {SEATS_DEFAULT}, or the number of founders",
     f"and {STAKE_FLOOR_PERCENT}% of the median. ",
     f"There can be 2 to {TOKENS_ITEMS_MAX} tokens",
     f"Do this within {BACKING_EPOCHS_MAX} epochs",
