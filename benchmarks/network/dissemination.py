@@ -3,7 +3,7 @@
     python -m benchmarks.network.dissemination --nodes 1000 --silent 0.2
 
 A node's own `Tree`, `Parents` and `Children` run on virtual time. Links and execution are modelled,
-and nobody polls; docs/internals/dissemination.md has the assumptions.
+and nobody polls; docs/benchmarks.md has the assumptions.
 """
 
 import argparse
