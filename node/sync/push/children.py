@@ -5,7 +5,7 @@ from typing import Final
 
 from outcry.node.faults import NoRoomForFollower
 
-CHILDREN_MAX: Final = 4  # get bundles; one more displaces a worse rank, or gets only heights
+CHILD_SLOTS_MAX: Final = 4  # get bundles; one more displaces a worse rank, or gets only heights
 WATCHERS_MAX: Final = 12  # get heights; one more displaces a worse rank, or is refused with E955
 BUNDLE_MS: Final = 200  # between two bundles for one child
 HEIGHT_MS: Final = 500  # between two heights for one watcher
@@ -81,5 +81,5 @@ class Children:
             for peer, one in self._by_peer.items()
             if one.is_child == is_child and one is not asking and one.rank != RANK_NAMED
         ]
-        is_full = len(holders) >= (CHILDREN_MAX if is_child else WATCHERS_MAX)
+        is_full = len(holders) >= (CHILD_SLOTS_MAX if is_child else WATCHERS_MAX)
         return max(holders)[1] if is_full and asking.rank != RANK_NAMED else None

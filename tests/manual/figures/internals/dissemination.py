@@ -3,7 +3,7 @@
 from outcry.node.sync.push import children, parents, receiver, tree
 
 FIGURES = [
-    f"| children | {children.CHILDREN_MAX} | a bundle every {children.BUNDLE_MS} ms |",
+    f"| children | {children.CHILD_SLOTS_MAX} | a bundle every {children.BUNDLE_MS} ms |",
     f"| {children.WATCHERS_MAX}; more are refused",
     f"its height every {children.HEIGHT_MS} ms",
     f"answered after {children.HOLD_MS // 1_000} seconds",

@@ -44,7 +44,7 @@ def test_the_first_level_is_drawn_in_proportion_to_stake(stake, places):
 
 def crowded():
     children = Children()
-    count = slots.CHILDREN_MAX + slots.WATCHERS_MAX
+    count = slots.CHILD_SLOTS_MAX + slots.WATCHERS_MAX
     return children, [
         children.admit(str(at), RANK_UNKNOWN, 0, 0, wants_bundle=True) for at in range(count)
     ]
