@@ -20,7 +20,7 @@ class SetBallot(Action, tag=200):
     """
 
     scope = Scope.STAKE
-    weight = 5
+    weight = 4
 
     choices: Annotated[list[Bytes20], msgspec.Meta(min_length=1, max_length=CHOICES_ITEMS_MAX)]
 

@@ -27,7 +27,7 @@ class Delegate(Action, tag=202):
     """Delegate free `units` of the stake token to the validator of another `operator`."""
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 7
 
     operator: Bytes20
     units: Units
@@ -40,7 +40,7 @@ class Unbond(Action, tag=203):
     """
 
     scope = Scope.STAKE
-    weight = 10
+    weight = 7
 
     operator: Bytes20
     units: Unsigned
@@ -50,7 +50,7 @@ class SetCommission(Action, tag=204):
     """Set the part of its delegators' pay that a validator keeps. A rise applies after a notice."""
 
     scope = Scope.STAKE
-    weight = 3
+    weight = 2
 
     commission_ppm: SharePpm
 
