@@ -27,6 +27,7 @@ from outcry.primitives.sections import Form
 
 VALIDATORS_REGISTERED_MAX: Final = 4_096  # one more displaces the smallest, or is refused with E225
 COUNT_WORK_MAX: Final = 50_000  # in one block; the rest of a count waits for the next one
+POLL_WORK: Final = 12  # for collecting one ballot, in the block in which its count begins
 
 
 class ElectionsRecord(Record):
@@ -94,17 +95,20 @@ class Elections(StakedFeature):
             if not registered.issuperset(choices):
                 self.ballots[operator] = tuple(one for one in choices if one in registered)
         self._founders = tuple(one for one in self._founders if one in registered)
-        self._begun, self._replaced = epoch, {}
+        self._begun = epoch
 
     def end_block(self) -> None:
         """Go on with the count. One that outlasts its epoch is finished before another begins."""
         begun, self._begun = self._begun, None
+        work = COUNT_WORK_MAX
         if begun is not None and self._count is None:
             jailed = set(begun.jailed if isinstance(begun, ScoredEpochInput) else ())
             self._count = Count(self.poll(list(filter(None, begun.holders)), jailed))
-        if self._count is not None and (result := self._count.advance(COUNT_WORK_MAX)) is not None:
+            work -= POLL_WORK * len(self._count.poll.ballots)
+        if self._count is not None and (result := self._count.advance(work)) is not None:
             self._count, self._newest = None, result
         if begun is not None:
+            self._replaced.clear()
             self._adopt(self._newest)
 
     def due_ms(self) -> int:

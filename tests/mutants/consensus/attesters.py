@@ -37,10 +37,10 @@ class Story(liquidity.Story):
 STORIES = [  # name, the mistake, the test, and what is changed
     ("answer-without-operator", "All attesters of a round have the same answer.",
      Story(checks.test_attesters_of_one_round_have_different_answers),
-     (Checks._answer, "block, operator)", "block)")),
+     (Checks.answer, "block, operator)", "block)")),
     ("answer-from-snapshot", "An answer depends only on the state after its block.",
      Story(checks.test_an_answer_from_the_snapshot_after_its_block_earns_nothing),
-     (Checks.end_block, "context.history, ", "")),
+     (Checks.end_block, "context.history", "bytes()")),
     ("answer-without-deadline", "A late answer counts.",
      Story(checks.test_an_answer_earns_up_to_its_deadline, arguments=(1,)),
      (Checks.act, "self.context.time_ms > check.deadline_ms", "False")),
