@@ -80,12 +80,16 @@ class TypedMessage:
 
         `domain` may be the separator alone.
         """
+        return keccak(self.encode(domain, *values))
+
+    def encode(self, domain: Domain | bytes, *values: int | bytes | str) -> bytes:
+        """The bytes whose hash is the `digest`, for a signer that hashes by itself."""
         if len(values) != len(self.fields):
             raise ValueError(f"{self.name} has {len(self.fields)} fields, not {len(values)}")
         words = (keccak(item.encode()) if isinstance(item, str) else word(item) for item in values)
         struct = keccak(self._type_hash + b"".join(words))
         separator = domain if isinstance(domain, bytes) else domain.separator
-        return keccak(b"\x19\x01" + separator + struct)
+        return b"\x19\x01" + separator + struct
 
     def as_json(self, domain: Domain, *values: int | bytes | str) -> dict[str, Any]:
         """The same message as `eth_signTypedData_v4` takes it."""

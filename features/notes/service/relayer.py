@@ -24,16 +24,12 @@ from outcry.features.loans.types.errors import NoLoans
 from outcry.features.notes.rules import Notes
 from outcry.features.notes.rules.verifying import Case
 from outcry.features.notes.service import faults
-from outcry.features.notes.service.account import (
-    UNDER_WAY_ITEMS_MAX,
-    CarryingAccount,
-    Sent,
-    loads_of,
-)
+from outcry.features.notes.service.account import CarryingAccount, loads_of
 from outcry.features.notes.service.proofs import Proofs
 from outcry.features.notes.types.actions import Spend
 from outcry.features.notes.types.errors import PoolClosed
 from outcry.features.notes.types.responses import CarriedView, CarrierView
+from outcry.node.orders.own_account import UNDER_WAY_ITEMS_MAX, Sent
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.faults import RemoteFault
 

@@ -120,8 +120,7 @@ class Pool(Service):
         fees = relayer_fees(settings.fees, self._tokens)
         self.account: CarryingAccount | None = None
         if node.keys.evm:
-            key, domain, groups = node.keys.evm_key(), node.genesis.domain(), node.groups
-            self.account = CarryingAccount(key, domain, exchange, groups, node.submit)
+            self.account = CarryingAccount(node)
             if settings.carry:
                 self.relayer = Relayer(self.account, exchange, self.proofs, fees, node.closed)
 

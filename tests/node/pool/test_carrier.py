@@ -7,12 +7,13 @@ import trio
 from msgspec.structs import replace
 
 from outcry.exchange.envelope import Envelope, Scope, SealedEnvelope, sign_authorization
-from outcry.features.notes.service import account, faults, relayer
+from outcry.features.notes.service import faults, relayer
 from outcry.features.notes.service.relayer import HEIGHTS_LEFT_MIN
 from outcry.features.notes.service.service import Pool
 from outcry.features.notes.types.errors import DayLimitReached, NoteSpent, RootUnknown, SpendExpired
 from outcry.features.notes.types.responses import CarriedView
 from outcry.node.faults import NotReady
+from outcry.node.orders import own_account
 from tests.exchange.pool_world import STRANGER, WRONG
 from tests.node.pool_world import ASKED, BOND, BONDS, FEE, HIDDEN, USD, open_pool_world
 
@@ -89,7 +90,7 @@ async def test_a_key_that_is_about_to_expire_is_authorized_again(world):
     await world.submit(sign_authorization(owner, domain, public, Scope.TRANSFER, soon_ms, 7))
     await world.block()
     assert kinds(await world.carry(world.spend())) == [CarriedView]
-    assert own_keys(world)[public].expires_ms > soon_ms + account.KEY_LEFT_MS_MIN
+    assert own_keys(world)[public].expires_ms > soon_ms + own_account.KEY_LEFT_MS_MIN
 
 
 async def test_spends_are_refused_and_can_come_again_if_the_authorization_takes_too_long(
@@ -97,7 +98,7 @@ async def test_spends_are_refused_and_can_come_again_if_the_authorization_takes_
 ):
     spend = world.spend()
     with monkeypatch.context() as hurried:
-        hurried.setattr(account, "AUTHORIZING_S_MAX", 0)
+        hurried.setattr(own_account, "AUTHORIZING_S_MAX", 0)
         with pytest.raises(faults.CarrierBusy):
             await world.node.pool.carry(spend)
     await world.block()
@@ -164,7 +165,7 @@ async def test_a_spend_that_another_carrier_overtakes_costs_nothing(world):
 async def test_a_spend_whose_envelope_was_lost_can_be_sent_again_when_that_has_expired(
     world, monkeypatch
 ):
-    monkeypatch.setattr(account, "LIFETIME_HEIGHTS_MAX", 2)
+    monkeypatch.setattr(own_account, "LIFETIME_HEIGHTS_MAX", 2)
     spend = world.spend()
     (lost,) = await world.carry(spend)
     world.node.waiting.clear()

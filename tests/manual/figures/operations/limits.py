@@ -7,7 +7,7 @@ from outcry.features.loans.rules.rounds import VALIDATOR_SECOND_ITEMS_MAX
 from outcry.features.marketplace.service import service as shop
 from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.notes.rules.publishing import BACKLOG_ITEMS_MAX
-from outcry.features.notes.service import account, proofs, relayer
+from outcry.features.notes.service import proofs, relayer
 from outcry.features.proven.service.duties import signatures
 from outcry.node.api import (
     allowance,
@@ -133,7 +133,7 @@ FIGURES = [
     f"| proofs of one client in a second | {allowance.PROOFS_PER_SECOND_MAX} |",
     f"that wait for their check | {relayer.UNCHECKED_ITEMS_MAX} |",
     f"a block waits for no more | {proofs.OFFERED_ITEMS_MAX} |",
-    f"that are not executed yet | {account.UNDER_WAY_ITEMS_MAX} |",
+    f"that are not executed yet | {relayer.UNDER_WAY_ITEMS_MAX} |",
     f"of a second, right or wrong | {SECOND_ITEMS_MAX} |",
     f"of one validator in a second, beside all those | {VALIDATOR_SECOND_ITEMS_MAX} |",
     f"that are not on the chain yet | {BACKLOG_ITEMS_MAX:,} |",
