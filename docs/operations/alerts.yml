@@ -73,6 +73,15 @@ groups:
             It signs nothing and earns nothing until you ask for its release. Find the cause with
             outcry score NAME --explain, and repair it. When the node has caught up, run outcry
             validator unjail. If the validator signed twice, read docs/operations/backup.md first.
+      - alert: OutcryCheckMissed
+        expr: increase(outcry_checks_missed_total[2h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The attester {{ $labels.instance }} has missed a check"
+          description: >-
+            It loses pay for this epoch, and its score falls. The entry check_missed in its log has
+            the reason. Run outcry doctor, and see whether the node keeps up with the network.
       - alert: OutcryStakeShort
         expr: outcry_own_stake_short > 0
         labels:

@@ -141,6 +141,12 @@ class Rotation:
         self.height = 0
         """Blocks up to this height belong to the epochs before."""
 
+    @property
+    def next_consensus(self) -> bytes:
+        """The public consensus key among the next keys; empty until they were read."""
+        read = self._read
+        return b"" if read is None else read[1].signing().public
+
     def epoch_began(self, found: ValidatorSet, height: int) -> None:
         """The validators of `found` decide from now on, above `height`."""
         self._in_force = frozenset(item.consensus for item in found.members)

@@ -200,6 +200,10 @@ class Registry:
         """The registration with this name, if there is one."""
         return self._by_operator.get(self._taken.get(("name", name), b""))
 
+    def holder_of(self, consensus: bytes) -> bytes:
+        """The operator that has registered a consensus key; empty if none has."""
+        return self._taken.get(("consensus", consensus), b"")
+
     def known(self, operator: bytes) -> Registrant:
         """Return an operator's registration, or raise `NotRegistered`."""
         found = self._by_operator.get(operator)

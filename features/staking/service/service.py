@@ -8,6 +8,7 @@ from outcry.answers.node import OwnView, Status
 from outcry.consensus.participation import SCORE_ONE
 from outcry.exchange.governance.resolutions import Resolutions
 from outcry.features.staking.rules.convictions import Convictions, ExemptObjections
+from outcry.features.staking.service.attesting import Attesting
 from outcry.features.staking.service.directory import Validators
 from outcry.node.service import Service
 from outcry.node.telemetry.metrics import Metric
@@ -65,4 +66,4 @@ def _own_metrics(own: OwnView | None) -> Iterator[Metric]:
     )
 
 
-SERVICES = [Validators, StakingService]
+SERVICES = [Validators, StakingService, Attesting]

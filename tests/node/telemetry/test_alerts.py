@@ -40,6 +40,7 @@ CASES: dict[str, tuple[Values, Values]] = {
     "OutcryEvidenceSeen": ({"consensus_evidence": "1+0"}, {"consensus_evidence": "0+0"}),
     "OutcryValidatorAccused": ({"validator_accused": "1+0"}, {"validator_accused": "0+0"}),
     "OutcryValidatorJailed": ({"own_jailed": "1+0"}, {"own_jailed": "0+0"}),
+    "OutcryCheckMissed": ({"checks_missed_total": "0+1"}, {"checks_missed_total": "3+0"}),
     "OutcryStakeShort": ({"own_stake_short": "1+0"}, {"own_stake_short": "0+0"}),
     "OutcryScoreLow": ({"own_score": "0.4+0"}, {"own_score": "0.5+0"}),
     "OutcryGasLow": ({"gas_rollups": "9+0"}, {"gas_rollups": "10+0"}),

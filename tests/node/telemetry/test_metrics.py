@@ -24,6 +24,7 @@ from outcry.features.notes.service.service import (
 )
 from outcry.features.perpetuals.service.oracle.reporting import PriceStatistics
 from outcry.features.perpetuals.service.service import ORACLE_SHOWN
+from outcry.features.staking.service.attesting import CHECKS_SHOWN, CheckStatistics
 from outcry.features.staking.service.service import StakingService
 from outcry.node.agreement.driver import DriverStatistics
 from outcry.node.chat.service import ChatNodeStatistics
@@ -82,6 +83,7 @@ SHOWN = {
     "proofs": PROOFS_SHOWN,
     "carrier": RELAYER_SHOWN,
     "watch": WATCH_SHOWN,
+    "checks": CHECKS_SHOWN,
     "keeping": STORAGE_SHOWN,
 }
 PARTS = {
@@ -123,6 +125,7 @@ PARTS = {
     "files": (FilesStatistics,),
     "repair": (RepairStatistics,),
     "downloads": (DownloadsStatistics,),
+    "checks": (CheckStatistics,),
     "keeping": (LeaseStorageStatistics,),
     "journal": (JournalStatistics,),
 }

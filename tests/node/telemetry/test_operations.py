@@ -22,6 +22,7 @@ PAGE = (FOLDER / "monitoring.md").read_text()
 PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
 RULES = [rule for group in ALERTS["groups"] for rule in group["rules"]]
 ROWS = {
+    "Attesters",
     "Agreement",
     "Own validators",
     "Validators",

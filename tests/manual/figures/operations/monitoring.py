@@ -62,6 +62,9 @@ FIGURES = [
     row("OutcryEvidenceSeen", "a node has proof that a validator signed twice"),
     row("OutcryValidatorAccused", "final blocks have such a proof"),
     row("OutcryValidatorJailed", "your validator is jailed"),
+    row(
+        "OutcryCheckMissed", "your attester has missed a [check](../internals/elections.md#checks)"
+    ),
     row("OutcryStakeShort", "an election found your stake too small"),
     row("OutcryScoreLow", "the score is below {}"),
     f"A newcomer has a score of {SCORE_START / SCORE_ONE}",
