@@ -298,7 +298,7 @@ async def _price(viewer: "Viewer", found: "LeasesView") -> str:
 
 
 def _keepers(lease: "LeaseView") -> str:
-    return ", ".join(lease.keepers) or "not drawn yet"
+    return ", ".join([*lease.keepers, *lease.attesters]) or "not drawn yet"
 
 
 @app.command("end-lease", epilog="Example: outcry file end-lease bafybeib...")

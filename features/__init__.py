@@ -36,6 +36,7 @@ NAMES: Final = (
     "tokens",
     "staking",
     "leases",
+    "keepers",
     "names",
     "rooms",
     "calls",

@@ -23,6 +23,7 @@ from outcry.p2p.configuration import NetworkConfig
 from outcry.p2p.discovery.book import AddressBook
 from outcry.p2p.discovery.gossip import AddressGossip
 from outcry.p2p.discovery.targets import DialTargets
+from outcry.p2p.discovery.visits import Visits
 from outcry.p2p.faults import AddressFault, HostFailed, StrangersExceeded
 from outcry.p2p.peers import Peer, PeerTable
 from outcry.p2p.relay.routes import Routes
@@ -99,6 +100,7 @@ class Network:
         )
         self._book = AddressBook(config)
         self._targets = DialTargets(config, self._peers, self._book, self._dialler)
+        self._visits = Visits(self._keep_connected)
         self._discovery = AddressGossip(
             config, self._peers, self._book, self._targets, self._requests
         )
@@ -287,6 +289,14 @@ class Network:
 
         If `is_exclusive`, the node also hangs up on all other validators and their gateways.
         """
+        self._visits.follow(addresses, is_exclusive=is_exclusive)
+
+    def visit(self, peer: str, address: str) -> None:
+        """Keep one more peer connected for a minute, as `follow` would, without waiting."""
+        if self._nursery is not None and peer != self.peer_id:
+            self._nursery.start_soon(self._visits.visit, peer, address)
+
+    def _keep_connected(self, addresses: Mapping[str, str], is_exclusive: bool) -> None:
         for peer in self._targets.follow(addresses, is_exclusive=is_exclusive):
             stays = not peer.is_spared if peer.is_trusted else self._peers.is_expected(peer.text)
             if self._nursery is not None and not stays:

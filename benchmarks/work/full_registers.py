@@ -13,6 +13,10 @@ from outcry.features.credentials.rules.feature import ISSUERS_ITEMS_MAX, SHOWING
 from outcry.features.credentials.types import actions as credentials
 from outcry.features.governance.rules import SCHEDULED_ITEMS_MAX, Governance
 from outcry.features.governance.types import actions as proposing
+from outcry.features.keepers.rules import Keepers, KeepersRecord
+from outcry.features.keepers.types import PROOF_LEVELS_MAX, ShowPiece
+from outcry.features.leases.rules import Leases
+from outcry.features.leases.types import Lease
 from outcry.features.marketplace.rules.arbiters import ARBITERS_ITEMS_MAX
 from outcry.features.marketplace.rules.feature import Marketplace
 from outcry.features.marketplace.rules.listings import SELLER_LISTINGS_ITEMS_MAX
@@ -28,6 +32,8 @@ from outcry.features.tokens.rules.admission import PROPOSALS_ITEMS_MAX
 from outcry.features.tokens.types.actions import AdmitToken, ProposeToken
 from outcry.primitives.codec import AMOUNT_MAX
 from outcry.primitives.ipfs.cid import cid_of
+from outcry.primitives.ipfs.pieces import PIECE_BYTES
+from outcry.primitives.merkle import ARITY
 from tests.exchange.perpetual_world import XOM
 from tests.exchange.staking.staking_world import STAKE_MIN, unproved
 from tests.exchange.world import Trader, buy, sell
@@ -102,6 +108,16 @@ def many_proposals(world: LargeWorld) -> Iterator[Sample]:
     yield world.time(operator, lambda: [proposal, proposing.WithdrawProposal(next(numbers))])
     world.build(operator, [proposal])
     yield world.repeat(operator, proposing.AcceptProposal(governance.proposed))
+
+
+def longest_pieces(world: LargeWorld) -> Iterator[Sample]:
+    """Time pieces with the longest proofs. Wrong ones take as long, and can be repeated."""
+    owner, keepers = world.owner(), world.exchange.context.the(Keepers)
+    world.build(owner, [Join(unproved(10), STAKE_MIN), Lease(cid_of(b""), 2**20, bytes(32), 9)])
+    (lease,) = world.exchange.context.the(Leases).of_owner(owner.address)
+    keepers.restore(KeepersRecord([], 0, 2**60, [(lease.number, 1, [(owner.address, 0)])]))
+    proof = [[bytes(32)] * (ARITY - 1)] * PROOF_LEVELS_MAX
+    yield world.repeat(owner, ShowPiece(owner.address, lease.number, bytes(PIECE_BYTES), proof))
 
 
 def many_keys(world: LargeWorld) -> Iterator[Sample]:

@@ -7,6 +7,7 @@ from typing import get_args
 from msgspec.structs import replace
 
 from benchmarks.work.full_registers import (
+    longest_pieces,
     many_applicants,
     many_candidates,
     many_keys,
@@ -319,6 +320,7 @@ STATES: dict[str, Callable[[LargeWorld], Iterator[Sample]]] = {
     "4,096 registrations, 504 votes": many_candidates,
     "256 arbiters and showings, 63 issuers, 64 proposed tokens": many_applicants,
     "15 accepted proposals": many_proposals,
+    "a challenge of an attester": longest_pieces,
     "32 keys of each owner": many_keys,
     "5,000 listings of one seller, 1,000 purchases": many_listings,
     "10,000 trailing stops": many_stops,

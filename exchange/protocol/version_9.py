@@ -6,6 +6,7 @@ from outcry.exchange.money.fee_parameters import FeeParameters
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.work.parameters import WorkParameters
 from outcry.features.governance.rules import Governance
+from outcry.features.keepers.rules import Keepers
 from outcry.features.staking.rules.checks import Checks
 from outcry.features.staking.rules.commissions import Commissions
 from outcry.features.staking.rules.delegations import Delegations
@@ -16,7 +17,7 @@ from outcry.features.staking.rules.unbonding import LongUnbonding
 
 RULES: Final[Rules] = Rules(
     9,
-    "all validators elect the voters by ballots; attesters answer checks; "
+    "all validators elect the voters by ballots; attesters answer checks and keep files; "
     "pay follows stake and quality; stake can be delegated and unbonded in part; "
     "unbonding lasts three weeks; "
     "proposals change parameters after a notice",
@@ -27,6 +28,7 @@ RULES: Final[Rules] = Rules(
         Delegations,
         Payouts,
         Commissions,
+        Keepers,
         StakingParameters,
         WorkParameters,
         Governance,

@@ -20,9 +20,11 @@ Another feature can `hold` a file for as long as it needs it. That feature limit
 files and charges for them, and they have as much room again as all others.
 """
 
+from bisect import bisect
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from itertools import accumulate
 from typing import Final
 
 from sortedcontainers import SortedList
@@ -155,6 +157,13 @@ class Leases(StakedFeature):
     def at(self, place: int) -> LeasedFile:
         """The one at a place, 0 to len - 1. Places change whenever a lease ends."""
         return self._all[place]
+
+    def pick(self, draws: list[bytes]) -> Iterator[LeasedFile]:
+        """One lease for each random draw, half of them by size. There has to be a lease."""
+        ends = list(accumulate(one.size for one in self._all))
+        for draw in draws:
+            drawn = int.from_bytes(draw, "big")
+            yield self.at(bisect(ends, drawn % ends[-1]) if draw[0] & 1 else drawn % len(self))
 
     def all(self) -> list[LeasedFile]:
         """All of them, at this instant."""

@@ -147,6 +147,9 @@ class Outgoing(Protocol):
     @droppable
     def broadcast(self, kind: int, payload: bytes) -> None: ...
 
+    @droppable
+    def visit(self, peer: str, address: str) -> None: ...
+
     async def publish(self, topic: str, payload: bytes) -> None: ...
 
     async def request(

@@ -9,7 +9,7 @@ file that is on its way.
 """
 
 import random
-from collections.abc import AsyncIterator, Collection, Mapping
+from collections.abc import AsyncIterator, Callable, Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
@@ -33,6 +33,7 @@ FETCHES_MAX: Final = 8  # at once; further ones wait for their turn
 ANSWER_MS_MAX: Final = 4_000  # what a peer has not sent by then is asked for again
 PATIENCE_MS: Final = 5_000  # without a block from anybody the file is not to be had
 LOCATING_PEERS_MAX: Final = 8  # asked at once which blocks they have
+VISITED_KEEPERS_MAX: Final = 6  # dialled for one file that no peer has
 LOCATED_BYTES_MAX: Final = 262_144  # a larger block that they send is not held, but fetched again
 
 
@@ -62,6 +63,8 @@ class Downloads:
         self._fetching = trio.CapacityLimiter(FETCHES_MAX)
         self._network = network
         self._counts = {"opened": 0, "fetched": 0, "missed": 0}
+        self.keepers_of: Callable[[bytes], Mapping[str, str]] = lambda _cid: {}
+        """The peer ids of the nodes that keep a file, each with its registered address, if any."""
 
     async def open(self, cid: bytes, span: range = WHOLE_FILE) -> "Download":
         """The file that `cid` names, as far as its first bytes; see `FileReader` for `span`.
@@ -100,6 +103,16 @@ class Downloads:
                 raise
         self._counts["fetched"] += len(found)
         return found, holder
+
+    def visit_keepers(self, cid: bytes) -> bool:
+        """Begin to connect to further keepers of a file. Return whether there are any."""
+        if not (keepers := self.keepers_of(cid)):
+            return False
+        connected = {peer.peer_id for peer in self._network.peers() if peer.connected}
+        further = [peer for peer in keepers if peer not in connected][:VISITED_KEEPERS_MAX]
+        for peer in further:
+            self._network.visit(peer, keepers[peer])
+        return bool(further)
 
     async def locate(self, cids: Collection[bytes]) -> tuple[dict[bytes, str], dict[bytes, bytes]]:
         """Ask each peer once for these blocks; who has which, and the bytes of the small ones.
@@ -140,6 +153,7 @@ class Download:
 
     def __init__(self, source: Downloads, cid: bytes, span: range) -> None:
         self._source = source
+        self._cid = cid
         self._reader = FileReader(cid, span)
         self._fetched: dict[bytes, bytes] = {}
         self._holder = ""
@@ -198,9 +212,18 @@ class Download:
             )
         begun_s = trio.current_time()
         try:
-            self._fetched, self._holder = await self._source.fetch(wanted, self._holder)
+            self._fetched, self._holder = await self._ask(wanted)
         except BlocksUnavailable:
             raise NotFound(
                 "neither this node nor its peers have the whole file; ask the person who shared it"
             ) from None
         self._waited_s += trio.current_time() - begun_s
+
+    async def _ask(self, wanted: list[bytes]) -> tuple[dict[bytes, bytes], str]:
+        """Ask the peers, and then the file's keepers as well. Errors: `BlocksUnavailable`."""
+        try:
+            return await self._source.fetch(wanted, self._holder)
+        except BlocksUnavailable:
+            if not self._source.visit_keepers(self._cid):
+                raise
+        return await self._source.fetch(wanted, self._holder)

@@ -70,6 +70,7 @@ class RemoteNetwork:
     def __init__(self, channel: Channel) -> None:
         outgoing = channel.proxy(Outgoing)
         self.broadcast = outgoing.broadcast
+        self.visit = outgoing.visit
         self.publish = outgoing.publish
         self.request = outgoing.request
         self.request_blocks = outgoing.request_blocks

@@ -18,10 +18,8 @@ With the marketplace there are very many small and short leases. So half of the 
 by size, or nobody would have to store the large ones; and a lease that has ended does not count.
 """
 
-from bisect import bisect_right
 from collections import Counter
 from dataclasses import dataclass
-from itertools import accumulate
 from typing import Annotated, Final
 
 import msgspec
@@ -168,15 +166,13 @@ class Challenges:
         if not len(leases) or before is None:
             return
         copies, found = leases.rules.copies, []
-        is_by_size = leases.context.version >= HELD_FILES_VERSION
-        ends = list(accumulate(one.size for one in leases.all())) if is_by_size else []
-        for turn in range(-(-len(in_force.members) // copies)):
-            picked = digest(_PICK, self._network, beacon, turn.to_bytes(2, "big"))
-            drawn = int.from_bytes(picked, "big")
-            if is_by_size and picked[0] & 1:
-                lease = leases.at(bisect_right(ends, drawn % ends[-1]))
-            else:
-                lease = leases.at(drawn % len(leases))
+        turns = range(-(-len(in_force.members) // copies))
+        draws = [digest(_PICK, self._network, beacon, turn.to_bytes(2, "big")) for turn in turns]
+        if leases.context.version >= HELD_FILES_VERSION:
+            files = leases.pick(draws)
+        else:
+            files = (leases.at(int.from_bytes(draw, "big") % len(leases)) for draw in draws)
+        for picked, lease in zip(draws, files, strict=True):
             if not lease.key:
                 continue
             decliners = leases.decliners(lease.number)

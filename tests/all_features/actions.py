@@ -335,7 +335,7 @@ def _lease(draw: Draw) -> Action:
 
 
 def _keys(draw: Draw) -> ValidatorKeys:
-    return replace(unproved(draw.randrange(10, 40)), evm=draw.account.address)
+    return replace(unproved(draw.randrange(10, 40)), evm=draw.account.address, address="/dns4/a")
 
 
 generates(Join, "staking", 1, "owner")(lambda draw: Join(_keys(draw), 5 * STAKE_MIN))

@@ -15,6 +15,7 @@ from outcry.exchange.snapshots import take
 from outcry.exchange.types.events import ActionRejected, Deposited, Rejected
 from outcry.primitives import codec
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.atomicity import check_atomicity
 from tests.all_features.blocks import Blocks
 from tests.all_features.conservation import check_conservation, check_reservations
@@ -177,6 +178,8 @@ class History:
     def _give_beacon(self) -> None:
         for exchange in filter(None, (self._exchange, self._twin)):
             if exchange.height % BEACON_BLOCKS == 0:
+                if exchange.leases is not None and exchange.version >= BALLOTS_VERSION:
+                    exchange.leases.give_keys(exchange.root)
                 exchange.hear_beacon(exchange.root)
 
     def _follow_with_twin(self, block: BlockInput, result: BlockResult) -> None:

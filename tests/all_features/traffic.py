@@ -34,6 +34,7 @@ from tests.all_features.generators import (  # noqa: F401
     admission_actions,
     credential_actions,
     fund_actions,
+    keeper_actions,
     lock_actions,
     moderation_actions,
     service_actions,

@@ -38,6 +38,7 @@ def test_each_optional_feature_refuses_with_its_released_code():
     assert {one.__name__: type(one.refusal()).__name__ for one in optional} == {
         "AtomicOrders": "NotPerpetual",
         "Crosschain": "NoStaking",
+        "Keepers": "NoStaking",
         "Locks": "NoStaking",
         "FundMotions": "UnknownFund",
         "FundQueues": "UnknownFund",

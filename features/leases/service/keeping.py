@@ -5,7 +5,8 @@
 
 Who keeps what follows from the sets of the epoch before, the one that runs and the next
 (`consensus.participation.keepers`): so a validator that comes to a file has time to get it while
-those before it still have it, and one that leaves is replaced.
+those before it still have it, and one that leaves is replaced. An attester keeps what
+`features.keepers` assigns to it.
 
 A file comes from any peer that has it, each block checked. It is a pin, so it counts for this
 node's quota like everything else that is kept here. One that turns out to be damaged is fetched
@@ -37,6 +38,7 @@ from outcry.node.validators.challenges import Answer, Question
 from outcry.node.validators.participation import Participation
 from outcry.primitives import codec
 from outcry.primitives.ipfs.cid import is_cid, to_text
+from outcry.primitives.ipfs.pieces import Proof
 from outcry.primitives.runtime.ticks import next_tick
 from outcry.storage import BlocksUnavailable, FileInvalid, Index, faults
 
@@ -112,12 +114,13 @@ class LeaseStorage:
         self._participation = participation
         self._leases = leases
         self._index = index
-        self._downloads = downloads
+        self.downloads = downloads
         self._consensus = consensus
         self._folder = folder
         self._request_pruning = request_pruning
         self._deny_list = downloads.deny_list
         self._share = LeaseShare(consensus, leases.rules.copies)
+        self._is_assigned: Callable[[bytes], bool] = lambda _key: False
         self._changed = leases.watch()  # those to review
         self.to_decline: set[int] = set()
         self.to_withdraw: set[int] = set()
@@ -150,6 +153,14 @@ class LeaseStorage:
 
     # ---- what is to be kept -------------------------------------------------------------------
 
+    def assign(self, is_assigned: Callable[[bytes], bool]) -> None:
+        """Keep the leases with these keys beside a voter's share, instead of earlier such ones."""
+        before, self._is_assigned = self._is_assigned, is_assigned
+        leases = self._leases.all()
+        self._changed.update(
+            one.number for one in leases if before(one.key) != is_assigned(one.key)
+        )
+
     async def _follow(self) -> None:
         """Review each lease whenever it, the sets or the deny list may have changed its fate."""
         epochs, revision, bundles = None, self._deny_list.revision, self._deny_list.bundles
@@ -176,15 +187,16 @@ class LeaseStorage:
         """Decide whether to store a lease, to decline it, or to let go of it."""
         lease, decliners = self._leases.by_number.get(number), self._leases.decliners(number)
         is_mine = bool(lease and lease.key and self._share.includes(lease, decliners))
+        is_due = is_mine or bool(lease and self._is_assigned(lease.key))
         is_denied = bool(lease and self._deny_list.denies_cid(lease.cid))
         is_declined = lease is not None and self._share.operator in decliners
         is_missing = is_mine and number not in self._kept and number not in self._rests
-        _mark(self._denied, number, is_denied and (is_mine or is_declined))
+        _mark(self._denied, number, is_denied and (is_due or is_declined))
         _mark(self.to_decline, number, is_denied and is_mine and not is_declined)
         _mark(self.to_withdraw, number, is_declined and not is_denied and not is_missing)
         if lease is None:
             self._share.forget(number)
-        elif is_mine and not is_denied:
+        elif is_due and not is_denied:
             if number not in self._due and number not in self._kept:
                 heappush(self._missing, (0.0, number))
             self._due[number] = lease
@@ -220,6 +232,14 @@ class LeaseStorage:
             else:
                 await next_tick(LOOK_MS / 1_000)
 
+    async def fetch_now(self, number: int) -> None:
+        """Try a missing file at once, because other keepers may have got it during its rest."""
+        if self._is_wanted(number):
+            lease = self._due[number]
+            self._rests.pop(number, None)
+            self.downloads.visit_keepers(lease.cid)
+            await self._try(lease, _patience_s(lease), "", Blocks())
+
     def _is_wanted(self, number: int) -> bool:
         """Whether a file is still to be fetched, and no task is at it."""
         done = self._kept, self._unusable, self._coming
@@ -229,10 +249,12 @@ class LeaseStorage:
         """Get those files whose first block somebody has: many were never uploaded."""
         roots, has = {one.cid for one in batch if is_cid(one.cid)}, self._index.blocks.has
         lacking = await read(lambda: {cid for cid in roots if not has(cid)})
-        holders, blocks = await self._downloads.locate(lacking)
+        holders, blocks = await self.downloads.locate(lacking)
         lacking -= holders.keys()
         for lease in batch:
             if lease.cid in lacking:
+                if lease.number not in self._rests:  # once, as most such files exist nowhere
+                    self.downloads.visit_keepers(lease.cid)
                 self._rest(lease.number)
             else:
                 await self._try(lease, _patience_s(lease), holders.get(lease.cid, ""), blocks)
@@ -312,7 +334,7 @@ class LeaseStorage:
                 blocks |= {cid: known[cid] for cid in wanted if cid in known}
                 missing = [cid for cid in wanted if cid not in blocks]
                 if missing:
-                    brought, holder = await self._downloads.fetch(missing, holder)
+                    brought, holder = await self.downloads.fetch(missing, holder)
                     blocks |= brought
                 await trio.to_thread.run_sync(draft.put_many, list(blocks.items()))
                 await trio.to_thread.run_sync(copy.take, blocks)
@@ -334,10 +356,7 @@ class LeaseStorage:
     # ---- showing it ---------------------------------------------------------------------------
 
     async def _show(self, post: Post, nursery: trio.Nursery) -> None:
-        """Answer what this validator is asked for, once, as soon as it has the file.
-
-        A missing file is tried at once, because the other keepers may have got it during its rest.
-        """
+        """Answer what this validator is asked for, once, as soon as it has the file."""
         known: tuple[Question, ...] = ()
         waiting: dict[int, Question] = {}
         while True:
@@ -352,35 +371,36 @@ class LeaseStorage:
                     for number, question in enumerate(questions)
                     if question.place in places
                 }
-                for lease in {one.lease for one in waiting.values() if self._is_wanted(one.lease)}:
-                    self._rests.pop(lease, None)
-                    file = self._due[lease]
-                    nursery.start_soon(self._try, file, _patience_s(file), "", Blocks())
-            for number in [item for item in waiting if waiting[item].lease in self._kept]:
-                question = waiting[number]
-                if answer := await read(self._answer, number, question):
+                for lease in {one.lease for one in waiting.values()}:
+                    nursery.start_soon(self.fetch_now, lease)
+            for number, question in list(waiting.items()):
+                if shown := await self.show(question.lease, question.cid, question.index):
                     del waiting[number]
-                    post(Answered(epoch, answer))
-                    self._counts["answered"] += 1
-                else:
-                    await trio.to_thread.run_sync(self._forget, question.lease)
-                    heappush(self._missing, (-1.0, question.lease))
+                    post(Answered(epoch, codec.encode(Answer(number, *shown))))
             await next_tick(LOOK_MS / 1_000)
 
-    def _answer(self, number: int, question: Question) -> bytes:
-        """Nothing for a file that is not whole any more.
+    async def show(self, lease: int, cid: bytes, index: int) -> tuple[bytes, Proof] | None:
+        """A piece of a leased file with its proof; None while the file is missing or damaged."""
+        if lease not in self._kept:
+            return None
+        if shown := await read(self._read_piece, cid, index):
+            self._counts["answered"] += 1
+        else:
+            await trio.to_thread.run_sync(self._forget, lease)
+            heappush(self._missing, (-1.0, lease))
+        return shown
 
-        Runs in a thread, and reads the whole file.
-        """
-        copy = FileCopy(question.cid, question.index)
+    def _read_piece(self, cid: bytes, index: int) -> tuple[bytes, Proof] | None:
+        """Runs in a thread, and reads the whole file."""
+        copy = FileCopy(cid, index)
         while wanted := copy.reader.following(1):
             blocks = self._here(wanted)
             if not blocks:
-                log.warning("leased_file_damaged", cid=to_text(question.cid))
-                return b""
+                log.warning("leased_file_damaged", cid=to_text(cid))
+                return None
             copy.take(blocks)
         copy.tree.finish()
-        return codec.encode(Answer(number, bytes(copy.piece), copy.tree.proof(question.index)))
+        return bytes(copy.piece), copy.tree.proof(index)
 
 
 def _patience_s(lease: LeasedFile) -> float:

@@ -5,6 +5,7 @@ from typing import Any, Final
 
 from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import NoStaking
+from outcry.features.keepers.rules import Keepers
 from outcry.features.leases import types
 from outcry.features.leases.rules import TIMED, UNENDING, LeasedFile, Leases
 from outcry.features.leases.types import (
@@ -65,6 +66,8 @@ async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[Leas
     epoch, decliners = leases.epoch, {item: set(leases.decliners(item.number)) for item in found}
     timed = {item.number: leases.ends_ms[item.number] for item in found if item.last == TIMED}
     ends_ms, epoch_ms = await node.service(Validators).ends_ms(), node.genesis.epoch_ms
+    keepers = node.exchange.context.get(Keepers)
+    attesters = {item: keepers.of(item.key) if keepers else [] for item in found}
 
     def view(item: LeasedFile) -> LeaseView:
         last = epoch if item.last == UNENDING else item.last
@@ -79,6 +82,7 @@ async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[Leas
             is_free=item.is_free,
             keepers=node.service(Validators).keepers(item.key, decliners[item]) if item.key else [],
             is_held=item.last == UNENDING,
+            attesters=[one.node.name for one in attesters[item]],
         )
 
     # In a thread: to draw the keepers of many files takes a while.

@@ -17,7 +17,7 @@ class LeasesService(Service):
 
     storage: LeaseStorage | None = None
 
-    async def run(self) -> None:
+    async def prepare(self) -> None:
         node = self._node
         leases = node.exchange.context.get(Leases)
         if node.role == "validator" and node.participation is not None and leases is not None:
@@ -30,7 +30,10 @@ class LeasesService(Service):
                 node.config.index_path.parent,
                 node.pruning.request,
             )
-            await self.storage.run(node.post)
+
+    async def run(self) -> None:
+        if self.storage is not None:
+            await self.storage.run(self._node.post)
 
     def metrics(self) -> Iterator[Metric]:
         if self.storage is not None:

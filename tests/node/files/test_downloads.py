@@ -166,3 +166,12 @@ async def test_millions_of_bytes_that_come_one_by_one_take_too_long(monkeypatch)
     network = Peers(one=blocks)
     with pytest.raises(NotFound, match="too slowly"):
         await read({}, network, below)
+
+
+async def test_a_file_that_no_peer_has_comes_from_a_keeper(autojump_clock):  # noqa: ARG001
+    root, blocks = cut(b"kept far away")
+    network, elsewhere = Peers(near={}), {"/dns4/far": blocks}
+    network.visit = lambda peer, address: network.blocks.update({peer: elsewhere[address]})
+    source = Downloads({}, network)
+    source.keepers_of = {root: {"near": "/dns4/near", "far": "/dns4/far"}}.get
+    assert await (await source.open(root)).read() == b"kept far away"

@@ -332,3 +332,14 @@ async def test_a_denied_file_moves_to_another_validator_and_back(world):
     assert one.kept == {lease.number}
     world.leases.withdraw_decline(lease.number, operator(one.number))
     await until(lambda: world.having(lease) == before)
+
+
+async def test_an_assigned_file_is_kept_and_shown_until_it_is_assigned_no_more(world):
+    lease = world.put(b"for an attester")
+    one = next(one for one in world.validators if one.number not in world.due(lease))
+    one.keeping.assign(lambda key: key == lease.key)
+    await until(lambda: one.keeping.statistics().kept)
+    piece, _ = await one.keeping.show(lease.number, lease.cid, 0)
+    assert piece == b"for an attester"
+    one.keeping.assign(lambda _: False)
+    await until(lambda: not one.kept)

@@ -1,6 +1,7 @@
 """Nodes find each other from one address, and again after addresses and keys have changed."""
 
 import socket
+from types import SimpleNamespace
 
 import pytest
 import trio
@@ -8,7 +9,7 @@ import trio
 from outcry.devnet.processes import reserve_port
 from outcry.p2p import Network, PeerUnreachable, RequestRefused
 from outcry.p2p.addresses import parse_peer_id, parse_transport
-from outcry.p2p.discovery import gossip, targets
+from outcry.p2p.discovery import gossip, targets, visits
 from outcry.p2p.discovery.records import RelayAddress
 from outcry.primitives import codec
 from tests.p2p.discovery.test_book import HERE, record
@@ -146,3 +147,14 @@ async def test_an_announced_address_comes_before_the_public_one_that_it_has_repl
     for transport in (old, HERE):
         peer = node._targets.configure(f"{transport}/p2p/{peer_id(1)}")
     assert [str(each.transport) for each in peer.addresses] == [HERE, new, old]
+
+
+async def test_a_visited_peer_is_connected_until_the_visit_ends(monkeypatch):
+    ended = trio.Event()
+    monkeypatch.setattr(visits, "trio", SimpleNamespace(sleep=lambda _: ended.wait()))
+    async with open_topology(validators=1) as nodes:
+        guest, keeper = await nodes.start(8), await nodes.start(9)
+        guest.visit(keeper.peer_id, keeper.address)
+        await until(lambda: view(guest, keeper).connected and view(keeper, guest).connected)
+        ended.set()
+        await until(lambda: not view(guest, keeper).connected)

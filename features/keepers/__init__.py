@@ -1,0 +1,3 @@
+"""Attesters as further keepers of leased files (docs/internals/elections.md)."""
+
+REQUIRES = ("leases", "staking")
