@@ -45,7 +45,6 @@ from outcry.primitives.notes.development import development_keys
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.text import document
-from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
 from outcry.settlement.deploying.preparation import VAULT_VERSION
 
@@ -226,7 +225,7 @@ def first_deposits(genesis: NetworkGenesis) -> list[tuple[bytes, int]]:
 def _network_file(plan: Plan, founders: list[NodeState]) -> NetworkFile:
     """The network file that the founders of a development network would write."""
     staked = TOKENS[STAKE_TOKEN]
-    seats = max(LEGACY_VALIDATORS_MAX, len(founders))  # released programs can read no other number
+    seats = max(plan.seats, len(founders))
     return NetworkFile(
         name="devnet",
         fee_account=checksum_address(EvmKey(FEE_SECRET).address),

@@ -27,11 +27,13 @@ from outcry.devnet.environment import variables
 from outcry.devnet.faults import MembershipFailed, NotRunning
 from outcry.devnet.layout import NodeState
 from outcry.devnet.traders import CREDITED_S_MAX, fund, running_nodes
+from outcry.exchange.types.faults import StaleAuthorization
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.node.creation import KEYSTORE_NAME
 from outcry.node.genesis.document import load_genesis
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.passphrase import PASSPHRASE_VARIABLE
+from outcry.primitives.faults import Fault
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Deployer, dev_key
 
@@ -75,8 +77,6 @@ async def become_validator(
     It votes from the epoch after the next one on. Repeated after an interruption, it goes on.
     Errors: `MembershipFailed`, those of `client`.
     """
-    genesis, keys = _genesis(cluster), _keys(cluster, node.name)
-    account = keys.evm_key().address
     async with operator(cluster, node.name, node.api) as trader:
         known = (await trader.validators()).find(node.name)
         if known is not None and known.status in COMING:
@@ -86,25 +86,29 @@ async def become_validator(
                 f"{node.name} cannot join while its status is {known.status}; wait until that has "
                 "changed, or choose another name"
             )
-        missing = stake - await _free(trader, account)
-        if missing > 0:
-            amount = missing / 10 ** TOKENS[STAKE_TOKEN].decimals
-            progress(f"funding {checksum_address(account)} with {amount:,g} XOM to stake")
-            await trio.to_thread.run_sync(_fund, cluster.state.evm, genesis, account, missing)
-        await _wait(
-            lambda: _has_free(trader, account, stake),
-            CREDITED_S_MAX,
-            "the deposit is not credited",
-        )
-        await _wait(lambda: _is_ready(trader), READY_S_MAX, f"{node.name} has not caught up")
+        await provide_stake(cluster, trader, stake, progress)
     progress(f"registering {node.name}")
     await _run_command(cluster, node.name, "join", "--stake", text(stake, TOKENS[STAKE_TOKEN]))
+
+
+async def provide_stake(cluster: Cluster, trader: Trader, stake: int, progress: Progress) -> None:
+    """Give an operator `stake` free units, and wait until the node that it uses has caught up."""
+    account = trader.address
+    missing = stake - await _free(trader, account)
+    if missing > 0:
+        amount = missing / 10 ** TOKENS[STAKE_TOKEN].decimals
+        progress(f"funding {checksum_address(account)} with {amount:,g} XOM to stake")
+        await trio.to_thread.run_sync(_fund, cluster.state.evm, _genesis(cluster), account, missing)
+    await _wait(
+        lambda: _has_free(trader, account, stake), CREDITED_S_MAX, "the deposit is not credited"
+    )
+    await _wait(lambda: _is_ready(trader), READY_S_MAX, "the new node has not caught up")
 
 
 async def stop_validating(cluster: Cluster, name: str) -> None:
     """Announce that a validator leaves; it is out of the set of the epoch after the next one."""
     async with operator(cluster, name, _other_api(cluster, name)) as trader:
-        await _act(trader, trader.validators.leave)
+        await act(trader, trader.validators.leave)
 
 
 async def ask_release(cluster: Cluster, name: str) -> None:
@@ -115,7 +119,7 @@ async def ask_release(cluster: Cluster, name: str) -> None:
             f"{name} --dir {quote(str(cluster.layout.root))}"
         )
     async with operator(cluster, name, _other_api(cluster, name)) as trader:
-        await _act(trader, trader.validators.unjail)
+        await act(trader, trader.validators.unjail)
 
 
 async def rotate_keys(cluster: Cluster, name: str) -> None:
@@ -133,7 +137,7 @@ async def rotate_keys(cluster: Cluster, name: str) -> None:
 
 def operator_wallet(cluster: Cluster, name: str) -> Wallet:
     """The wallet of a validator's operator, with a new trading key."""
-    return Wallet.from_hex(_keys(cluster, name).evm.hex())
+    return Wallet.from_hex(node_keys(cluster, name).evm.hex())
 
 
 @asynccontextmanager
@@ -202,11 +206,20 @@ async def _run_command(cluster: Cluster, name: str, command: str, *options: str)
     return json.loads(done.stdout)
 
 
-async def _act(trader: Trader, send: Callable[[], Awaitable[Submission]]) -> None:
+async def act(trader: Trader, send: Callable[[], Awaitable[Submission]]) -> None:
     """Let the wallet's trading key stake, and wait until what `send` submits is executed."""
+    try:
+        await _authorize(trader)
+    except Fault as fault:
+        if fault.code != StaleAuthorization.code:
+            raise
+        await _authorize(trader)  # the node has the same account, and has just authorized its key
+    await trader.confirm(await send())
+
+
+async def _authorize(trader: Trader) -> None:
     if allowed := await trader.validators.authorize_staking():
         await trader.confirm(allowed)
-    await trader.confirm(await send())
 
 
 async def _is_ready(viewer: Viewer) -> bool:
@@ -246,7 +259,8 @@ def _genesis(cluster: Cluster) -> NetworkGenesis:
     return load_genesis(cluster.layout.genesis)
 
 
-def _keys(cluster: Cluster, name: str) -> NodeKeys:
+def node_keys(cluster: Cluster, name: str) -> NodeKeys:
+    """The keys of a node. Errors: `UnknownNode`."""
     cluster.node(name)
     return load_keys(_keystore(cluster, name), cluster.layout.passphrase.read_text())
 

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from outcry.devnet.markets import STANDARD
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import MINUTE_MS, Market
+from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 EPOCH_MS = 60_000
 DAY_S = 86_400
@@ -26,6 +27,8 @@ class Plan:
 
     If it `has_outside_pools`, its chain gets them at any start at which they are missing. If it
     `has_chains`, their ports are chosen before the nodes start, whose page lists them.
+
+    It has `seats` for so many voters, and at least one for each of its `validators`.
     """
 
     validators: int = 5
@@ -43,3 +46,4 @@ class Plan:
     insurance_usd: int = INSURANCE_USD
     has_outside_pools: bool = False
     has_chains: bool = False
+    seats: int = LEGACY_VALIDATORS_MAX  # released programs can read no other number

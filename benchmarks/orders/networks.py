@@ -26,6 +26,7 @@ from benchmarks.support.releases import THIS, Release
 from outcry.consensus import EpochStart
 from outcry.devnet import creation, traders
 from outcry.devnet.aged.cache import copy_data
+from outcry.devnet.attesters import attester_names
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.layout import Layout
 from outcry.devnet.plan import Plan
@@ -41,6 +42,7 @@ LAUNCHER = Path(__file__).with_name("launcher.py")
 UNITS_PER_ACCOUNT = 10**12
 STOCK_SUFFIX = ".envelopes"
 AGED_NAME = "aged"  # the folder with the data of an aged template's nodes
+TWO_PROCESSES = "node.processes=2"  # as on an operator's machine
 SHORT_TURNS = "evm.turn_ms=100"  # simulated peers never send a rollup block to the vault
 
 
@@ -120,6 +122,12 @@ def copy_of(template: Layout, scenario: Scenario, release: Release) -> Iterator[
         for config, before in zip(configs, crowded, strict=True):
             text = before if is_crowded else config.read_text()
             config.write_text(with_settings(text, [*turns, *scenario.settings]))
+        for name in attester_names(scenario.attesters):
+            creation.make_node(cluster.layout, cluster.state, name)
+            config = cluster.layout.node(name) / "config.toml"
+            config.write_text(
+                with_settings(config.read_text(), [TWO_PROCESSES, *scenario.settings])
+            )
         yield cluster
 
 

@@ -24,6 +24,7 @@ from benchmarks.orders.scenarios import Scenario
 from benchmarks.orders.stock import Prepared, stock_for
 from benchmarks.support.releases import THIS, Release
 from outcry.devnet import funding
+from outcry.devnet.attesters import add_attesters, attester_names
 from outcry.devnet.cluster import Cluster
 from outcry.devnet.layout import Layout
 from outcry.devnet.plan import DAY_S
@@ -37,6 +38,7 @@ WARM_UP_ENVELOPES = 100  # a second: nodes get to know each account's secret
 IDLE_AFTER_S = 15  # the network has come to rest by then
 RAMP_S = 2  # in which the queues fill; throughput is counted afterwards
 START_S_MAX = 600.0
+BEHIND_HEIGHTS_MAX = 30  # by which an attester may trail the voters after the load
 POLL_S = 0.25
 
 Watch = Callable[[int | None], AbstractContextManager[object]]
@@ -44,7 +46,8 @@ Watch = Callable[[int | None], AbstractContextManager[object]]
 
 
 class Result(msgspec.Struct, frozen=True, kw_only=True):
-    """What one run has measured. Processor time is the mean of the real validators.
+    """What one run has measured. Processor time is the mean of the real validators, or of the
+    attesters if there are any.
 
     offered, executed   orders a second
     failed              orders that were not executed, by reason
@@ -141,6 +144,7 @@ class _Run:
         self._cluster = cluster
         self._genesis = load_genesis(cluster.layout.genesis)
         self._real = cluster.state.nodes[: scenario.real_validators]
+        self._measured = [*map(cluster.node, attester_names(scenario.attesters))] or self._real
         self._http = httpx.AsyncClient(timeout=START_S_MAX, trust_env=False, verify=False)
         self._load_time = usage.TaskTime(Load.__module__)
 
@@ -154,12 +158,13 @@ class _Run:
                 while scenario.is_hourly and await self._is_beginning_epoch():
                     await trio.sleep(POLL_S)
                 load = await self._warm_up(nursery, mirror, stock)
-            with watch(self._real[0].pid):
+            with watch(self._measured[0].pid):
                 first = await self._read()
                 async with trio.open_nursery() as offering:
                     offering.start_soon(load.offer, scenario.rate, scenario.seconds)
                     await trio.sleep(scenario.seconds)
                     last = await self._read()
+            await self._check_attesters(last.height)
             nursery.cancel_scope.cancel()
         return self._result(load, first, last)
 
@@ -176,8 +181,16 @@ class _Run:
             await trio.to_thread.run_sync(self._cluster.start_node, self._real[0].name)
         else:
             await trio.to_thread.run_sync(self._cluster.start_nodes)
+        await add_attesters(self._cluster, self._scenario.attesters, lambda _: None)
         accounts = self._scenario.senders(self._genesis)
         await funding.authorize_credited(self._http, self._real[0].api, self._genesis, accounts)
+
+    async def _check_attesters(self, height: int) -> None:
+        """Fail if an attester is behind, because its figures would lack a part of the work."""
+        for name in attester_names(self._scenario.attesters):
+            reached = await trio.to_thread.run_sync(self._cluster.height, name) or 0
+            if reached < height - BEHIND_HEIGHTS_MAX:
+                raise RuntimeError(f"{name} has executed only {reached} of {height} blocks")
 
     async def _is_beginning_epoch(self) -> bool:
         """Whether the epoch's rollup blocks or its snapshots are still under way."""
@@ -207,18 +220,21 @@ class _Run:
 
     async def _read(self) -> _Reading:
         status = await self._get("status")
-        validators = [process for node in self._real for process in family(node.pid)]
+        validators = [process for node in self._measured for process in family(node.pid)]
         beside = usage.seconds_by_program(set(family(None)[1:]).difference(validators))
         own_s = time.process_time()
         load_s = self._load_time.seconds if self._scenario.is_mirror else own_s
         others = {"load": load_s + beside.pop(Makers.__module__, 0), "peers": own_s - load_s}
+        if self._scenario.attesters:
+            voters = [name for name in beside if name.startswith("outcry.node")]
+            others["voters"] = sum(map(beside.pop, voters))
         index = self._cluster.layout.node(self._real[0].name) / "data" / "index.db"
         return _Reading(
             height=status["height"],
             epoch=status["epoch"],
             validators=usage.seconds_by_program(validators),
             others=others | {"chain and relays": sum(beside.values())},
-            memory_mb=max(usage.memory_mb(node.pid) for node in self._real),
+            memory_mb=max(usage.memory_mb(node.pid) for node in self._measured),
             stored_bytes=0 if self._scenario.rate else usage.stored_bytes(index),
             at_s=time.monotonic(),
         )
@@ -235,7 +251,7 @@ class _Run:
             item for item in load.executions if ramp_s <= item.at_s - first.at_s < scenario.seconds
         ]
         envelopes = sum(item.at_s <= last.at_s for item in load.executions)
-        processes = _percent(first.validators, last.validators, seconds * len(self._real))
+        processes = _percent(first.validators, last.validators, seconds * len(self._measured))
         used_s = sum(processes.values()) * seconds / 100
         grown_mb = (last.stored_bytes - first.stored_bytes) / 1e6
         return Result(

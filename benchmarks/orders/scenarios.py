@@ -28,6 +28,7 @@ class Scenario:
     is_mirror   whether only the first validator is real
     aged        what the network holds before the load; None for a new one
     is_hourly   whether epochs last an hour, as an operator's do, so that none ends in the load
+    attesters   follow real validators; processor time and memory are then theirs
     delay_ms    from one real validator to another, each way
     window      envelopes under way, beyond which the load withholds those that are due
     tick_ms     mean time between two requests; each goes to the next validator
@@ -46,6 +47,7 @@ class Scenario:
     aged: AgedSize | None = None
     is_hourly: bool = False
     validators: int = 5
+    attesters: int = 0
     delay_ms: int = 0
     accounts: int = 100
     window: int = 3_000
@@ -67,7 +69,8 @@ class Scenario:
 
     def runs_on(self, version: int) -> bool:
         """Whether another release, with this version of the protocol, can be measured as well."""
-        has_room = self.validators <= LEGACY_VALIDATORS_MAX or version >= BALLOTS_VERSION
+        is_small = self.validators <= LEGACY_VALIDATORS_MAX and not self.attesters
+        has_room = is_small or version >= BALLOTS_VERSION
         return has_room and not self.by_sdk
 
     def senders(self, genesis: NetworkGenesis) -> list[Account]:
@@ -108,6 +111,15 @@ _ALL = (
         delay_ms=25,
         aims={"mean_ms": 290},
         ratios={BASELINE: {"mean_ms": 0.8}},
+    ),
+    Scenario(
+        "attester",
+        100,
+        is_mirror=False,
+        is_hourly=True,
+        validators=4,
+        attesters=1,
+        aims={"core_percent": 20, "memory_mb": 500},
     ),
     Scenario(
         "idle", 0, is_mirror=False, is_hourly=True, accounts=1, seconds=IDLE_SECONDS, aims=_IDLE

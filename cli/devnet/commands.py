@@ -39,6 +39,8 @@ if TYPE_CHECKING:
 
 VALIDATORS_MAX = 16
 GATEWAYS_MAX = 8
+ATTESTERS_MAX = 16
+SEATS_MIN, SEATS_MAX = 4, 32  # the vault takes no more signers
 TRADERS_MAX = 1_024
 LOAD_ORDERS_PER_SECOND_MAX = 20_000
 LOAD_SECONDS_MAX = 86_400
@@ -79,6 +81,12 @@ ValidatorsOption = Annotated[
     int, typer.Option("--validators", min=1, max=VALIDATORS_MAX, help="Number of validators.")
 ]
 
+SeatsOption = Annotated[
+    int, typer.Option(min=SEATS_MIN, max=SEATS_MAX, help="Most voters that a new network elects.")
+]
+AttestersOption = Annotated[
+    int, typer.Option(min=0, max=ATTESTERS_MAX, help="Number of further validators without a seat.")
+]
 EpochOption = Annotated[
     int,
     typer.Option(
@@ -170,6 +178,8 @@ def up(
     has_chains: ChainsSwitch = False,
     is_proven: ProvenSwitch = False,
     is_aged: AgedSwitch = False,
+    seats: SeatsOption = SEATS_MAX,
+    attesters: AttestersOption = 0,
     json_file: JsonFileOption = None,
 ) -> None:
     """Start a network on this machine, and run it until Ctrl-C.
@@ -180,6 +190,8 @@ def up(
 
     if detach and is_live:
         raise typer.BadParameter("--live runs until Ctrl-C; leave out --detach, or use live later")
+    if seats < validators:
+        raise typer.BadParameter(f"each founder needs a seat; give --seats {validators} or more")
     check_target(json_file)
     check_folder(directory)
     cluster = Cluster(directory, say)
@@ -192,7 +204,7 @@ def up(
         services.check_installed()
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
-        plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True)
+        plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True, seats=seats)
         plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains)
         if is_aged:
             _prepare_aged(cluster, plan)
@@ -200,11 +212,19 @@ def up(
             _up_proven(cluster, plan)
         else:
             cluster.up(plan)
+        if attesters:
+            _add_attesters(cluster, attesters)
         if has_chains:
             services.start_all(cluster, say)
         _show_cluster(cluster)
         write_json(json_file, cluster.state)
         _stay_up(cluster, directory, is_live=is_live, is_proven=is_proven, detach=detach)
+
+
+def _add_attesters(cluster: "Cluster", count: int) -> None:
+    from outcry.devnet.attesters import add_attesters
+
+    run(lambda: add_attesters(cluster, count, say))
 
 
 def _prepare_aged(cluster: "Cluster", plan: Any) -> None:

@@ -207,7 +207,8 @@ async def test_a_network_goes_over_to_a_newer_release_without_a_stop(cluster, ne
         assert warnings != [None], "it has stopped without a warning"
 
     await trade_perpetuals(cluster)
-    await wait_for(cluster, LATE, lambda one: one["protocol"]["version"] == NEWEST)
+    for version in range(3, NEWEST + 1):  # each takes an epoch or more
+        await wait_for(cluster, LATE, lambda one, due=version: one["protocol"]["version"] >= due)
     newer[OBSERVER] = command
     await replace(cluster, OBSERVER)
     async with trio.open_nursery() as nursery:

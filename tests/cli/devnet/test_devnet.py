@@ -55,6 +55,8 @@ def test_every_command_explains_itself_with_an_example(command, outcry):
     [
         ["up", "--validators", "0"],
         ["up", "--validators", "many"],
+        ["up", "--seats", "4"],
+        ["up", "--attesters", "17"],
         ["up", "--evm", "bitcoin"],
         ["up", "--market", "XOM-USD:auction=soon"],
         ["demo", "--validators", "1"],

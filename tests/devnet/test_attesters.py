@@ -1,0 +1,99 @@
+"""Attesters on real processes answer checks, keep files, earn, and change seats."""
+
+import os
+import re
+
+import httpx
+import pytest
+import trio
+
+from outcry.client import Trader, Viewer, Wallet
+from outcry.devnet.attesters import add_attesters, attester_names, set_standing
+from outcry.devnet.creation import STAKE_TOKEN, make_node
+from outcry.devnet.membership import node_keys
+from tests.devnet.test_joining import quiet
+from tests.settlement.house_signer import House, serving
+from tests.sizes import sized
+
+pytestmark = [pytest.mark.cluster, pytest.mark.long]
+
+VOTERS, ATTESTERS, FILES = sized((2, 1, 1), (4, 12, 8))
+EPOCH_S = sized(16, 40)  # a quarter of it is the time for an answer
+EPOCHS_WAITED = 20  # on a busy machine, answers can be late in some epochs
+MOVER = "a0"
+
+
+async def eventually(ask, condition=bool):
+    with trio.fail_after(EPOCHS_WAITED * EPOCH_S):
+        while not condition(found := await ask()):
+            await trio.sleep(1)
+    return found
+
+
+async def metric(node, name):
+    async with httpx.AsyncClient(trust_env=False, timeout=60, verify=False) as http:
+        text = (await http.get(f"{node.api}/metrics")).raise_for_status().text
+    return float(re.search(rf"^outcry_{name} (\S+)", text, re.M)[1])
+
+
+@pytest.fixture
+def cluster(outcry_clusters):
+    """The mover's EVM key is with a Web3Signer."""
+    made = outcry_clusters(validators=VOTERS, seats=5, traders=1, epoch_ms=1_000 * EPOCH_S)
+    mover = make_node(made.layout, made.state, MOVER)
+    with serving(House(node_keys(made, MOVER).evm)) as url:
+        config = made.layout.node(MOVER) / "config.toml"
+        signer = f'\n[evm]\nsigner = "{url}"\naddress = "{mover.evm_address}"\n'
+        config.write_text(config.read_text().replace("\n[evm]\n", signer))
+        yield made
+
+
+async def lease_files(trader, path):
+    await trader.wait_credited(await trader.deposit("XOM", "10"))
+    await trader.confirm(await trader.authorize())
+    for number in range(FILES):
+        (file := path / str(number)).write_bytes(os.urandom(300_000))
+        await trader.put_file(file)
+        await trader.confirm(await trader.leases.lease_file(file, 7_200))
+
+
+async def earn(viewer, node):
+    """Wait until an attester has passed one more check, and is paid after that."""
+
+    async def free():
+        return (await viewer.account(bytes.fromhex(node.evm_address[2:]))).free(STAKE_TOKEN)
+
+    passed = await metric(node, "checks_passed_total")
+    await eventually(lambda: metric(node, "checks_passed_total"), lambda now: now > passed)
+    before = await free()
+    await eventually(free, lambda now: now > before)
+
+
+async def test_attesters_earn_and_keep_files_and_one_takes_a_seat_and_gives_it_up(
+    cluster, tmp_path
+):
+    wallet = Wallet.from_hex(cluster.state.traders[0].evm_secret)
+    async with Trader.connect(cluster.node("v0").api, wallet, evm=cluster.state.evm) as trader:
+        await lease_files(trader, tmp_path)
+        await add_attesters(cluster, ATTESTERS, quiet)
+        attesters = [cluster.node(name) for name in attester_names(ATTESTERS)]
+        async with trio.open_nursery() as nursery:
+            for node in attesters:
+                nursery.start_soon(earn, trader, node)
+        assert len((await trader.validators()).in_force) == VOTERS
+
+        found = await eventually(trader.leases, lambda now: any(x.attesters for x in now.leases))
+        keeper = cluster.node(next(name for one in found.leases for name in one.attesters))
+        await eventually(
+            trio.Path(cluster.log(keeper.name)).read_text, lambda log: "piece_shown" in log
+        )
+
+        mover = cluster.node(MOVER)
+        await set_standing(cluster, MOVER, stands=True)
+        await eventually(trader.validators, lambda now: now.find(MOVER).place is not None)
+        async with Viewer.connect(mover.api) as viewer:
+            await eventually(viewer.status, lambda now: now.signing)
+        await set_standing(cluster, MOVER, stands=False)
+        await eventually(trader.validators, lambda now: now.find(MOVER).place is None)
+        await earn(trader, mover)
+    assert cluster.dead() == []
