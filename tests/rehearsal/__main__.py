@@ -14,6 +14,7 @@ from tests.rehearsal.checks import Failure
 from tests.rehearsal.excerpts import ROOT
 from tests.rehearsal.report import Report, log_endings
 from tests.rehearsal.requirements import unmet_requirement
+from tests.rehearsal.scenario import STEPS
 
 PASSED, FAILED, REFUSED, INTERRUPTED = 0, 1, 2, 130
 
@@ -33,12 +34,14 @@ def parse(arguments: list[str] | None) -> argparse.Namespace:
         metavar="DIR",
         help="keep the installation in DIR, and reuse it while the sources stay the same",
     )
+    steps = [step.__name__ for step in STEPS]
+    parser.add_argument("--until", choices=steps, metavar="STEP", help="end after it, such as join")
     return parser.parse_args(arguments)
 
 
 def main(arguments: list[str] | None = None) -> int:
     options = parse(arguments)
-    report = Report("short" if options.short else "full")
+    report = Report("short" if options.short else "full", until=options.until)
     if reason := unmet_requirement():
         report.failure = f"the rehearsal cannot run here: {reason}"
         print(report.failure, file=sys.stderr)

@@ -22,6 +22,7 @@ PLACEHOLDERS = {
     "config": r"(?<=--config )node\.toml",
     "state_keys": "(?<=--keys )DIR",
     "stake_token": "(?<=--stake-token )ADDRESS",
+    "reserve": "(?<=--account )ADDRESS",
     "states": "0xSTATES",
     "factory": r"(?<=--factory )0x\.\.\.",
     "epoch_s": r"(?<=epoch_s = )\d+",
@@ -82,6 +83,7 @@ FOUNDER_DOCTOR = Command(_PAGE, "outcry doctor --config …")
 RUN_FOUNDER = Command(_PAGE, "outcry node run …")
 CHOOSE_NODE = Command(_PAGE, "export OUTCRY_NODE=…")
 DEPOSIT_FOUNDER_STAKE = Command(_PAGE, "outcry wallet deposit … XOM --wallet …")
+FILL_RESERVE = Command(_PAGE, "outcry wallet deposit 1000000 XOM --account ADDRESS")
 CHOOSE_WALLET = Command(_PAGE, "export OUTCRY_WALLET=…")
 FOUNDER_STATUS = Command(_PAGE, "outcry validator status ann")
 

@@ -32,6 +32,7 @@ class Report(msgspec.Struct):
     """What `--json` prints. `folder` is empty unless the run's files were kept."""
 
     size: str
+    until: str | None = None  # the last step to run
     began: float = msgspec.field(default_factory=time.time)
     passed: bool = False
     failure: str = ""

@@ -74,6 +74,8 @@ def run(report: Report, folder: Path, installation: Path, machine_namespace: int
             while wait([running], POLL_S).not_done:
                 world.monitor.look()
             running.result()
+        if step.__name__ == report.until:
+            break
 
 
 def main(folder: Path, installation: Path, machine_namespace: int) -> None:

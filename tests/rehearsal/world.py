@@ -49,6 +49,7 @@ class World:
         self.exchanges = start_exchanges(internet)
         self.monitor = Monitor(self.nodes)
         self.network_id = ""
+        self.reserve = ""  # the account from which validators are paid
         self.vault = self.states = self.blocks = self.quorum = ""  # addresses of contracts
         self.owners: set[str] = set()  # of all accounts in the last rollup block
         self.tokens: dict[str, str] = {}  # contracts by symbol

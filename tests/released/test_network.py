@@ -19,6 +19,7 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.proven.opening import ProvenPlan, deploy_proven, open_proven
 from outcry.exchange.protocol import NEWEST
 from outcry.features.notes.client import cache
+from outcry.features.staking.types.queries import STAKES, STAKING
 from tests.devnet.faults.test_recovery import take_out
 from tests.devnet.scenarios import together, until
 from tests.features.proven.network.rig import trade_finally
@@ -36,6 +37,7 @@ from tests.sizes import sized
 
 ROOT = Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 420  # with --proven, it includes a deployment and the epochs of an upgrade
+LEGACY_SEATS = 32
 MARKET = "XOM-USD"
 PRICES = {"1b100bd": Decimal("1.047")}  # between the bid and the ask of a stored pool
 # These networks need several epochs to reach the newest version, one for each.
@@ -83,9 +85,27 @@ async def place_an_order(stored: StoredNetwork, node: dict[str, Any]) -> None:
 
 
 async def reach_the_newest_version(node: dict[str, Any]) -> None:
+    """Wait for each upgrade, and check that the first count of ballots keeps all validators."""
     async with Viewer.connect(node["api"]) as viewer:
+        before = (await viewer.validators()).in_force
         for version in range(2, NEWEST + 1):
             await until(viewer.status, lambda found, due=version: found.protocol.version >= due)
+        after = await viewer.validators()
+        assert seats(after.in_force) == seats(before)
+        assert all(one.power_next for one in after.in_force)
+        assert (await viewer.query(STAKING)).seats == LEGACY_SEATS
+        await until(lambda: has_kept_scores(viewer))
+
+
+def seats(validators: list[Any]) -> list[tuple[Any, ...]]:
+    return [(one.operator, one.place, one.since, one.stake) for one in validators]
+
+
+async def has_kept_scores(viewer: Viewer) -> bool:
+    """Whether ballots weigh with the scores that the voters have earned since the genesis."""
+    earned = {one.name: one.score for one in (await viewer.validators()).in_force}
+    weighed = {one.name: one.score for one in (await viewer.query(STAKES)).validators}
+    return earned.items() <= weighed.items()
 
 
 async def repay_from_a_stored_note(alice: Trader) -> None:

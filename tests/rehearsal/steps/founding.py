@@ -55,6 +55,7 @@ def start_founders(world: World) -> None:
         checked = founder.host.run(manual.CHECK_GENESIS).lower()
         for expected in (world.network_id, world.accounts[founder.wallet_host].lower()):
             require(expected in checked, f"{founder.name} does not see {expected} in:\n{checked}")
+        world.reserve = read_off(checked, r"deposits\s+for\s+(0x[0-9a-f]{40})")
         founder.examine("peers")
         founder.start()
 

@@ -11,6 +11,7 @@ from tests.rehearsal.nodes import Validator, service_command
 from tests.rehearsal.world import World, read_off
 
 NEWCOMER_TOKENS = 20_000
+RESERVE_TOKENS = 1_000_000
 
 
 def start_gateway(world: World) -> None:
@@ -53,11 +54,19 @@ def start_newcomers(world: World) -> None:
         findings = newcomer.examine("validator", "gas")
         world.chain.give_coins(read_off(findings, r"\bgas\b.*?(0x[0-9a-fA-F]{40})"), 1)
 
-    in_parallel(lambda work: in_parallel(work, world.newcomers), (deposit, start))
+    each = [partial(work, newcomer) for work in (deposit, start) for newcomer in world.newcomers]
+    in_parallel(lambda work: work(), [*each, partial(_fill_reserve, world)])
+
+
+def _fill_reserve(world: World) -> None:
+    """Nobody trades yet, so validators can earn only the emission."""
+    host = world.founders[0].wallet_host
+    world.fund(host, "XOM", RESERVE_TOKENS)
+    host.run(manual.filled(manual.FILL_RESERVE.text(), reserve=world.reserve), typed="y\n")
 
 
 def join(world: World) -> None:
-    """The newcomers register from other hosts, are admitted, and connect through a relay."""
+    """The newcomers register, one earns as an attester, and both take seats behind a relay."""
 
     def register(newcomer: Validator) -> None:
         newcomer.host.run(manual.REQUEST_JOIN)
@@ -85,8 +94,25 @@ def _admit_newcomers(world: World) -> None:
     names = {newcomer.name for newcomer in world.newcomers}
     wait_for("the newcomers to wait for admission", lambda: waiting() == names)
     for newcomer in world.newcomers:
+        if newcomer is world.newcomers[-1]:  # the limit of change would make it wait anyway
+            _earn_without_a_seat(world, newcomer)
         command = manual.filled(manual.ADMIT.text(), operator=world.accounts[newcomer.wallet_host])
         for founder in world.founders:
             if newcomer.name in waiting():
                 founder.wallet_host.run(command)
     require(not waiting(), "the founders' votes have not admitted all newcomers")
+
+
+def _earn_without_a_seat(world: World, attester: Validator) -> None:
+    """Wait until a newcomer that is not admitted yet is paid for a check."""
+
+    def balances() -> object:
+        return world.founders[0].get(f"/v1/accounts/{world.accounts[attester.wallet_host]}")[
+            "balances"
+        ]
+
+    with world.report.timed(f"until {attester.name} earns as an attester"):
+        before, log = balances(), attester.host.log("node")
+        wait_for(f"{attester.name} to pass a check", lambda: "check_passed" in log.read_text())
+        wait_for(f"the pay of {attester.name}", lambda: balances() != before)
+    require(attester.registration()["place"] is None, f"{attester.name} has a seat too early")
