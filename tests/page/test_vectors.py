@@ -49,6 +49,7 @@ def test_every_action_but_those_of_validators_and_of_private_payments_has_a_vect
         *Notes.actions,
         *Loans.actions,
     }
+    wanted |= set(map(type, vectors.STAKE_ACTIONS.values()))
     private = *note_vectors.ACTIONS, *note_vectors.story().actions
     found = *vectors.ACTIONS.values(), *shop_vectors.ACTIONS, *swap_vectors.ACTIONS, *private
     assert set(map(type, found + state_vectors.ACTIONS)) == wanted | {Bid, Spend, Deal}

@@ -27,6 +27,8 @@ from outcry.exchange.types.service_prices import ServicePrices
 from outcry.features.amm.types import actions as amm
 from outcry.features.credentials.types import actions as credentials
 from outcry.features.credentials.types.requirements import ClaimRequirement
+from outcry.features.governance.types import actions as proposals
+from outcry.features.keepers.types import ShowPiece
 from outcry.features.leases.types import EndLease, FileToLease, Lease
 from outcry.features.listings import types
 from outcry.features.loans.types import actions
@@ -36,6 +38,9 @@ from outcry.features.perpetuals.rules.terms import terms_of
 from outcry.features.perpetuals.types import actions as perpetuals
 from outcry.features.pricing.types.actions import BuyDownloads, BuyLease, BuySubscription
 from outcry.features.rooms.types import CloseRoom, SetRoom
+from outcry.features.staking.types.ballots import SetBallot
+from outcry.features.staking.types.checks import AnswerCheck
+from outcry.features.staking.types.delegation import Delegate, SetCommission, Unbond
 from outcry.features.tokens.types.actions import ProposeToken
 from outcry.node.keys import NodeKeys
 from outcry.primitives import codec
@@ -61,6 +66,18 @@ EXIT = a.Reduce(1, a.Side.SELL, 0, 2**40, a.Lifetime.IOC, RESTING, "")
 STOP = a.Conditional(EXIT, a.Trigger.FALLS, 90, 0, "")
 PROFIT = a.Conditional(EXIT, a.Trigger.RISES, 120, 0, "")
 LISTING = types.OpenMarket("ETH-BTC", 2, 1, 10_000, 5, 100, 500)
+STAKE_ACTIONS = {
+    "setBallot": SetBallot([SOMEBODY]),
+    "delegate": Delegate(SOMEBODY, LARGE),
+    "unbond": Unbond(SOMEBODY, 0),
+    "setCommission": SetCommission(250_000),
+    "proposeChanges": proposals.ProposeChanges(
+        "Grüße 🌍", [proposals.ParameterChange("payout_fee", "USD", LARGE)]
+    ),
+    "withdrawProposal": proposals.WithdrawProposal(300),
+    "acceptProposal": proposals.AcceptProposal(300),
+    "cancelProposal": proposals.CancelProposal(300),
+}
 # By the name of the function in actions.ts, and a word for a further case.
 ACTIONS = {
     "place": BID,
@@ -138,6 +155,9 @@ ACTIONS = {
     "buyDownloads": BuyDownloads(SOMEBODY, 100, LARGE),
     "bidForPlacement": BidForPlacement(17, 80_000_000, LARGE),
     "cancelPlacementBid": CancelPlacementBid(17),
+    "answerCheck": AnswerCheck(SOMEBODY, HASH),
+    "showPiece": ShowPiece(SOMEBODY, 300, CID, [[HASH, HASH], []]),
+    **STAKE_ACTIONS,
 }
 
 

@@ -131,6 +131,16 @@ const ACTIONS: Record<string, a.Action> = {
   buyDownloads: encoders.buyDownloads(a.addressBytes(SOMEBODY), 100, LARGE),
   bidForPlacement: encoders.bidForPlacement(17, 80_000_000, LARGE),
   cancelPlacementBid: encoders.cancelPlacementBid(17),
+  answerCheck: encoders.answerCheck(a.addressBytes(SOMEBODY), HASH),
+  showPiece: encoders.showPiece(a.addressBytes(SOMEBODY), 300, CID, [[HASH, HASH], []]),
+  setBallot: encoders.setBallot([a.addressBytes(SOMEBODY)]),
+  delegate: encoders.delegate(a.addressBytes(SOMEBODY), LARGE),
+  unbond: encoders.unbond(a.addressBytes(SOMEBODY), 0),
+  setCommission: encoders.setCommission(250_000),
+  proposeChanges: encoders.proposeChanges("Grüße 🌍", [["payout_fee", "USD", LARGE]]),
+  withdrawProposal: encoders.withdrawProposal(300),
+  acceptProposal: encoders.acceptProposal(300),
+  cancelProposal: encoders.cancelProposal(300),
 };
 
 test("values are encoded and decoded as in Python", () => {
