@@ -41,6 +41,7 @@ export { provenSet } from "./validators/seals.ts";
 export { firstSet, isSigned, type Member, type ValidatorSet } from "./validators/set.ts";
 export {
   hasAtomicOrders,
+  hasBallots,
   hasLiquidityPools,
   hasPositionResizing,
   isPastKnownFaults,

@@ -28,6 +28,8 @@ export class Network {
   readonly tokens: Token[];
   /** Spot and perpetual ones, by id. */
   readonly markets: Market[];
+  /** Like fees and margins, it is brought up to date by `refreshParameters`. */
+  epochMs: number;
 
   constructor(
     { id, genesis }: Founding,
@@ -39,6 +41,7 @@ export class Network {
     this.chainId = genesis.exchange.chain_id;
     this.vault = genesis.vault;
     this.genesis = genesis;
+    this.epochMs = genesis.epoch_ms;
     this.tokens = tokensOf(genesis, spot.later_tokens);
     // Of two with one id or name, the one that the genesis vouches for stays.
     const all = [

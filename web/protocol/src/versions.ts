@@ -6,6 +6,7 @@ import type { Status } from "./views.ts";
 const ATOMIC_ORDERS_VERSION = 6;
 const POOLS_VERSION = 7;
 const RESIZING_VERSION = 8;
+const BALLOTS_VERSION = 9;
 
 /** Whether the network takes `leveraged`, and exits in `isolate`. */
 export function hasAtomicOrders({ protocol }: Status): boolean {
@@ -20,6 +21,11 @@ export function hasLiquidityPools({ protocol }: Status): boolean {
 /** Whether the network takes `increaseLiquidity` and `decreaseLiquidity`. */
 export function hasPositionResizing({ protocol }: Status): boolean {
   return (protocol?.version ?? 1) >= RESIZING_VERSION;
+}
+
+/** Whether a network with staking has ballots, delegations and proposals. */
+export function hasBallots({ protocol }: Status): boolean {
+  return (protocol?.version ?? 1) >= BALLOTS_VERSION;
 }
 
 /** The known ways to take other people's money in a version of the protocol. */

@@ -8,7 +8,7 @@ import { leave, walletChain } from "./connecting.ts";
 import { forgetKey, KEY_DAYS, keyHolder, traderOf } from "./key.ts";
 import { address, contracts, wallet } from "./session.ts";
 
-const WITHDRAWING_DAYS = 1 / 96; // a quarter of an hour
+const TEMPORARY_DAYS = 1 / 96; // a quarter of an hour
 
 /** The wallet and its account at one moment: work that has begun stays with them. */
 export interface Owner {
@@ -68,14 +68,19 @@ export async function enableTrading(): Promise<void> {
 }
 
 /** A trader that can withdraw, and what `further` allows: for the shop, or a withdrawal before
- * version 6 of the protocol. It costs a signature. Its key is never stored, and soon expires. */
-export async function withdrawingTrader(
+ * version 6 of the protocol. */
+export function withdrawingTrader(owner: Owner, further = 0): Promise<Trader> {
+  return temporaryTrader(owner, SCOPE.withdraw | further, newSecret());
+}
+
+/** A trader with this scope. It costs a signature. Its key is never stored, and soon expires. */
+export async function temporaryTrader(
   owner: Owner,
-  further = 0,
-  secret = newSecret(),
+  scope: number,
+  secret: Uint8Array,
 ): Promise<Trader> {
   const runner = await traderOf(owner.account, secret);
-  await grant(owner, runner, SCOPE.withdraw | further, WITHDRAWING_DAYS);
+  await grant(owner, runner, scope, TEMPORARY_DAYS);
   return runner;
 }
 

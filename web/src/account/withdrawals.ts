@@ -17,6 +17,7 @@ import {
 import { isCoin, type Vault } from "@outcry/protocol/vault";
 import { api, network } from "../app/connection.ts";
 import { explain } from "../app/notices.ts";
+import { checkParameters, governedNetwork } from "../app/parameters.ts";
 import { t } from "../app/texts.ts";
 import {
   detectContract,
@@ -63,11 +64,11 @@ export async function expectedOfWithdrawal(
     chainPace(vault.chain),
     vault.windowMs(),
   ]);
-  const { epoch_ms, exchange } = network.genesis;
+  const [{ epochMs }, { exchange }] = [network, network.genesis];
   const causesRollup = fee >= (askedFee(token) ?? 0n);
   return {
     executing: isContract.peek() ? noticeMs : EXECUTION_MS,
-    rolling: causesRollup ? Number(exchange.rollup_interval_ms) : Math.min(epoch_ms, ROLLUP_MS_MAX),
+    rolling: causesRollup ? Number(exchange.rollup_interval_ms) : Math.min(epochMs, ROLLUP_MS_MAX),
     committing: SIGNING_MS + blockMs + noticeMs + windowMs,
     ...(isSent ? { paying: blockMs } : {}),
   };
@@ -77,8 +78,10 @@ export async function expectedOfWithdrawal(
 export async function withdraw(token: Token, units: bigint, onBegun: (id: string) => void) {
   const owner = presentOwner();
   const { account, vault } = owner;
-  await enterChain(owner);
+  const shownFee = askedFee(token.id);
+  await Promise.all([enterChain(owner), checkParameters()]);
   const isRequested = await detectContract(owner);
+  if (askedFee(token.id) !== shownFee) throw new Error(t("account.withdrawal.newFee"));
   const terms = termsOf(token.id, units);
   const [expectedMs, claims, status] = await Promise.all([
     expectedOfWithdrawal(vault, token.id, terms),
@@ -269,6 +272,6 @@ function canBeSent(token: number): boolean {
 }
 
 function askedFee(token: number): bigint | null {
-  const fee = network.token(token)?.payoutFee ?? null;
+  const fee = governedNetwork().token(token)?.payoutFee ?? null;
   return fee === null ? null : BigInt(fee);
 }

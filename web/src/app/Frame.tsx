@@ -15,6 +15,7 @@ import { FaultWarning } from "./FaultWarning.tsx";
 import { SectionPages, Sections } from "./Navigation.tsx";
 import { Nodes } from "./Nodes.tsx";
 import { dismiss, notices, notifyError } from "./notices.ts";
+import { pendingProposals } from "./parameters.ts";
 import { route } from "./route.ts";
 import { TradePage } from "./TradePage.tsx";
 import { t } from "./texts.ts";
@@ -29,6 +30,8 @@ const VIEWS = {
   portfolio: lazy(async () => (await import("../portfolio/PortfolioPage.tsx")).PortfolioPage),
   private: lazy(async () => (await import("../notes/PrivatePage.tsx")).PrivatePage),
   loans: lazy(async () => (await import("../loans/LoansPage.tsx")).LoansPage),
+  staking: lazy(async () => (await import("../staking/StakingPage.tsx")).StakingPage),
+  proposals: lazy(async () => (await import("../proposals/ProposalsPage.tsx")).ProposalsPage),
   shop: lazy(async () => (await import("../shop/ShopPage.tsx")).ShopPage),
   explorer: lazy(async () => (await import("../network/explorer/ExplorerPage.tsx")).ExplorerPage),
 };
@@ -42,6 +45,7 @@ export function Frame() {
       <div>
         <TopBar />
         <FaultWarning />
+        {pendingProposals.value > 0 && <PendingChanges />}
         {(wallet.value || swapper.value) && <SwapWarning />}
         <SectionPages />
       </div>
@@ -61,6 +65,11 @@ export function Frame() {
 function SwapWarning() {
   const loaded = useLoaded(() => import("../crosschain/Warning.tsx"), []).value;
   return loaded ? <loaded.Warning /> : null;
+}
+
+function PendingChanges() {
+  const loaded = useLoaded(() => import("../proposals/Pending.tsx"), []).value;
+  return loaded ? <loaded.Pending /> : null;
 }
 
 function TopBar() {

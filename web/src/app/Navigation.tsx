@@ -14,7 +14,11 @@ const SECTIONS = [
     icon: "M8 5v4m0 8v4M5 9h6v8H5zM17 3v3m0 7v4M14 6h6v7h-6z",
   },
   { name: "swap", pages: ["swap"], icon: "M4 8h16l-4-4M20 16H4l4 4" },
-  { name: "earn", pages: ["liquidity", "funds", "loans"], icon: "M3 18l6-6 4 4 8-9m-6 0h6v6" },
+  {
+    name: "earn",
+    pages: ["liquidity", "funds", "loans", "staking", "proposals"],
+    icon: "M3 18l6-6 4 4 8-9m-6 0h6v6",
+  },
   { name: "portfolio", pages: ["portfolio", "private"], icon: "M3 8h18v12H3zM8 8V4h8v4M3 13h18" },
   { name: "shop", pages: ["shop"], icon: "M5 8h14l1 13H4zM9 11V6a3 3 0 0 1 6 0v5" },
   { name: "explorer", pages: ["explorer"], icon: "M16 16A7 7 0 1 0 6 6a7 7 0 0 0 10 10l5 5" },

@@ -16,6 +16,8 @@ export const PAGES = [
   "portfolio",
   "private",
   "loans",
+  "staking",
+  "proposals",
   "shop",
   "explorer",
 ] as const;
@@ -44,7 +46,7 @@ export function showMarket(symbol: string, page: Page = "trade"): void {
 
 function follow(): void {
   const [, page, part] = location.hash.replace(/^#\/network\b/, "#/explorer").split(/[/?]/);
-  const symbol = page === "shop" || page === "explorer" ? "" : part;
+  const symbol = page === "shop" || page === "explorer" || page === "proposals" ? "" : part;
   const named = symbol ? network.market(symbol.toUpperCase()) : market.peek();
   const isUnknown = !named && page !== "proven"; // proven markets are not known yet
   if (isUnknown) {

@@ -1,6 +1,6 @@
 // The room of a market or of a community. Everyone can read it; writing takes a trading key.
 
-import { useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { askToConnect, isContract, wallet } from "../account/session.ts";
 import { t } from "../app/texts.ts";
 import { Dialog } from "../ui/Dialog.tsx";
@@ -14,7 +14,7 @@ import { TIME_MS_MAX } from "./Message.tsx";
 import { MessageList } from "./MessageList.tsx";
 import { called, muted } from "./people.ts";
 import { Quote } from "./Quote.tsx";
-import { KEPT_MESSAGES_MAX, type Room } from "./room.ts";
+import { KEPT_MESSAGES_MAX, Room } from "./room.ts";
 import { signTyping, useConversation } from "./speaking.ts";
 
 const Pins = lazy(async () => (await import("./Search.tsx")).Pins);
@@ -24,7 +24,14 @@ export function PublicRoom({ name }: { name: string }) {
   return room ? <RoomContent room={room} /> : null;
 }
 
-export function RoomContent({ room }: { room: Room }) {
+/** The room of a listing or a proposal, which is followed only while it is shown. */
+export function Discussion({ name }: { name: string }) {
+  const room = useMemo(() => new Room(name), [name]);
+  useLayoutEffect(() => room.close, [room]);
+  return <RoomContent room={room} />;
+}
+
+function RoomContent({ room }: { room: Room }) {
   const conversation = useConversation(room);
   const lines = room.lines.value;
   const firstUnread = useMemo(() => unreadIn(room.name)[0]?.cid, [lines === null]);

@@ -86,7 +86,8 @@ export class Draft {
 
   /** Have actions executed by a short-lived key, for which the wallet signs once. */
   async execute(account: string, actions: Action[]): Promise<void> {
-    const stake = this.accounts.some(({ bonded }) => bonded) ? SCOPE.stake : 0;
+    const hasDelegated = this.rows.some(({ place }) => place === "delegation");
+    const stake = hasDelegated || this.accounts.some(({ bonded }) => bonded) ? SCOPE.stake : 0;
     for (let first = 0; first < actions.length; first += ENVELOPE_ACTIONS_MAX) {
       this.#signer ??= withdrawingTrader(
         this.owner,

@@ -18,7 +18,7 @@ import { isWalletOpen } from "../loans/own.ts";
 import { amountOf, Draft, negated, totals, type Wait, within } from "./draft.ts";
 import { orders } from "./orders.ts";
 import { positions } from "./positions.ts";
-import { bids, bonds, pools, purchases, shop, stake, tickets } from "./releases.ts";
+import { bids, bonds, delegations, pools, purchases, shop, stake, tickets } from "./releases.ts";
 import { hasText, t } from "./texts.ts";
 
 const UNKNOWN_ACCOUNT = "E108";
@@ -32,6 +32,7 @@ const PLANNERS = [
   shop,
   bonds,
   stake,
+  delegations,
   proven,
   balances,
 ];

@@ -1,6 +1,6 @@
-// The steps that free an account's bids, pools, tickets, escrows, bonds and stake.
+// The steps that free an account's bids, pools, tickets, escrows, bonds, stake and delegations.
 
-import { type AccountView, encoders, queries } from "@outcry/protocol";
+import { type AccountView, addressBytes, encoders, queries } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
 import type { Draft } from "./draft.ts";
 import { t } from "./texts.ts";
@@ -118,6 +118,15 @@ export async function bonds(draft: Draft, account: AccountView): Promise<void> {
       untilMs: Number(own?.free_ms ?? 0),
     });
   }
+}
+
+export async function delegations(draft: Draft, account: AccountView): Promise<void> {
+  if (!draft.has(account, "delegation")) return;
+  const own = await queries.staking.delegations(api, { address: account.address });
+  const actions = own.delegations
+    .filter(({ validator, units }) => validator && units)
+    .map(({ operator }) => encoders.unbond(addressBytes(operator), 0));
+  draft.release(account, t("leaving.delegations"), [], actions, t("leaving.delegations.warning"));
 }
 
 export async function stake(draft: Draft, account: AccountView): Promise<void> {

@@ -2,6 +2,7 @@
 
 import type { ListingView, ScoreView, Status, ValidatorView } from "@outcry/protocol";
 import { api, network } from "../app/connection.ts";
+import { linkTo } from "../app/route.ts";
 import { NOTHING } from "../market/figures.ts";
 import { amount } from "../ui/format.ts";
 import { useLoaded } from "../ui/loading.tsx";
@@ -13,7 +14,7 @@ import { doneText, scorePpm } from "./Score.tsx";
 import { hasText, t } from "./texts.ts";
 
 const SCORES_MS = 60_000; // a node replays an epoch for them, and does that only now and then
-const SCORES_MAX = 32; // no set is larger
+const SCORES_MAX = 64; // no set is larger
 
 export function Validators({ status, listing }: { status: Status; listing: ListingView }) {
   const scores = useLoaded(() => readScores(listing), [listing.epoch], { everyMs: SCORES_MS });
@@ -60,6 +61,11 @@ export function Validators({ status, listing }: { status: Status; listing: Listi
         empty={null}
         stacks
       />
+      {listing.omitted > 0 && (
+        <a href={linkTo("staking")}>
+          {t("network.validators.omitted", { count: listing.omitted })}
+        </a>
+      )}
       <p class="report-note">{t("network.validators.about")}</p>
     </>
   );

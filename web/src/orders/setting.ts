@@ -10,7 +10,8 @@ import {
 } from "@outcry/protocol";
 import { computed, signal } from "@preact/signals";
 import { address, trader } from "../account/session.ts";
-import { api, network } from "../app/connection.ts";
+import { api } from "../app/connection.ts";
+import { governedNetwork } from "../app/parameters.ts";
 import { oneOf, remembered } from "../app/remembered.ts";
 import { market } from "../app/route.ts";
 import { last, levels, perpetual } from "../market/quotes.ts";
@@ -104,7 +105,8 @@ export function stakeIn({ symbol, view }: PerpetualMarket, margin: MarginView | 
 }
 
 export function ratesIn({ kind, view }: Market): Pick<Setting, "makerPpm" | "takerPpm"> {
-  const discounts = kind === "spot" ? network.genesis.exchange.fees.tiers[tier.value - 1] : null;
+  const { tiers } = governedNetwork().genesis.exchange.fees; // a proposal can change `view`
+  const discounts = kind === "spot" ? tiers[tier.value - 1] : null;
   const less = (ppm: number, discount = 0) => ppm - Math.floor((ppm * discount) / Number(PPM));
   const makerPpm = less(view.maker_ppm, discounts?.maker_discount_ppm);
   const isAuction = "auction_ms" in view && view.auction_ms > 0;

@@ -4,7 +4,8 @@ import type { HoldingRow, PositionView } from "@outcry/protocol";
 import { network } from "../app/connection.ts";
 import { linkTo } from "../app/route.ts";
 import { NOTHING, priceText, sizeText } from "../market/figures.ts";
-import { moment, signed, toneOf } from "../ui/format.ts";
+import { ADDRESS } from "../ui/explorers.ts";
+import { moment, shortened, signed, toneOf } from "../ui/format.ts";
 import { Card, ppmOf, Share } from "../ui/Report.tsx";
 import { type Column, Table } from "../ui/Table.tsx";
 import { tamed } from "../ui/Written.tsx";
@@ -63,7 +64,7 @@ export function Holdings({ estate }: { estate: Estate }) {
 function linesOf(holdings: HoldingRow[]): Line[] {
   const [lines, places] = [new Map<string, Line>(), new Map<string, bigint>()];
   for (const row of holdings) {
-    const key = [row.subaccount, row.place, row.item || row.token, row.locked].join();
+    const key = [row.subaccount, row.place, row.item || row.token, row.locked, row.until_ms].join();
     lines.set(key, { key, first: row, rows: [...(lines.get(key)?.rows ?? []), row] });
     places.set(row.place, (places.get(row.place) ?? 0n) + totalOf([row]));
   }
@@ -78,7 +79,8 @@ function linesOf(holdings: HoldingRow[]): Line[] {
 
 function Place({ row: { place, item, subaccount, locked, until_ms } }: { row: HoldingRow }) {
   const name = `portfolio.place.${place}`;
-  const details = [tamed(item), subaccount && t("portfolio.subaccount", { subaccount })];
+  const what = ADDRESS.test(item) ? shortened(item) : tamed(item);
+  const details = [what, subaccount && t("portfolio.subaccount", { subaccount })];
   const lock = { reason: tamed(locked), until: moment(Number(until_ms)) };
   return (
     <span class="holding-lines">

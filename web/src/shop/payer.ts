@@ -1,7 +1,7 @@
-// The key that can pay other accounts. It is never stored, and the wallet signs for each use.
+// The key that can pay others, or stake. It is never stored, and the wallet signs for each use.
 
 import { type Action, newSecret, Refused, SCOPE, type Trader } from "@outcry/protocol";
-import { type Owner, withdrawingTrader } from "../account/owner.ts";
+import { type Owner, temporaryTrader } from "../account/owner.ts";
 import { wallet } from "../account/session.ts";
 
 /** By account. An account has 32 keys at most, so a tab has the same one authorized again. */
@@ -9,11 +9,19 @@ const idleSecrets = new Map<string, Uint8Array>();
 
 wallet.subscribe(() => idleSecrets.clear());
 
+export function withPayer(owner: Owner, work: (payer: Trader) => Promise<void>): Promise<void> {
+  return withTemporaryKey(owner, SCOPE.withdraw | SCOPE.trade | SCOPE.transfer, work);
+}
+
 /** Do work with the key. A failure drops it: renewing it could revive an envelope that was lost. */
-export async function withPayer(owner: Owner, work: (payer: Trader) => Promise<void>) {
+export async function withTemporaryKey(
+  owner: Owner,
+  scope: number,
+  work: (holder: Trader) => Promise<void>,
+) {
   const secret = idleSecrets.get(owner.account) ?? newSecret();
   idleSecrets.delete(owner.account);
-  await work(await withdrawingTrader(owner, SCOPE.trade | SCOPE.transfer, secret));
+  await work(await temporaryTrader(owner, scope, secret));
   idleSecrets.set(owner.account, secret);
 }
 

@@ -5,12 +5,10 @@
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import type { Api } from "../api.ts";
-import { concat, hex, unhex } from "../codec.ts";
+import { concat, hex } from "../codec.ts";
 import type { Network } from "../network.ts";
 import { Refused } from "../refused.ts";
-import { checkSigned, SIGNED_MS_MAX } from "../signed.ts";
-import { Seals } from "../validators/seals.ts";
-import type { SignedProofView } from "../views.ts";
+import { signedCounter } from "../validators/counters.ts";
 import { breathe } from "../waiting.ts";
 import { unpack } from "./entries.ts";
 
@@ -79,12 +77,7 @@ export async function fetchEntries(
 }
 
 async function signedPool(api: Api, network: Network): Promise<SignedPool> {
-  const account = network.genesis.exchange.fee_account; // is always there
-  const path = `/v1/accounts/${account}/signed-proof`;
-  const view = await api.get<SignedProofView>(path, {}, SIGNED_MS_MAX);
-  checkSigned(view, await Seals.of(api, network).validators(), network.idBytes);
-  const counters = unpack(unhex(view.proof.counters)) as unknown[];
-  const found = counters.find((item) => Array.isArray(item) && item[0] === COUNTER);
+  const found = await signedCounter(api, network, COUNTER);
   if (!found) throw new Error("the signed state has no pool");
   const [, entries, running, root, , keys, fees] = found as Counters;
   return { entries: Number(entries), running, root, keys, fees: fees.map(BigInt) };

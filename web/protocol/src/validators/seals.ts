@@ -69,7 +69,8 @@ export class Seals {
       this.#renewing = null;
     });
     // What is sealed to the validators of the epoch before is still taken.
-    if (!this.#group || overdueMs > this.#network.genesis.epoch_ms / 2) return this.#renewing;
+    const { epochMs, genesis } = this.#network; // a node's word can only shorten the wait
+    if (!this.#group || overdueMs > Math.min(epochMs, genesis.epoch_ms) / 2) return this.#renewing;
     this.#renewing.catch(() => {});
     return this.#group;
   }

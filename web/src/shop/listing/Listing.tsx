@@ -2,10 +2,8 @@
 
 import { queries, type ShopListingView } from "@outcry/protocol";
 import { checkedListing, type ListingDocument } from "@outcry/protocol/shop";
-import { useLayoutEffect, useMemo } from "preact/hooks";
 import { api } from "../../app/connection.ts";
-import { RoomContent } from "../../chat/PublicRoom.tsx";
-import { Room } from "../../chat/room.ts";
+import { Discussion } from "../../chat/PublicRoom.tsx";
 import { Loaded, useLoaded } from "../../ui/loading.tsx";
 import { Card } from "../../ui/Report.tsx";
 import { Written } from "../../ui/Written.tsx";
@@ -66,20 +64,12 @@ function Details({ view, document }: Listed) {
         <Reviews address={seller.address} listing={number} />
         {view.state === "open" && (
           <Card title={t("shop.discussion")}>
-            <Discussion name={`listing-${number}`} />
+            <div class="shop-room">
+              <Discussion name={`listing-${number}`} />
+            </div>
           </Card>
         )}
       </div>
-    </div>
-  );
-}
-
-function Discussion({ name }: { name: string }) {
-  const room = useMemo(() => new Room(name), [name]);
-  useLayoutEffect(() => room.close, [room]);
-  return (
-    <div class="shop-room">
-      <RoomContent room={room} />
     </div>
   );
 }
