@@ -181,6 +181,10 @@ class Committee:
             standing = prolonged(standing, parent_round, block.round, block.participants)
         return self.leaders.after(standing, settled, parent_round, block.round, block.author)
 
+    def epoch_ms(self, genesis_ms: int) -> int:
+        """How long its epoch lasts; see `ValidatorSet.epoch_ms`."""
+        return genesis_ms if self.set is None else self.set.epoch_ms(genesis_ms)
+
     def next(self, set_: ValidatorSet | None = None) -> "Committee":
         """The committee of the next epoch: that of `set_`, or the same validators."""
         if set_ is None:

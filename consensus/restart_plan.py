@@ -116,9 +116,10 @@ class RestartPlan:
     def first_epoch(self, point: RestartPoint, until_ms: int) -> int:
         """The first epoch that neither the network nor this journal can reach before `until_ms`.
 
-        The next epoch begins no sooner than with the block, and each lasts at least `epoch_ms`.
+        The next epoch begins no sooner than with the block, and none is shorter than its sets say.
         """
-        passed = max(0, until_ms - point.time_ms) // self._epoch_ms
+        epoch_ms = min(committee.epoch_ms(self._epoch_ms) for committee in point.sets)
+        passed = max(0, until_ms - point.time_ms) // epoch_ms
         return max(point.epoch + EPOCHS_AHEAD_MIN + passed, self._journal_epoch + 1)
 
     @property

@@ -126,7 +126,7 @@ class Upgrades:
 
     def __init__(self, record: UpgradesRecord) -> None:
         self.epoch = record.epoch
-        self._notice = record.notice
+        self.notice = record.notice
         self._starts = list(record.starts)
         self._voters = {voter.place: voter for voter in record.voters}
         self._is_whole = record.is_whole
@@ -134,7 +134,7 @@ class Upgrades:
     def record(self) -> UpgradesRecord:
         """What another one goes on from."""
         voters = [self._voters[place] for place in sorted(self._voters)]
-        return UpgradesRecord(self.epoch, self._notice, list(self._starts), voters, self._is_whole)
+        return UpgradesRecord(self.epoch, self.notice, list(self._starts), voters, self._is_whole)
 
     # What follows from blocks
 
@@ -166,7 +166,7 @@ class Upgrades:
             if not rules or not is_enough(power, total):
                 break
             latest = self._starts[-1].epoch if self._starts else 0
-            notice = 0 if is_fix(rules) else self._notice
+            notice = 0 if is_fix(rules) else self.notice
             self._starts.append(Start(rules, max(epoch + notice, latest + 1)))
         over, self.epoch = self.epoch, epoch
         is_new = self.version > self.version_in(over)

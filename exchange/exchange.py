@@ -190,7 +190,8 @@ class Exchange(Queries):
             self.triggers.follow()  # orders that wait still learn what has traded or ended
         balances = self._money.check(hooks.count_held)
         self.rollups.note()
-        rollup = self._rollup_schedule.cut_if_due(begins_epoch=block.epoch is not None)
+        is_forced = block.epoch is not None or self.rollups.forced_height == block.height
+        rollup = self._rollup_schedule.cut_if_due(begins_epoch=is_forced)
         leaves = context.accounts.leaves(context.touched)
         events = context.engine.drain()
         for after_block in hooks.after_block:

@@ -9,6 +9,7 @@ from typing import Generic
 
 from outcry.exchange.context import ExchangeContext, F
 from outcry.exchange.feature import Feature
+from outcry.exchange.governance.epoch_length import EpochLength
 from outcry.exchange.matching.engine import Engine
 from outcry.exchange.money.accounts import Account, Accounts
 from outcry.exchange.money.conservation import Conservation
@@ -200,6 +201,12 @@ class Queries:
         """The day by which changes of the validator set are limited; 0 if they go by epochs."""
         context = self.context
         return 0 if context.get(SlowTakeovers) is None else context.genesis.validator_day_ms
+
+    @property
+    def changed_epoch_ms(self) -> int:
+        """The length that a proposal has given to later epochs; 0 if it is that of the genesis."""
+        length = self.context.get(EpochLength)
+        return 0 if length is None else length.changed_ms
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""

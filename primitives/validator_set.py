@@ -31,6 +31,7 @@ CHECKPOINT_DOMAIN = "outcry/checkpoint/1"  # under which they sign a state root
 _DIGEST = "outcry/validator-set/1"
 _RESPONSIVE_MARK = b"leaders/2"  # too long to begin a random seed by chance
 _BALLOTS_MARK = _RESPONSIVE_MARK + b"ballots"
+_LENGTH_BYTES = 4  # after that mark: the length of the epoch in ms, or 0 for that of the genesis
 
 Place = Annotated[int, msgspec.Meta(ge=0, lt=VALIDATORS_ITEMS_MAX)]
 PlaceMask = Annotated[int, msgspec.Meta(ge=0)]
@@ -87,6 +88,11 @@ class ValidatorSet(Record):
         """Whether it was elected under `BALLOTS_VERSION` or a later one; see `seed_under`."""
         return self.seed.startswith(_BALLOTS_MARK)
 
+    def epoch_ms(self, genesis_ms: int) -> int:
+        """How long its epoch lasts, in a network that began with epochs of `genesis_ms`."""
+        length = self.seed[len(_BALLOTS_MARK) :][:_LENGTH_BYTES] if self.is_by_ballots else b""
+        return int.from_bytes(length, "big") or genesis_ms
+
     def digest(self, network: bytes) -> bytes:
         """32 bytes that name the set."""
         return digest(_DIGEST, network, codec.encode(self))
@@ -111,15 +117,16 @@ class ValidatorSet(Record):
         return ValidatorSet(epoch, self.members, self.seed, self.since)
 
 
-def seed_under(version: int, beacon: bytes = bytes(32)) -> bytes:
+def seed_under(version: int, beacon: bytes = bytes(32), epoch_ms: int = 0) -> bytes:
     """The seed of a set that is elected under this version of the protocol.
 
     Only execution knows the version, and the agreement never waits for it. So the seed has a mark,
-    from which all nodes know an epoch's rules and limits before its first block.
+    from which all nodes know an epoch's rules and limits before its first block, and its length if
+    a proposal has set that to `epoch_ms`.
     """
     mark = _RESPONSIVE_MARK if version >= RESPONSIVE_VERSION else b""
     if version >= BALLOTS_VERSION:
-        mark = _BALLOTS_MARK
+        mark = _BALLOTS_MARK + epoch_ms.to_bytes(_LENGTH_BYTES, "big")
     return mark + beacon[len(mark) :]
 
 

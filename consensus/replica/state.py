@@ -517,7 +517,7 @@ class ReplicaState:
     @property
     def epoch_ends_ms(self) -> int:
         """The block time at which the current epoch is over."""
-        lasts_ms = self.genesis.epoch_ms
+        lasts_ms = self.committee.epoch_ms(self.genesis.epoch_ms)
         return self.beginning.time_ms + lasts_ms if lasts_ms else ENDLESS_MS
 
     def _trusted_node(self, block: Block, parent: Node) -> Node:

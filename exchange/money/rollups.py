@@ -125,6 +125,7 @@ class Rollups(Feature):
         self._hashed_parts: tuple[bytes, PoolCommitment | None] | None = None
         self._owed = [0] * len(context.supply)  # the sum of all leaves, with those of the draft
         self._last_ms: int | None = None
+        self.forced_height = 0  # of a block that cuts one as if it began an epoch
         self._custodians: list[Custodian] = []
         self._keeper: PoolPublisher | None = None
         self._tokens_hash = NOTHING

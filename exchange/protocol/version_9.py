@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from outcry.exchange.governance.epoch_length import EpochLength
 from outcry.exchange.money.fee_parameters import FeeParameters
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.work.parameters import WorkParameters
@@ -31,6 +32,7 @@ RULES: Final[Rules] = Rules(
         Keepers,
         StakingParameters,
         WorkParameters,
+        EpochLength,
         Governance,
         FeeParameters,
     ),

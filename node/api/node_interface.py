@@ -104,3 +104,8 @@ class NodeInterface(Protocol):
 
     async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
         """A page of an account's withdrawals, or an overview. Errors: `ChainFault`."""
+
+
+def later_epochs_ms(node: NodeInterface) -> int:
+    """The length of each epoch after the running one."""
+    return node.exchange.changed_epoch_ms or node.genesis.epoch_ms

@@ -19,7 +19,7 @@ from typing import Final
 from outcry.answers.node import Refusal
 from outcry.exchange import Exchange
 from outcry.node.api.meanings import meaning_of
-from outcry.node.api.node_interface import NodeInterface
+from outcry.node.api.node_interface import NodeInterface, later_epochs_ms
 from outcry.node.api.refusals import action_refusal
 from outcry.primitives.text.wording import duration_text
 
@@ -56,7 +56,7 @@ def _converted(node: NodeInterface, found: re.Match[str]) -> str:
     exchange, tokens = node.exchange, node.exchange.context.tokens
     count, unit = int(found["count"] or 0), found["unit"]
     if unit in ("ms", "epochs"):
-        return duration_text(count * node.genesis.epoch_ms if unit == "epochs" else count)
+        return duration_text(count * later_epochs_ms(node) if unit == "epochs" else count)
     if found["token"] and int(found["token"]) in tokens:
         token = tokens[int(found["token"])]
         return _text(Fraction(count, 10**token.decimals), token.symbol) if unit else token.symbol

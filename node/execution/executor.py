@@ -22,6 +22,7 @@ import structlog
 
 from outcry.consensus import Block, Executed, Finalized, ReplicaPosition, decode_block, final_order
 from outcry.consensus.checkpoint_schedule import CheckpointSchedule
+from outcry.consensus.upgrades import notice_epochs
 from outcry.exchange import (
     Admitted,
     BlockInput,
@@ -392,6 +393,8 @@ class Execution:
             if given.epoch is not None:
                 self.participation.follow_parameters(self.exchange)
                 self.participation.after(self.exchange.roster(), given.version)
+                if epoch_ms := self.exchange.changed_epoch_ms:
+                    self.upgrades.notice = notice_epochs(epoch_ms, self.exchange.genesis.chain_id)
         if given.version >= RESPONSIVE_VERSION:
             envelopes = len(given.transactions) + len(result.carried)
             self._schedule.see(block.height, block.time_ms, envelopes)

@@ -137,7 +137,8 @@ def _pause_view(item: PauseRecord, pauses: Pauses) -> PauseView:
 def _protocol_of(node: "Node", agreed: "AgreementStatus") -> ProtocolView:
     protocol = node.ledger.statistics().protocol
     epochs = protocol.following_epoch - agreed.replica.epoch - 1  # after the one that runs
-    starts_ms = agreed.epoch_ends_ms + epochs * node.genesis.epoch_ms
+    epoch_ms = node.exchange.changed_epoch_ms or node.genesis.epoch_ms
+    starts_ms = agreed.epoch_ends_ms + epochs * epoch_ms
     return ProtocolView(
         version=protocol.version,
         newest_known=protocol.newest_known,

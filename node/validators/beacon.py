@@ -16,7 +16,7 @@ See docs/internals/consensus.md.
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from outcry.consensus import Block
+from outcry.consensus import Block, ValidatorSet
 from outcry.exchange.due import NEVER
 from outcry.node.validators.remembered import SeedRecord, SeedsRecord
 from outcry.primitives import codec
@@ -62,15 +62,16 @@ def _context(network: bytes, epoch: int, place: int) -> bytes:
 
 
 class Seeds:
-    """The beacon seeds of the current epoch, which lasts `epoch_ms`, as far as blocks were seen.
+    """The beacon seeds of the current epoch, as far as blocks were seen.
 
     They are due half an epoch after its first block, so that all have led since. An epoch that
-    begins too late for that, because the network stood still, has none.
+    begins too late for that, because the network stood still, has none. `epoch_ms` is that of the
+    genesis: a copy runs ahead of execution, so it learns other lengths from the blocks.
     """
 
     def __init__(self, network: bytes, epoch_ms: int) -> None:
         self._network = network
-        self._half_ms = epoch_ms // 2
+        self._first_ms = self._next_ms = epoch_ms
         self._epoch = 0
         self._closes_ms = 0
         self._found: tuple[Seed, ...] | None = None  # None once they are due
@@ -93,6 +94,10 @@ class Seeds:
             )
         return found
 
+    def expect(self, following: ValidatorSet) -> None:
+        """Take the length of the next epoch from the set that will decide in it."""
+        self._next_ms = following.epoch_ms(self._first_ms)
+
     def due_ms(self) -> int:
         """The block time at which the seeds are opened."""
         return NEVER if self._found is None else self._closes_ms
@@ -101,7 +106,9 @@ class Seeds:
         """The next final block; the seeds that are opened with it, in the order of their blocks."""
         if block.epoch != self._epoch:
             self._epoch, self._found = block.epoch, ()
-            self._closes_ms = block.time_ms + self._half_ms
+            self._closes_ms = block.time_ms + self._next_ms // 2
+        if block.change is not None:
+            self.expect(block.change.following())
         if self._found is None:
             return ()
         try:

@@ -86,7 +86,7 @@ class Challenges:
 
     def __init__(self, network: bytes, epoch_ms: int) -> None:
         self._network = network
-        self._patience_ms = epoch_ms // 4
+        self.epoch_ms = epoch_ms
         self._epoch = 0
         self._closes_ms = 0
         self._answered: set[int] = set()
@@ -162,7 +162,7 @@ class Challenges:
         excuses from later questions only, or a validator would decline just what it is asked for.
         """
         self._answered.clear()
-        self._closes_ms = time_ms + self._patience_ms
+        self._closes_ms = time_ms + self.epoch_ms // 4
         if not len(leases) or before is None:
             return
         copies, found = leases.rules.copies, []

@@ -150,7 +150,8 @@ class Participation:
             raise ValueError("without stakes nothing changes the set")
         self.rules = Rules(stake_min=staking.stake_min)
         self._network = committee.network
-        self._epoch_ms = genesis.epoch_ms
+        self._first_epoch_ms = genesis.epoch_ms
+        self._changed_epoch_ms = 0
         # Of its own: it is read in another thread than the agreement's.
         first = Committee.of(committee.network, committee.set) if committee.set else committee
         self._witness = Witness.first(first)
@@ -221,7 +222,8 @@ class Participation:
         found.pace = None if pace is None else Pace(pace)
         found._beacon = record.beacon
         found.seeds = Seeds.restored(network, genesis.epoch_ms, record.seeds)
-        found.challenges = Challenges.restored(network, genesis.epoch_ms, record.challenges)
+        found.seeds.expect(record.running.following or found.in_force)
+        found.challenges = Challenges.restored(network, found.epoch_ms, record.challenges)
         found.proofs.extend(
             Proof(item.height, item.evidence, item.member) for item in record.proofs
         )
@@ -238,8 +240,13 @@ class Participation:
         return self._witness.in_force
 
     @property
+    def epoch_ms(self) -> int:
+        """How long that epoch lasts."""
+        return self.in_force.epoch_ms(self._first_epoch_ms)
+
+    @property
     def committee(self) -> Committee:
-        """The same, as those who sign."""
+        """The set in force, as those who sign."""
         return self._witness.opening.committee
 
     @property
@@ -273,6 +280,7 @@ class Participation:
                 self.proofs.append(Proof(block.height, evidence, member))
         begun = None
         if measured is not None:
+            self.challenges.epoch_ms = self.epoch_ms
             judgement = self._judge(measured, members, excused)
             self.reports.append(EpochReport(opening, members, measured, judgement, shown))
             begun = self._begin_epoch(judgement)
@@ -296,7 +304,7 @@ class Participation:
 
     def with_scores(self, begun: EpochInput) -> ScoredEpochInput:
         """Add to the input of the epoch that has just begun what ballots and pay depend on."""
-        return with_scores(begun, self.reports[-1].members, self._standings, self._epoch_ms)
+        return with_scores(begun, self.reports[-1].members, self._standings, self.epoch_ms)
 
     def mix_beacon(
         self, openings: Mapping[bytes, Opened], leases: Leases | None, time_ms: int
@@ -321,6 +329,7 @@ class Participation:
         """Take over what proposals can change: before each election, and after a restore."""
         assert exchange.staking is not None
         self.rules = replace(self.rules, stake_min=exchange.staking.stake_min)
+        self._changed_epoch_ms = exchange.changed_epoch_ms
 
     def count_in_days(self, day_ms: int, time_ms: int) -> None:
         """Apply the limits of `Pace` from the block of `time_ms` on, unless `day_ms` is 0."""
@@ -334,8 +343,8 @@ class Participation:
         if self.pace is None:
             election = elect(self.rules, in_force, standings, candidates, in_force.epoch + 1)
         else:
-            election = self.pace.elect(self.rules, in_force, standings, candidates, self._epoch_ms)
-        seed = seed_under(version, self._beacon)
+            election = self.pace.elect(self.rules, in_force, standings, candidates, self.epoch_ms)
+        seed = seed_under(version, self._beacon, self._changed_epoch_ms)
         election = replace(election, set=structs.replace(election.set, seed=seed))
         self.election = election
         self._standings, self._released = election.standings, election.released

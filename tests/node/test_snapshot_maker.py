@@ -137,6 +137,7 @@ def test_the_larger_the_state_the_more_epochs_go_by():
         pool = SimpleNamespace(attachments=lambda: {"log": range(attached)})
         held = SimpleNamespace(accounts=0, open_orders=records, waiting_orders=0)
         state = SimpleNamespace(exchange=SimpleNamespace(features=[pool], statistics=lambda: held))
+        state.exchange.changed_epoch_ms = 0
         state.upgrades = SimpleNamespace(version=version)
         return [epoch for epoch in range(1, 13) if is_due(state, epoch, epoch_ms)]
 

@@ -28,7 +28,8 @@ class LeasesTrader(LeasesViewer, TraderNamespace):
         Errors: OSError; `LeasesFull` if the file is empty or larger than 1 GiB.
         """
         cid, size, pieces = await trio.to_thread.run_sync(measure_lease, Path(path))
-        epochs = max(1, -(-milliseconds(seconds) // self._client.genesis.epoch_ms))
+        epoch_ms = self._client._known.parameter("epoch_length", self._client.genesis.epoch_ms)
+        epochs = max(1, -(-milliseconds(seconds) // max(1, epoch_ms)))
         epochs = min(epochs, EPOCHS_MAX)  # also too many, and the refusal names the longest time
         return await self._client.batch([Lease(cid, size, pieces, epochs)])
 

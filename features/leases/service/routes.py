@@ -16,7 +16,7 @@ from outcry.features.leases.types import (
     LeaseView,
 )
 from outcry.features.staking.service.directory import Validators
-from outcry.node.api.node_interface import NodeInterface
+from outcry.node.api.node_interface import NodeInterface, later_epochs_ms
 from outcry.node.api.route import Call, Route
 from outcry.node.api.texts import cid_bytes, hexed, unhexed
 from outcry.primitives.ipfs.cid import to_text
@@ -33,7 +33,7 @@ async def list_leases(call: Call[AccountQuery, Nothing]) -> LeasesOfAccount:
     return LeasesOfAccount(
         account=hexed(address),
         leases=await _views(call, [item for item in mine if item.account == address]),
-        epoch_ms=node.genesis.epoch_ms,
+        epoch_ms=later_epochs_ms(node),
         free_bytes=leases.rules.free_bytes,
         free_bytes_used=sum(item.size for item in mine if item.is_free),
         token=exchange.tokens[leases.token].symbol,
@@ -65,7 +65,7 @@ async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[Leas
     node, leases = call.node, _leases(call.node)
     epoch, decliners = leases.epoch, {item: set(leases.decliners(item.number)) for item in found}
     timed = {item.number: leases.ends_ms[item.number] for item in found if item.last == TIMED}
-    ends_ms, epoch_ms = await node.service(Validators).ends_ms(), node.genesis.epoch_ms
+    ends_ms, epoch_ms = await node.service(Validators).ends_ms(), later_epochs_ms(node)
     keepers = node.exchange.context.get(Keepers)
     attesters = {item: keepers.of(item.key) if keepers else [] for item in found}
 

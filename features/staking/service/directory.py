@@ -87,7 +87,7 @@ class Validators(Service):
             height=self._exchange.height,
             time_ms=self._time_ms(),
             began_ms=began_ms,
-            ends_ms=began_ms + self._genesis.epoch_ms,
+            ends_ms=began_ms + self._participation().epoch_ms,
             stake_token=self._genesis.exchange.tokens[staking.token].symbol,
             stake_wanted=self._stake_wanted(known),
             power_total=sum(known.in_force.powers()),
@@ -167,13 +167,13 @@ class Validators(Service):
         certificate = self._certified[1]
         return responses.SealingView(
             epoch=FIRST_EPOCH if certificate is None else certificate.following().epoch,
-            left_ms=max(0, began_ms + self._genesis.epoch_ms - self._time_ms()),
+            left_ms=max(0, began_ms + self._participation().epoch_ms - self._time_ms()),
             certificate="" if certificate is None else "0x" + codec.encode(certificate).hex(),
         )
 
     async def ends_ms(self) -> int:
         """The block time at which the running epoch ends. Errors: `NoStaking`."""
-        return await self._began_ms(self._participation()) + self._genesis.epoch_ms
+        return await self._began_ms(self._participation()) + self._participation().epoch_ms
 
     def keepers(self, key: bytes, decliners: set[bytes]) -> list[str]:
         """The names of those who keep the file whose lease has this key. Errors: `NoStaking`."""

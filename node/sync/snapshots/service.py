@@ -71,6 +71,7 @@ def is_due(state: State, epoch: int, epoch_ms: int) -> bool:
     attached = sum(map(len, attachments_of(state.exchange).values()))
     epochs = 1 + records // RECORDS_PER_EPOCH + attached // ATTACHED_BYTES_PER_EPOCH
     if state.upgrades.version >= HOURLY_SNAPSHOTS_VERSION:
+        epoch_ms = state.exchange.changed_epoch_ms or epoch_ms
         epochs = min(epochs, max(1, SIGNED_INTERVAL_MS // epoch_ms))
     return epoch % epochs == 0
 

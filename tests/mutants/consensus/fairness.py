@@ -243,7 +243,11 @@ class Secrets(BySeed):
         sealed, *_ = Seals()._seal([1] * 7)
         for number in range(blocks):
             block = SimpleNamespace(
-                epoch=1, author=number % 7, time_ms=number * 40, seed=encode(sealed.sealed)
+                epoch=1,
+                author=number % 7,
+                time_ms=number * 40,
+                seed=encode(sealed.sealed),
+                change=None,
             )
             found = [seed.place for seed in seeds.see(block)]
             if opened and found:

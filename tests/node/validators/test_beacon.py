@@ -13,7 +13,7 @@ NETWORK = bytes(32)
 
 
 def block(author, time_ms, seed=None, epoch=1):
-    return SimpleNamespace(epoch=epoch, author=author, time_ms=time_ms, seed=seed)
+    return SimpleNamespace(epoch=epoch, author=author, time_ms=time_ms, seed=seed, change=None)
 
 
 def dealt(hall, place, epoch=1):

@@ -1,5 +1,6 @@
 """Figures in docs/operations/governance.md."""
 
+from outcry.exchange.governance.epoch_length import EPOCH_FACTOR
 from outcry.exchange.governance.parameters import around
 from outcry.exchange.money import fee_parameters as fees
 from outcry.exchange.money.outflow import DAY_PARTS_FACTOR, TOKEN_DAY_PARTS
@@ -28,7 +29,10 @@ FIGURES = [
     f"{_percent(fees.VALIDATORS_PPM_MIN)} to {_percent(fees.VALIDATORS_PPM_MAX)}",
     f"up to {_percent(fees.FUND_PPM_MAX)}",
     f"a factor of {fees.PAYOUT_FEE_FACTOR}; up to about {fees.PAYOUT_FEE_SIZES_MAX // 100} dollars",
-    *(f"a factor of {factor}" for factor in (PRICE_FACTOR, WORK_FACTOR, STAKE_FACTOR)),
+    *(
+        f"a factor of {factor}"
+        for factor in (PRICE_FACTOR, WORK_FACTOR, STAKE_FACTOR, EPOCH_FACTOR)
+    ),
     f"to {perpetuals.MARGIN_FACTOR} times that",
     f"{_percent(perpetuals.CAP_PPM_MIN)} to {_percent(perpetuals.CAP_PPM_MAX)}",
     "{} to {}".format(*around(TOKEN_DAY_PARTS, DAY_PARTS_FACTOR)),
