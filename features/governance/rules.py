@@ -15,6 +15,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.due import NEVER
 from outcry.exchange.governance.parameters import Parameter
 from outcry.exchange.governance.resolutions import Resolutions
 from outcry.exchange.money.conservation import DAY_MS
@@ -245,6 +246,12 @@ class Governance(StakedFeature):
                 self._keep(
                     replace(one, due_ms=one.due_ms + gap_ms, latest_ms=one.latest_ms + gap_ms)
                 )
+
+    def due_ms(self) -> int:
+        """During a notice, no rest may last so long that it looks like an outage."""
+        if self.notice_ms and self._open and self.proposals("scheduled"):
+            return self.context.time_ms + OUTAGE_MS_MIN // 2
+        return NEVER
 
     def _apply(self, proposal: ParameterProposal) -> None:
         self._set(proposal.changes)

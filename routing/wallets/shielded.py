@@ -51,7 +51,7 @@ class ShieldedFunds:
 
     def __init__(self, trader: Trader, sender: CallSender) -> None:
         self._trader, self._sender, self._chain = trader, sender, sender.chain
-        self._genesis, self._tokens = trader.genesis, trader.genesis.exchange.tokens
+        self._genesis, self._tokens = trader.genesis, trader.known_tokens
         self._numbers = {one.address: n for n, one in enumerate(trader.genesis.contracts)}
         self._due: dict[tuple[int, int], float] = {}
         self.notes = trader.notes.wallet(trader.wallet)

@@ -26,7 +26,7 @@ class ProposeChanges(Action, tag=210):
     """Open a proposal for changes that apply together. Its `text` gives the reasons."""
 
     scope = Scope.STAKE
-    weight = 40
+    weight = 80
     fits_seal = False
 
     text: Annotated[str, Meta(min_length=1, max_length=TEXT_CHARS_MAX)]
