@@ -18,4 +18,4 @@ class ProposalNotOpen(ActionFault, code="E985"):
 class TooManyProposals(ActionFault, code="E986"):
     """An operator has an open or recent proposal, or too many accepted ones are waiting."""
 
-    advice = "repeat this later; outcry vote proposals shows the open ones"
+    advice = "see the open ones with outcry vote proposals, and repeat this later"
