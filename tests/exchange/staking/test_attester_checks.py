@@ -34,6 +34,7 @@ def test_a_copied_answer_earns_nothing():
 def test_attesters_of_one_round_have_different_answers():
     world = ElectedWorld()
     world.attesters(*[STAKE] * 17)
+    world.epoch()  # opens their nodes' accounts, which changes the draws
     world.open_checks()
     assert len(set(world.checks.answers.values())) == 17
 
