@@ -151,10 +151,8 @@ class Money(Withdrawing):
 
         Errors: `PaidToNobody`; `TokenUnpayable` if the token's issuer has frozen the payment.
         """
-        action, known = (
-            self.withdrawal(token, amount, recipient, fee=fee),
-            self._known.parameters_height,
-        )
+        action = self.withdrawal(token, amount, recipient, fee=fee)
+        known = self._known.parameters_height
         status = await self._status_for_signing(action)
         if self._known.parameters_height != known:  # the payout fee may be among the changes
             action = self.withdrawal(token, amount, recipient, fee=fee)

@@ -113,10 +113,8 @@ class GovernanceTrader(GovernanceViewer, TraderNamespace):
         return [self._change(known[label.lower()], value) for label, value in values.items()]
 
     def _change(self, parameter: ParameterView, given: Amount) -> ParameterChange:
-        unit, label = (
-            self._denomination(parameter),
-            parameter_label(parameter.name, parameter.subject),
-        )
+        unit = self._denomination(parameter)
+        label = parameter_label(parameter.name, parameter.subject)
         number = given.removesuffix(unit.symbol).strip() if isinstance(given, str) else given
         is_zero = _ZERO.fullmatch(str(number))
         value = 0 if is_zero else amounts.units(number, Token(label, unit.decimals))

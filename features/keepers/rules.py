@@ -138,9 +138,8 @@ class Keepers(StakedFeature):
         self._sectors: dict[int, list[bytes]] = defaultdict(list)
         width = CIRCLE // SECTORS
         for operator, arc in arcs.items():
-            for sector in range(arc.start // width, (arc.start + arc.length) // width + 1)[
-                :SECTORS
-            ]:
+            sectors = range(arc.start // width, (arc.start + arc.length) // width + 1)
+            for sector in sectors[:SECTORS]:
                 self._sectors[sector % SECTORS].append(operator)
 
     def _pick(self, beacon: bytes) -> list[LeasedFile]:

@@ -29,10 +29,8 @@ class PricingViewer(Namespace):
     @property
     def table(self) -> ServicePrices:
         """The table of service prices in force when the client last asked for the status."""
-        first, in_force = (
-            asdict(self._client.genesis.exchange.prices),
-            self._client._known.parameter,
-        )
+        first = asdict(self._client.genesis.exchange.prices)
+        in_force = self._client._known.parameter
         return ServicePrices(**{name: in_force(f"{name}_price", first[name]) for name in first})
 
     async def is_available(self) -> bool:

@@ -62,10 +62,8 @@ class Attesting(Service):
         if staking is None or node.role != "validator":
             return b""
         following = b"" if node.rotation is None else node.rotation.next_consensus
-        holder = staking.registry.holder_of(self._consensus) or staking.registry.holder_of(
-            following
-        )
-        self._operator = holder or self._operator
+        holder_of = staking.registry.holder_of
+        self._operator = holder_of(self._consensus) or holder_of(following) or self._operator
         return self._operator
 
     @cached_property
