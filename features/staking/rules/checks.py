@@ -153,7 +153,7 @@ class Checks(StakedFeature):
 
     def end_block(self) -> None:
         """Open the checks of a round that is due, and the accounts that their nodes answer from."""
-        context, accounts = self.context, self.context.accounts
+        context = self.context
         if not self._rounds or context.time_ms < self._rounds[0].time_ms:
             return
         block = self.block_digest(context.history, context.touched)
