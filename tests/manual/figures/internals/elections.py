@@ -1,6 +1,7 @@
 """Figures in docs/internals/elections.md."""
 
 from outcry.consensus.participation.seats import LIFT_PERCENT_MAX
+from outcry.features.keepers.rules import CHALLENGED_FILES_MAX
 from outcry.features.staking.rules.checks import ROUNDS
 from outcry.features.staking.rules.delegations import SETTLED_PER_EPOCH_MAX
 from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
@@ -10,6 +11,7 @@ from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX
 from outcry.primitives.election.phragmen import INCUMBENT_PERCENT
 
 FIGURES = [
+    f"the seed picks up to {CHALLENGED_FILES_MAX} files",
     f"up to {VALIDATORS_REGISTERED_MAX:,} validators",
     f"approves up to {CHOICES_ITEMS_MAX} validators",
     f"load counts as {INCUMBENT_PERCENT}%",

@@ -24,6 +24,7 @@ from outcry.devnet.plan import DAY_S, EPOCH_MS, Plan
 from outcry.devnet.proven import opening, starting
 from outcry.devnet.traders import FUNDS_TOKENS
 from outcry.exchange.types.actions import CLIENT_ID_CHARS_MAX
+from outcry.exchange.types.genesis import SEATS_MIN
 from outcry.features.notes.cli.devnet.payments import payments
 from outcry.primitives.text.tables import ROWS_MAX
 from outcry.settlement.embedded import faucet
@@ -48,6 +49,7 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
+    f"at least {SEATS_MIN}, and at least `--validators`",
     f"{AgedSize.accounts:,} funded accounts, {AgedSize.orders:,} open orders",
     f"{AgedSize.holders:,} holders",
     "A piece has {} or {} slots".format(*starting.PLAN.pieces),
