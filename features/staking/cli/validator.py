@@ -254,7 +254,7 @@ def _show(look: _Look, name: str | None, *, as_json: bool, lines: bool) -> None:
         clear_terminal()
     show_validators(found, viewer.stake_token.decimals, name)
     if stake is not None:
-        for label, value in stake_lines(viewer, stake).items():
-            typer.echo(f"{label:<10} {value}")
+        for label, text in stake_lines(viewer, stake).items():
+            typer.echo(f"{label:<10} {text}")
         for line in pay_warnings(stake):
             say(f"warning: {line}")

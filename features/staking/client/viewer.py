@@ -56,7 +56,8 @@ class StakingViewer(Namespace):
         A large network omits some of the others, but never the one with the name or address
         `including`. Use `stakes` to page through all of them.
         """
-        found = ValidatorsView(*astuple(await self._query(queries.VALIDATORS)))
+        listing = await self._query(queries.VALIDATORS)
+        found = ValidatorsView(*astuple(listing))
         if including is None or not found.omitted or found.find(including):
             return found
         if (wanted := await self.find(including)) is None:

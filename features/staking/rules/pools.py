@@ -145,9 +145,16 @@ class Delegation:
         return [replace(item, units=self.after_slashes(item.units)) for item in self.unbonding]
 
     def record(self) -> DelegationRecord:
-        settled = _stored(self.indexes), self.slashes
-        units = self.earning, self.waiting, self.waits_epoch, list(self.unbonding)
-        return DelegationRecord(self.account.index, self.pool.number, *settled, *units)
+        return DelegationRecord(
+            self.account.index,
+            self.pool.number,
+            _stored(self.indexes),
+            self.slashes,
+            self.earning,
+            self.waiting,
+            self.waits_epoch,
+            list(self.unbonding),
+        )
 
     @classmethod
     def restored(cls, record: DelegationRecord, account: Account, pool: StakePool) -> "Delegation":
