@@ -74,7 +74,8 @@ def cheapest_third_by_ballots(
     order = {winner: number for number, winner in enumerate(winners)}
     by_first_winner = Counter[int]()
     for ballot in ballots:
-        by_first_winner[min(order.get(one, seats) for one in ballot.choices)] += ballot.weight
+        first = min((order[one] for one in ballot.choices if one in order), default=seats)
+        by_first_winner[first] += ballot.weight
     found: list[Takeover] = []
     for count in range(1, seats + 1):
         left, least = seats - count, rules.stake_min

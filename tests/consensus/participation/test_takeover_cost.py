@@ -69,3 +69,11 @@ def test_under_ballots_the_estimate_buys_a_third_and_no_split_of_less_does(habit
 
 def test_without_any_ballot_the_minimum_suffices():
     assert cheapest_third_by_ballots(RULES, [], [], (), 16) == (RULES.stake_min, 1)
+
+
+def test_a_ballot_whose_choices_have_all_left_backs_nobody():
+    def cost(choices):
+        return cheapest_third_by_ballots(RULES, [voter, ballot(choices)], voter.choices, (), 4)
+
+    voter = ballot([0])
+    assert cost([]) == cost([1])
