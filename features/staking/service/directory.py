@@ -304,7 +304,8 @@ class Validators(Service):
         if awaits_admission:
             verdict = f"waits until operators admit it: outcry vote validator 0x{operator.hex()}"
         reason = _reason(registered, later or member, standing, verdict)
-        if electorate and registered and not (member or later or standing.jailed_until):
+        awaits_release = standing.jailed_until and registered and not registered.leaving
+        if electorate and registered and not (member or later or awaits_release):
             reason = _attester_reason(self._staking().registry.known(operator), electorate, verdict)
         release_ms = registered.release_ms if registered else 0
         return responses.ValidatorView(
@@ -437,7 +438,8 @@ def _reason(
 def _attester_reason(registered: Registrant, electorate: Electorate, verdict: str) -> str:
     """Why a validator has no seat where ballots decide. Only winners get a `verdict` there."""
     if registered.leaving:
-        return "leaving" if registered.is_listed else _FREE_SOON
+        unbonds = registered.last_epoch is not None or electorate.overview.unbonding_ms
+        return "leaving" if unbonds else _FREE_SOON
     if not electorate.stands(registered.operator):
         return "attests: its own ballot does not name it for a seat"
     return verdict or "attests until the ballots elect it"

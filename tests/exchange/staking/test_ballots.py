@@ -3,11 +3,14 @@
 import pytest
 
 from outcry.features.staking.rules import elections
+from outcry.features.staking.service.directory import _attester_reason
+from outcry.features.staking.service.electorate import Electorate
 from outcry.features.staking.types.actions import Join, Leave
 from outcry.features.staking.types.ballots import SetBallot, UnknownCandidate
 from outcry.features.staking.types.delegation import Delegate
 from outcry.features.staking.types.errors import NotRegistered
-from tests.exchange.staking.elected_world import FOUNDERS, STAKE, ElectedWorld
+from outcry.primitives.validator_set import ValidatorSet
+from tests.exchange.staking.elected_world import DAY_MS, FOUNDERS, STAKE, ElectedWorld
 from tests.exchange.world import codes
 
 
@@ -117,3 +120,18 @@ def test_a_winner_that_waits_for_its_seat_is_not_displaced():
     world.registry.capacity = 6
     world.do(*world.owners(1), Join(world.keys(), 10 * STAKE))
     assert [one.operator for one in world.registry.all() if one.leaving] == [backer]
+
+
+@pytest.mark.parametrize("day_ms", [None, DAY_MS])
+@pytest.mark.parametrize("epochs", [0, 1])
+def test_a_leaving_attester_is_promised_its_stake_only_if_the_next_epoch_frees_it(day_ms, epochs):
+    world = ElectedWorld(day_ms=day_ms)
+    [owner] = world.owners(1)
+    world.do(owner, Join(world.keys(), STAKE))
+    for _ in range(epochs):
+        world.begin()
+    world.do(owner, Leave())
+    electorate = Electorate(world.exchange.context, ValidatorSet(1, []), lambda _: "leaving")
+    reason = _attester_reason(world.registry.known(owner), electorate, "")
+    world.begin()
+    assert ("is free" in reason) == (world.registry.get(owner) is None)
