@@ -15,6 +15,7 @@ The vault needs these numbers again, so two signatures under them prove nothing.
 from msgspec import field
 
 from outcry.exchange.context import ExchangeContext
+from outcry.exchange.governance.epoch_length import EPOCH_FACTOR, EpochLength
 from outcry.exchange.money.rollups import Rollups
 from outcry.exchange.staked_feature import StakedFeature
 from outcry.exchange.types.block import EpochInput, Observation
@@ -69,13 +70,17 @@ class Convictions(StakedFeature):
         """If epochs were skipped, note which rollup numbers the lost blocks may have used.
 
         The vault has none of them. So those blocks cut at most one for each skipped epoch, and
-        others only up to the limit of those that the vault may lack.
+        others only up to the limit of those that the vault may lack. Where a proposal has changed
+        the length of epochs, these and the interrupted one may each have had several.
         """
         skipped, self._epoch = epoch.epoch - self._epoch - 1, epoch.epoch
         if skipped > 0:
             rollups = self.context.the(Rollups)
             first = rollups.number + 1
-            self._reused.append((first, first + rollups.unsettled_max + skipped))
+            last = first + rollups.unsettled_max + skipped
+            if (length := self.context.get(EpochLength)) is not None and length.changed_ms:
+                last += (EPOCH_FACTOR - 1) * (skipped + 1)
+            self._reused.append((first, last))
 
     def is_reused(self, number: int) -> bool:
         """Whether an honest validator may sign two rollup blocks under this number."""

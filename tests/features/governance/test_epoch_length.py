@@ -1,7 +1,12 @@
 """A changed length of epochs travels in the set, and leaves the vault's deadlines safe."""
 
+from copy import deepcopy
+
+import pytest
+
 from outcry.exchange.types.network import EPOCH_MS_MAX
 from outcry.features.governance.types.actions import AcceptProposal
+from outcry.features.staking.rules.convictions import Convictions
 from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.validator_set import ValidatorSet, seed_under
 from tests.exchange.staking import elected_world
@@ -19,7 +24,9 @@ def test_only_a_set_of_version_9_names_a_length_and_it_keeps_it_if_it_stays():
     assert length_ms(BALLOTS_VERSION, 0) == length_ms(BALLOTS_VERSION - 1, 0) == EPOCH_MS
 
 
-def test_a_longer_epoch_has_rollup_blocks_as_often_as_those_of_the_genesis(monkeypatch):
+@pytest.fixture
+def world(monkeypatch):
+    """A network at the start of an epoch that is four times as long as the first."""
     world = ElectedWorld(day_ms=1)
     world.begin()
     world.do(world.voters[0], proposal({"epoch_length": 4 * EPOCH_MS}))
@@ -28,6 +35,22 @@ def test_a_longer_epoch_has_rollup_blocks_as_often_as_those_of_the_genesis(monke
     world.begin()
     monkeypatch.setattr(elected_world, "EPOCH_MS", world.exchange.changed_epoch_ms)
     world.begin()
+    return world
+
+
+def test_a_longer_epoch_has_rollup_blocks_as_often_as_those_of_the_genesis(world):
     world.exchange = restored(world.exchange)
     are_cut = [world.run(ms=EPOCH_MS // 2).rollup is not None for _ in range(6)]
     assert are_cut == [False, True] * 3
+
+
+def test_a_joint_restart_excuses_all_rollup_blocks_of_lost_longer_epochs(world):
+    kept = restored(world.exchange), deepcopy(world.balances)
+    for _ in range(10):
+        for _ in range(3):
+            world.run(ms=EPOCH_MS)
+        world.begin(ms=EPOCH_MS)
+    last_lost = world.exchange.rollups.number
+    world.exchange, world.balances = kept
+    world.begin()
+    assert world.exchange.context.the(Convictions).is_reused(last_lost)
