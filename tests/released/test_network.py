@@ -90,7 +90,7 @@ async def reach_the_newest_version(node: dict[str, Any]) -> None:
         before = (await viewer.validators()).in_force
         for version in range(2, NEWEST + 1):
             await until(viewer.status, lambda found, due=version: found.protocol.version >= due)
-        after = await viewer.validators()
+        after = await until(viewer.validators, lambda found: found.following is not None)
         assert seats(after.in_force) == seats(before)
         assert all(one.power_next for one in after.in_force)
         assert (await viewer.query(STAKING)).seats == LEGACY_SEATS
