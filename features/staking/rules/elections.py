@@ -134,6 +134,8 @@ class Elections(StakedFeature):
                 if item.last_epoch is not None or self._admission.has_admitted(operator):
                     admitted.append(operator)
         standing = admitted if self._admission.is_required else candidates
+        # The set lags behind the counts: with its members as incumbents, two sets could alternate.
+        sitting = [operator for operator, _ in self._newest.backing] or sitting
         return Poll(ballots, standing, admitted, sitting, self.seats)
 
     def _may_stand(self, item: Registrant, stake: int, jailed: Collection[bytes]) -> bool:

@@ -71,7 +71,8 @@ class Electorate:
     def poll(self):
         """The arguments of a count."""
         standing = [operator(one) for one in self.ballots if self._may_sit(one)]
-        return list(self.ballots.values()), standing, set(map(operator, self.members)), self.seats
+        sitting = set(map(operator, self.backing or self.members))
+        return list(self.ballots.values()), standing, sitting, self.seats
 
     def _may_sit(self, number):
         changes, known = self.changes.get(number, {}), self.standings.get(operator(number))

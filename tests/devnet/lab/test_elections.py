@@ -6,11 +6,15 @@ import pytest
 from typer.testing import CliRunner
 
 from outcry.cli.devnet.commands import app
+from outcry.consensus.participation import Tally
 from outcry.devnet.faults import ParticipationFailed
 from outcry.devnet.lab.elections import Settings, simulate
-from outcry.devnet.lab.elections.population import Profile
+from outcry.devnet.lab.elections.chain import STAKE, Chain, keys_of
+from outcry.devnet.lab.elections.population import HOUR_MS, Profile
 from outcry.devnet.lab.elections.report import CHEATS
 from outcry.features.staking.rules.checks import Checks
+from outcry.features.staking.types.actions import Join
+from outcry.features.staking.types.ballots import SetBallot
 
 SMALL = ["--elections", "100", "--seats", "16", "--days", "3"]
 
@@ -68,3 +72,18 @@ def test_cheats_would_earn_if_answers_ignored_the_history_or_the_operator(
 @pytest.mark.parametrize("wrong", [["--elections", 99], ["--days", 3], [*SMALL, "--explain", 1]])
 def test_wrong_use_is_refused(wrong):
     assert command(*wrong).exit_code == 2
+
+
+def test_seats_come_to_rest_although_each_count_takes_effect_an_epoch_late(monkeypatch):
+    monkeypatch.setattr("outcry.features.staking.rules.elections.COUNT_WORK_MAX", 50)
+    *founders, spare = everybody = [number.to_bytes(20) for number in range(1, 10)]
+    chain, seated = Chain(founders, len(founders), 48 * HOUR_MS), []
+    chain.fund(dict.fromkeys(everybody, STAKE))
+    chain.send(spare, Join(keys_of(spare), STAKE))
+    for epoch in range(12):
+        chain.run_block()
+        for operator in everybody:  # one founder loses a single count
+            chain.send(operator, SetBallot(everybody[1:] if epoch == 2 else everybody))
+        chain.begin_epoch({one.operator: Tally(99, 99) for one in chain.in_force.members})
+        seated.append(chain.in_force.member(spare) is not None)
+    assert seated[-6:] == [True] * 6
