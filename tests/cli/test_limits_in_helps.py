@@ -22,6 +22,7 @@ from outcry.exchange.types.actions import (
 from outcry.features.crosschain.client.quoting import COST_PERCENT_MAX
 from outcry.features.names.rules import REST_MS
 from outcry.features.rooms.types import ABOUT_CHARS_MAX, MODERATORS_ITEMS_MAX, SLOW_MS_MAX
+from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX
 
 NUMBERS = {1: "one", 10: "ten"}
 LIMITS = [
@@ -43,6 +44,7 @@ LIMITS = [
     ("room open", "keep", f"the newest {MESSAGE_BOUNDS.in_room:,}"),
     ("room open", "moderator", f"up to {MODERATORS_ITEMS_MAX}"),
     ("chat search", "", f"up to {MESSAGE_BOUNDS.in_room:,}"),
+    ("validator ballot", "validators", f"Up to {CHOICES_ITEMS_MAX} validators"),
     ("exit-send", "", f"at most {PAYMENT_GAS_MAX:,} gas"),
 ]
 

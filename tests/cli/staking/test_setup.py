@@ -17,6 +17,7 @@ from tests.cli.operating.test_validating import saying
 
 pytestmark = pytest.mark.long
 
+ANALYZE = shutil.which("systemd-analyze")
 ANSWERS = "--stake 1000 --ballot v0 --yes"
 
 
@@ -81,9 +82,6 @@ def test_nothing_is_staked_while_a_check_fails(node, run):
     run("validator status gus", 1)
     Path("gus/node.toml").unlink()
     assert "E467" in run(line, 1), "keys without a configuration may be in use"
-
-
-ANALYZE = shutil.which("systemd-analyze")
 
 
 @pytest.mark.usefixtures("wallet")

@@ -7,8 +7,9 @@ from typing import Any
 
 import typer
 
-from outcry.cli.connect import ask
+from outcry.cli.connect import ask, open_viewer
 from outcry.cli.output import confirm, say, warn
+from outcry.cli.running import run
 from outcry.client import Submission, Trader, ValidatorView, Viewer, Wallet, amounts
 from outcry.exchange.types.registration import ValidatorKeys
 from outcry.features.staking.cli.setup.questions import answer, has_terminal
@@ -39,16 +40,17 @@ class Application:
     def look_up(
         cls, node: str, network: bytes, operator: bytes, name: str, consensus: bytes
     ) -> "Application":
-        """Errors: `AlreadyRegistered` if the operator has another validator."""
+        """Ask the network. Errors: `AlreadyRegistered` if the operator has another validator."""
 
-        async def read(viewer: Viewer) -> tuple[StakingView | None, ValidatorView | None]:
-            registered = await viewer.validators.find("0x" + operator.hex())
-            try:
-                return await viewer.validators.overview(), registered
-            except NoDelegation:
-                return None, registered
+        async def read() -> tuple[StakingView | None, ValidatorView | None]:
+            async with open_viewer(node, network) as viewer:
+                registered = await viewer.validators.find("0x" + operator.hex())
+                try:
+                    return await viewer.validators.overview(), registered
+                except NoDelegation:
+                    return None, registered
 
-        terms, known = ask(node, read)
+        terms, known = run(read)
         key = "0x" + consensus.hex()
         if known is not None and key not in (known.keys.consensus, known.newest_keys.consensus):
             raise AlreadyRegistered(
