@@ -46,7 +46,7 @@ from outcry.primitives.faults import RemoteFault
 from outcry.primitives.ipfs.cid import read_cid
 
 FOREIGN_BLOCK_BYTES_MAX: Final = 2_097_152  # other software takes no larger ones: absent to it
-OWN_BLOCK_BYTES_MAX: Final = 8_388_608  # larger: absent
+OWN_BLOCK_BYTES_MAX: Final = 12_582_912  # the largest batch fits; larger: absent
 WANTS_PER_FRAME: Final = 1_024  # more: refused; Kubo sends some hundreds
 WANTS_BYTES_MAX: Final = 262_144  # a frame of a peer that was asked for nothing; larger: refused
 STREAMS_MAX: Final = 32  # for blocks, of one peer, at once; more: refused

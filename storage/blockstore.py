@@ -21,7 +21,7 @@ from outcry.storage._steps import Freed
 from outcry.storage.faults import BlockDamaged, BlockMismatch, BlockOversized
 from outcry.storage.segments.files import Segments
 
-BLOCK_BYTES_MAX: Final = 8_388_608  # larger: BlockOversized; a batch of 256 large envelopes fits
+BLOCK_BYTES_MAX: Final = 12_582_912  # larger: BlockOversized; the largest batch fits
 PUT_BLOCKS_MAX: Final = 4_096  # more at once: put in several transactions of this many
 _PAGE_ROWS: Final = 512  # CIDs read at a time while iterating
 

@@ -398,7 +398,7 @@ class BlockMismatch(RemoteFault, code="E640"):
 
 
 class BlockOversized(RemoteFault, code="E641"):
-    """A block has more than 8 MiB."""
+    """A block has more than 12 MiB."""
 
     def __init__(self, size: int, size_max: int) -> None:
         super().__init__(f"a block has {size} bytes, at most {size_max}; split it into several")

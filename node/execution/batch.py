@@ -26,7 +26,7 @@ from outcry.primitives.ipfs.cid import cid_of
 from outcry.primitives.ipfs.dagcbor import Link
 from outcry.primitives.sealing import KEY_BYTES
 
-BATCH_BYTES_MAX = 8 << 20  # 500 envelopes of the largest size fit; larger: refused with E002
+BATCH_BYTES_MAX = 12 << 20  # 500 of the largest envelopes fit with any proofs; larger: E002
 _DOMAIN = "outcry/batch/3"
 _FIELDS = 9
 

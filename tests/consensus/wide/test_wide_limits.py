@@ -13,12 +13,14 @@ from outcry.consensus.late import LATE_VOTES_ITEMS_MAX, LateVote
 from outcry.consensus.participation.remembered import CertifiedRecord, ReportsRecord
 from outcry.consensus.replica.replica import TIMEOUT_BYTES_MAX
 from outcry.consensus.restart import Restart, RestartSignature, check_restart, restart_in
+from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange.admission import check_actions, version_of
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, SealedEnvelope
 from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import NO_VAULT, VAULT_SIGNERS_MAX, check_genesis, seats_max
 from outcry.features.loans.lib.sealing import NOTHING_SEALED
 from outcry.features.loans.types.actions import HandKey
+from outcry.node.execution.batch import BATCH_BYTES_MAX, Batch, decode_batch
 from outcry.node.settlement.signers import SIGNERS_BYTES_MAX, Signers
 from outcry.node.signing.messages import WHOLE_BYTES_MAX
 from outcry.node.sync import wire
@@ -26,6 +28,7 @@ from outcry.node.sync.snapshots import service as snapshots
 from outcry.node.sync.snapshots.signing import SnapshotSignature
 from outcry.node.validators.beacon import deal_seed
 from outcry.node.validators.remembered import ShownRecord
+from outcry.p2p._blocks import OWN_BLOCK_BYTES_MAX
 from outcry.primitives import codec, validator_set
 from outcry.primitives.codec import AMOUNT_MAX as BIG
 from outcry.primitives.ed25519 import SigningKey
@@ -35,6 +38,7 @@ from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from outcry.primitives.sealing.shamir import SHARE_BYTES
 from outcry.primitives.validator_set import Member, SetCertificate, SetSignature, ValidatorSet
 from outcry.settlement.deploying.preparation import SIGNERS_MAX
+from outcry.storage import blockstore
 from tests.consensus.test_bad_messages import give, proposal
 from tests.consensus.world import GENESIS_CID as CID
 from tests.consensus.world import NETWORK, World
@@ -122,6 +126,18 @@ def test_seeds_and_envelopes_have_room_for_the_most_shares():
     sealed = seal(bytes(PLAIN_BYTES_MAX), HASH, group)
     envelope = SealedEnvelope(NETWORK, bytes(20), HASH, BIG, BIG, BIG, sealed, SIGNATURE)
     assert fits(envelope, ENVELOPE_BYTES_MAX)
+
+
+def test_a_batch_of_void_envelopes_with_the_most_shares_can_be_stored_and_sent():
+    proof = bytes(len(PLACES) + SHARE_BYTES * SHARES_MAX)
+    envelopes, proofs = (bytes(ENVELOPE_BYTES_MAX),) * BATCH_ITEMS_MAX, (proof,) * BATCH_ITEMS_MAX
+    data = Batch(BIG, CID, CID, HASH, envelopes, proofs, ((HASH, proof),) * 64).encode(NETWORK)
+    assert len(decode_batch(data, NETWORK).proofs) == BATCH_ITEMS_MAX
+    assert min(blockstore.BLOCK_BYTES_MAX, OWN_BLOCK_BYTES_MAX) >= BATCH_BYTES_MAX
+    answer = wire.BatchesAnswer([bytes(BATCH_BYTES_MAX)])
+    assert fits(answer, wire.RESPONSE_BYTES_MAX)
+    bundle = wire.Bundle(wire.ChainAnswer([bytes(wire.CHAIN_BYTES_MAX)], QC, more=True), answer)
+    assert fits(wire.BundleAnswer(BIG, has_room=True, bundle=bundle), wire.BUNDLE_BYTES_MAX)
 
 
 def test_one_voter_can_release_all_shares_of_a_full_batch():
