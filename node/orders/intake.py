@@ -422,9 +422,17 @@ class Intake:
         behind that of the sender."""
         if isinstance(verdict, Unproved) and not self._registration_limiter.admits_pushed(sender):
             return TooManyRequests("a validator forwards too many registrations")
-        if self._mempool.pushed_by(sender) >= PUSHED_ITEMS_MAX:
+        if self._mempool.pushed_by(sender) >= PUSHED_ITEMS_MAX or self._exceeds_share(sender):
             return TooManyRequests("too many envelopes of one validator wait")
         return verdict
+
+    def _exceeds_share(self, sender: int) -> bool:
+        """From version 9 on a seat can be cheap, so a crowded mempool is shared by power."""
+        if not self._mempool.is_crowded or not (found := self._members.set):
+            return False
+        powers = {member.place: member.power for member in found.members}
+        share = powers.get(sender, 0) / sum(powers.values())
+        return found.is_by_ballots and self._mempool.share_of(sender) > share
 
     def _judge_by_age(self, verdict: Admitted | RemoteFault) -> Admitted | RemoteFault:
         """The verdict, unless it can never be executed any more: after so long nobody remembers

@@ -19,6 +19,8 @@ ENVELOPES_ITEMS_MAX = 100_000  # more: refused with E494 until some are executed
 ENVELOPES_BYTES_MAX = 128 << 20  # more: refused with E494, too
 EXECUTED_HEIGHTS_MAX = 400  # an executed envelope is handed out this long, then its batch is
 EXECUTED_ITEMS_MAX = 20_000  # more executed ones: the oldest go earlier, so that they fill no room
+EXECUTED_BYTES_MAX = ENVELOPES_BYTES_MAX // 4  # likewise
+OPEN_ROOM = 0.5  # of the mempool is for anybody; voters share the rest by power; more: E429
 PUSHED_ITEMS_MAX = ENVELOPES_ITEMS_MAX // 8  # that one validator pushed and that wait; more: E429
 TAKEN_ITEMS_MAX = PUSHED_ITEMS_MAX * 4 // 5  # that wait and that nobody pushed; of clients no more
 #                    are taken (E494), or validators that are behind would drop some of them
@@ -78,6 +80,7 @@ class Mempool:
         self._done: set[bytes] = set()
         self._sealed: dict[bytes, int] = {}
         self._pushed: Counter[int | None] = Counter()
+        self._pushed_bytes: Counter[int | None] = Counter()
         self._bytes = 0
         self._expired = 0
         self.large = LargeEnvelopes(owner_of)
@@ -123,9 +126,19 @@ class Mempool:
         those that came in another way."""
         return self._pushed[sender]
 
+    @property
+    def is_crowded(self) -> bool:
+        """Whether the room that is open to anybody is taken."""
+        return _room(len(self._held), self._bytes) >= OPEN_ROOM
+
+    def share_of(self, sender: int) -> float:
+        """A validator's waiting envelopes, as a part of the room that voters share by power."""
+        return _room(self._pushed[sender], self._pushed_bytes[sender]) / (1 - OPEN_ROOM)
+
     def _count(self, held: Held, change: int) -> None:
         """Note that an envelope begins to wait, or does no longer."""
         self._pushed[held.sender] += change
+        self._pushed_bytes[held.sender] += change * len(held.wire)
         verdict = held.verdict
         if not isinstance(verdict, Admitted):
             return
@@ -163,9 +176,11 @@ class Mempool:
                 self._count(self._held[envelope], -1)
                 self._executed.append((height, envelope))
         dropped = []
+        waiting_bytes = self._pushed_bytes.total()
         while self._executed and (
             self._executed[0][0] < height - EXECUTED_HEIGHTS_MAX
             or len(self._executed) > EXECUTED_ITEMS_MAX
+            or self._bytes - waiting_bytes > EXECUTED_BYTES_MAX
         ):
             envelope = self._executed.popleft()[1]
             self._done.discard(envelope)
@@ -196,3 +211,8 @@ class Mempool:
         self._wires.discard(held.wire)
         self._bytes -= len(held.wire)
         return [envelope]
+
+
+def _room(envelopes: int, size: int) -> float:
+    """The part of the mempool that so many envelopes take, with `size` bytes in all."""
+    return max(envelopes / ENVELOPES_ITEMS_MAX, size / ENVELOPES_BYTES_MAX)

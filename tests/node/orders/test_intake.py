@@ -3,6 +3,7 @@
 from types import SimpleNamespace
 
 import pytest
+from msgspec.structs import replace
 
 from outcry.exchange.envelope import envelope_id, seal_envelope
 from outcry.exchange.money.void_bonds import VoidBonds
@@ -19,7 +20,7 @@ from outcry.node.orders.registering import REGISTRATIONS_PER_SECOND, REGISTRATIO
 from outcry.p2p import GossipMessage
 from outcry.primitives import codec
 from outcry.primitives.signer import SignerAway
-from outcry.primitives.validator_set import ValidatorSet
+from outcry.primitives.validator_set import ValidatorSet, seed_under
 from tests.node.agreement.test_members import Journal
 from tests.node.api.api_world import STAKE_MIN, STAKE_TOKEN, Trader, open_world
 
@@ -232,6 +233,21 @@ async def test_one_validator_cannot_fill_the_room_for_everybody(world, monkeypat
     await world.node.intake.take({wires[4]: 1})
     held = [envelope_id(wire, world.network) in world.node.mempool for wire in wires]
     assert held == [True, True, False, False, True]
+
+
+@pytest.mark.parametrize("limit", ["ENVELOPES_ITEMS_MAX", "ENVELOPES_BYTES_MAX"])
+async def test_tiny_voters_cannot_fill_the_room_together(world, monkeypatch, limit):
+    node, (large, *others) = world.node, world.node.members.set.members
+    members = [replace(large, power=997), *(replace(one, power=1) for one in others)]
+    node.members.install(ValidatorSet(1, members, seed_under(9)))
+    *flood, first, second = (EVE.sign(world.network, CancelAll(None)) for _ in range(22))
+    room = len(flood) if "ITEMS" in limit else sum(map(len, flood))
+    monkeypatch.setattr(f"outcry.node.orders.mempool.{limit}", room)
+    for number, wire in enumerate(flood):
+        await node.intake.take({wire: 1 + number % 3})
+    for wire in (first, second):
+        await node.intake.take({wire: large.place})
+    assert node.mempool.pushed_by(large.place) == 2
 
 
 async def test_a_node_takes_no_more_from_clients_than_others_take_from_it(world, monkeypatch):

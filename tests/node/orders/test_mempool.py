@@ -5,6 +5,7 @@ from hypothesis import strategies as st
 
 from outcry.exchange import Admitted, Refused, SealedEnvelope
 from outcry.node.orders.mempool import (
+    ENVELOPES_BYTES_MAX,
     EXECUTED_HEIGHTS_MAX,
     EXECUTED_ITEMS_MAX,
     WAITING_HEIGHTS_MAX,
@@ -103,6 +104,16 @@ def test_executed_envelopes_never_fill_the_room_for_waiting_ones():
     assert dropped == names[:10]
     assert mempool.statistics().envelopes == EXECUTED_ITEMS_MAX
     assert mempool.statistics().waiting == 0
+
+
+def test_large_executed_envelopes_do_not_fill_it_either():
+    mempool, wire = Mempool(), bytes(9_000)  # an order that is sealed to 64 unequal voters
+    names = [number.to_bytes(32) for number in range(ENVELOPES_BYTES_MAX // len(wire) + 1)]
+    for name in names:
+        mempool.add(wire, Refused(name, "E101"), 0)
+    mempool.executed(names, 1)
+    assert not mempool.is_full
+    assert names[-1] in mempool
 
 
 @given(st.lists(st.tuples(st.integers(0, 5), st.sampled_from(["add", "execute", "wait"]))))
