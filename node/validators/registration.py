@@ -12,7 +12,7 @@ from outcry.exchange.types.registration import ValidatorKeys
 from outcry.node.config import Config, P2pSection, split_listen
 from outcry.node.keys import NodeKeys
 from outcry.p2p.addresses import parse_address
-from outcry.primitives.runtime.hosts import transport_of
+from outcry.primitives.runtime.hosts import ip_of, is_public, transport_of
 
 _ALL_INTERFACES = {"0.0.0.0", "::"}
 
@@ -41,3 +41,17 @@ def dialled(p2p: P2pSection, peer_id: str, given: str) -> str:
             return ""
         given = transport_of(host, port)
     return str(parse_address(f"{given.partition('/p2p/')[0]}/p2p/{peer_id}"))
+
+
+def open_address(p2p: P2pSection, announced: list[str]) -> str:
+    """The best of the addresses that a node has `announced`, without its peer id; or else empty.
+
+    A node behind sentries, or one that takes no strangers, has none.
+    """
+    if p2p.sentries or not p2p.strangers:
+        return ""
+    if p2p.announce != "auto":
+        return next(iter(p2p.announce), "")
+    found = [address.partition("/p2p/")[0] for address in announced]
+    public = [one for one in found if (host := ip_of(one)) is not None and is_public(host)]
+    return next(iter(public or found), "")

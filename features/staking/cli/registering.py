@@ -43,8 +43,8 @@ AddressOption = Annotated[
     typer.Option(
         "--address",
         metavar="MULTIADDR",
-        help="An address to register, such as /ip4/203.0.113.7/tcp/4001. Rarely needed, because "
-        "the node announces its address itself.",
+        help="An address to register, such as /ip4/203.0.113.7/tcp/4001. With it, an attester "
+        "passes blocks on and keeps files.",
     ),
 ]
 LocalConfigOption = Annotated[

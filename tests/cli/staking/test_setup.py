@@ -12,6 +12,8 @@ import pytest
 from outcry.devnet.processes import reserve_port
 from outcry.features.staking.cli.setup import machine
 from outcry.features.staking.cli.setup.faults import ServiceUnavailable, SetupBlocked
+from outcry.node.config import P2pSection
+from outcry.node.validators import registration
 from outcry.testing import local_node
 from tests.cli.operating.test_validating import saying
 
@@ -19,6 +21,8 @@ pytestmark = pytest.mark.long
 
 ANALYZE = shutil.which("systemd-analyze")
 ANSWERS = "--stake 1000 --ballot v0 --yes"
+LOCAL = "/ip4/127.0.0.2/tcp/1"
+PRIVATE, PUBLIC, NAMED = "/ip4/10.0.0.7/tcp/1", "/ip4/11.0.0.7/tcp/1", "/dns4/eve.invalid/tcp/1"
 
 
 @pytest.fixture(scope="module")
@@ -42,15 +46,16 @@ def setup(node, name, listen=None):
     return f"validator setup --name {name} --dir {name} --evm {node.evm} {ports} --light"
 
 
-def running(node, name):
+def running(node, name, announced=()):
     status = httpx.get(f"{node.url}/v1/status", trust_env=False).json()
+    status["p2p"]["addresses"] = announced
     return saying(status | {"name": name, "own": {"status": "unregistered"}, "height": 10**6})
 
 
 @pytest.mark.usefixtures("wallet")
 def test_a_script_goes_on_after_each_obstacle_and_stakes_once(node, run):
     assert "E224" in run(setup(node, "v0"), 1)
-    with running(node, "eve") as listen:
+    with running(node, "eve", [LOCAL]) as listen:
         line = setup(node, "eve", listen)
         assert "give --stake" in run(line, 2)
         Path("eve/keys.json").unlink()  # as if it had been killed before it wrote them
@@ -58,6 +63,7 @@ def test_a_script_goes_on_after_each_obstacle_and_stakes_once(node, run):
         assert "give --ballot" in run(f"{line} --stake 1000", 2)
         first, again = (run(f"{line} {ANSWERS} --json")["validator"] for _ in range(2))
     assert first["stake"] == again["stake"] == 1_000 * 10**8
+    assert first["keys"]["address"].startswith(f"{LOCAL}/p2p/")
     assert "it does not stand for a seat" in run("validator status eve")
     assert "start it yourself" in run(f"{line} {ANSWERS} --service", 1)
 
@@ -65,7 +71,9 @@ def test_a_script_goes_on_after_each_obstacle_and_stakes_once(node, run):
 def test_a_wallet_on_another_machine_is_asked_for_the_ballot(node, run, wallet, monkeypatch):
     with running(node, "fay") as listen:
         line = f"{setup(node, 'fay', listen)} --operator {wallet.address} --stake 1000 --json"
-        written = run(line)
+        written = run(f"{line} --address {LOCAL}")
+        assert written["request"]["address"].startswith(f"{LOCAL}/p2p/")
+        assert "--address" in run(f"validator setup --request fay/join.json --address {LOCAL}", 2)
         typed = io.StringIO("y\n\nv0\nn\ny\n")  # fingerprint, stake, ballot, seat, confirmation
         typed.isatty = lambda: True
         monkeypatch.setattr(sys, "stdin", typed)
@@ -82,6 +90,22 @@ def test_nothing_is_staked_while_a_check_fails(node, run):
     run("validator status gus", 1)
     Path("gus/node.toml").unlink()
     assert "E467" in run(line, 1), "keys without a configuration may be in use"
+
+
+@pytest.mark.parametrize(
+    ("settings", "announced", "chosen"),
+    [
+        ({}, [PRIVATE, PUBLIC], PUBLIC),
+        ({}, [], ""),
+        ({"announce": [NAMED, PUBLIC]}, [NAMED, PUBLIC], NAMED),
+        ({"announce": []}, [PUBLIC], ""),
+        ({"strangers": 0, "announce": [PUBLIC]}, [PUBLIC], ""),
+        ({"sentries": [f"{PRIVATE}/p2p/sentry"]}, [PUBLIC], ""),
+    ],
+)
+def test_only_a_node_that_does_not_hide_offers_its_address(settings, announced, chosen):
+    addresses = [f"{transport}/p2p/own" for transport in announced]
+    assert registration.open_address(P2pSection(**settings), addresses) == chosen
 
 
 @pytest.mark.usefixtures("wallet")

@@ -40,6 +40,7 @@ class SetupOptions(OwnerOptions):
         ),
     ] = ""
     operator: registering.OperatorOption = ""
+    address: registering.AddressOption = ""
     request_file: registering.RequestOption = None
     service: Annotated[
         bool | None,
@@ -90,7 +91,8 @@ def _set_up_node(options: SetupOptions) -> dict[str, Any]:
     keys = None
     if application.registered is None:
         machine.start_node(files, node, as_service=options.service)
-        request = registering.checked_request(node, files, operator, "", elsewhere=False)
+        address = options.address or machine.choose_address(files, yes=options.yes)
+        request = registering.checked_request(node, files, operator, address, elsewhere=False)
         if owner is None:
             return _hand_over(request, options.directory / "join.json", stake) | checks
         keys = request.keys
@@ -133,6 +135,8 @@ def _submit_request(options: SetupOptions, path: Path) -> dict[str, Any]:
     """All steps on the wallet's machine."""
     from outcry.features.staking.cli.setup.application import Application
 
+    if options.address:
+        raise typer.BadParameter("give --address on the node's machine, which signs the request")
     request, owner = registering.review(path, "join", options.node, options.wallet, yes=options.yes)
     keys = request.keys
     application = Application.look_up(

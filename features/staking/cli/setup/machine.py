@@ -26,6 +26,7 @@ from outcry.features.staking.types.errors import KeyTaken
 from outcry.node.config import load_config
 from outcry.node.creation import CONFIG_NAME, GENESIS_NAME, KEYSTORE_NAME, create_keystore
 from outcry.node.genesis.document import load_genesis
+from outcry.node.validators.registration import open_address
 from outcry.primitives.runtime.processors import usable_processors
 
 VOTER_CORES_MIN: Final = 4  # fewer cause a warning
@@ -125,6 +126,19 @@ def start_node(files: NodeFiles, node: str, *, as_service: bool | None) -> None:
             )
     with progress("waiting until the node runs and has caught up"):
         _wait_for_height(files, ask(node, lambda viewer: viewer.status()).height)
+
+
+def choose_address(files: NodeFiles, *, yes: bool) -> str:
+    """The running node's outside address, if it has one. Errors: `NodeDown`, `NodeBehind`.
+
+    Peers also see the address of a router that forwards no port, so the operator is asked.
+    """
+    own = check_node_runs(files, 0).p2p
+    address = open_address(files.config.p2p, [] if own is None else own.addresses)
+    if address and not yes and has_terminal():
+        question = f"Can other nodes dial {address}? If so, it is registered for all to see."
+        return address if typer.confirm(question, default=True, err=True) else ""
+    return address
 
 
 def require_running(files: NodeFiles) -> None:
