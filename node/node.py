@@ -65,6 +65,7 @@ from outcry.node.validators.reports import ReportSender
 from outcry.node.validators.rotation import Rotation
 from outcry.primitives import codec
 from outcry.primitives.faults import RemoteFault
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.storage import Index, SnapshotFolder
 from outcry.storage.faults import HISTORY_FAILURES
 
@@ -222,7 +223,15 @@ class Node:
 
     def _before_block(self, commit: consensus.Finalized, state: Callable[[], State]) -> None:
         self._registrations.before_block(commit.block.epoch, self.ledger.upgrades.version)
+        if self.rotation is not None and self.ledger.upgrades.version >= BALLOTS_VERSION:
+            self._follow_registry(self.rotation)
         self._take_snapshots(commit, state)
+
+    def _follow_registry(self, rotation: Rotation) -> None:
+        staking, known = self.exchange.staking, self.participation
+        if staking is not None and known is not None and known.election is not None:
+            sets = known.in_force, known.election.set
+            rotation.follow_registry(staking.registry.holder_of, sets)
 
     def _take_snapshots(self, commit: consensus.Finalized, state: Callable[[], State]) -> None:
         """Begin a snapshot before a block, if one is due; the signed one comes first."""

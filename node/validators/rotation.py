@@ -33,7 +33,7 @@ LocalFault
 
 import os
 from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -135,6 +135,7 @@ class Rotation:
         self._owner = owner
         self._passphrase = passphrase
         self._in_force: frozenset[bytes] = frozenset()
+        self._registered = b""  # the next consensus key, once an attester may switch to it
         self._began = trio.Event()
         self._read: tuple[tuple[int, ...], NodeKeys] | None = None
         self._refused = 0
@@ -153,6 +154,20 @@ class Rotation:
         self.height = height
         self._began.set()
 
+    def follow_registry(
+        self, holder_of: Callable[[bytes], bytes | None], sets: Iterable[ValidatorSet]
+    ) -> None:
+        """Put registered next keys in force, unless the present ones are in one of these `sets`.
+
+        An attester may never enter a set, and others dial it under its registered peer id.
+        """
+        following = self.next_consensus
+        if not following or following == self._registered or not holder_of(following):
+            return
+        if all(item.consensus != self._owner for each in sets for item in each.members):
+            self._registered = following
+            self._began.set()
+
     async def due(self) -> NodeKeys:
         """Wait until the next keys are in force, and the present ones are not; the next ones.
 
@@ -170,7 +185,7 @@ class Rotation:
                 continue
             if keys is None or self._owner in self._in_force:
                 continue
-            if keys.signing().public in self._in_force:
+            if keys.signing().public in {*self._in_force, self._registered}:
                 log.info("next_keys_in_force", above=self.height)
                 return keys
 

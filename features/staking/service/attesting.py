@@ -55,7 +55,7 @@ class Attesting(Service):
     def operator(self) -> bytes:
         """The operator of this node's validator; empty if there is none.
 
-        An attester that has registered other keys goes on with the old ones until it has a seat.
+        An attester that has registered other keys goes on with the old ones for up to an epoch.
         """
         node = self._node
         staking = node.exchange.context.get(Staking)

@@ -232,6 +232,18 @@ async def test_a_validator_that_left_or_is_jailed_keeps_its_keys(rotation: Rotat
     assert await is_due(rotation, validators(4, bytes(32))) is None
 
 
+async def test_an_attester_switches_to_registered_keys_unless_its_old_ones_are_elected(
+    rotation: Rotation,
+) -> None:
+    others, registered = validators(4, bytes(32)), {HEIR: b"operator"}
+    assert await is_due(rotation, others) is None
+    rotation.follow_registry({}.get, [others])
+    rotation.follow_registry(registered.get, [others, validators(5, OWNER)])
+    assert await is_due(rotation, others) is None
+    rotation.follow_registry(registered.get, [others])
+    assert await rotation.due() == NEW
+
+
 async def test_a_second_validator_with_the_next_keys_is_not_joined(rotation: Rotation) -> None:
     assert await is_due(rotation, validators(4, OWNER, HEIR)) is None
 
