@@ -25,6 +25,9 @@ def check_peers(config: Config, keys: NodeKeys | None, running: Status | None) -
         yield from _check_addresses(config, "" if keys is None else keys.peer_id())
         return
     validators = [peer for peer in running.peers if peer.validator is not None]
+    if not validators:  # as for most attesters of a large network
+        yield ok("peers", f"connected to {running.peers_connected} nodes without a seat")
+        return
     direct = sum(peer.connected and not peer.relay for peer in validators)
     relayed = sum(bool(peer.relay) for peer in validators)
     what = f"reaches {direct} of {len(validators)} other validators directly"
