@@ -9,6 +9,7 @@ signed before the journal is taken.
 
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from hashlib import sha256
 from typing import Any
 
@@ -56,6 +57,7 @@ class Agreement:
 
     _nursery: trio.Nursery
     _stored = 0  # the height that storage holds at the start
+    _takes_gossip = False
 
     def __init__(
         self,
@@ -291,12 +293,20 @@ class Agreement:
             tree = Tree(self.members.set.seed, self.members.peers(), nodes)
             self._sender.plan(tree)
             self._receiver.plan(tree)
+            self._sync_server.on_follower = partial(self._on_follower, tree)
+
+    def _on_follower(self, tree: Tree, peer: str) -> None:
+        """A gateway that serves an attester, as a sentry does, has to pass its answers on."""
+        if tree.is_attester(peer):
+            self.take_gossip()
 
     def expect_seat(self, *, is_elected: bool) -> None:
         self._receiver.expect_seat(is_elected=is_elected)
 
     def take_gossip(self) -> None:
-        self._p2p.subscribe(TOPIC_ENVELOPES, self.intake.on_gossip)
+        if not self._takes_gossip:
+            self._takes_gossip = True
+            self._p2p.subscribe(TOPIC_ENVELOPES, self.intake.on_gossip)
 
     async def submit(self, wires: list[bytes], checks: Checks) -> list[Receipt | RemoteFault]:
         return await self.intake.submit(wires, checks)

@@ -1,5 +1,7 @@
 """Answers the requests of nodes that are catching up; see `node.sync.requests`."""
 
+from collections.abc import Callable
+
 import trio
 
 from outcry.consensus import Replica, decode_block
@@ -57,6 +59,8 @@ class SyncServer:
         self._network_id = network_id
         self._serving = trio.CapacityLimiter(SERVING_THREADS_MAX)
         self._serving_strangers = trio.CapacityLimiter(STRANGERS_THREADS_MAX)
+        self.on_follower: Callable[[str], None] = lambda _peer: None
+        """Hears of each peer that gets blocks from here."""
 
     def serve(self) -> None:
         """Answer other nodes from now on."""
@@ -87,6 +91,7 @@ class SyncServer:
 
     async def chain(self, peer: str, above: int) -> ChainAnswer:
         """Read the blocks above a height for a peer. Errors: `HistoryPruned`."""
+        self.on_follower(peer)
         stored = await trio.to_thread.run_sync(
             self._stored_blocks, above, limiter=self._threads_for(peer)
         )

@@ -8,14 +8,18 @@ from msgspec.structs import replace
 
 from outcry.client.synchronous import Trader
 from outcry.devnet.processes import reserve_port
+from outcry.features.staking.rules.checks import Checks
+from outcry.features.staking.service.attesting import Attesting
 from outcry.node.agreement.agreement import Agreement
-from outcry.node.keys import create_keys
+from outcry.node.keys import create_keys, following_keys
 from outcry.node.opening import open_node
-from outcry.node.sync.push import tree
+from outcry.node.sync.push import receiver, tree
 from outcry.node.sync.requests import Sync
+from outcry.node.validators.rotation import Rotation, RotationFiles
 from outcry.testing import local_node
 from tests.node.sync.new_archive import archive_config
 from tests.node.sync.test_long_epochs import events
+from tests.node.validators.rotating import LIMIT, SCRYPT_N, SECRET
 from tests.waiting import until
 
 pytestmark = pytest.mark.long
@@ -35,6 +39,7 @@ def followers(monkeypatch):
     registered = Agreement.registered
     monkeypatch.setattr(Agreement, "registered", lambda self, real: registered(self, real + nodes))
     monkeypatch.setattr(tree, "SMALL_ATTESTERS_MAX", 0)
+    monkeypatch.setattr(receiver, "ISOLATED_MS", 10**9)  # the voter's clock stands between steps
     return found
 
 
@@ -44,11 +49,12 @@ def voter(followers, tmp_path):  # noqa: ARG001
         yield node
 
 
-async def follow(folder, voter, keys, port, task_status):
+async def follow(folder, voter, keys, port, rotation=None, *, role="gateway", task_status):
     address = events(voter.log, "listening")[-1]["p2p"]
     config = archive_config(folder / str(port), (), folder / "voter/genesis.json", [address])
     p2p = replace(config.p2p, listen=f"127.0.0.1:{port}", private_networks=["127.0.0.1"])
-    async with open_node(replace(config, p2p=p2p), keys) as node, trio.open_nursery() as nursery:
+    config = replace(config, node=replace(config.node, role=role), p2p=p2p)
+    async with open_node(config, keys, rotation) as node, trio.open_nursery() as nursery:
         await nursery.start(node.run)
         task_status.started((node, nursery.cancel_scope))
 
@@ -85,4 +91,53 @@ async def test_a_leaf_gets_sealed_orders_without_a_voter_and_outlives_its_parent
         metrics = {metric.name: metric.value for metric in await leaf.metrics()}
         assert metrics["outcry_push_in_parents_total"] >= 2
         assert metrics["outcry_unsealing_fetched_total"] >= 2
+        nursery.cancel_scope.cancel()
+
+
+def register(voter, wallet, keys, stake=None):
+    """Join with a stake, or else rotate to these keys."""
+    with Trader.connect(voter.url, wallet) as trader:
+        proven = keys.prove(trader.network, wallet.account, "leaf", "")
+        if stake:
+            trader.confirm(trader.validators.authorize_staking())
+            trader.confirm(trader.validators.join(proven, stake, ballot=["v0"]))
+        else:
+            trader.confirm(trader.validators.rotate_keys(proven))
+
+
+async def test_a_leaf_passes_its_check_through_gateways_and_gets_its_next_keys(
+    followers, voter, tmp_path
+):
+    in_thread, keys = trio.to_thread.run_sync, followers[-1][0]
+    files = RotationFiles(tmp_path / "keys.json", tmp_path / "journal.db", LIMIT)
+    following = following_keys(files.keystore, keys, SECRET, scrypt_n=SCRYPT_N)
+    rotation = Rotation(files, keys.signing().public, SECRET)
+    wallet = await in_thread(partial(voter.wallet, XOM=2_000))
+    await in_thread(register, voter, wallet, keys, "1000")
+    due = []
+
+    async def wait_for_keys():
+        due.append(await rotation.due())
+
+    async def advance(seconds):
+        await in_thread(partial(voter.advance, seconds, step=seconds))
+        await until(partial(leaf.index.block, voter.height))
+
+    async with trio.open_nursery() as nursery:
+        for one in followers[:-1]:
+            await nursery.start(follow, tmp_path, voter, *one)
+        attest = partial(follow, tmp_path, voter, role="validator")
+        leaf, _ = await nursery.start(attest, *followers[-1], rotation)
+        nursery.start_soon(wait_for_keys)
+        await advance(1)
+        await until(lambda: all(peer.validator is None for peer in leaf.p2p.peers()))
+        for _ in range(15):
+            if not leaf.exchange.context.the(Checks).answers:
+                await advance(leaf.genesis.epoch_ms / 5_000)
+        await until(lambda: leaf.service(Attesting).statistics().passed)
+
+        assert not due
+        await in_thread(register, voter, wallet, following)
+        await advance(1)
+        assert await until(lambda: due) == [following]
         nursery.cancel_scope.cancel()
