@@ -259,9 +259,11 @@ class Exchange(Queries):
         if is_new_version:
             self.upgrade_to(block.version)
         if is_new_version or epoch is not None or block.pauses or self.pauses.scheduled():
+            were_paused = bool(self.pauses.in_force)
             self.pauses.end_due(is_new_version=is_new_version, is_new_epoch=epoch is not None)
             self.pauses.begin(block.pauses)
-            self._hooks = Hooks(self.features, self.pauses)
+            if were_paused or self.pauses.in_force:
+                self._hooks = Hooks(self.features, self.pauses)
             if FILLS in block.pauses:
                 self.triggers.cancel_all()
         if epoch is not None and registry is not None:

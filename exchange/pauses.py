@@ -179,7 +179,7 @@ class Pauses(Feature):
         self._refused = {(one.name, one.owner): one for one in pauses if one.kind == "action"}
         markets = {pause.market for pause in pauses if pause.market is not None}
         features = set[Feature]()
-        for kind, feature in self.context.features.items():
+        for kind, feature in self.context.features.items() if pauses else ():
             causes = feature_pause(kind), *(Pause("feature", name) for name in kind.needs)
             if (cause := next((one for one in causes if one in pauses), None)) is not None:
                 features.add(feature)

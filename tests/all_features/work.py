@@ -30,7 +30,6 @@ BLOCK_STEPS_MAX = 1_000_000  # a block that takes more counts as endless
 FREE_STEPS = 1_000  # a block is costly if it takes more than these,
 INPUT_STEPS = 1_000  # and these for each action, transaction and inbox entry,
 EVENT_STEPS = 100  # and these for each event,
-FEATURE_STEPS = 25  # and these for each feature if an epoch begins, which looks up all hooks anew,
 ORDER_STEPS = 8  # and these for each order of one account, which limited work takes as a whole
 COSTLY_BLOCKS_MAX = 6  # more among the last `RECENT_BLOCKS` are a finding: one may clean up
 RECENT_BLOCKS = 30
@@ -99,7 +98,7 @@ class Proportion:
     """
 
     def __init__(self, exchange: Exchange) -> None:
-        self._accounts, self._features = exchange.accounts.by_index, exchange.context.features
+        self._accounts = exchange.accounts.by_index
         self._costly: deque[bool] = deque(maxlen=RECENT_BLOCKS)
 
     def check(self, steps: int, block: BlockInput, result: BlockResult) -> None:
@@ -107,7 +106,6 @@ class Proportion:
         inputs = sum(1 + len(getattr(item, "actions", ())) for item in block.transactions)
         inputs += max((len(seen.entries) for _, seen in block.observations), default=0)
         allowed = FREE_STEPS + INPUT_STEPS * inputs + EVENT_STEPS * len(result.events)
-        allowed += FEATURE_STEPS * len(self._features) if block.epoch else 0
         allowed += ORDER_STEPS * max(account.open_count for account in self._accounts)
         self._costly.append(steps > allowed)
         require(
