@@ -45,7 +45,8 @@ async def _register(cluster: Cluster, node: NodeState, progress: membership.Prog
         if (await trader.validators()).find(node.name) is not None:
             return
         await membership.provide_stake(cluster, trader, STAKE, progress)
-        if (await trader.status()).protocol.version < BALLOTS_VERSION:
+        protocol = (await trader.status()).protocol
+        if protocol is None or protocol.version < BALLOTS_VERSION:
             raise MembershipFailed(
                 f"attesters need version {BALLOTS_VERSION} of the protocol; run the network "
                 "without --attesters until it has upgraded"

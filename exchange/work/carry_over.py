@@ -18,6 +18,7 @@ from outcry.exchange.work.allowances import Allowances
 from outcry.primitives.codec import Bytes32, Record, Unsigned
 from outcry.primitives.sections import Form
 
+# Not final, so that tests can give the compiled scheduler a small budget.
 BLOCK_UNITS_MAX = 20_000  # of envelopes; those that have not begun wait for the next block
 CARRIED_ITEMS_MAX: Final = 5_000  # an owner may have as many as are still free; more: E118
 PLACE_WORK: Final = 20  # and one for so many units of the size of its allowance

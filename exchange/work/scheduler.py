@@ -43,7 +43,6 @@ from outcry.exchange.work.carry_over import BLOCK_UNITS_MAX, Carried, CarryOver
 from outcry.exchange.work.pacing import PLACE_WORK, PLACES_ITEMS_MIN, SMALL_ACTIONS_MAX, Pace
 from outcry.primitives import codec
 
-# Not final, so that tests can give the compiled scheduler a small budget.
 ENVELOPE_WORK: Final = 6  # for the key, the nonce and the account's leaf
 SEALED_WORK: Final = 150  # that nodes expect of a sealed envelope: about that of 64 resting orders
 VERDICTS_ITEMS_MAX: Final = 2_000  # kept for the carry-over; a block checks further proofs itself
