@@ -13,9 +13,9 @@ from collections.abc import Sequence
 from typing import Final
 
 from outcry.exchange.loops import steps
+from outcry.exchange.money.shares import spread
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin
-from outcry.features.perpetuals.rules.shares import spread
 from outcry.features.perpetuals.rules.steps import Step
 
 CLASSES: Final = (10, 2)  # of leverage; who has no more than the last one is in a third

@@ -20,11 +20,11 @@ from collections.abc import Callable, Iterable
 from typing import NamedTuple, TypeAlias
 
 from outcry.exchange.money.conservation import DAY_MS
+from outcry.exchange.money.shares import spread
 from outcry.exchange.types.genesis import PPM
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse, clamped, in_order
 from outcry.features.perpetuals.rules.margin import Contract, Margin, up
 from outcry.features.perpetuals.rules.risk_limits import DAILY_DOLLARS_MIN, DAILY_PARTS
-from outcry.features.perpetuals.rules.shares import spread
 from outcry.features.perpetuals.rules.steps import DISCOUNT_PPM_MAX, next_step
 from outcry.features.perpetuals.types.events import (
     CollateralSold,

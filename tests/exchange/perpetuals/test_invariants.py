@@ -8,9 +8,9 @@ from hypothesis import given
 from hypothesis import strategies as some
 
 from outcry.exchange import BlockInput, Exchange, Reported
+from outcry.exchange.money.shares import spread
 from outcry.features.perpetuals.rules.margin import SCALE, Margin
 from outcry.features.perpetuals.rules.oracle import Oracle
-from outcry.features.perpetuals.rules.shares import spread
 from outcry.primitives.prices import Price
 from tests.exchange.perpetual_world import BTC, MARKETS, TOKENS, PerpetualWorld
 from tests.exchange.perpetuals.history import play
