@@ -232,9 +232,9 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
 
     async def _free_signed(self, of: _Sum) -> int:
         """The units that can leave the signed ledger, after the fee."""
-        token = self._client.known_tokens.find(of.token.symbol)[0]
+        token, terms = self._client.known_tokens.find(of.token.symbol)
         free = sum(one.free for one in await self._client.all_balances() if one.token == token)
-        return free - (of.token.payout_fee_units or 0)
+        return free - (terms.payout_fee_units or 0)
 
     async def _free_proven(self, of: _Sum) -> int:
         """The units that can leave the proven account, after the fee."""
@@ -256,13 +256,14 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
         if steps.done.is_paid:
             return
         client = self._client
-        token = client.known_tokens.find(moved.token.symbol)[0]
-        fee = min(moved.token.payout_fee_units or 0, moved.units)
+        token, terms = client.known_tokens.find(moved.token.symbol)
+        fee = min(terms.payout_fee_units or 0, moved.units)
         action = Withdraw(token, moved.units + fee, client.wallet.account, fee)
 
         async def payable() -> ClaimView | None:
             for one in reversed(await client.withdrawals(later=True)):
-                is_equal = (one.token, one.units) == (token, action.units)
+                # The fee may have been another one when an interrupted move was signed.
+                is_equal = (one.token, one.units - one.fee) == (token, moved.units)
                 if is_equal and one.rollup > steps.done.rollup and one.state in ("payable", "paid"):
                     return one
             return None
