@@ -384,7 +384,8 @@ def unused_modules(mentions: dict[Path, set[str]], entries: set[str]) -> list[st
 
 def test_no_module_is_dead(reading: Reading) -> None:
     entries = {entry.partition(":")[0] for entry in PROJECT["project"]["scripts"].values()}
-    commands = "".join(path.read_text() for path in (ROOT / "cli").rglob("*.py"))
+    sources = [*ROOT.glob("cli/**/*.py"), *ROOT.glob("features/*/cli/*.py")]
+    commands = "".join(path.read_text() for path in sources)
     hooked = re.findall(r'\b(?:Hook|subcommands)\(\s*"(\w+)"', commands)  # see cli.extensions
     parts = [*PARTS, "service.topics", "client.moving", *(f"cli.{module}" for module in hooked)]
     entries |= {f"outcry.features.{name}.{part}" for name in features.NAMES for part in parts}

@@ -274,6 +274,7 @@ def test_what_a_broker_can_ask_for_is_known():
         *("AddLiquidity", "RemoveLiquidity", "Collect", "Convert", "FlashLoan"),
         *("IncreaseLiquidity", "DecreaseLiquidity"),
         *("StepLock", "TakeLock"),  # these need a key share, which only the wallet can derive
+        *("AnswerCheck", "ShowPiece"),  # only a right answer has any effect
         *("PlaceProven", "CancelProven"),  # an order also needs the proven account's key
     }
 

@@ -9,8 +9,8 @@ from outcry.devnet.lab.elections.population import Profile, Settings
 from outcry.devnet.lab.participation.check import Check
 from outcry.features.staking.rules.rewards import YEAR_MS
 
-CARTEL_GAIN_MAX = 1.15  # its mean share of the power over its share of the stake
-SPLIT_DIFFERENCE_MAX = 0.02  # between the pay of a whole and of a split stake
+CARTEL_PERCENT_MAX = 115  # its mean share of the power over its share of the stake
+SPLIT_DIFFERENCE_PERCENT_MAX = 2  # between the pay of a whole and of a split stake
 CHEATS = (Profile.COPYING, Profile.LATE, Profile.SNAPSHOT)
 
 
@@ -91,9 +91,9 @@ def _cartel(cartel: Row) -> Check:
     mean, peak = cartel.power / cartel.stake, cartel.power_peak / cartel.stake
     return Check(
         "cartel",
-        f"On average the cartel has at most {CARTEL_GAIN_MAX} times its share, and never a third.",
+        f"On average the cartel has at most {CARTEL_PERCENT_MAX}% of its share, and never a third.",
         f"{mean:.3f} times on average, and {peak:.3f} times at its peak",
-        mean <= CARTEL_GAIN_MAX and cartel.power_peak < 1 / 3,
+        100 * mean <= CARTEL_PERCENT_MAX and cartel.power_peak < 1 / 3,
         {"mean": mean, "peak": peak},
     )
 
@@ -102,9 +102,9 @@ def _split(rows: Mapping[Profile, Row]) -> Check:
     ratio = rows[Profile.SPLIT].pay / max(1, rows[Profile.WHOLE].pay)
     return Check(
         "splitting",
-        f"A stake earns the same whole or split, within {SPLIT_DIFFERENCE_MAX:.0%}.",
+        f"A stake earns the same whole or split, within {SPLIT_DIFFERENCE_PERCENT_MAX}%.",
         f"split in {rows[Profile.SPLIT].validators}, it earned {ratio:.5f} times as much",
-        abs(ratio - 1) <= SPLIT_DIFFERENCE_MAX,
+        100 * abs(ratio - 1) <= SPLIT_DIFFERENCE_PERCENT_MAX,
         {"ratio": ratio},
     )
 

@@ -16,7 +16,7 @@ from outcry.primitives.codec import Bytes20
 MOTTO_CHARS_MAX = 80  # a longer one: refused with E101
 
 
-class SetMotto(Action, tag=200):
+class SetMotto(Action, tag=900):
     """Replace the account's motto; an empty `text` removes it."""
 
     scope = Scope.CHAT
@@ -25,7 +25,7 @@ class SetMotto(Action, tag=200):
     text: Annotated[str, msgspec.Meta(max_length=MOTTO_CHARS_MAX, pattern=r"^[ -~]*\Z")]
 
 
-class RemoveMotto(Motion, tag=201):
+class RemoveMotto(Motion, tag=901):
     """An operator's vote to remove the motto of `account`.
 
     All such votes have the same topic, so that the state holds at most one for each operator.

@@ -3,7 +3,7 @@
 An epoch's random seed puts each attester into one of several rounds. A round takes one later block.
 Every node computes the answers while it executes that block, but the state keeps only their hashes.
 An answer depends on the operator, so it cannot be copied, and on the state both before and after
-the block, so no snapshot gives it away. See docs/internals/elections.md.
+the block, so no later snapshot gives it away. See docs/internals/elections.md.
 """
 
 from collections.abc import Iterable

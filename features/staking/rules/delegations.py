@@ -42,8 +42,8 @@ from outcry.features.staking.types.events import Rewarded
 from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.sections import Form
 
-SETTLED_PER_EPOCH_MAX: Final = 1_024  # delegations that are paid in turn; others wait for theirs
-SETTLEMENT_WORK_MAX: Final = 512  # delegations and their tokens in one block; the rest waits
+EPOCH_SETTLEMENTS_MAX: Final = 1_024  # delegations that are paid in turn; others wait for theirs
+SETTLEMENT_UNITS_MAX: Final = 512  # delegations and their tokens in one block; the rest waits
 COUNTED_EPOCHS: Final = 2  # stake that unbonds has already elected this set and the next one
 DELEGATION: Final = "delegation"  # the source of a delegator's `Rewarded`
 
@@ -305,7 +305,7 @@ class Delegations(StakedFeature):
 
     def begin_epoch(self, _epoch: EpochInput) -> None:
         """Queue the delegations that have their turn, begin to earn, or have to unbond."""
-        self._due.extend(islice(self._all, max(0, SETTLED_PER_EPOCH_MAX - len(self._due))))
+        self._due.extend(islice(self._all, max(0, EPOCH_SETTLEMENTS_MAX - len(self._due))))
         self._due.extend(self._waiting)
         self._waiting = {}
         for pool in self.pools.values():
@@ -321,7 +321,7 @@ class Delegations(StakedFeature):
     def end_block(self) -> None:
         """Release the units whose time has come, and settle the delegations that are due."""
         work = 0
-        while work < SETTLEMENT_WORK_MAX and self._held_height != self.context.height:
+        while work < SETTLEMENT_UNITS_MAX and self._held_height != self.context.height:
             if self._next_release_ms() <= self.context.time_ms:
                 work += self._release(self._all[heappop(self._releases)[-1]])
             elif self._due:

@@ -26,7 +26,7 @@ from outcry.primitives.election.scores import SCORE_ONE, weight_of
 from outcry.primitives.sections import Form
 
 VALIDATORS_REGISTERED_MAX: Final = 4_096  # one more displaces the smallest, or is refused with E225
-COUNT_WORK_MAX: Final = 50_000  # in one block; the rest of a count waits for the next one
+COUNT_UNITS_MAX: Final = 50_000  # in one block; the rest of a count waits for the next one
 POLL_WORK: Final = 12  # for collecting one ballot, in the block in which its count begins
 
 
@@ -100,7 +100,7 @@ class Elections(StakedFeature):
     def end_block(self) -> None:
         """Go on with the count. One that outlasts its epoch is finished before another begins."""
         begun, self._begun = self._begun, None
-        work = COUNT_WORK_MAX
+        work = COUNT_UNITS_MAX
         if begun is not None and self._count is None:
             jailed = set(begun.jailed if isinstance(begun, ScoredEpochInput) else ())
             self._count = Count(self.poll(list(filter(None, begun.holders)), jailed))

@@ -75,7 +75,7 @@ def test_wrong_use_is_refused(wrong):
 
 
 def test_seats_come_to_rest_although_each_count_takes_effect_an_epoch_late(monkeypatch):
-    monkeypatch.setattr("outcry.features.staking.rules.elections.COUNT_WORK_MAX", 50)
+    monkeypatch.setattr("outcry.features.staking.rules.elections.COUNT_UNITS_MAX", 50)
     *founders, spare = everybody = [number.to_bytes(20) for number in range(1, 10)]
     chain, seated = Chain(founders, len(founders), 48 * HOUR_MS), []
     chain.fund(dict.fromkeys(everybody, STAKE))

@@ -70,7 +70,7 @@ def test_much_idle_stake_makes_admission_necessary():
 
 
 def test_a_count_of_several_blocks_is_adopted_with_the_next_epoch(monkeypatch):
-    monkeypatch.setattr(elections, "COUNT_WORK_MAX", 100)
+    monkeypatch.setattr(elections, "COUNT_UNITS_MAX", 100)
     world = ElectedWorld()
     (attester,) = world.attesters(STAKE)
     while world.elections.due_ms() <= world.exchange.time_ms:

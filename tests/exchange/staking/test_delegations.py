@@ -192,7 +192,7 @@ def test_a_light_rollup_block_pays_withdrawals_and_the_next_full_one_has_the_sla
 def test_pay_that_waits_for_its_turn_is_not_shared_again(monkeypatch):
     world, owner = delegated()
     each = world.close()[owner]
-    monkeypatch.setattr(delegations, "SETTLED_PER_EPOCH_MAX", 0)
+    monkeypatch.setattr(delegations, "EPOCH_SETTLEMENTS_MAX", 0)
     assert world.close() == world.close()
     assert world.wallet(POOL, QUOTE)[1] == pytest.approx(2 * each, abs=4)
     world.do(owner, Unbond(OPERATOR, 0))
@@ -222,10 +222,10 @@ def any_action(world, rng, operators):
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(4))
 def test_a_node_that_is_restored_at_any_block_agrees_and_all_units_come_back(seed, monkeypatch):
-    monkeypatch.setattr(elections, "COUNT_WORK_MAX", 150)
+    monkeypatch.setattr(elections, "COUNT_UNITS_MAX", 150)
     monkeypatch.setattr(payouts, "PAYMENTS_WORK_MAX", 8)
-    monkeypatch.setattr(delegations, "SETTLEMENT_WORK_MAX", 8)
-    monkeypatch.setattr(delegations, "SETTLED_PER_EPOCH_MAX", 2)
+    monkeypatch.setattr(delegations, "SETTLEMENT_UNITS_MAX", 8)
+    monkeypatch.setattr(delegations, "EPOCH_SETTLEMENTS_MAX", 2)
     monkeypatch.setattr(light_rollups, "ALWAYS_FULL_ACCOUNTS_MAX", 3 if seed % 2 else 500)
     rng, world = Random(seed), RestoredWorld(seats=4)
     owners = [*FOUNDERS[:2], *world.attesters(STAKE, 3 * STAKE, 5 * STAKE)]

@@ -3,7 +3,7 @@
 from outcry.consensus.participation.seats import LIFT_PERCENT_MAX
 from outcry.features.keepers.rules import CHALLENGED_FILES_MAX
 from outcry.features.staking.rules.checks import ROUNDS
-from outcry.features.staking.rules.delegations import SETTLED_PER_EPOCH_MAX
+from outcry.features.staking.rules.delegations import EPOCH_SETTLEMENTS_MAX
 from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.rules.payouts import VOTER_COMMISSION_PPM
 from outcry.features.staking.types import delegation
@@ -21,6 +21,6 @@ FIGURES = [
     f"each of up to {delegation.DELEGATIONS_ITEMS_MAX} validators",
     f"{delegation.COMMISSION_DEFAULT_PPM // 10_000}% unless it sets another",
     f"a notice of {delegation.COMMISSION_NOTICE_DAYS} days",
-    f"{SETTLED_PER_EPOCH_MAX:,} in each epoch",
+    f"{EPOCH_SETTLEMENTS_MAX:,} in each epoch",
     f"Unbonding lasts {delegation.UNBONDING_DAYS} days",
 ]
