@@ -318,6 +318,7 @@ def _logs_as_before() -> Iterator[None]:
     levels = {logger: logger.level for logger in map(logging.getLogger, ("", "httpx", "httpcore"))}
     yield
     structlog.configure(**kept)
+    logging.disable(logging.NOTSET)
     for logger, level in levels.items():
         if logger.level != level:
             logger.setLevel(level)

@@ -269,6 +269,7 @@ def test_money_moves_only_by_events_that_were_judged():
     """Who adds one with `units` decides whether it is a flow (node.flows), or a gain or loss."""
     moving = {kind for kind in Event.__subclasses__() if "units" in kind.__struct_fields__}
     judged = {"FeeShared", "Forfeited", "Leased", "Slashed"}
+    judged |= {"RewardsAccrued", "FeesForfeited"}  # between accounts that belong to nobody
     judged |= {"FundingSettled", "DebtCancelled", "LossShared"}  # within margin, which is left out
     assert {kind.__name__ for kind in moving if not has_postings(kind)} == judged
 
