@@ -28,6 +28,7 @@ from outcry.features.notes.rules.limits import SECOND_ITEMS_MAX
 from outcry.features.pricing.types.actions import BuySubscription
 from outcry.features.rooms.rules import ROOMS_ITEMS_MAX
 from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
+from outcry.features.staking.rules.registry import REGISTRATIONS_ITEMS_MAX
 from outcry.primitives.ipfs.dagpb import LINKS_MAX
 from outcry.primitives.notes.cover import STANDARD_DIGITS
 from outcry.primitives.protocol_versions import BALLOTS_VERSION
@@ -50,7 +51,10 @@ LIMITS = {
     "E208": [f"at most {OPEN_ORDERS_PER_ACCOUNT_MAX:,} open orders"],
     "E210": [f"at most {WITHDRAWALS_PER_OWNER_MAX} withdrawals"],
     "E221": [f"more than {NODE_RECORD_BYTES_MAX} bytes"],
-    "E225": [f"{VALIDATORS_REGISTERED_MAX:,} registered validators"],
+    "E225": [
+        f"{VALIDATORS_REGISTERED_MAX:,} registered validators",
+        f"{REGISTRATIONS_ITEMS_MAX} before version {BALLOTS_VERSION}",
+    ],
     "E234": [f"below a {BOND_RATIO}th of the order"],
     "E236": [
         f"{WAITING_OWNER_ITEMS_MAX:,} actions of one owner",

@@ -100,7 +100,7 @@ class LeaseView(msgspec.Struct, frozen=True):
 
     `keepers` are the names of these validators. They are drawn within an epoch; until then it is
     empty. If the network holds the file (`is_held`), the lease has no fixed end, and `last` is
-    the present epoch. `attesters` are the validators without a seat that keep further copies.
+    the present epoch. `attesters` are up to 32 validators without a seat that keep further copies.
     """
 
     cid: Cid

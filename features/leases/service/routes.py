@@ -5,6 +5,7 @@ from typing import Any, Final
 
 from outcry.answers.queries import Nothing
 from outcry.exchange.types.faults import NoStaking
+from outcry.exchange.types.genesis import COPIES_MAX
 from outcry.features.keepers.rules import Keepers
 from outcry.features.leases import types
 from outcry.features.leases.rules import TIMED, UNENDING, LeasedFile, Leases
@@ -67,7 +68,7 @@ async def _views(call: Call[Any, Nothing], found: list[LeasedFile]) -> list[Leas
     timed = {item.number: leases.ends_ms[item.number] for item in found if item.last == TIMED}
     ends_ms, epoch_ms = await node.service(Validators).ends_ms(), later_epochs_ms(node)
     keepers = node.exchange.context.get(Keepers)
-    attesters = {item: keepers.of(item.key) if keepers else [] for item in found}
+    attesters = {item: keepers.of(item.key)[:COPIES_MAX] if keepers else [] for item in found}
 
     def view(item: LeasedFile) -> LeaseView:
         last = epoch if item.last == UNENDING else item.last

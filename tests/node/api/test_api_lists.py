@@ -22,7 +22,12 @@ from outcry.exchange.matching.fillability import FOK_MAKERS_MAX
 from outcry.exchange.money.accounts import KEYS_PER_ACCOUNT_MAX
 from outcry.exchange.orders.places import PLACES_PER_ACCOUNT_MAX
 from outcry.exchange.types.actions import ACTIONS_ITEMS_MAX, MARKETS_EVER_ITEMS_MAX, Offer
-from outcry.exchange.types.genesis import TIERS_ITEMS_MAX, TOKENS_ITEMS_MAX, VALIDATORS_ITEMS_MAX
+from outcry.exchange.types.genesis import (
+    COPIES_MAX,
+    TIERS_ITEMS_MAX,
+    TOKENS_ITEMS_MAX,
+    VALIDATORS_ITEMS_MAX,
+)
 from outcry.exchange.types.subaccounts import SUBACCOUNTS_PER_OWNER_MAX
 from outcry.exchange.types.tokens import FIRST_FUND_ID
 from outcry.features.amm.service.routes import SHOWN_REWARDS_MAX
@@ -146,6 +151,7 @@ BOUNDS = [
     (MARKETS_EVER_ITEMS_MAX, "Markets.later_markets AllStatistics.later_statistics"),
     (PROPOSALS_ITEMS_MAX, "TokenProposals.proposals"),
     (VALIDATORS_ITEMS_MAX, "TokenProposalView.reports"),
+    (COPIES_MAX, "LeaseView.attesters"),
     (REGISTRATIONS_ITEMS_MAX, "ListingView.others ResolutionsView.motions"),
     (PLACES_PER_ACCOUNT_MAX, "WaitingOrders.orders ParentOrders.orders MarginView.backstops"),
     (SUBACCOUNTS_PER_OWNER_MAX + 1, "OwnAccounts.accounts OwnMargins.margins Activity.accounts"),
