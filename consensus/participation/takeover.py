@@ -19,6 +19,7 @@ from outcry.consensus.participation.rules import Rules
 from outcry.consensus.participation.seats import capped_shares
 from outcry.primitives.election.phragmen import Ballot, balance, finished, seat_prices
 
+CAPPED_SEATS = 4  # beside one voter, so many bring the lowest cap; more help only by displacing
 SEARCH_STEPS = 10_000  # under ballots, the estimate is exact to this part of the voters' backing
 
 
@@ -81,7 +82,8 @@ def cheapest_third_by_ballots(
         left, least = seats - count, rules.stake_min
         if left < len(winners):
             least = max(least, min(prices[one] for one in winners[: left + 1]) + 1)
-        if found and count * least >= min(found).stake:
+        may_be_cheaper = left < len(winners) and found and count * least < min(found).stake
+        if count > CAPPED_SEATS and not may_be_cheaper:
             continue
         backed = sum(by_first_winner[number] for number in range(left))
         others = apportioned(backed, {one: max(1, backing[one]) for one in winners[:left]})
