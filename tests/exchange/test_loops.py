@@ -37,6 +37,8 @@ WHY_IT_ENDS = {
     "features/funds/rules/treasury.py begin_block": "each step ends an allocation",
     "features/proven/rules/backlog.py finalize": "each step removes a block",
     "features/proven/rules/feature.py _follow_inbox": "each step consumes a reported entry",
+    "features/staking/rules/counting.py advance": "each step advances a count of finite ballots",
+    "features/staking/rules/delegations.py end_block": "each step adds work, up to a bound",
     "features/states/rules/sequencer.py advance": "each step closes orders",
     "features/listings/rules.py owners_in": "raises if a step leaves the first order there",
     "exchange/money/inbox.py agreed": "each step consumes a reported entry",
