@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from outcry.answers.queries import Query, Response
 from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.faults import NOT_FOUND, ClientFault, RefusedByNode
+from outcry.client.faults import NOT_FOUND, AmountOffGrid, ClientFault, RefusedByNode
 from outcry.client.namespace import Namespace, TraderNamespace
 from outcry.exchange.types.genesis import Token
 from outcry.exchange.types.tokens import PAYOUT_FEES
@@ -104,12 +104,15 @@ class GovernanceTrader(GovernanceViewer, TraderNamespace):
 
         Rates are in percent, prices in dollars, amounts in whole tokens, and times in seconds.
 
-        Errors: `InvalidChange`, `AmountOffGrid`.
+        Errors: `InvalidChange`.
         """
         found = await self.parameters()
         known = {parameter_label(one.name, one.subject).lower(): one for one in found}
         if unknown := [label for label in values if label.lower() not in known]:
-            raise InvalidChange(f"there is no parameter {unknown[0]!r}; {InvalidChange.advice}")
+            name, advice = unknown[0].lower(), InvalidChange.advice
+            if same := next((one for one in found if one.name == name), None):
+                advice = f"name its market or token, as in {parameter_label(name, same.subject)}"
+            raise InvalidChange(f"there is no parameter {unknown[0]!r}; {advice}")
         return [self._change(known[label.lower()], value) for label, value in values.items()]
 
     def _change(self, parameter: ParameterView, given: Amount) -> ParameterChange:
@@ -117,14 +120,16 @@ class GovernanceTrader(GovernanceViewer, TraderNamespace):
         label = parameter_label(parameter.name, parameter.subject)
         number = given.removesuffix(unit.symbol).strip() if isinstance(given, str) else given
         is_zero = _ZERO.fullmatch(str(number))
-        value = 0 if is_zero else amounts.units(number, Token(label, unit.decimals))
-        if not parameter.minimum <= value <= parameter.maximum:
-            wanted, least, most = (
-                self.value_text(parameter, one)
-                for one in (value, parameter.minimum, parameter.maximum)
-            )
-            raise InvalidChange(f"{label} cannot be {wanted}; choose from {least} to {most}")
-        return ParameterChange(parameter.name, parameter.subject, value)
+        with suppress(AmountOffGrid):
+            value = 0 if is_zero else amounts.units(number, unit)
+            if parameter.minimum <= value <= parameter.maximum:
+                return ParameterChange(parameter.name, parameter.subject, value)
+        least, most, step = (
+            self.value_text(parameter, one) for one in (parameter.minimum, parameter.maximum, 1)
+        )
+        raise InvalidChange(
+            f"{label} cannot be {given}; choose from {least} to {most}, in steps of {step}"
+        )
 
     async def propose(self, text: str, values: Mapping[str, Amount]) -> "Submission":
         """Open a proposal for `values`, written as for `changes`. This is not yet a vote for it.

@@ -64,7 +64,7 @@ def _delegation(exchange: Exchange, item: Delegation, token: int) -> Iterator[Ho
     yield reserved(f"0x{item.pool.operator.hex()}", token, item.staked, "until it is unbonded")
     for one in item.unbonding:
         end = unbonding_view(exchange.context, one.units, one.epoch, one.time_ms)
-        yield reserved("unbonding", token, one.units, "until it has unbonded", end.time_ms)
+        yield reserved("unbonding", token, one.units, "it is unbonding", end.time_ms)
     for reward in item.rewards():
         yield _rewards(*reward)._replace(is_expected=True)
 
