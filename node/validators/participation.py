@@ -57,6 +57,7 @@ from outcry.node.validators.remembered import (
 )
 from outcry.primitives import codec
 from outcry.primitives.hashing import digest
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.sealing import Opening as Opened
 from outcry.primitives.validator_set import seed_under
 
@@ -328,8 +329,9 @@ class Participation:
     def follow_parameters(self, exchange: Exchange) -> None:
         """Take over what proposals can change: before each election, and after a restore."""
         assert exchange.staking is not None
-        self.rules = replace(self.rules, stake_min=exchange.staking.stake_min)
-        self._changed_epoch_ms = exchange.changed_epoch_ms
+        if exchange.version >= BALLOTS_VERSION:
+            self.rules = replace(self.rules, stake_min=exchange.staking.stake_min)
+            self._changed_epoch_ms = exchange.changed_epoch_ms
 
     def count_in_days(self, day_ms: int, time_ms: int) -> None:
         """Apply the limits of `Pace` from the block of `time_ms` on, unless `day_ms` is 0."""
