@@ -23,6 +23,7 @@ from outcry.exchange.types.faults import KeyNotAuthorized
 from outcry.exchange.types.receipt import Receipt
 from outcry.exchange.types.scopes import NOBODY, Scope
 from outcry.node.faults import NotReady, ReceiptMissing
+from outcry.node.sync.wire import TOPIC_ENVELOPES
 from outcry.primitives import codec
 from outcry.primitives.ed25519 import SigningKey
 from outcry.primitives.evm.anchors import keccak
@@ -63,6 +64,7 @@ class OwnAccount:
         self._submit = node.submit
         self._key = key
         self._scope = scope
+        self._sequence = self._expires_ms = -1  # of the newest authorization that was sent
         self._nonce: int | None = None
         self._authorizing = trio.Lock()
 
@@ -78,10 +80,18 @@ class OwnAccount:
 
     async def _authorize(self) -> None:
         sequence = self._exchange.accounts.known(self.address).sequence + 1
-        expires_ms = self._exchange.time_ms + KEY_LIFETIME_MS
+        # Each attempt differs, because nodes pass no message on twice.
+        expires_ms = max(self._expires_ms + 1, self._exchange.time_ms + KEY_LIFETIME_MS)
+        self._expires_ms = expires_ms
         fields = self.address, 0, self._key.public, NOBODY, int(self._scope), expires_ms, sequence
         signature = await self._sign(AUTHORIZE.encode(self._domain, *fields))
-        await self._hand_in(codec.encode(Authorization(self._domain.network, *fields, signature)))
+        wire = codec.encode(Authorization(self._domain.network, *fields, signature))
+        if sequence == self._sequence and not self._node.members.is_member:
+            # Gossip may have lost the last attempt, and this node takes no other while that waits.
+            await self._node.p2p.publish(TOPIC_ENVELOPES, codec.encode([wire]))
+        else:
+            await self._hand_in(wire)
+            self._sequence = sequence
         with trio.move_on_after(AUTHORIZING_S_MAX):
             while not self._is_authorized():
                 await trio.sleep(_LOOK_S)

@@ -9,13 +9,17 @@ from msgspec.structs import replace
 from outcry.client.synchronous import Trader
 from outcry.devnet.processes import reserve_port
 from outcry.features.staking.rules.checks import Checks
+from outcry.features.staking.service import attesting
 from outcry.features.staking.service.attesting import Attesting
 from outcry.node.agreement.agreement import Agreement
 from outcry.node.keys import create_keys, following_keys
 from outcry.node.opening import open_node
+from outcry.node.orders import own_account
 from outcry.node.sync.push import receiver, tree
 from outcry.node.sync.requests import Sync
+from outcry.node.sync.wire import TOPIC_ENVELOPES
 from outcry.node.validators.rotation import Rotation, RotationFiles
+from outcry.p2p import Network
 from outcry.testing import local_node
 from tests.node.sync.new_archive import archive_config
 from tests.node.sync.test_long_epochs import events
@@ -106,8 +110,20 @@ def register(voter, wallet, keys, stake=None):
 
 
 async def test_a_leaf_passes_its_check_through_gateways_and_gets_its_next_keys(
-    followers, voter, tmp_path
+    followers, voter, tmp_path, monkeypatch
 ):
+    """Its first message is lost, as if its neighbours had not subscribed yet."""
+    publish, lost = Network.publish, []
+
+    async def lose_one(self, topic, payload):
+        if topic == TOPIC_ENVELOPES and not lost:
+            lost.append(payload)
+        else:
+            await publish(self, topic, payload)
+
+    monkeypatch.setattr(Network, "publish", lose_one)
+    monkeypatch.setattr(own_account, "AUTHORIZING_S_MAX", 1)
+    monkeypatch.setattr(attesting, "REPEAT_S_MAX", attesting.REPEAT_S)
     in_thread, keys = trio.to_thread.run_sync, followers[-1][0]
     files = RotationFiles(tmp_path / "keys.json", tmp_path / "journal.db", LIMIT)
     following = following_keys(files.keystore, keys, SECRET, scrypt_n=SCRYPT_N)
@@ -136,6 +152,7 @@ async def test_a_leaf_passes_its_check_through_gateways_and_gets_its_next_keys(
                 await advance(leaf.genesis.epoch_ms / 5_000)
         await until(lambda: leaf.service(Attesting).statistics().passed)
 
+        assert lost
         assert not due
         await in_thread(register, voter, wallet, following)
         await advance(1)
