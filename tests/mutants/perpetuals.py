@@ -13,8 +13,9 @@ from functools import partial
 from types import FunctionType
 
 from outcry.exchange.exchange import Exchange
+from outcry.exchange.money import shares
 from outcry.exchange.types.faults import StateCorrupt
-from outcry.features.perpetuals.rules import deleveraging, liquidations, requirements, shares, steps
+from outcry.features.perpetuals.rules import deleveraging, liquidations, requirements, steps
 from outcry.features.perpetuals.rules.clearinghouse import Clearinghouse
 from outcry.features.perpetuals.rules.feature import Perpetuals
 from outcry.features.perpetuals.rules.funds import Funds
