@@ -90,10 +90,11 @@ def lose_what_is_left() -> AbstractContextManager[None]:
 
 
 def emit_without_a_reserve() -> AbstractContextManager[None]:
-    def pay(self, weights, time_ms, supply):
+    def pay(self, weights, time_ms):
         token, since = self._genesis.token, self.since_ms
         elapsed = 0 if since is None else time_ms - since
         self.since_ms = time_ms
+        supply = self._context.supply[token] - self.reserve.wallets[token].free
         due = supply * self._genesis.inflation_ppm * elapsed // (YEAR_MS * PPM)
         emitted = self._split(self.reserve, token, due, weights, "emission")
         fees = [
@@ -108,9 +109,9 @@ def emit_without_a_reserve() -> AbstractContextManager[None]:
 def emit_since_the_beginning() -> AbstractContextManager[None]:
     pay = Rewards.pay
 
-    def pay_again(self, weights, time_ms, supply):
+    def pay_again(self, weights, time_ms):
         since = self.since_ms
-        paid = pay(self, weights, time_ms, supply)
+        paid = pay(self, weights, time_ms)
         self.since_ms = since
         return paid
 
