@@ -8,6 +8,7 @@ from outcry.consensus.participation import election, eligibility, fixed, judgeme
 from outcry.consensus.participation.records import SCORE_ONE
 from outcry.consensus.participation.score import share_done
 from outcry.consensus.participation.weights import DUTY_WEIGHTS
+from outcry.primitives.election import scores
 from tests.mutants.consensus.society import Society
 from tests.mutants.registry import Mutant, patched
 
@@ -54,7 +55,7 @@ def forgive_contradictions() -> AbstractContextManager[None]:
 
 
 def rise_fast_and_fall_slowly() -> AbstractContextManager[None]:
-    return patched((score, "RISE_DIVISOR", 2), (score, "FALL_DIVISOR", 10))
+    return patched((scores, "RISE_DIVISOR", 2), (scores, "FALL_DIVISOR", 10))
 
 
 def trust_newcomers() -> AbstractContextManager[None]:
