@@ -25,8 +25,15 @@ STATE_CONTRACTS = (
     "States",
 )
 QUORUM = "QuorumOperators"  # one for each network whose validators operate a proven state
-CONTRACTS = ("Claimed", "FundExit", "Pool", "TestToken", "Trial", "Vault", *STATE_CONTRACTS, QUORUM)
+THIRD_VAULT = ("Vault3", "Guard")
+CONTRACTS = (
+    *("Claimed", "FundExit", "Pool", "TestToken", "Trial", "Vault"),
+    *THIRD_VAULT,
+    *STATE_CONTRACTS,
+    QUORUM,
+)
 FIRST_VAULT = "Vault1"  # has no source any more, and never changes: networks run on it
+VAULTS = {1: FIRST_VAULT, 2: "Vault", 3: "Vault3"}  # by version
 DIRECTORY = "artifacts"
 
 

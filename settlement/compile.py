@@ -75,6 +75,8 @@ def compile_contract(source: Path) -> Artifact:
 
 def source_of(name: str) -> Path:
     """The `.vy` file of one of this package's contracts."""
+    if name in artifacts.THIRD_VAULT:
+        return ROOM / "contracts" / "v3" / f"{name}.vy"
     folder = STATES if name in (*artifacts.STATE_CONTRACTS, artifacts.QUORUM) else ROOM
     return folder / "contracts" / f"{name}.vy"
 

@@ -1,0 +1,116 @@
+# pragma version 0.4.3
+# pragma evm-version prague
+"""
+@title When rollup blocks are final, and which of them were dropped
+@license Apache-2.0
+@dev The shared `purse` imports this module in place of the second vault's module of the same name.
+    Rollup blocks become final in order, and a final one stays final.
+"""
+
+import packed
+
+uses: packed
+
+NUMBER_BITS: constant(uint256) = 32
+
+window_s: public(immutable(uint256))
+blocks_min: public(immutable(uint256))  # of the chain, that a window or a grace period lasts
+disputed: public(uint256)  # the lowest number that was dropped; zero if none was
+extended_until: public(uint256)  # the latest end of any extended window
+
+# A Fenwick tree of maxima over the ends of extended windows, by number. With a list, an attacker
+# could extend so many windows that no transaction reaches the forged rollup block.
+_extensions: HashMap[uint256, uint256]
+
+
+@deploy
+def __init__(window: uint256, blocks: uint256):
+    window_s = window
+    blocks_min = blocks
+
+
+@internal
+@view
+def end_of(moment: uint256, seconds: uint256) -> uint256:
+    """
+    @return When a period from that moment on ends. That is in the future while blocks are missing.
+    """
+    end: uint256 = (moment >> 64) + seconds
+    if block.number < (moment & packed.MASK_64) + blocks_min:
+        return max(end, block.timestamp + 1)
+    return end
+
+
+@internal
+def extend(number: uint256, until: uint256):
+    """
+    @notice Let neither rollup block `number` nor any later one be final before `until`.
+    """
+    self.extended_until = max(self.extended_until, until)
+    node: uint256 = number
+    for _: uint256 in range(NUMBER_BITS):
+        self._extensions[node] = max(self._extensions[node], until)
+        node = (node | (node - 1)) + 1
+        if node > packed.MASK_32:
+            break
+
+
+@internal
+@view
+def _extension(number: uint256) -> uint256:
+    until: uint256 = 0
+    node: uint256 = number
+    for _: uint256 in range(NUMBER_BITS):
+        if node == 0:
+            break
+        until = max(until, self._extensions[node])
+        node &= node - 1
+    return until
+
+
+@internal
+@view
+def is_over(number: uint256) -> bool:
+    """
+    @return Whether the windows of a committed rollup block and of all before it are over.
+    """
+    if number == 0:
+        return True
+    if block.timestamp < self.end_of(packed.commit_moment(number), window_s):
+        return False
+    return block.timestamp >= self.extended_until or block.timestamp >= self._extension(number)
+
+
+@internal
+@view
+def is_dropped(number: uint256) -> bool:
+    return self.disputed != 0 and number >= self.disputed
+
+
+@internal
+@view
+def check_final(number: uint256):
+    assert not self.is_dropped(number), "disputed"
+    assert self.is_over(number), "not final yet"
+
+
+@external
+@view
+def committed_at(number: uint256) -> uint256:
+    """
+    @return Zero if there is no such rollup block, and for number 0 the time of the founding.
+    """
+    return packed.commit_moment(number) >> 64
+
+
+@external
+@view
+def payable_from(number: uint256) -> uint256:
+    """
+    @return When a rollup block is final, unless it is dropped; zero if there is none. Until then
+        the answer can grow, by an alarm or because the chain has made too few blocks.
+    """
+    moment: uint256 = packed.commit_moment(number)
+    if number == 0 or moment == 0:
+        return 0
+    return max(self.end_of(moment, window_s), self._extension(number))
