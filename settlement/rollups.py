@@ -22,8 +22,11 @@ class RollupStatement(Record):
 
     `entries` counts those of the vault's inbox that the exchange has consumed so far;
     `accumulator` is the running hash of exactly those. `number` counts from 1 without gaps.
-    `data_hash` and `signers_hash` are those of `primitives.evm.anchors`.
+    `data_hash` and `signers_hash` are those of `primitives.evm.anchors`. Only the third vault takes
+    `terms`, which are those of `primitives.evm.guard`.
     """
+
+    later = 1
 
     chain_id: Unsigned
     vault: Bytes20
@@ -36,6 +39,7 @@ class RollupStatement(Record):
     accumulator: Bytes32
     data_hash: Bytes32
     signers_hash: Bytes32
+    terms: bytes = b""
 
     def digest(self) -> bytes:
         """The 32 bytes that the validators' anchor keys sign."""
@@ -43,7 +47,11 @@ class RollupStatement(Record):
 
     def content(self) -> bytes:
         """What it says beside its number, in 32 bytes."""
-        return anchors.rollup_content(
+        return anchors.keccak(self.encode())
+
+    def encode(self) -> bytes:
+        """The bytes whose hash is its `content`."""
+        head = (
             self.height,
             self.state_root,
             self.balance_root,
@@ -53,6 +61,7 @@ class RollupStatement(Record):
             self.data_hash,
             self.signers_hash,
         )
+        return b"".join(anchors.word(field) for field in head) + self.terms
 
 
 class VaultRollup(Record):

@@ -26,7 +26,7 @@ SEATS_MIN = 4  # fewer voters could not do without one of them: the genesis is r
 SEATS_MAX = VALIDATORS_ITEMS_MAX  # of any network; see `seats_max`
 SEATS_DEFAULT = 16  # of a new network, unless it has more founders
 NO_VAULT: Final = 0  # the `vault_version` of simulations and benchmarks, which settle nothing
-VAULT_SIGNERS_MAX: Final = {1: 32, 2: 32}  # by version of the vault
+VAULT_SIGNERS_MAX: Final = {1: 32, 2: 32, 3: 64}  # by version of the vault
 COPIES_MAX = 32  # of a leased file; more: the genesis is refused
 AUCTION_MS_MAX = 86_400_000  # a longer time between two auctions: the genesis is refused
 REVEAL_MS_MIN = 2_000  # less time to reveal committed orders: the genesis is refused. One block
@@ -306,7 +306,7 @@ class ExchangeGenesis(Record):
     fees: FeeRules = FeeRules()
     storage: StorageRules = StorageRules()
     funding_ms: Annotated[int, msgspec.Meta(ge=FUNDING_MS_MIN, le=AMOUNT_MAX // 120)] = MINUTE_MS
-    vault_version: Annotated[int, msgspec.Meta(ge=NO_VAULT, le=2)] = 1
+    vault_version: Annotated[int, msgspec.Meta(ge=NO_VAULT, le=3)] = 1
     pool: PoolTerms | None = None
     pool_fees_ppm: Annotated[list[Unsigned], msgspec.Meta(max_length=MARKETS_ITEMS_MAX)] | None = (
         None

@@ -57,12 +57,14 @@ class Deployer(Closing):
         deadline_s: int = preparation.DEADLINE_S,
         window_s: int = 0,
         version: int = preparation.VAULT_VERSION,
+        guard: preparation.GuardPlan | None = None,
     ) -> Deployment:
         """Deploy a vault, and those of its tokens that are only planned; see `Order`.
 
         Errors: those of `prepare` and `carry_out`.
         """
-        order = preparation.Order(signers, plans, silence_s, deadline_s, window_s, version=version)
+        times = silence_s, deadline_s, window_s
+        order = preparation.Order(signers, plans, *times, version=version, guard=guard)
         return self.carry_out(self.prepare(order))
 
     def prepare(self, order: preparation.Order) -> preparation.Prepared:

@@ -18,6 +18,7 @@ from eth_abi.abi import encode
 
 from outcry.primitives.evm.anchors import keccak, signers_hash
 from outcry.primitives.evm.calldata import calldata
+from outcry.primitives.evm.guard import GUARDED_VERSION, encode_allowances
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
 from outcry.settlement.calls import address_created
@@ -29,10 +30,14 @@ from outcry.settlement.sender import Call, Sender, Sent
 
 PREPARED_FORMAT = "outcry/prepared-deployment/1"
 SIGNERS_MAX = 32
+GUARDED_SIGNERS_MAX = 64
 TOKENS_MAX = 16
 VAULT_VERSION = 2  # of every new network
 SILENCE_S = 86_400
 DEADLINE_S = 86_400
+EXTENSION_S = 3 * 86_400
+TREE_AGE_S = 7 * 86_400
+GRACE_S = 86_400
 
 
 class Gift(msgspec.Struct, frozen=True):
@@ -47,12 +52,32 @@ class Gift(msgspec.Struct, frozen=True):
     token: int | None = None
 
 
+class GuardPlan(msgspec.Struct, frozen=True):
+    """The further arguments of the third vault; docs/internals/guard.md explains its times.
+
+    `validators` is the root of the founders' tree, and `allowances` are the first ones by token.
+    """
+
+    validators: bytes
+    allowances: dict[int, int]
+    extension_s: int = EXTENSION_S
+    tree_age_s: int = TREE_AGE_S
+    grace_s: int = GRACE_S
+    blocks_min: int = 0
+
+    def codes(self) -> tuple[bytes, bytes]:
+        """The code with which the vault creates its guard, and that for its pool."""
+        arguments = self.validators, self.extension_s, self.tree_age_s
+        return _creation("Guard", "bytes32,uint256,uint256", *arguments), _code("Pool")
+
+
 class Order(msgspec.Struct, frozen=True):
     """A vault that somebody wants, with those of its tokens that are only planned.
 
     `signers` (1 to 32) sign the first rollup block. Anybody may stop the vault after `silence_s`
     without a rollup block, or `deadline_s` after a request that none consumed. For `window_s` a
-    rollup block can be disputed, and pays nobody. The vault of `version` 1 has no pool.
+    rollup block can be disputed, and pays nobody. The vault of `version` 1 has no pool. That of
+    version 3 needs a `guard`, and takes 64 signers.
     """
 
     signers: Sequence[Signer]
@@ -62,16 +87,22 @@ class Order(msgspec.Struct, frozen=True):
     window_s: int = 0
     gifts: Sequence[Gift] = ()
     version: int = VAULT_VERSION
+    guard: GuardPlan | None = None
 
     def __post_init__(self) -> None:
-        if not 1 <= len(self.signers) <= SIGNERS_MAX or not 1 <= len(self.tokens) <= TOKENS_MAX:
-            raise ValueError(f"1 to {SIGNERS_MAX} signers and 1 to {TOKENS_MAX} tokens")
+        most = SIGNERS_MAX if self.guard is None else GUARDED_SIGNERS_MAX
+        if not 1 <= len(self.signers) <= most or not 1 <= len(self.tokens) <= TOKENS_MAX:
+            raise ValueError(f"1 to {most} signers and 1 to {TOKENS_MAX} tokens")
+        if (self.guard is not None) != (self.version == GUARDED_VERSION):
+            raise ValueError(f"a vault of version {GUARDED_VERSION} needs a guard, and no other")
 
     def hash(self) -> bytes:
-        """32 bytes that tell it from every other order; for the first vault as they always were."""
+        """32 bytes that tell it from every other order; for older vaults as they always were."""
         fields = msgspec.structs.asdict(self)
         if self.version == 1:
             del fields["version"]
+        if self.guard is None:
+            del fields["guard"]
         return keccak(msgspec.json.encode(fields))
 
 
@@ -128,6 +159,8 @@ def calls_of(order: Order, sender: Sender, nonce: int) -> tuple[list[Call], int,
         calls.append(Call(None, token_creation(plan)))
     creation, vault = len(calls), address_created(sender.address, nonce + len(calls))
     calls.append(_vault_call(sender, order, tokens))
+    if order.guard is not None:
+        calls += [_completion_call(sender, vault, code) for code in order.guard.codes()]
     calls += [_gift_call(sender, gift, order, tokens) for gift in order.gifts]
     return calls, creation, Deployment(0, vault, tokens, 0)
 
@@ -143,6 +176,7 @@ def vault_creation(
     tokens: Sequence[TokenDeployment],
     times: Sequence[int],
     pool_code: bytes | None = None,
+    guard: GuardPlan | None = None,
 ) -> bytes:
     """What makes a vault, with its pool, when it is sent to nobody.
 
@@ -152,6 +186,10 @@ def vault_creation(
     arguments = signers, [one.address for one in tokens], [one.scale for one in tokens], *times
     if version == 1:
         return _creation(artifacts.FIRST_VAULT, types, *arguments)
+    if guard is not None:
+        further = guard.grace_s, guard.blocks_min, encode_allowances(guard.allowances)
+        types += ",uint256,uint256,bytes,bytes32,bytes32"
+        return _creation("Vault3", types, *arguments, *further, *map(keccak, guard.codes()))
     pool_code = _code("Pool") if pool_code is None else pool_code
     return _creation("Vault", f"{types},bytes", *arguments, pool_code)
 
@@ -159,9 +197,16 @@ def vault_creation(
 def _vault_call(sender: Sender, order: Order, tokens: Sequence[TokenDeployment]) -> Call:
     times = order.silence_s, order.deadline_s, order.window_s
     arguments = order.version, signers_hash(order.signers), tokens, times
-    whole = vault_creation(*arguments)
-    parts = [whole] if order.version == 1 else [vault_creation(*arguments, b""), _code("Pool")]
+    whole = vault_creation(*arguments, guard=order.guard)
+    makes_pool = order.version > 1 and order.guard is None
+    parts = [vault_creation(*arguments, b""), _code("Pool")] if makes_pool else [whole]
     return Call(None, whole, gas=estimates.vault_gas(sender, whole, parts))
+
+
+def _completion_call(sender: Sender, vault: str, code: bytes) -> Call:
+    """The vault does not exist yet, so the call is estimated as a creation of the same code."""
+    gas = estimates.vault_gas(sender, code, [code])
+    return Call(bytes.fromhex(vault[2:]), calldata("complete(bytes)", code), gas=gas)
 
 
 def _gift_call(sender: Sender, gift: Gift, order: Order, tokens: Sequence[TokenDeployment]) -> Call:

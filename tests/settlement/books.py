@@ -26,6 +26,7 @@ class Books:
         entries: int | None = None,
         part_bytes: int = PART_BYTES_MAX,
         annex: bytes = b"",
+        terms: bytes = b"",
     ) -> RollupStatement:
         """Commit a rollup block that sets these leaves; `entries` None consumes the whole inbox."""
         nobody = (b"", (0,) * self.tokens)
@@ -50,6 +51,7 @@ class Books:
             entries=count,
             accumulator=self.bench.ask("accumulator_at", count),
             data_hash=data_hash(parts),
+            terms=terms,
         )
         self.bench.send("commit", *self.bench.arguments(statement, parts))
         return statement

@@ -215,7 +215,9 @@ class Bench:
         self.endpoints = Endpoints([url])
         self.web3 = self.endpoints.web3()
         self.sender = Sender(self.endpoints, dev_key(0), CHAIN_ID)
-        self.vault = self._contract("Vault", self.deployment.vault)
+        self.vault = self._contract(
+            artifacts.VAULTS[max(2, times.get("version", 2))], self.deployment.vault
+        )
         self.tokens = [self._contract("TestToken", t.address) for t in self.deployment.tokens]
 
     def _contract(self, name: str, address: str) -> Any:
@@ -320,6 +322,8 @@ class Bench:
             "absent": sum(1 << i for i in absent),
             "signature": bls.evm_signature(signature),
         }
+        if statement.terms:
+            arguments["terms"] = statement.terms
         return list({**arguments, **changes}.values())
 
     def publish(self, parts: Sequence[bytes]) -> None:

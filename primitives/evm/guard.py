@@ -1,0 +1,102 @@
+"""The formulas of the third vault and its guard: terms, the tree of validators, and their votes.
+
+    tree = ValidatorTree([Staker(alarm_key, operator, stake), ...])
+    terms = Terms(tree.root, {token: units}).encode()
+    digest = vote_digest(VoteKind.ALARM, chain_id, vault, number, content)
+
+`settlement/contracts/v3/` holds the other half; a test runs both against each other.
+"""
+
+import struct
+from collections.abc import Mapping, Sequence
+from enum import IntEnum
+from typing import Final, NamedTuple
+
+from outcry.primitives.codec import Bytes20, Record, Unsigned
+from outcry.primitives.evm.anchors import WORD_BYTES, keccak, word
+from outcry.primitives.evm.eip712 import TypedMessage, vault_separator
+from outcry.primitives.evm.keccak_tree import KeccakTree
+
+GUARDED_VERSION: Final = 3  # the first version of the vault that has a guard
+SAME_TREE: Final = bytes(WORD_BYTES)
+VOTES_ITEMS_MAX: Final = 64  # in one call of the guard; more need further calls
+ALLOWANCE_PARTS: Final = 10  # a withdrawal above 1/N of the remaining allowance waits
+
+_CHANGE: Final = struct.Struct(">BQ")
+_LEAF: Final = b"\x04"
+_VOTE_FIELDS: Final = (("uint256", "number"), ("bytes32", "content"))
+
+
+class VoteKind(IntEnum):
+    """An alarm extends a rollup block's window, and a confirmation ends the exchange before it."""
+
+    ALARM = 0
+    CONFIRMATION = 1
+
+    def stake_needed(self, total: int) -> int:
+        """The least stake whose votes take effect: a tenth, or more than a third."""
+        return -(-total // 10) if self is VoteKind.ALARM else total // 3 + 1
+
+    def message(self) -> TypedMessage:
+        """The type of message that is signed, with the name that a wallet shows."""
+        return TypedMessage("Alarm" if self is VoteKind.ALARM else "EndExchange", _VOTE_FIELDS)
+
+
+def vote_digest(kind: VoteKind, chain_id: int, vault: bytes, number: int, content: bytes) -> bytes:
+    """The 32 bytes to sign against the rollup block that the vault has under this number."""
+    return kind.message().digest(vault_separator(chain_id, vault), number, content)
+
+
+def encode_allowances(allowances: Mapping[int, int]) -> bytes:
+    """Units by token, as the vault reads them."""
+    return b"".join(_CHANGE.pack(*change) for change in sorted(allowances.items()))
+
+
+class Terms(NamedTuple):
+    """The changes that a rollup block makes to the tree of validators and to the allowances."""
+
+    validators: bytes
+    allowances: Mapping[int, int]
+
+    def encode(self) -> bytes:
+        """Most rollup blocks change neither, and their terms are empty."""
+        if self.validators == SAME_TREE and not self.allowances:
+            return b""
+        return self.validators + encode_allowances(self.allowances)
+
+
+def decode_terms(data: bytes) -> Terms:
+    """Read terms as the vault does, which ignores an incomplete change at their end."""
+    starts = range(WORD_BYTES, len(data) - _CHANGE.size + 1, _CHANGE.size)
+    changes = (_CHANGE.unpack_from(data, start) for start in starts)
+    return Terms(data[:WORD_BYTES] or SAME_TREE, dict(changes))
+
+
+class Staker(Record):
+    """A validator in the guard's tree. Both addresses can raise an alarm; the operator confirms."""
+
+    alarm_key: Bytes20
+    operator: Bytes20
+    stake: Unsigned
+
+
+class ValidatorTree:
+    """The Merkle tree of all validators. Each leaf also has their `total` stake."""
+
+    def __init__(self, stakers: Sequence[Staker]) -> None:
+        self.stakers = stakers
+        self.total = sum(one.stake for one in stakers)
+        self._tree = KeccakTree()
+        self.root = self._tree.update({index: self._leaf(index) for index in range(len(stakers))})
+
+    def fields(self, index: int) -> tuple[int, bytes, bytes, int, int]:
+        """The fields of a leaf, in the guard's order."""
+        one = self.stakers[index]
+        return index, one.alarm_key, one.operator, one.stake, self.total
+
+    def proof(self, index: int) -> list[bytes]:
+        """The siblings of a leaf, the lowest first."""
+        return self._tree.proof(index)
+
+    def _leaf(self, index: int) -> bytes:
+        return keccak(_LEAF + b"".join(word(field) for field in self.fields(index)))
