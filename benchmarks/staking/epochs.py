@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from benchmarks.rows import Row, report
 from benchmarks.support.turns import compared
 from benchmarks.work.timing import without_collector
-from outcry.consensus.participation import Candidate, Rules, elect
+from outcry.consensus.participation import Rules, elect
 from outcry.consensus.participation.power import POWER_TOTAL
 from outcry.exchange import BlockInput, BlockResult
 from outcry.exchange.money.light_rollups import LightRollups
@@ -28,6 +28,7 @@ from outcry.features.staking.types.actions import Join
 from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
 from outcry.features.staking.types.checks import AnswerCheck
 from outcry.features.staking.types.delegation import Delegate
+from outcry.node.validators.epoch_inputs import candidates_of
 from outcry.primitives.validator_set import Member, ValidatorSet
 from tests.exchange.staking.elected_world import (
     EPOCH_MS,
@@ -109,17 +110,14 @@ class Network(ElectedWorld):
 
     def _elect(self, epoch: int) -> None:
         """Compute the next set as a node does after the first block of an epoch."""
-        names = "operator", "consensus", "stake", "leaving", "unjail", "node", "backing", "score"
         roster = {one.operator: one for one in self.exchange.roster()}
         power = POWER_TOTAL // len(self.voters)
         members = [
             Member(one, place, roster[one].consensus, power, 1, roster[one].node)
             for place, one in enumerate(self.voters)
         ]
-        candidates = [
-            Candidate(**{name: getattr(one, name) for name in names}) for one in roster.values()
-        ]
-        elect(Rules(STAKE), ValidatorSet(epoch, members), {}, candidates, epoch + 1)
+        in_force = ValidatorSet(epoch, members)
+        elect(Rules(STAKE), in_force, {}, candidates_of(roster.values(), in_force), epoch + 1)
 
     def _finish_work(self) -> None:
         the = self.exchange.context.the

@@ -1,6 +1,6 @@
 """Validator rewards: a share of the fees, and what an epoch emits.
 
-    emitted, fees = rewards.pay(weights, time_ms, supply)     # when an epoch begins
+    emitted, fees = rewards.pay(weights, time_ms)     # when an epoch begins
 
 Two accounts belong to nobody, at addresses whose keys cannot exist. Into the *pool* flows the
 validators' share of the fees, see `exchange.money.fees`. The *reserve* holds what can be emitted;
