@@ -15,7 +15,8 @@ class RollupView(msgspec.Struct, frozen=True):
     """A rollup block. `signature` is empty and `transaction` null until this node knows them.
 
     `data_hash` is the hash of the data that it publishes on the chain. `signature` is that of all
-    its signers together, without those in the bit mask `absent`.
+    its signers together, without those in the bit mask `absent`. `terms` are its changes to
+    the third vault's allowances and tree of validators.
     """
 
     number: Number
@@ -29,6 +30,7 @@ class RollupView(msgspec.Struct, frozen=True):
     absent: Number
     signature: Hex
     transaction: Hex32 | None
+    terms: Hex = "0x"
 
 
 class Rollups(msgspec.Struct, frozen=True):

@@ -140,8 +140,7 @@ class ExchangeContext:
         """The amount of a token by which deposits in different tokens are compared."""
         if token in self.later_tokens:
             return self.later_tokens[token].size_units
-        terms = self.tokens[token]
-        return terms.void_bond_units or max(1, int(10**terms.decimals) // 100)
+        return self.tokens[token].size_units
 
     def add(self, kind: type[F]) -> F:
         """Create a feature, which may use those that were added before it."""

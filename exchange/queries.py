@@ -27,6 +27,7 @@ from outcry.exchange.pauses import Pauses
 from outcry.exchange.types.faults import StateCorrupt
 from outcry.exchange.types.genesis import Market
 from outcry.exchange.types.registration import Registration
+from outcry.exchange.types.vault_terms import first_stakers
 from outcry.exchange.views import (
     CHECKSUM_LEVELS,
     AccountView,
@@ -51,6 +52,7 @@ from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.elections import Elections
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
+from outcry.primitives.evm.guard import Staker, ValidatorTree
 from outcry.primitives.merkle import MerkleTree
 
 OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are on the next page
@@ -207,6 +209,11 @@ class Queries:
         """The length that a proposal has given to later epochs; 0 if it is that of the genesis."""
         length = self.context.get(EpochLength)
         return 0 if length is None else length.changed_ms
+
+    def stakers(self, root: bytes) -> list[Staker] | None:
+        """The validators in the guard's tree with this root; None if it is unknown or forgotten."""
+        founders = first_stakers(self.context.genesis, self.context.validators)
+        return founders if ValidatorTree(founders).root == root else None
 
     def roster(self) -> list[Registration]:
         """Who can be elected, or still is, by ascending operator; empty without staking."""

@@ -170,9 +170,15 @@ class LogReader:
     def newest(
         self, topics: Topics, first: int, last: int, was_published: Callable[[str], bool]
     ) -> Log:
-        """The one log of these topics up to block `last`, which usually came just before.
+        """The one log of these topics; see `newest_logs`."""
+        return self.newest_logs(topics, first, last, was_published)[0]
 
-        `was_published` says whether it had come in a block.
+    def newest_logs(
+        self, topics: Topics, first: int, last: int, was_published: Callable[[str], bool]
+    ) -> list[Log]:
+        """The logs of these topics, which one block has: `last`, or usually one just before it.
+
+        `was_published` says whether they had come in a block.
         Errors: `ChainContradiction` when there is none down to block `first`, and those of `spans`.
         """
         span = SPAN_BLOCKS_NEWEST
@@ -181,7 +187,7 @@ class LogReader:
             scan = self.scan(topics, start, last, newest_first=True)
             while not scan.is_done:
                 if logs := self.page(scan):
-                    return logs[0]
+                    return logs
             last, span = start - 1, 2 * span
             if self._knows_past and last - first > LOOKS_MAX * self._spans.blocks:
                 try:  # then it is found sooner

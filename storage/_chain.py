@@ -21,6 +21,7 @@ ORIGIN_MARK: Final = "segments.origin"  # the first block of an index that began
 _PAGE_HEIGHTS: Final = 256  # are pruned by one statement
 
 # The transactions before the first stored block, which a node knows from its snapshot.
+TERMS_MARK: Final = "terms."  # followed by the number of a rollup block
 EARLIER_IDS_TABLE: Final = """
 CREATE TABLE earlier_ids(
     height INTEGER NOT NULL, position INTEGER NOT NULL, source BLOB NOT NULL,
@@ -30,13 +31,12 @@ CREATE TABLE earlier_ids(
 # The statements for fields of `ChainRecord` whose rows are written as they are.
 _WHOLE_ROWS: Final = {
     "keys": "INSERT INTO keys(account, key, time_ms, scope, expires_ms, height) {rows}",
-    "rollups": "INSERT INTO rollups {rows}",
     "unsettled": "INSERT INTO unsettled {rows}",
     "withdrawals": "INSERT INTO withdrawals(rollup, leaf, account, token, units, fee) {rows}",
     "given": "INSERT INTO given {rows}",
     "marks": "INSERT OR REPLACE INTO marks {rows}",
 }
-_OTHER_ROWS: Final = attrgetter(*_WHOLE_ROWS, "rooms")  # most blocks have none
+_OTHER_ROWS: Final = attrgetter(*_WHOLE_ROWS, "rollups", "rooms")  # most blocks have none
 _INSERT_ROOM: Final = """
 INSERT INTO rooms(room, height, time_ms, since_ms, owner, slow_ms, keep_hours, moderators) {rows}
 """  # a row's last field is known only when reading
@@ -79,6 +79,7 @@ def write_records(connection: apsw.Connection, records: Sequence[ChainRecord]) -
     records = [record for record in records if any(_OTHER_ROWS(record))]
     if not records:
         return
+    _write_rollups(connection, records)
     _write_own_withdrawals(connection, records)
     for field, sql in _WHOLE_ROWS.items():
         execute_rows(connection, sql, all_rows(records, field))
@@ -89,6 +90,14 @@ def _write_origin(connection: apsw.Connection, first: ChainRecord) -> None:
     connection.execute("INSERT OR IGNORE INTO marks VALUES(?, ?)", (ORIGIN_MARK, first.block.block))
     earlier = [row[:3] for row in first.transactions if row.height < first.block.height]
     execute_rows(connection, "INSERT INTO earlier_ids(source, height, position) {rows}", earlier)
+
+
+def _write_rollups(connection: apsw.Connection, records: Sequence[ChainRecord]) -> None:
+    """The rare terms are marks, so that the table of every release can be read as it is."""
+    rows = [row for record in records for row in record.rollups]
+    execute_rows(connection, "INSERT INTO rollups {rows}", [row[:-1] for row in rows])
+    terms = [(f"{TERMS_MARK}{row.number}", row.terms) for row in rows if row.terms]
+    execute_rows(connection, _WHOLE_ROWS["marks"], terms)
 
 
 def _write_own_withdrawals(connection: apsw.Connection, records: Sequence[ChainRecord]) -> None:

@@ -227,7 +227,8 @@ class RollupRow(NamedTuple):
     """A rollup block.
 
     `signers` says who signs the next one, in the caller's encoding. `signature` and `transaction`
-    are empty until they are known; `absent` is a bit mask of those who did not sign.
+    are empty until they are known; `absent` is a bit mask of those who did not sign. Only a few
+    rollup blocks of the third vault have `terms`.
     """
 
     number: int
@@ -242,6 +243,7 @@ class RollupRow(NamedTuple):
     absent: int = 0
     signature: bytes = b""
     transaction: bytes = b""
+    terms: bytes = b""
 
 
 class WithdrawalRow(NamedTuple):

@@ -210,8 +210,10 @@ class Rollup(Record):
 
     `entries` counts those of the inbox that are consumed so far, `accumulator` is their running
     hash. `balance_root` and `changes` are as in `primitives.evm.balances`. The state root is that
-    of the checkpoint at `height`.
+    of the checkpoint at `height`. `terms` are those of `primitives.evm.guard`.
     """
+
+    later = 1
 
     number: Unsigned
     height: Unsigned
@@ -221,6 +223,7 @@ class Rollup(Record):
     accumulator: Bytes32
     balance_root: Bytes32
     changes: bytes
+    terms: bytes = b""
 
 
 class OpeningBalance(NamedTuple):

@@ -26,6 +26,7 @@ SEATS_MIN = 4  # fewer voters could not do without one of them: the genesis is r
 SEATS_MAX = VALIDATORS_ITEMS_MAX  # of any network; see `seats_max`
 SEATS_DEFAULT = 16  # of a new network, unless it has more founders
 NO_VAULT: Final = 0  # the `vault_version` of simulations and benchmarks, which settle nothing
+LAST_UNGUARDED_VAULT: Final = 2
 VAULT_SIGNERS_MAX: Final = {1: 32, 2: 32, 3: 64}  # by version of the vault
 COPIES_MAX = 32  # of a leased file; more: the genesis is refused
 AUCTION_MS_MAX = 86_400_000  # a longer time between two auctions: the genesis is refused
@@ -72,6 +73,11 @@ class Token(Record):
     decimals: Annotated[int, msgspec.Meta(ge=0, le=9)]
     void_bond_units: Unsigned = 0
     payout_fee_units: Unsigned | None = None
+
+    @property
+    def size_units(self) -> int:
+        """About a cent's worth: the void bond, or as a guess a hundredth of a token."""
+        return self.void_bond_units or max(1, int(10**self.decimals) // 100)
 
 
 class MarketRules(Record):
@@ -330,6 +336,11 @@ class ExchangeGenesis(Record):
     def pays_notes(self) -> bool:
         """Whether the vault can pay private notes after the end."""
         return self.vault_version > 1
+
+    @property
+    def has_guard(self) -> bool:
+        """Whether rollup blocks state terms to the vault: allowances and trees of validators."""
+        return self.vault_version > LAST_UNGUARDED_VAULT
 
     @property
     def validator_day_ms(self) -> int:

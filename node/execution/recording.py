@@ -227,6 +227,7 @@ def _rollups(result: BlockResult, in_force: ValidatorSet | None) -> list[storage
             accumulator=rollup.accumulator,
             data_hash=data_hash(publication.parts(rollup.withdrawals, rollup.changes)),
             signers=b"" if in_force is None else encode_signers(signers_in(in_force)),
+            terms=rollup.terms,
         )
     ]
 

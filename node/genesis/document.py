@@ -48,6 +48,11 @@ def check_genesis(genesis: NetworkGenesis) -> None:
             f"version {genesis.version} of the protocol allows {LEGACY_VALIDATORS_MAX} validators; "
             f"begin with version {BALLOTS_VERSION} or a later one"
         )
+    if genesis.version < BALLOTS_VERSION and genesis.exchange.has_guard:
+        raise GenesisInvalid(
+            f"version {genesis.version} of the protocol cannot state the terms of the third vault; "
+            f"begin with version {BALLOTS_VERSION} or a later one"
+        )
     for field in ("name", "consensus", "peer_id", "sealing", "anchor", "evm"):
         if len({getattr(item, field) for item in validators}) < len(validators):
             raise GenesisInvalid(f"two validators have the same {field}")

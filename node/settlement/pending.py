@@ -88,4 +88,5 @@ def rollup_statement(
         row.accumulator,
         row.data_hash,
         anchors.signers_hash(following),
+        row.terms,
     )

@@ -122,11 +122,13 @@ def rollup_content(
     accumulator: bytes,
     data: bytes,
     signers: bytes,
+    terms: bytes = b"",
 ) -> bytes:
     """What a rollup block says, in 32 bytes.
 
     `entries` counts those of the inbox that are consumed so far, `data` is the `data_hash`, and
-    `signers` the `signers_hash` of the set that signs the next rollup block.
+    `signers` the `signers_hash` of the set that signs the next rollup block. `terms` are those of
+    `primitives.evm.guard`.
     """
     return keccak(
         word(height)
@@ -137,6 +139,7 @@ def rollup_content(
         + accumulator
         + data
         + signers
+        + terms
     )
 
 

@@ -23,6 +23,7 @@ VOTES_ITEMS_MAX: Final = 64  # in one call of the guard; more need further calls
 ALLOWANCE_PARTS: Final = 10  # a withdrawal above 1/N of the remaining allowance waits
 
 _CHANGE: Final = struct.Struct(">BQ")
+TERMS_BYTES_MAX: Final = WORD_BYTES + 256 * _CHANGE.size  # a root, and a change for every token
 _LEAF: Final = b"\x04"
 _VOTE_FIELDS: Final = (("uint256", "number"), ("bytes32", "content"))
 

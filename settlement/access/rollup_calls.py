@@ -10,7 +10,8 @@ import trio
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
 from outcry.primitives.secp256k1 import checksum_address
-from outcry.settlement._posted import COMMITTED, read_posted
+from outcry.settlement import artifacts
+from outcry.settlement._posted import COMMITTED, TERMS_CHANGED, read_with_terms
 from outcry.settlement.access.connection import Connection
 from outcry.settlement.faults import BadRollupSignature, ChainContradiction, TransactionReverted
 from outcry.settlement.inbox import VAULT_HEAD
@@ -44,13 +45,14 @@ class RollupCalls(Connection):
 
         Errors: `ChainContradiction` when the newest blocks have no log of it.
         """
-        return await self._run(lambda: read_posted(self._log_of(number, RECENT_BLOCKS_MAX)).content)
+        find = partial(self._logs_of, number, RECENT_BLOCKS_MAX)
+        return await self._run(lambda: read_with_terms(find()).content)
 
-    def _log_of(self, number: int, blocks: int | None = None) -> Log:
-        """The log of a rollup block, in so many of the newest blocks, or in all."""
-        topics = [COMMITTED.topic, "0x" + anchors.word(number).hex()]
+    def _logs_of(self, number: int, blocks: int | None = None) -> list[Log]:
+        """The logs of a rollup block, in so many of the newest blocks, or in all."""
+        topics = [[COMMITTED.topic, TERMS_CHANGED.topic], "0x" + anchors.word(number).hex()]
         vault, head = self.deployment.vault, read_block(self._web3).number
-        return LogReader(self._web3, vault).newest(
+        return LogReader(self._web3, vault).newest_logs(
             topics,
             max(self.deployment.block, 0 if blocks is None else head - blocks),
             head,
@@ -58,8 +60,8 @@ class RollupCalls(Connection):
         )
 
     def _find_posted(self, number: int) -> tuple[VaultRollup, bytes]:
-        log = self._log_of(number)
-        found, time_s = read_posted(log), read_block(self._web3, hex(log.block)).time_s
+        logs = self._logs_of(number)
+        found, time_s = read_with_terms(logs), read_block(self._web3, hex(logs[0].block)).time_s
         kept = number, found.height, found.state_root, found.balance_root, found.entries
         return VaultRollup(*kept, found.signers_hash, time_s), found.content
 
@@ -137,7 +139,8 @@ class RollupCalls(Connection):
         except ValueError:
             raise BadRollupSignature from None
         before = await self._publish(parts[:-1])
-        return await self._transact_vault(
+        vault = artifacts.load("Vault3") if statement.terms else self._vault
+        data = vault.calldata(
             "commit",
             statement.number,
             statement.height,
@@ -152,7 +155,9 @@ class RollupCalls(Connection):
             anchors.signers_table(signers),
             absent,
             point,
+            *([statement.terms] if statement.terms else []),
         )
+        return await self._transact(self.deployment.vault_bytes, data)
 
     async def published(self, parts: Sequence[bytes]) -> int:
         """How many of these parts the vault has; it takes them only in order."""

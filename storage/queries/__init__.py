@@ -7,6 +7,7 @@ height of the last row of the page before; None starts at the newest.
 from collections.abc import Sequence
 from typing import Any, Final
 
+from outcry.storage._chain import TERMS_MARK
 from outcry.storage._reading import INTEGER_MAX, cursor, integer, rows_at_most
 from outcry.storage._reading import QUERY_MS_MAX as QUERY_MS_MAX
 from outcry.storage._reading import QUERY_ROWS_MAX as QUERY_ROWS_MAX
@@ -15,7 +16,8 @@ from outcry.storage.rows import BlockRow, RollupRow, WithdrawalRow
 
 _ROLLUP_COLUMNS: Final = (
     "number, height, root, balance_root, withdrawal_root, entries, accumulator, data_hash, "
-    "signers, absent, signature, tx"
+    "signers, absent, signature, tx, "
+    f"coalesce((SELECT value FROM marks WHERE name = '{TERMS_MARK}' || number), x'')"
 )
 _WITHDRAWAL_COLUMNS: Final = "rollup, leaf, account, token, units, fee"
 _LEAVES_PAGE: Final = "(rollup, leaf) < (?, ?) ORDER BY rollup DESC, leaf DESC LIMIT ?"

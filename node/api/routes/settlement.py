@@ -43,6 +43,7 @@ def rollup_view(row: RollupRow) -> RollupView:
         absent=row.absent,
         signature=hexed(row.signature),
         transaction=hexed(row.transaction) if row.transaction else None,
+        terms=hexed(row.terms),
     )
 
 

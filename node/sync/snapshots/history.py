@@ -24,6 +24,7 @@ from outcry.node.execution.recording import set_mark
 from outcry.node.settlement.signers import SIGNERS_BYTES_MAX
 from outcry.primitives import codec, later_fields
 from outcry.primitives.codec import Bytes20, Bytes32, Record, Unsigned
+from outcry.primitives.evm.guard import TERMS_BYTES_MAX
 
 ROLLUPS_ITEMS_MAX: Final = 4_096  # the withdrawals of older ones are known to nodes that were there
 ROOM_CHANGES_ITEMS_MAX: Final = storage.QUERY_ROWS_MAX  # likewise older changes of community rooms
@@ -33,6 +34,8 @@ KEY_CHANGES_ITEMS_MAX: Final = 20_000  # likewise older changes of keys; each ta
 
 class RolledUp(Record):
     """A rollup block, who signs the next one, and its withdrawals in the order of their leaves."""
+
+    later = 1
 
     number: Unsigned
     height: Unsigned
@@ -44,6 +47,11 @@ class RolledUp(Record):
     data_hash: Bytes32
     signers: Annotated[bytes, msgspec.Meta(max_length=SIGNERS_BYTES_MAX)]
     withdrawals: list[tuple[Bytes20, Unsigned, Unsigned, Unsigned]]
+    terms: Annotated[bytes, msgspec.Meta(max_length=TERMS_BYTES_MAX)] = b""
+
+    def stored(self) -> tuple[object, ...]:
+        """Its fields in a snapshot, which without terms are those that all releases write."""
+        return msgspec.structs.astuple(self)[: None if self.terms else -1]
 
 
 class History(Record):
@@ -65,7 +73,9 @@ class History(Record):
 
     def encode(self) -> bytes:
         """Return its bytes, which at the start of an epoch are those that all releases write."""
-        return codec.encode([getattr(self, name) for name in later_fields.shown(self)])
+        fields = {name: getattr(self, name) for name in later_fields.shown(self)}
+        fields["rollups"] = [item.stored() for item in self.rollups]
+        return codec.encode(list(fields.values()))
 
     def marks(self) -> Iterator[tuple[str, bytes]]:
         """The marks that the earlier blocks of the epoch would have left in the index."""
@@ -84,7 +94,7 @@ class History(Record):
 
     def rollup_rows(self) -> list[storage.RollupRow]:
         return [
-            storage.RollupRow(*(getattr(item, name) for name in item.__struct_fields__[:-1]))
+            storage.RollupRow(*msgspec.structs.astuple(item)[:9])._replace(terms=item.terms)
             for item in self.rollups
         ]
 
@@ -125,7 +135,7 @@ def _rollups(index: storage.Index, height: int) -> Iterator[RolledUp]:
                 return
             count += 1
             withdrawals = [item[2:] for item in _leaves(index, row)]
-            yield RolledUp(*row[:9], withdrawals)  # the rest of a row is not known to all alike
+            yield RolledUp(*row[:9], withdrawals, row.terms)  # nodes differ in the rest of a row
         before = rows[-1].number
 
 
