@@ -18,6 +18,7 @@ from outcry.aliases import keep_released_names
 from outcry.primitives import lazy_exports
 
 if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
+    from outcry.settlement._entry_search import SearchHint as SearchHint
     from outcry.settlement.access.payout_calls import Payouts as Payouts
     from outcry.settlement.chain import Chain as Chain
     from outcry.settlement.chain import ChainStatistics as ChainStatistics

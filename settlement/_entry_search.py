@@ -100,9 +100,9 @@ class EntrySearch:
 
 
 class SearchHint:
-    """The `block` from which the next entry was last expected. A `file` keeps it over a restart.
+    """The `block` at which a search is to go on. A `file` keeps it over a restart.
 
-    It only shortens a search, so a missing, damaged or unwritable file does no harm.
+    A missing, damaged or unwritable file is no error: the search then begins without a hint.
     """
 
     def __init__(self, file: Path | None) -> None:
@@ -123,4 +123,4 @@ class SearchHint:
         try:
             replace_file(self._file, b"%d\n" % block)
         except OSError as error:
-            log.warning("inbox_block_not_stored", file=str(self._file), reason=error.strerror)
+            log.warning("hint_not_stored", file=str(self._file), reason=error.strerror)

@@ -24,17 +24,17 @@ from outcry.node.config import EvmSection
 from outcry.node.genesis.document import deployment_of
 from outcry.node.reading import read
 from outcry.node.settlement.disputes import Disputes
+from outcry.node.settlement.payer import Payer, published_withdrawals
 from outcry.node.settlement.pending import PendingRollup
 from outcry.node.settlement.rollups import Rollups
 from outcry.primitives.faults import RemoteFault
 from outcry.settlement.faults import TransactionReverted
-from outcry.storage import QUERY_ROWS_MAX, Index
+from outcry.storage import Index
 
 log = structlog.get_logger(__name__)
 
 POLL_MS = 1_000  # how often to look whether there is something to do
 FOREIGN_POLL_S = 10  # where calls count, while the vault has a rollup block that this node has not
-PAYOUTS_LATE_MAX = 64  # older withdrawals are not looked for after an absence
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ class AnchorStatistics:
 class Anchor:
     """The vault as one node sees it, and sends to it if `may_send`.
 
-    `tokens` are those of the exchange, by id: they say whose withdrawals it has paid.
+    `tokens` are those of the exchange, by id: they and `payouts_file` are for its `Payer`.
     """
 
     def __init__(
@@ -71,12 +71,15 @@ class Anchor:
         tokens: Mapping[int, Token],
         turn_ms: int,
         may_send: bool,
+        payouts_file: Path | None = None,
     ) -> None:
         self._chain = chain
         self._rollups = rollups
         self._index = index
         self._members = members
-        self._tokens = tokens
+        self._payer = Payer(
+            chain, rollups, index, members, tokens=tokens, turn_ms=turn_ms, file=payouts_file
+        )
         self._turn_ms = turn_ms
         self._may_send = may_send
         self._turns_from_s = 0.0
@@ -124,6 +127,8 @@ class Anchor:
             try:
                 if self._is_look_due():
                     await self.step()
+                else:
+                    await self._payer.pay_due()
             except RemoteFault as fault:
                 self._turns_from_s = trio.current_time()  # else all would send when it is back
                 self._failures += 1
@@ -165,7 +170,7 @@ class Anchor:
         # Asked first: then the last one is the last. A single endpoint may be wrong.
         is_stopped = await self._chain.is_stopped() and await self._chain.is_undisputed("stopped()")
         last = await self._chain.last_rollup()
-        deep, payable = last.number, self.payable
+        deep = last.number
         if last.height != self.final_height:
             deep = (await self._chain.entries_view(0, 0)).rollup
         is_sound = await self.disputes.look(last, deep)
@@ -181,8 +186,9 @@ class Anchor:
         if item is not None and is_sound and not is_stopped and self._is_my_turn(item):
             await self._send(item)
         await self._note_final(last, deep)
-        if await self.disputes.has_window():
-            await self._pay_final(payable)
+        if self._may_send and await self.disputes.has_window():
+            self._payer.note_final(self.payable)
+            await self._payer.pay_due()
 
     async def _note_final(self, last: settlement.VaultRollup, deep: int) -> None:
         """Note up to which height all stays on the chain."""
@@ -194,16 +200,6 @@ class Anchor:
             self.final_height = last.height
         elif (row := await read(self._index.rollup, number)) is not None:
             self.final_height = row.height
-
-    async def _pay_final(self, before: int) -> None:
-        """Have withdrawals paid whose window is over: each by two validators, one after the other,
-        as the first may be away."""
-        if not self._may_send or self._members.place is None:
-            return
-        for number in range(max(before, self.payable - PAYOUTS_LATE_MAX) + 1, self.payable + 1):
-            if self._distance(number) == 0:
-                await self._pay_out(number)
-                await self._pay_out(number - 1)
 
     def _distance(self, number: int) -> int:
         """How many validators come before this one in the turns for a rollup block."""
@@ -239,9 +235,7 @@ class Anchor:
         await trio.to_thread.run_sync(self._index.post_rollup, row.number, receipt.tx)
         self.committed_height = row.height
         await self._settle(row.number)
-        if not await self.disputes.has_window():
-            for number in (row.number, row.number - 1):  # who sent that may not have got to it
-                await self._pay_out(number)
+        await self._payer.pay_committed(row.number, has_window=await self.disputes.has_window())
 
     async def _settle(self, number: int) -> None:
         await self._rollups.settle(number)
@@ -251,27 +245,7 @@ class Anchor:
         """What a rollup block publishes: its withdrawals, and the balances that changed."""
         changes = self._index.rollup_changes(number)
         assert changes is not None  # kept until the chain has it
-        return settlement.publication.parts(self._withdrawals(number), changes)
-
-    def _withdrawals(self, number: int) -> list[settlement.PublishedWithdrawal]:
-        rows = self._index.rollup_withdrawals(number, QUERY_ROWS_MAX)
-        return [settlement.PublishedWithdrawal(*row[2:]) for row in rows]
-
-    async def _pay_out(self, number: int) -> None:
-        """Have the withdrawals of a rollup block paid whose fee is what validators ask for.
-
-        Whatever goes wrong is nobody's concern but their owners', who can claim.
-        """
-        withdrawals = await read(self._withdrawals, number)
-        chosen = 0
-        for place, item in enumerate(withdrawals):
-            wanted = self._tokens[item.token].payout_fee_units
-            chosen |= (wanted is not None and item.fee >= wanted) << place
-        try:
-            if chosen and (left := chosen & ~await self._chain.claimed(number)):
-                await self._chain.pay_out(number, settlement.Payouts(withdrawals, left))
-        except RemoteFault as fault:
-            log.warning("payouts_failed", number=number, code=fault.code, reason=fault.sentence)
+        return settlement.publication.parts(published_withdrawals(self._index, number), changes)
 
     def statistics(self) -> AnchorStatistics:
         return AnchorStatistics(

@@ -31,6 +31,7 @@ if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
 log = structlog.get_logger(__name__)
 
 INBOX_HINT_FILE = "inbox.block"
+PAYOUTS_FILE = "payouts.block"
 
 
 class Bridge(NamedTuple):
@@ -75,6 +76,7 @@ async def open_bridge(node: "Node", keys: NodeKeys, nursery: trio.Nursery) -> Br
         tokens=node.exchange.context.tokens,
         turn_ms=evm.turn_ms,
         may_send=votes and node.genesis.exchange.vault_version != NO_VAULT,
+        payouts_file=hint_file.with_name(PAYOUTS_FILE),
     )
     gas_account = GasAccount(chain, chain.address) if votes else None
     return Bridge(anchor, observer, gas_account, health.SettlementHealth(node, anchor, observer))

@@ -7,25 +7,46 @@ from functools import partial
 import msgspec
 import structlog
 
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.settlement._claimed import CLAIMED
 from outcry.settlement._payouts import Batch, PayoutPlanner, places_in
 from outcry.settlement.access.connection import Connection
 from outcry.settlement.faults import ChainContradiction, TransactionRefused, TransactionReverted
 from outcry.settlement.publication import PublishedWithdrawal
+from outcry.settlement.reading import view_if_there
+from outcry.settlement.rollups import RollupStatement
 from outcry.settlement.sender import Call
 
 log = structlog.get_logger(__name__)
 
 
 class Payouts(msgspec.Struct, frozen=True):
-    """All `withdrawals` of a rollup block in order, and a bit for each that is to be paid."""
+    """All `withdrawals` of a rollup block in order, and a bit for each that is to be paid.
+
+    They `may_wait` while that block is not final: then it is no failure if some stay unpaid.
+    """
 
     withdrawals: Sequence[PublishedWithdrawal]
     chosen: int
+    may_wait: bool = False
 
 
 class PayoutCalls(Connection):
     """The calls of a `Chain` for payouts."""
+
+    _version: int | None = None
+
+    async def has_allowances(self) -> bool:
+        """Whether the vault pays small withdrawals before their rollup block is final."""
+        if self._version is None:
+            question = self._web3, self.deployment.vault, "version()(uint256)"
+            self._version = await self._run(partial(view_if_there, *question, 1))
+        return self._version >= GUARDED_VERSION
+
+    async def has_rollup(self, statement: RollupStatement) -> bool:
+        """Whether a vault with allowances has committed exactly this rollup block."""
+        content: bytes = await self._ask("contents(uint256)(bytes32)", statement.number)
+        return content == statement.content()
 
     async def pay_out(self, number: int, payouts: Payouts) -> int:
         """Have withdrawals of rollup block `number` paid, with their fees to this chain's account;
@@ -49,7 +70,8 @@ class PayoutCalls(Connection):
                 paid |= await self._pay_group(planner, group)
             except (TransactionReverted, TransactionRefused, ChainContradiction) as fault:
                 log.warning("payouts_failed", number=number, code=fault.code, reason=fault.sentence)
-        if paid != chosen and (unpaid := chosen & ~paid & ~await self.claimed(number)):
+        failed = 0 if payouts.may_wait else chosen & ~paid
+        if failed and (unpaid := failed & ~await self.claimed(number)):
             places = places_in(unpaid)
             log.warning("withdrawals_unpaid", number=number, places=places, next="owners can claim")
         return paid.bit_count()

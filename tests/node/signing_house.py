@@ -66,13 +66,14 @@ class House:
         self.index.close()
         self.journal.close()
 
-    def record(self, height, row=None):
+    def record(self, height, row=None, withdrawals=()):
         """Execute a block, which cuts a rollup block or does not."""
         names = [cid_of(b"%d %d" % (height, kind)) for kind in range(2)]
         block = BlockRow(height, *names, height, root_of(height))
         rows = [] if row is None else [row]
         changes = [(each.number, CHANGES) for each in rows]
-        self.index.record_block(ChainRecord(block, rollups=rows, unsettled=changes))
+        record = ChainRecord(block, rollups=rows, unsettled=changes, withdrawals=list(withdrawals))
+        self.index.record_block(record)
         for each in rows:
             self.rollups.cut(each)
 

@@ -341,33 +341,6 @@ async def test_many_rollup_blocks_in_the_window_cost_no_more_calls_than_one(thie
 
 
 @pytest.mark.long
-async def test_withdrawals_are_sent_once_their_window_is_over_and_by_who_can(validators):
-    houses, anchors = validators(window_s=600)
-    for house in houses:
-        await house.start()
-    await cut(houses, 1, 5)
-    await cut(houses, 2, 6)
-    chain, paid = anchors[0]._chain, []
-    for place, anchor in enumerate(anchors):
-
-        async def note(number, place=place):
-            paid.append((place, number))
-
-        anchor._pay_out = note
-    anchors[3]._may_send = False
-    await steal(chain, *(stated(chain.deployment.vault_bytes, n, 4 + n) for n in (1, 2)))
-    for anchor in anchors:
-        await anchor.step()
-    assert (paid, {anchor.payable for anchor in anchors}) == ([], {0})
-    await chain.inspect(lambda web3: web3.provider.make_request("evm_increaseTime", [600]))
-    await chain.send_wei(bytes(20), 1)
-    for anchor in anchors:
-        await anchor.step()
-    assert {anchor.payable for anchor in anchors} == {2}
-    assert paid == [(1, 1), (1, 0), (2, 2), (2, 1)]
-
-
-@pytest.mark.long
 @pytest.mark.parametrize("window_s", [0, 1_000])
 async def test_rollup_blocks_are_sent_and_reported_without_any_log(validators, evm, window_s):
     with provider(evm, pruned := Pruned(oldest=1 << 60)) as url:
