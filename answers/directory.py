@@ -50,8 +50,9 @@ class Errors(msgspec.Struct, frozen=True):
 
 
 class VaultView(msgspec.Struct, frozen=True):
-    """The contract that holds the money, and its ABI."""
+    """The contract that holds the money, its ABI, and that of its `guard()` if it has one."""
 
     address: Hex20
     chain_id: Number
     abi: list[dict[str, Any]]
+    guard_abi: list[dict[str, Any]] | None = None

@@ -19,14 +19,7 @@ from outcry.devnet.plan import Plan
 from outcry.devnet.processes import reserve_port
 from outcry.devnet.wiring import LOOPBACK, write_config, write_configs
 from outcry.exchange.money.system_accounts import insurance_address, reserve_address
-from outcry.exchange.types.genesis import (
-    NO_VAULT,
-    Market,
-    PoolTerms,
-    StorageRules,
-    Token,
-    seats_max,
-)
+from outcry.exchange.types.genesis import NO_VAULT, Market, PoolTerms, StorageRules, Token
 from outcry.exchange.types.network import NetworkGenesis, ValidatorGenesis
 from outcry.node.creation import create_keystore
 from outcry.node.genesis.document import save_genesis
@@ -42,15 +35,17 @@ from outcry.node.genesis.network_file import (
 )
 from outcry.primitives.amounts import to_tokens
 from outcry.primitives.notes.development import development_keys
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from outcry.primitives.runtime.durable import replace_file
 from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.primitives.text import document
 from outcry.settlement import Deployer, Deployment, TokenDeployment, TokenPlan, dev_key
-from outcry.settlement.deploying.preparation import VAULT_VERSION
+from outcry.settlement.deploying.preparation import SIGNERS_MAX, VAULT_VERSION
 
 CHAIN_ID = 31_337
 VALIDATORS_MAX = 16  # more processes do not fit one machine: refused by the command line
 TRADERS_MAX = 1_024
+EXTENSION_WINDOWS, TREE_AGE_WINDOWS = 10, 20  # the guard's times, if the vault has a window
 _GAS_WEI = 10**18
 STAKE_TOKEN = 0
 STAKE_MIN_UNITS = 1_000 * 10**8  # units: a thousand XOM
@@ -179,11 +174,10 @@ def _deploy(evm: str, network: NetworkPlan, traders: list[TraderState]) -> Deplo
 
 def _deployable(network: NetworkPlan) -> NetworkPlan:
     """With `NO_VAULT`, a contract with one signer brings the deposits, and gets no rollup block."""
-    draft = network.draft
-    if draft.exchange.vault_version != NO_VAULT:
+    if network.draft.exchange.vault_version != NO_VAULT:
         return network
-    rules = structs.replace(draft.exchange, vault_version=VAULT_VERSION)
-    return replace(network, draft=replace(draft, exchange=rules, validators=draft.validators[:1]))
+    draft = replace(network.draft, validators=network.draft.validators[:1])
+    return replace(network, draft=draft).with_vault(VAULT_VERSION)
 
 
 def _undeployed() -> Deployment:
@@ -243,6 +237,10 @@ def _network_file(plan: Plan, founders: list[NodeState]) -> NetworkFile:
         ],
         silence_s=plan.silence_s,
         deadline_s=plan.deadline_s,
+        window_s=plan.window_s,
+        extension_s=EXTENSION_WINDOWS * plan.window_s or None,
+        tree_age_s=TREE_AGE_WINDOWS * plan.window_s or None,
+        grace_s=plan.window_s,
         fees=document.render(FEES),
         storage=document.render(STORAGE),
     )
@@ -287,10 +285,16 @@ def _for_development(network: NetworkPlan, plan: Plan) -> NetworkPlan:
         funding_ms=plan.funding_ms,
         pool=_pool(),
     )
-    if plan.validators > seats_max(exchange):
-        exchange = structs.replace(exchange, vault_version=NO_VAULT, pool=None)
     draft = replace(network.draft, exchange=exchange, epoch_ms=plan.epoch_ms, version=plan.version)
-    return replace(network, draft=draft)
+    return replace(network, draft=draft).with_vault(_vault_version(plan))
+
+
+def _vault_version(plan: Plan) -> int:
+    if plan.validators > SIGNERS_MAX:  # only a benchmark's mirror, which sends no rollup blocks
+        return NO_VAULT
+    if plan.version < BALLOTS_VERSION:  # earlier ones state no terms, which the third vault needs
+        return min(plan.vault_version, VAULT_VERSION)
+    return plan.vault_version
 
 
 def _pool() -> PoolTerms:

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from outcry.devnet.markets import STANDARD
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.types.genesis import MINUTE_MS, Market
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.validator_set import LEGACY_VALIDATORS_MAX
 
 EPOCH_MS = 60_000
@@ -29,6 +30,9 @@ class Plan:
     `has_chains`, their ports are chosen before the nodes start, whose page lists them.
 
     It has `seats` for so many voters, and at least one for each of its `validators`.
+
+    A rollup block is final after `window_s`, from which the guard's times follow. The vault has
+    this `vault_version`, or the second if the protocol is too old for it.
     """
 
     validators: int = 5
@@ -47,3 +51,5 @@ class Plan:
     has_outside_pools: bool = False
     has_chains: bool = False
     seats: int = LEGACY_VALIDATORS_MAX  # released programs can read no other number
+    window_s: int = 0
+    vault_version: int = GUARDED_VERSION

@@ -26,6 +26,7 @@ if TYPE_CHECKING:  # web3 takes a second to import, and not every part needs it
     from outcry.settlement.deploying.inspection import Inspection as Inspection
     from outcry.settlement.deploying.inspection import inspect as inspect
     from outcry.settlement.deploying.preparation import Gift as Gift
+    from outcry.settlement.deploying.preparation import GuardPlan as GuardPlan
     from outcry.settlement.deploying.preparation import Order as Order
     from outcry.settlement.deploying.preparation import Prepared as Prepared
     from outcry.settlement.deploying.preparation import Quote as Quote

@@ -14,6 +14,7 @@ RemoteFault
     TokenUnfit             E708
     TokenUnsound           E734
     ChainUnfit             E709
+    BlocksTooMany          E745
     VaultTooLarge          E660
     GasMoneyMissing        E710
     PaymentUnknown         E711
@@ -164,6 +165,18 @@ class ChainUnfit(ChainFault, code="E709"):
         super().__init__(
             "the chain has no BLS precompiles (EIP-2537), so a vault there could never take a "
             "rollup block; choose a chain with the Prague upgrade"
+        )
+
+
+class BlocksTooMany(ChainFault, code="E745"):
+    """A new vault would wait for more blocks than the chain makes in its window."""
+
+    advice = "lower blocks_min in the network file, or leave it out to have it measured"
+
+    def __init__(self, wanted: int, made: int) -> None:
+        super().__init__(
+            f"money would wait for {wanted:,} blocks, and the chain makes at most {made:,} in a "
+            "window"
         )
 
 

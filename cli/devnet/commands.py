@@ -40,7 +40,8 @@ if TYPE_CHECKING:
 VALIDATORS_MAX = 16
 GATEWAYS_MAX = 8
 ATTESTERS_MAX = 16
-SEATS_MIN, SEATS_MAX = 4, 32  # the vault takes no more signers
+SEATS_MIN, SEATS_MAX = 4, 64  # the vault takes no more signers
+SEATS_DEFAULT = 32
 TRADERS_MAX = 1_024
 LOAD_ORDERS_PER_SECOND_MAX = 20_000
 LOAD_SECONDS_MAX = 86_400
@@ -123,6 +124,16 @@ DeadlineOption = Annotated[
         help="Time without an answer to a request after which anyone may stop it.",
     ),
 ]
+WindowOption = Annotated[
+    int,
+    typer.Option(
+        "--window",
+        metavar="SECONDS",
+        min=0,
+        max=DAY_S,
+        help="Time in which validators can stop a rollup block, and large withdrawals wait.",
+    ),
+]
 MarketsOption = Annotated[
     list[str] | None,
     typer.Option(
@@ -171,6 +182,7 @@ def up(
     markets: MarketsOption = None,
     silence_s: SilenceOption = DAY_S,
     deadline_s: DeadlineOption = DAY_S,
+    window_s: WindowOption = 0,
     funding_s: FundingOption = 60,
     is_live: Annotated[
         bool, typer.Option("--live", help="Let bots trade, as outcry devnet live does.")
@@ -178,7 +190,7 @@ def up(
     has_chains: ChainsSwitch = False,
     is_proven: ProvenSwitch = False,
     is_aged: AgedSwitch = False,
-    seats: SeatsOption = SEATS_MAX,
+    seats: SeatsOption = SEATS_DEFAULT,
     attesters: AttestersOption = 0,
     json_file: JsonFileOption = None,
 ) -> None:
@@ -205,7 +217,8 @@ def up(
     with _stopped_unless(cluster, keep=detach):
         plan = _plan(validators, gateways, traders, evm, epoch_seconds * 1_000, markets or ())
         plan = replace(plan, funding_ms=funding_s * 1_000, has_outside_pools=True, seats=seats)
-        plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s, has_chains=has_chains)
+        plan = replace(plan, silence_s=silence_s, deadline_s=deadline_s, window_s=window_s)
+        plan = replace(plan, has_chains=has_chains)
         if is_aged:
             _prepare_aged(cluster, plan)
         if is_proven:

@@ -16,10 +16,12 @@ from outcry.primitives.amounts import COIN_DECIMALS, parse_units, to_tokens
 
 if TYPE_CHECKING:
     from outcry.exchange.types.network import NetworkGenesis
-    from outcry.settlement import Order, Prepared, Quote
+    from outcry.node.genesis.network_file import NetworkPlan
+    from outcry.settlement import Deployer, Prepared, Quote
 
 GENESIS_DEFAULT = Path("genesis.json")
 GWEI_DIGITS = 9
+EARLIER_VAULTS = {1: "has no guard, and allows no private payments", 2: "has no guard"}
 
 app = App()
 
@@ -59,7 +61,6 @@ def deploy(
     if to.exists():
         raise NodeExists(to, "--output")
     url = _only_endpoint(rpc)
-    from outcry.cli.doctor.fee_checks import check_fees
     from outcry.cli.running import quiet_logs
     from outcry.node.genesis.document import save_genesis
     from outcry.node.genesis.network_file import load_network_file
@@ -69,18 +70,16 @@ def deploy(
     plan, gas_money_wei = load_network_file(network), _wei(gas_money)
     opened, unfinished = open_wallet(wallet), to.with_name(f"{to.name}.unfinished")
     with Deployer(url, opened.evm.secret) as deployer:
-        order = plan.order(deployer, gas_money_wei)
-        prepared = _begun(unfinished, order)
+        prepared = _begun(unfinished)
         if prepared is None or dry_run:
             with progress("asking the chain for the cost"):
-                prepared = deployer.prepare(order)
+                prepared = deployer.prepare(plan.order(deployer, gas_money_wei))
                 quote = deployer.quote(prepared)
             # Mistakes in the network file show here, before anything is paid.
             planned = plan.draft.genesis(prepared.deployment, 0)
             if dry_run or not as_json:
                 _show(quote, as_json=as_json)
-            for warning in check_fees(planned):
-                say(f"{warning.what}; {warning.advice}")
+            _warn(planned, plan)
             quote.check()
             if dry_run:
                 return
@@ -89,9 +88,7 @@ def deploy(
             _save(unfinished, prepared)
         else:
             say(f"continuing with {unfinished}")
-            if prepared.order != order.hash():
-                say("an earlier release has begun it, so its vault allows no private payments")
-                plan = plan.with_first_vault()
+            plan = _plan_of(prepared, network, deployer, gas_money_wei)
         with progress("waiting for the chain"), waiting_may_end("the same command"):
             deployment = deployer.carry_out(prepared)
     genesis = plan.draft.genesis(deployment, time.time_ns() // 1_000_000)
@@ -157,10 +154,8 @@ def _only_endpoint(rpc: str) -> str:
     return url
 
 
-def _begun(path: Path, order: "Order") -> "Prepared | None":
+def _begun(path: Path) -> "Prepared | None":
     """The plan of an interrupted deployment; None if there is none. Errors: `PreparedUnusable`."""
-    import msgspec
-
     from outcry.primitives.formats import WRITTEN_LATER, format_of, is_later
     from outcry.primitives.text.text_files import TextUnreadable, parse_json_as, to_text
     from outcry.settlement import Prepared
@@ -173,12 +168,37 @@ def _begun(path: Path, order: "Order") -> "Prepared | None":
         text = to_text(path.read_bytes())
         if is_later(format_of(text), PREPARED_FORMAT):
             raise PreparedUnusable(f"{path} {WRITTEN_LATER}")
-        prepared = parse_json_as(Prepared, text)
+        return parse_json_as(Prepared, text)
     except (OSError, TextUnreadable) as error:
         raise PreparedUnusable(f"{path} cannot be read ({error})") from None
-    if prepared.order not in (order.hash(), msgspec.structs.replace(order, version=1).hash()):
-        raise PreparedUnusable(f"{path} belongs to another network file or --gas-money")
-    return prepared
+
+
+def _plan_of(
+    prepared: "Prepared", network: Path, deployer: "Deployer", gas_money_wei: int
+) -> "NetworkPlan":
+    """Read the network file for the vault that was begun. Errors: `PreparedUnusable`."""
+    from outcry.exchange.types.genesis import VAULT_SIGNERS_MAX
+    from outcry.node.genesis.network_file import load_network_file
+    from outcry.settlement.faults import PreparedUnusable
+
+    for version, signers_max in reversed(VAULT_SIGNERS_MAX.items()):
+        plan = load_network_file(network, version)
+        fits = len(plan.draft.validators) <= signers_max
+        if fits and plan.order(deployer, gas_money_wei).hash() == prepared.order:
+            if version in EARLIER_VAULTS:
+                say(f"an earlier release has begun it, so its vault {EARLIER_VAULTS[version]}")
+            return plan
+    raise PreparedUnusable("it belongs to another network file, chain or --gas-money")
+
+
+def _warn(genesis: "NetworkGenesis", plan: "NetworkPlan") -> None:
+    """Name the choices in the network file that are allowed, but risky."""
+    from outcry.cli.doctor.fee_checks import check_fees
+    from outcry.cli.doctor.guard_checks import check_protection
+
+    protection = check_protection(genesis, plan.times.window_s, plan.times.tree_age_s)
+    for warning in (*check_fees(genesis), *protection):
+        say(f"{warning.what}; {warning.advice}")
 
 
 def _save(path: Path, prepared: "Prepared") -> None:
@@ -202,6 +222,7 @@ def _show(quote: "Quote", *, as_json: bool) -> None:
         ["cost at most", _coins(quote.cost_wei_max)],
         ["the wallet owns", _coins(quote.owned_wei)],
         ["EIP-2537 (BLS)", "supported" if quote.has_bls else "missing: no vault can work here"],
+        ["blocks that a window needs", f"{quote.blocks_min or 0:,}"],
     ]
     print_table("cost, in the chain's own coin", ["", ">"], rows)
     for symbol, why in quote.untried.items():

@@ -39,6 +39,7 @@ HALT_MS_MAX = 3_600_000  # a longer halt: the genesis is refused
 TIERS_ITEMS_MAX = 10  # more tiers: the genesis is refused
 BUDGETS_ITEMS_MAX = 8  # more budgets: the genesis is refused
 HANDED_BACK_MAX_PPM = 500_000  # refused if traders could get back more than half of the fees
+UNBONDING_DAYS: Final = 21  # from version 9 on
 UNBONDING_EPOCHS_MAX = 10_000  # a longer wait for a stake: the genesis is refused
 VALIDATOR_DAY_MS_MAX = 86_400_000  # also the default; a longer day: the genesis is refused
 INFLATION_DEFAULT_PPM = 20_000  # of the stake tokens in the exchange, a year

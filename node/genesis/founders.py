@@ -20,9 +20,11 @@ from outcry.exchange.types.network import (
     ValidatorGenesis,
     check_founders,
 )
+from outcry.exchange.types.vault_terms import first_allowances, first_stakers
 from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.document import check_genesis
 from outcry.primitives.codec import Malformed
+from outcry.primitives.evm.guard import Terms, ValidatorTree
 from outcry.primitives.text import document
 from outcry.settlement import Deployment, Signer
 
@@ -53,6 +55,10 @@ class GenesisDraft:
     def signers(self) -> list[Signer]:
         """Who signs the first rollup block, as the vault is to know them."""
         return [(item.anchor, item.power) for item in self.validators]
+
+    def terms(self, chain_id: int) -> Terms:
+        """The `first_terms` of the network on this chain."""
+        return first_terms(self._exchange_on(chain_id), self.validators)
 
     def operators(self) -> list[bytes]:
         """The accounts that stake for the validators, in their order."""
@@ -92,6 +98,12 @@ class GenesisDraft:
         if staking is not None and admission:
             staking = structs.replace(staking, admission=True)
         return structs.replace(self.exchange, chain_id=chain_id, staking=staking)
+
+
+def first_terms(exchange: ExchangeGenesis, validators: Sequence[ValidatorGenesis]) -> Terms:
+    """The tree of validators and the allowances with which a third vault is created."""
+    tree = ValidatorTree(first_stakers(exchange, validators))
+    return Terms(tree.root, first_allowances(exchange))
 
 
 def draft_genesis(

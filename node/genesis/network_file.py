@@ -25,16 +25,21 @@ from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
 from outcry.node.genesis.pool import pool_terms
 from outcry.primitives.amounts import AmountSetting, format_units, parse_units
 from outcry.primitives.codec import Malformed, Record
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.liquidity.curve import SPACINGS
 from outcry.primitives.text import document
 from outcry.primitives.text.mismatch import mismatch
 from outcry.primitives.text.text_files import TextUnreadable, parse_json, parse_toml, read_text
-from outcry.settlement import Deployer, Gift, Order, TokenDeployment, TokenPlan
-from outcry.settlement.deploying.preparation import SIGNERS_MAX, VAULT_VERSION
+from outcry.settlement import Deployer, Gift, GuardPlan, Order, TokenDeployment, TokenPlan
+from outcry.settlement.deploying import preparation
 
 FILE_BYTES_MAX = 65_536  # a larger file, of the network or of a founder: refused with E431
 DAY_S = 86_400
 WINDOW_S_MIN = 1_800  # for objections and their dispute; two epochs suffice if they are shorter
+WINDOW_S_MAX = 30 * DAY_S  # a longer window or grace period: refused with E431
+SIGNERS_MAX = preparation.GUARDED_SIGNERS_MAX
+# The defaults of the releases that deployed the first two vaults.
+EARLIER_TIMES = {"silence_s": DAY_S, "deadline_s": DAY_S, "window_s": 0}
 TEST, COIN = "test", "coin"  # what may stand where a token's address would
 TEST_DECIMALS = 18
 POOL_FEE_PPM = 3_000  # of every liquidity pool, if the genesis names none
@@ -53,6 +58,7 @@ Contract = Annotated[
     ),
 ]
 Seconds = Annotated[int, msgspec.Meta(ge=1, le=365 * DAY_S)]
+Period = Annotated[int, msgspec.Meta(ge=0, le=WINDOW_S_MAX)]
 R = TypeVar("R", bound=Record)
 
 
@@ -129,7 +135,7 @@ class PoolSection(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The contents of a network file.
 
-    What `silence_s` and `deadline_s` mean is in docs/internals/vault.md.
+    docs/operations/own-network.md explains the vault's times, and `_times` has further defaults.
     """
 
     name: Name
@@ -142,9 +148,13 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     founders: Annotated[list[FounderSection], msgspec.Meta(min_length=1, max_length=SIGNERS_MAX)]
     epoch_s: Seconds = 3_600
     rollup_interval_s: Seconds = 60
-    silence_s: Seconds = DAY_S
-    deadline_s: Seconds = DAY_S
-    window_s: Annotated[int, msgspec.Meta(ge=0, le=30 * DAY_S)] = 0
+    silence_s: Seconds = 7 * DAY_S
+    deadline_s: Seconds = 7 * DAY_S
+    window_s: Period = 7_200
+    extension_s: Period | None = None
+    tree_age_s: Period | None = None
+    grace_s: Period | None = None
+    blocks_min: Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)] | None = None
     fees: dict[str, Any] = {}
     storage: dict[str, Any] = {}
     pool: PoolSection | None = None
@@ -152,6 +162,19 @@ class NetworkFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     budgets: Annotated[
         list[dict[str, Any]], msgspec.Meta(max_length=genesis.BUDGETS_ITEMS_MAX)
     ] = []
+
+
+@dataclass(frozen=True)
+class VaultTimes:
+    """The times of a new vault. If `blocks_min` is None, the deployer measures the chain."""
+
+    silence_s: int
+    deadline_s: int
+    window_s: int
+    extension_s: int
+    tree_age_s: int
+    grace_s: int
+    blocks_min: int | None
 
 
 @dataclass(frozen=True)
@@ -164,9 +187,7 @@ class NetworkPlan:
     draft: GenesisDraft
     tokens: list[TokenSection]
     peers: list[str]
-    silence_s: int
-    deadline_s: int
-    window_s: int
+    times: VaultTimes
 
     def order(self, deployer: Deployer, gas_money_wei: int = 0) -> Order:
         """The vault for it; each validator and operator gets so much of the chain's coin, too.
@@ -189,30 +210,47 @@ class NetworkPlan:
         return Order(
             signers=self.draft.signers(),
             tokens=tokens,
-            silence_s=self.silence_s,
-            deadline_s=self.deadline_s,
-            window_s=self.window_s,
+            silence_s=self.times.silence_s,
+            deadline_s=self.times.deadline_s,
+            window_s=self.times.window_s,
             gifts=[gift for gift in gifts if gift.amount],
             version=self.draft.exchange.vault_version,
+            guard=self._guard(deployer.chain_id),
         )
 
-    def with_first_vault(self) -> "NetworkPlan":
-        """The same as the first release has understood it: there can be no private payments."""
-        exchange = msgspec.structs.replace(self.draft.exchange, vault_version=1, pool=None)
+    def with_vault(self, version: int) -> "NetworkPlan":
+        """The same network on another vault, without private payments if that cannot pay them."""
+        exchange = msgspec.structs.replace(self.draft.exchange, vault_version=version)
+        if not exchange.pays_notes:
+            exchange = msgspec.structs.replace(exchange, pool=None)
         return replace(self, draft=replace(self.draft, exchange=exchange))
 
+    def _guard(self, chain_id: int) -> GuardPlan | None:
+        if not self.draft.exchange.has_guard:
+            return None
+        terms = self.draft.terms(chain_id)
+        return GuardPlan(
+            validators=terms.validators,
+            allowances=dict(terms.allowances),
+            extension_s=self.times.extension_s,
+            tree_age_s=self.times.tree_age_s,
+            grace_s=self.times.grace_s,
+            blocks_min=self.times.blocks_min,
+        )
 
-def load_network_file(path: Path) -> NetworkPlan:
+
+def load_network_file(path: Path, vault_version: int = GUARDED_VERSION) -> NetworkPlan:
     """The plan in the TOML file at `path`; the files that it names lie beside it.
 
+    With an earlier `vault_version`, the file is read as the releases with that vault have read it.
     Errors: `GenesisInvalid`, saying what to correct; `InvalidGenesis`, `KeysUnusable`.
     """
-    text = _read(path)
+    text, defaults = _read(path), EARLIER_TIMES if vault_version < GUARDED_VERSION else {}
     try:
-        spec = msgspec.convert(parse_toml(text), NetworkFile)
+        spec = msgspec.convert(defaults | parse_toml(text), NetworkFile)
         _check_times(spec)
         keys = [_keys(path.parent / founder.keys) for founder in spec.founders]
-        return plan_network(spec, keys, path.parent)
+        return plan_network(spec, keys, path.parent).with_vault(vault_version)
     except msgspec.ValidationError as error:
         found = mismatch(error, NetworkFile)
         what = f"{found.at(text)}{found.sentence}"
@@ -275,7 +313,7 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
         ),
         fees=_changed(genesis.FeeRules(), spec.fees),
         storage=_changed(genesis.StorageRules(), spec.storage),
-        vault_version=VAULT_VERSION,
+        vault_version=GUARDED_VERSION,
         pool=None if spec.pool is None else _pool(spec.pool, ids, tokens, folder),
         pool_fees_ppm=_pool_fees(spec.markets),
         service_prices=None if prices == ServicePrices() else prices,
@@ -291,7 +329,7 @@ def plan_network(spec: NetworkFile, keys: Sequence[ValidatorGenesis], folder: Pa
         f"{item.address}/p2p/{founder.keys.peer_id}"
         for item, founder in zip(spec.founders, founders, strict=True)
     ]
-    return NetworkPlan(draft, spec.tokens, peers, spec.silence_s, spec.deadline_s, spec.window_s)
+    return NetworkPlan(draft, spec.tokens, peers, _times(spec))
 
 
 def _seats(spec: NetworkFile) -> int:
@@ -311,8 +349,21 @@ def _pool_fees(markets: list[MarketSection]) -> list[int] | None:
     return fees if set(fees) - {POOL_FEE_PPM} else None
 
 
+def _times(spec: NetworkFile) -> VaultTimes:
+    """Fill in the defaults. They grow with a long window, so that any window fits them."""
+    extension_s, tree_age_s, grace_s = spec.extension_s, spec.tree_age_s, spec.grace_s
+    if extension_s is None:
+        extension_s = max(preparation.EXTENSION_S, spec.window_s + DAY_S)
+    if tree_age_s is None:
+        tree_age_s = max(preparation.TREE_AGE_S, extension_s + DAY_S)
+    if grace_s is None:
+        grace_s = max(preparation.GRACE_S, spec.window_s)
+    stated = spec.silence_s, spec.deadline_s, spec.window_s
+    return VaultTimes(*stated, extension_s, tree_age_s, grace_s, spec.blocks_min)
+
+
 def _check_times(spec: NetworkFile) -> None:
-    """Raise `Malformed` if a timeout or the dispute window is too short to be safe."""
+    """Raise `Malformed` if one of the vault's times is unsafe, alone or beside another."""
     # Requests are carried out at once, but the vault hears of it with the next rollup block.
     least_s = 2 * min(SILENCE_MS_MAX // 1_000, spec.epoch_s)
     if min(spec.silence_s, spec.deadline_s) < least_s:
@@ -324,6 +375,25 @@ def _check_times(spec: NetworkFile) -> None:
         raise Malformed(
             "validators need more time to notice a rollup block with stolen signatures; set "
             f"window_s to {window_s} or more, or to 0"
+        )
+    times, unbonding_s = _times(spec), genesis.UNBONDING_DAYS * DAY_S
+    if times.extension_s <= times.window_s:
+        raise Malformed(f"an alarm has to extend the window; set extension_s above {spec.window_s}")
+    if times.tree_age_s <= times.extension_s:
+        raise Malformed(
+            "a tree of validators must be final before it counts; set tree_age_s above "
+            f"{times.extension_s}"
+        )
+    # Earlier files can have a window that is longer than unbonding, and only get a warning.
+    if times.tree_age_s >= unbonding_s and (spec.tree_age_s or spec.extension_s):
+        raise Malformed(
+            "stake that has left could still end the exchange; set extension_s and tree_age_s "
+            f"below {unbonding_s}"
+        )
+    if times.grace_s < times.window_s:
+        raise Malformed(
+            "validators need time to answer after an outage of the chain; set grace_s to "
+            f"{times.window_s} or more"
         )
 
 

@@ -17,12 +17,18 @@ from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.runtime.closing import Closing
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.deploying import preparation
-from outcry.settlement.deploying.discovery import has_bls, token_at
+from outcry.settlement.deploying.block_rate import window_blocks
+from outcry.settlement.deploying.discovery import PARTS, has_bls, missing_parts, token_at
 from outcry.settlement.deploying.trial import try_token
 from outcry.settlement.deployment import Deployment, TokenDeployment, TokenPlan
 from outcry.settlement.endpoints import Endpoints
-from outcry.settlement.faults import PreparedUnusable, TransactionUnmined
-from outcry.settlement.reading import is_delegation, read_code
+from outcry.settlement.faults import (
+    BlocksTooMany,
+    PreparedUnusable,
+    TransactionReverted,
+    TransactionUnmined,
+)
+from outcry.settlement.reading import is_delegation, read_block, read_code
 from outcry.settlement.rollups import Signer
 from outcry.settlement.sender import Call, Receipt, Sender, Sent
 
@@ -43,6 +49,7 @@ class Deployer(Closing):
         self.chain_id = self._web3.eth.chain_id
         self._sender = Sender(self._endpoints, key, self.chain_id)
         self._untried: dict[str, str] = {}
+        self._blocks_min: int | None = None
 
     def close(self) -> None:
         """Close the connections."""
@@ -71,10 +78,11 @@ class Deployer(Closing):
         """Sign all that `order` takes, and send nothing.
 
         Errors: `TransactionReverted` with the vault's reason, `TransactionRefused`,
-        `VaultTooLarge`, `ChainUnreachable`.
+        `VaultTooLarge`, `BlocksTooMany`, `ChainUnreachable`.
         """
-        nonce = self._sender.next_nonce()
-        calls, creation, deployment = preparation.calls_of(order, self._sender, nonce)
+        nonce, measured = self._sender.next_nonce(), self._with_blocks_min(order)
+        self._blocks_min = measured.guard.blocks_min if measured.guard else None
+        calls, creation, deployment = preparation.calls_of(measured, self._sender, nonce)
         signed = self._sender.sign(calls, nonce)
         deployment = structs.replace(deployment, chain_id=self.chain_id)
         return preparation.Prepared(order.hash(), deployment, creation, signed)
@@ -94,6 +102,7 @@ class Deployer(Closing):
             owned_wei=self._web3.eth.get_balance(payer),
             has_bls=has_bls(self._web3),
             untried=self._untried,
+            blocks_min=self._blocks_min,
         )
 
     def carry_out(self, prepared: preparation.Prepared) -> Deployment:
@@ -108,13 +117,15 @@ class Deployer(Closing):
                 f"it is for chain {prepared.deployment.chain_id}, not {self.chain_id}"
             )
         is_delegated = self._is_delegated()
-        for sent in prepared.transactions:
+        for place, sent in enumerate(prepared.transactions):
             if not self._sender.send(sent):
                 raise PreparedUnusable("its account has sent other transactions since then")
             if is_delegated:
-                self._wait(sent)
-        receipts = [self._wait(sent) for sent in prepared.transactions]
-        return structs.replace(prepared.deployment, block=receipts[prepared.creation].block)
+                self._wait_prepared(prepared, place)
+        for place in range(len(prepared.transactions)):
+            self._wait_prepared(prepared, place)
+        created = self._wait(prepared.transactions[prepared.creation])
+        return structs.replace(prepared.deployment, block=created.block)
 
     def existing(self, symbol: str, address: bytes, decimals: int) -> TokenDeployment:
         """A token that is there already, the chain's own coin at the zero address.
@@ -159,6 +170,29 @@ class Deployer(Closing):
     def send_gas(self, accounts: Sequence[bytes], wei: int) -> list[Receipt]:
         """Give each account `wei` of the chain's own coin, one transaction each."""
         return self._transact([Call(account, b"", wei) for account in accounts])
+
+    def _with_blocks_min(self, order: preparation.Order) -> preparation.Order:
+        """Choose the order's `blocks_min` by the chain's rate, or check the one that it has."""
+        guard = order.guard
+        if guard is None or guard.blocks_min == 0:
+            return order
+        newest = read_block(self._web3).number
+        blocks = window_blocks(self._web3, self.chain_id, order.window_s, newest)
+        wanted = blocks.recommended if guard.blocks_min is None else guard.blocks_min
+        if wanted > blocks.fastest:
+            raise BlocksTooMany(wanted, blocks.fastest)
+        return structs.replace(order, guard=structs.replace(guard, blocks_min=wanted))
+
+    def _wait_prepared(self, prepared: preparation.Prepared, place: int) -> None:
+        """Wait for a transaction. It may fail if a stranger has created that part of the vault."""
+        sent, vault = prepared.transactions[place], prepared.deployment.vault
+        try:
+            self._wait(sent)
+        except TransactionReverted:
+            part = dict(enumerate(PARTS, prepared.creation + 1)).get(place)
+            is_completion = part is not None and sent.fields.get("to") == vault
+            if not is_completion or part in missing_parts(self._web3, vault):
+                raise
 
     def _is_delegated(self) -> bool:
         """Whether the account has a delegation: then geth takes one transaction at a time."""

@@ -13,19 +13,34 @@ from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.deployment import Deployment, TokenDeployment
 from outcry.settlement.faults import ChainContradiction, TokenUnfit
-from outcry.settlement.reading import RpcRefused, ask, decoded, integer, view, view_if_there
+from outcry.settlement.reading import (
+    RpcRefused,
+    ask,
+    decoded,
+    integer,
+    read_code,
+    view,
+    view_if_there,
+)
 
 THE_COIN = "0x" + 40 * "0"  # the chain's own, where a token's contract would be
+PARTS = ("guard", "pool")  # of the third vault, in the order in which a deployment creates them
 _SYMBOL_CHARS_MAX = 16
 _ADD_KEYS = "0x" + 39 * "0" + "b"  # EIP-2537: the sum of two points of G1, 128 bytes each
 _NO_POINTS = "0x" + 512 * "0"
 
 
-class _Parented(msgspec.Struct):
+class Header(msgspec.Struct):
     """A block, and that of the parent chain which contracts take for it, if there is one."""
 
     number: str
+    timestamp: str
     parent: str | None = msgspec.field(name="l1BlockNumber", default=None)
+
+    @property
+    def contract_number(self) -> int:
+        """The block number that contracts see in it."""
+        return integer(self.parent or self.number)
 
 
 def discover(web3: Web3, vault: str) -> Deployment:
@@ -46,8 +61,14 @@ def discover(web3: Web3, vault: str) -> Deployment:
     )
 
 
+def missing_parts(web3: Web3, vault: str) -> list[str]:
+    """Those `PARTS` of a third vault that do not exist yet. Errors: those of `discover`."""
+    addresses = {part: view(web3, vault, f"{part}()(address)") for part in PARTS}
+    return [part for part, at in addresses.items() if not read_code(web3, bytes.fromhex(at[2:]))]
+
+
 def is_registered(web3: Web3, vault: str, number: int) -> bool:
-    """Whether the second vault was shown a later token, even if that does not count yet.
+    """Whether the vault was shown a later token, even if that does not count yet.
 
     Errors: `ChainContradiction`, `ChainUnreachable`.
     """
@@ -89,19 +110,20 @@ def own_block(web3: Web3, reported_block: int) -> int:
     It is that very block, but on Arbitrum: there contracts see the parent chain's number, and each
     block says which that is.
     """
-    newest = _parented(web3, "latest")
+    newest = read_header(web3, "latest")
     if newest.parent is None:
         return reported_block
     return bisect_left(
         range(integer(newest.number)),
         reported_block,
-        key=lambda number: integer(_parented(web3, hex(number)).parent or "0x0"),
+        key=lambda number: integer(read_header(web3, hex(number)).parent or "0x0"),
     )
 
 
-def _parented(web3: Web3, name: str) -> "_Parented":
+def read_header(web3: Web3, name: str) -> Header:
+    """A block by its name in JSON-RPC. Errors: `ChainContradiction`, `ChainUnreachable`."""
     try:
-        found: _Parented = ask(web3, "eth_getBlockByNumber", [name, False], _Parented)
+        found: Header = ask(web3, "eth_getBlockByNumber", [name, False], Header)
     except RpcRefused as fault:
         raise ChainContradiction(f"the endpoint does not show block {name}: {fault}") from None
     return found

@@ -9,15 +9,17 @@ from outcry.settlement.sender import Call, Sender
 _MINT_SLOTS = 2  # of contracts/TestToken.vy: the supply and a balance
 
 
-def vault_gas(sender: Sender, creation: bytes, parts: Sequence[bytes]) -> int:
+def vault_gas(sender: Sender, creation: bytes, parts: Sequence[bytes] = ()) -> int:
     """The limit for a vault's `creation`; `parts` are creations that together do the same.
 
-    Under Amsterdam the whole takes more than the 50 million gas that geth allows an estimate.
+    Under Amsterdam the second vault takes more than geth's 50 million gas for an estimate.
     Errors: `VaultTooLarge`, `TransactionReverted` with the vault's reason, `ChainUnreachable`.
     """
     try:
         estimate = _estimate(sender, creation)
     except VaultTooLarge:
+        if not parts:
+            raise
         estimate = sum(_estimate(sender, part) for part in parts)
     block = sender.block_gas()
     if estimate > block:

@@ -1,6 +1,6 @@
 """Verifies a deployed vault: its code, and the arguments that it was created with.
 
-    found = inspect(["http://127.0.0.1:8545"], vault, first_signers)
+    found = inspect(["http://127.0.0.1:8545"], vault, first_signers, first_terms)
     found.is_genuine, found.deployment.tokens, found.signers_hash
 
 The right code alone would prove nothing: a deployer who chooses the first signers can let the vault
@@ -18,10 +18,12 @@ import msgspec
 from web3 import Web3
 
 from outcry.primitives.evm.anchors import signers_hash
+from outcry.primitives.evm.guard import GUARDED_VERSION, Terms
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.calls import address_created
-from outcry.settlement.deploying.discovery import discover, is_registered, own_block
-from outcry.settlement.deploying.preparation import VAULT_VERSION, vault_creation
+from outcry.settlement.deploying.block_rate import WindowBlocks, window_blocks
+from outcry.settlement.deploying.discovery import discover, is_registered, missing_parts, own_block
+from outcry.settlement.deploying.preparation import VAULT_VERSION, GuardPlan, vault_creation
 from outcry.settlement.deploying.trial import unsound_tokens
 from outcry.settlement.deployment import Deployment
 from outcry.settlement.endpoints import Endpoints
@@ -61,6 +63,9 @@ class Inspection(msgspec.Struct, frozen=True):
     send for those who were to sign first; that includes the pool, from `version` 2 on.
     `signers_hash` is that of those who sign the rollup block after number `rollup`. `unsound` says
     of tokens, by symbol, why a vault cannot hold them.
+
+    A third vault is genuine only with the expected first terms, and if no part is `missing`. Then
+    `guard` has its further arguments, and `blocks` the chain's rate before the founding.
     """
 
     deployment: Deployment
@@ -74,11 +79,17 @@ class Inspection(msgspec.Struct, frozen=True):
     unsound: dict[str, str] = {}
     version: int = VAULT_VERSION
     has_later_tokens: bool = False
+    missing: list[str] = []
+    guard: GuardPlan | None = None
+    blocks: WindowBlocks | None = None
 
 
-def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -> Inspection:
+def inspect(
+    endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer], terms: Terms | None = None
+) -> Inspection:
     """What is at the address `vault`, where `signers` should have signed the first rollup block.
 
+    `terms` are the tree of validators and the allowances with which a third vault should begin.
     Errors: `ChainMismatch` where there is no contract, `ChainContradiction` where it is no vault,
     `ChainUnreachable`.
     """
@@ -90,7 +101,13 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
         times = [view(web3, address, f"{name}()(uint256)") for name in names]
         number, _, _, _, _, named, _ = view(web3, address, LAST_ROLLUP)
         version = view_if_there(web3, address, "version()(uint256)", 1)
-        creation = vault_creation(version, signers_hash(signers), deployment.tokens, times)
+        missing = missing_parts(web3, address) if version == GUARDED_VERSION else []
+        guard = blocks = None
+        if version == GUARDED_VERSION and terms is not None and not missing:
+            guard = _guard_plan(web3, address, terms)
+            blocks = window_blocks(web3, deployment.chain_id, times[2], deployment.block)
+        first = signers_hash(signers)
+        creation = vault_creation(version, first, deployment.tokens, times, guard=guard)
         return Inspection(
             deployment=deployment,
             is_genuine=_is_made_by(web3, deployment, creation),
@@ -104,7 +121,23 @@ def inspect(endpoints: Sequence[str], vault: bytes, signers: Sequence[Signer]) -
             has_later_tokens=version > 1
             and is_registered(web3, deployment.vault, len(deployment.tokens) + 1),
             version=version,
+            missing=missing,
+            guard=guard,
+            blocks=blocks,
         )
+
+
+def _guard_plan(web3: Web3, vault: str, terms: Terms) -> GuardPlan:
+    """The expected terms, with the times that a third vault and its guard report."""
+    guard = Web3.to_checksum_address(view(web3, vault, "guard()(address)"))
+    return GuardPlan(
+        validators=terms.validators,
+        allowances=dict(terms.allowances),
+        extension_s=view(web3, guard, "extension_s()(uint256)"),
+        tree_age_s=view(web3, guard, "tree_age_s()(uint256)"),
+        grace_s=view(web3, vault, "grace_s()(uint256)"),
+        blocks_min=view(web3, vault, "blocks_min()(uint256)"),
+    )
 
 
 def creation_block(web3: Web3, contract: str, reported_block: int, creation: bytes) -> int | None:

@@ -32,12 +32,13 @@ PREPARED_FORMAT = "outcry/prepared-deployment/1"
 SIGNERS_MAX = 32
 GUARDED_SIGNERS_MAX = 64
 TOKENS_MAX = 16
-VAULT_VERSION = 2  # of every new network
+VAULT_VERSION = 2  # the default that released programs rely on; new networks ask for the third
 SILENCE_S = 86_400
 DEADLINE_S = 86_400
 EXTENSION_S = 3 * 86_400
 TREE_AGE_S = 7 * 86_400
 GRACE_S = 86_400
+_VERSION_WITH_POOL = 2  # its creation includes that of the pool
 
 
 class Gift(msgspec.Struct, frozen=True):
@@ -56,6 +57,7 @@ class GuardPlan(msgspec.Struct, frozen=True):
     """The further arguments of the third vault; docs/internals/guard.md explains its times.
 
     `validators` is the root of the founders' tree, and `allowances` are the first ones by token.
+    If `blocks_min` is None, the deployer measures the chain and chooses it.
     """
 
     validators: bytes
@@ -63,7 +65,7 @@ class GuardPlan(msgspec.Struct, frozen=True):
     extension_s: int = EXTENSION_S
     tree_age_s: int = TREE_AGE_S
     grace_s: int = GRACE_S
-    blocks_min: int = 0
+    blocks_min: int | None = 0
 
     def codes(self) -> tuple[bytes, bytes]:
         """The code with which the vault creates its guard, and that for its pool."""
@@ -94,7 +96,7 @@ class Order(msgspec.Struct, frozen=True):
         if not 1 <= len(self.signers) <= most or not 1 <= len(self.tokens) <= TOKENS_MAX:
             raise ValueError(f"1 to {most} signers and 1 to {TOKENS_MAX} tokens")
         if (self.guard is not None) != (self.version == GUARDED_VERSION):
-            raise ValueError(f"a vault of version {GUARDED_VERSION} needs a guard, and no other")
+            raise ValueError(f"give a guard if, and only if, the version is {GUARDED_VERSION}")
 
     def hash(self) -> bytes:
         """32 bytes that tell it from every other order; for older vaults as they always were."""
@@ -125,7 +127,8 @@ class Quote(msgspec.Struct, frozen=True):
 
     `cost_wei` is by the price of gas now, `cost_wei_max` by the highest that was signed; both
     include gifts. `has_bls` says whether the chain can check rollup blocks (EIP-2537). `untried`
-    are tokens, by symbol, of which no transfer could be tried, with the reason.
+    are tokens, by symbol, of which no transfer could be tried, with the reason. `blocks_min` is
+    that of a third vault.
     """
 
     transactions: int
@@ -136,6 +139,7 @@ class Quote(msgspec.Struct, frozen=True):
     owned_wei: int
     has_bls: bool
     untried: dict[str, str] = {}
+    blocks_min: int | None = None
 
     def check(self) -> None:
         """Raise `ChainUnfit` without BLS precompiles, `GasMoneyMissing` without enough funds."""
@@ -158,9 +162,7 @@ def calls_of(order: Order, sender: Sender, nonce: int) -> tuple[list[Call], int,
         tokens.append(TokenDeployment(plan.symbol, address, plan.decimals, plan.scale))
         calls.append(Call(None, token_creation(plan)))
     creation, vault = len(calls), address_created(sender.address, nonce + len(calls))
-    calls.append(_vault_call(sender, order, tokens))
-    if order.guard is not None:
-        calls += [_completion_call(sender, vault, code) for code in order.guard.codes()]
+    calls += _vault_calls(sender, order, tokens, bytes.fromhex(vault[2:]))
     calls += [_gift_call(sender, gift, order, tokens) for gift in order.gifts]
     return calls, creation, Deployment(0, vault, tokens, 0)
 
@@ -178,7 +180,7 @@ def vault_creation(
     pool_code: bytes | None = None,
     guard: GuardPlan | None = None,
 ) -> bytes:
-    """What makes a vault, with its pool, when it is sent to nobody.
+    """The code that creates a vault: the second with its pool, the third without its parts.
 
     `signers` is the hash of the first ones; `times` are silence, deadline and window, in seconds.
     """
@@ -186,27 +188,31 @@ def vault_creation(
     arguments = signers, [one.address for one in tokens], [one.scale for one in tokens], *times
     if version == 1:
         return _creation(artifacts.FIRST_VAULT, types, *arguments)
-    if guard is not None:
-        further = guard.grace_s, guard.blocks_min, encode_allowances(guard.allowances)
-        types += ",uint256,uint256,bytes,bytes32,bytes32"
-        return _creation("Vault3", types, *arguments, *further, *map(keccak, guard.codes()))
-    pool_code = _code("Pool") if pool_code is None else pool_code
-    return _creation("Vault", f"{types},bytes", *arguments, pool_code)
+    if guard is None:
+        pool_code = _code("Pool") if pool_code is None else pool_code
+        return _creation("Vault", f"{types},bytes", *arguments, pool_code)
+    types += ",uint256,uint256,bytes,bytes32,bytes32"
+    further = guard.grace_s, guard.blocks_min, encode_allowances(guard.allowances)
+    return _creation("Vault3", types, *arguments, *further, *map(keccak, guard.codes()))
 
 
-def _vault_call(sender: Sender, order: Order, tokens: Sequence[TokenDeployment]) -> Call:
+def _vault_calls(
+    sender: Sender, order: Order, tokens: Sequence[TokenDeployment], vault: bytes
+) -> list[Call]:
+    """The creation of the vault, and the calls with which the third one creates its parts."""
     times = order.silence_s, order.deadline_s, order.window_s
     arguments = order.version, signers_hash(order.signers), tokens, times
     whole = vault_creation(*arguments, guard=order.guard)
-    makes_pool = order.version > 1 and order.guard is None
-    parts = [vault_creation(*arguments, b""), _code("Pool")] if makes_pool else [whole]
-    return Call(None, whole, gas=estimates.vault_gas(sender, whole, parts))
-
-
-def _completion_call(sender: Sender, vault: str, code: bytes) -> Call:
-    """The vault does not exist yet, so the call is estimated as a creation of the same code."""
-    gas = estimates.vault_gas(sender, code, [code])
-    return Call(bytes.fromhex(vault[2:]), calldata("complete(bytes)", code), gas=gas)
+    if order.version == _VERSION_WITH_POOL:
+        parts = vault_creation(*arguments, b""), _code("Pool")
+        return [Call(None, whole, gas=estimates.vault_gas(sender, whole, parts))]
+    calls = [Call(None, whole, gas=estimates.vault_gas(sender, whole))]
+    for code in order.guard.codes() if order.guard else ():
+        gas = estimates.vault_gas(
+            sender, code
+        )  # as a creation, since there is no vault to call yet
+        calls.append(Call(vault, calldata("complete(bytes)", code), gas=gas))
+    return calls
 
 
 def _gift_call(sender: Sender, gift: Gift, order: Order, tokens: Sequence[TokenDeployment]) -> Call:

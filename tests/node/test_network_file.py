@@ -5,6 +5,7 @@ import re
 import msgspec
 import pytest
 
+from outcry.cli.doctor.guard_checks import PERIOD_S_MAX, check_guard, check_protection
 from outcry.exchange import BlockInput
 from outcry.exchange.protocol import NEWEST
 from outcry.exchange.snapshots import sections_of
@@ -12,14 +13,15 @@ from outcry.exchange.types.faults import InvalidGenesis
 from outcry.exchange.types.genesis import PoolTerms
 from outcry.node.execution.state import State
 from outcry.node.faults import GenesisInvalid
-from outcry.node.genesis.network_file import FILE_BYTES_MAX, load_network_file
+from outcry.node.genesis.network_file import DAY_S, FILE_BYTES_MAX, VaultTimes, load_network_file
 from outcry.node.keys import create_keys
 from outcry.primitives.amounts import parse_units
 from outcry.primitives.codec import Malformed
 from outcry.primitives.notes.development import development_keys
 from outcry.primitives.text import document
 from outcry.privacy.keys import KeysUnusable, ProvingKeys
-from outcry.settlement import Deployment, TokenDeployment
+from outcry.settlement import Deployment, GuardPlan, TokenDeployment
+from outcry.settlement.deploying.block_rate import WindowBlocks
 from tests.saved_files import SAVED
 from tests.test_tidy import ROOT
 
@@ -84,10 +86,10 @@ def test_a_new_network_begins_with_the_newest_protocol_on_any_chain(load, chain_
     assert State.first(genesis).upgrades.version_in(1) == NEWEST
 
 
-@pytest.mark.parametrize("has_first_vault", [False, True])
-def test_the_first_block_has_all_that_the_upgrades_would_have_brought(load, has_first_vault):
+@pytest.mark.parametrize("vault", [1, 2])
+def test_the_first_block_has_all_that_the_upgrades_would_have_brought(load, vault):
     plan = load(('symbol = "ETH"', 'symbol = "USDC"'), ('quote = "ETH"', 'quote = "USDC"'))
-    genesis = (plan.with_first_vault() if has_first_vault else plan).draft.genesis(DEPLOYMENT, 1)
+    genesis = plan.with_vault(vault).draft.genesis(DEPLOYMENT, 1)
     new, upgraded = State.first(genesis).exchange, State.first(genesis).exchange
     for height in range(1, NEWEST + 1):
         new.apply(BlockInput(height, 0, (), version=genesis.version))
@@ -106,9 +108,53 @@ def _pool_keys(tmp_path):
     (tmp_path / "pool.keys").write_bytes(ProvingKeys.development().to_bytes())
 
 
-def test_a_new_network_has_the_second_vault_and_no_pool_yet(load):
+def test_a_new_network_has_the_third_vault_and_no_pool_yet(load):
     exchange = load().draft.exchange
-    assert (exchange.vault_version, exchange.pool) == (2, None)
+    assert (exchange.vault_version, exchange.pool) == (3, None)
+
+
+def with_times(*lines):
+    return "window_s = 7200", "\n".join(lines)
+
+
+def test_the_page_s_times_are_the_defaults(load):
+    unstated = load(*((name, "#") for name in ("silence_s", "deadline_s", "window_s")))
+    week_s = 7 * DAY_S
+    assert unstated.times == VaultTimes(week_s, week_s, 7_200, 3 * DAY_S, week_s, DAY_S, None)
+    assert unstated.times == load().times
+
+
+@pytest.mark.parametrize(
+    ("window_s", "warnings"),
+    [(0, ["window"]), (7_200, []), (7 * DAY_S, []), (30 * DAY_S, ["unbonding"])],
+)
+def test_every_window_of_an_earlier_file_works_and_a_risky_one_is_named(load, window_s, warnings):
+    plan = load(with_times(f"window_s = {window_s}"))
+    genesis, times = plan.draft.genesis(DEPLOYMENT, 1), plan.times
+    assert times.window_s < times.extension_s < times.tree_age_s <= PERIOD_S_MAX
+    assert [one.check for one in check_protection(genesis, window_s, times.tree_age_s)] == warnings
+
+
+@pytest.mark.parametrize(
+    ("change", "complaints"),
+    [
+        ({}, []),
+        ({"blocks_min": 0}, [("blocks_min", "warn")]),
+        ({"blocks_min": 601}, [("blocks_min", "warn")]),
+        ({"blocks_min": 701}, [("blocks_min", "fail")]),
+        ({"extension_s": 7_200}, [("guard", "fail")]),
+        ({"grace_s": 2**255}, [("guard", "fail")]),
+    ],
+)
+def test_founders_hear_of_a_deployer_s_unsafe_times(load, change, complaints):
+    guard = GuardPlan(bytes(32), {0: 1}, **{"blocks_min": 150} | change)
+    found = check_guard(load().draft.genesis(DEPLOYMENT, 1), 7_200, guard, WindowBlocks(600, 700))
+    assert [(one.check, one.state) for one in found if one.state != "ok"] == complaints
+
+
+def test_a_network_can_have_64_seats(load):
+    plan = load(("[staking]", "[staking]\nseats = 64"))
+    assert plan.draft.genesis(DEPLOYMENT, 1).exchange.staking.seats == 64
 
 
 @pytest.mark.usefixtures("_pool_keys")
@@ -165,7 +211,12 @@ def test_more_stake_is_more_power(load):
         (('void_bond = "0.01"', ""), "void_bond"),
         (("[staking]", "[fees]\nfund_pct = 3\n[staking]"), "exactly the fields"),
         (("ann.json", "zoe.json"), "cannot read"),
-        (("silence_s = 86400", "silence_s = 3600"), "set silence_s and deadline_s"),
+        (("silence_s = 604800", "silence_s = 3600"), "set silence_s and deadline_s"),
+        (with_times("extension_s = 7200"), "set extension_s above 7200"),
+        (with_times("tree_age_s = 259200"), "set tree_age_s above 259200"),
+        (with_times("tree_age_s = 1814400"), "tree_age_s below 1814400"),
+        (with_times("grace_s = 0"), "set grace_s to 7200 or more"),
+        (with_times("blocks_min = -1"), "blocks_min has to be"),
         (("[staking]", "[staking"), "own-network"),
     ],
 )
@@ -251,4 +302,4 @@ def test_a_new_network_has_sixteen_seats_unless_its_file_says_otherwise(load):
     assert load().draft.exchange.staking.seats == 16
     assert load(("[staking]", "[staking]\nseats = 32")).draft.exchange.staking.seats == 32
     with pytest.raises(GenesisInvalid, match="seats"):
-        load(("[staking]", "[staking]\nseats = 33"))
+        load(("[staking]", "[staking]\nseats = 65"))

@@ -115,8 +115,9 @@ def test_evidence_holds(files: Path) -> None:
 
 
 def test_a_deployment_that_was_begun_goes_on(files: Path) -> None:
-    prepared = _begun(files / "genesis.json.unfinished", ORDER)
+    prepared = _begun(files / "genesis.json.unfinished")
     assert prepared is not None
+    assert prepared.order in (ORDER.hash(), msgspec.structs.replace(ORDER, version=1).hash())
     assert prepared.transactions[0].raw == b"raw"
 
 
@@ -165,7 +166,7 @@ def later_json(name: str, family: str, read: Callable[[Path], Any]) -> Callable[
         (later_json("f", "simulation-failure", read_failure), FailureUnreadable),
         (later_json("t", "twins-failure", load_failure), TwinsFileUnreadable),
         (
-            later_json("p", "prepared-deployment", lambda path: _begun(path, ORDER)),
+            later_json("p", "prepared-deployment", _begun),
             PreparedUnusable,
         ),
     ],

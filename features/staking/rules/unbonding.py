@@ -2,8 +2,8 @@
 
 from outcry.exchange.context import ExchangeContext
 from outcry.exchange.staked_feature import StakedFeature
+from outcry.exchange.types.genesis import UNBONDING_DAYS
 from outcry.features.staking.rules.stakes import Staking
-from outcry.features.staking.types.delegation import UNBONDING_DAYS
 from outcry.primitives.codec import Bytes20, Record, Unsigned
 from outcry.primitives.sections import Form
 

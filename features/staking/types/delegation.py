@@ -15,7 +15,6 @@ DELEGATIONS_ITEMS_MAX: Final = 16  # of one account; one more is refused with E9
 UNBONDINGS_ITEMS_MAX: Final = 8  # in one delegation; then only all the rest can unbond (E980)
 COMMISSION_DEFAULT_PPM: Final = 100_000
 COMMISSION_NOTICE_DAYS: Final = 7  # before a higher commission applies
-UNBONDING_DAYS: Final = 21
 
 
 def delegation_min(stake_min: int) -> int:

@@ -42,8 +42,10 @@ async def read_horizons(call: Call[Nothing, Nothing]) -> Horizons:
 
 async def read_vault(call: Call[Nothing, Nothing]) -> VaultView:
     genesis = call.node.genesis
-    vault = artifacts.load("Vault" if genesis.exchange.vault_version > 1 else artifacts.FIRST_VAULT)
-    return VaultView(hexed(genesis.vault), genesis.exchange.chain_id, vault.abi)
+    version = genesis.exchange.vault_version
+    vault = artifacts.load(artifacts.VAULTS.get(version, artifacts.FIRST_VAULT))
+    guard_abi = artifacts.load("Guard").abi if genesis.exchange.has_guard else None
+    return VaultView(hexed(genesis.vault), genesis.exchange.chain_id, vault.abi, guard_abi)
 
 
 async def list_errors(_call: Call[Nothing, Nothing]) -> Errors:

@@ -12,6 +12,8 @@ from outcry.devnet.layout import Layout
 from outcry.devnet.plan import Plan
 from outcry.node.config import load_config
 from outcry.node.genesis.document import load_genesis
+from outcry.node.genesis.founders import first_terms
+from outcry.node.settlement.signers import first_signers
 from outcry.primitives.text import document
 from outcry.settlement import dev_key
 from outcry.settlement.deploying.inspection import inspect
@@ -97,6 +99,31 @@ def test_a_new_configuration_shows_the_defaults_of_the_node(outcry):
     }
 
 
+def vault_times(chain, genesis):
+    terms = first_terms(genesis.exchange, genesis.validators)
+    found = inspect([chain], genesis.vault, first_signers(genesis), terms)
+    assert (found.version, found.is_genuine) == (3, True)
+    fields = msgspec.structs.asdict(found) | msgspec.structs.asdict(found.guard)
+    return {name: value for name, value in fields.items() if name.endswith(("_s", "_min"))}
+
+
+@pytest.mark.long
+def test_a_window_brings_short_times_for_the_guard(tmp_path):
+    layout = Layout(tmp_path / "devnet")
+    with local_chain(tmp_path / "chain") as chain:
+        creation.create(layout, Plan(validators=1, traders=0, window_s=30), chain)
+        genesis = load_genesis(layout.genesis)
+        times = vault_times(chain, genesis)
+    short = {"window_s": 30, "extension_s": 300, "tree_age_s": 600, "grace_s": 30, "blocks_min": 0}
+    assert short.items() <= times.items()
+
+
+def test_an_older_protocol_gets_the_second_vault(tmp_path):
+    layout = Layout(tmp_path)
+    creation.create(layout, Plan(validators=1, traders=0, version=8), "")
+    assert load_genesis(layout.genesis).exchange.vault_version == 2
+
+
 def test_the_genesis_and_the_vault_differ_only_as_listed(outcry, tmp_path):
     layout = Layout(Path("devnet"))
     Wallet.from_hex(dev_key(0).hex()).save(Path("outcry-wallet.json"), "secret", light=True)
@@ -110,9 +137,8 @@ def test_the_genesis_and_the_vault_differ_only_as_listed(outcry, tmp_path):
         done = outcry("settlement", "deploy", "network.toml", "--rpc", chain, "--yes")
         assert done.code == 0, done.err
         real = load_genesis(Path("genesis.json"))
-        signers = [(founder.anchor, founder.power)]
-        vaults = [inspect([chain], genesis.vault, signers) for genesis in (devnet, real)]
-    assert len({(vault.silence_s, vault.deadline_s, vault.window_s) for vault in vaults}) == 1
+        times = [vault_times(chain, genesis) for genesis in (devnet, real)]
+    assert differences(*times) == listed("Vault")
     fields = [
         msgspec.structs.asdict(genesis) | {"exchange": msgspec.structs.asdict(genesis.exchange)}
         for genesis in (devnet, real)

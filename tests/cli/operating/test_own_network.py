@@ -21,7 +21,7 @@ from outcry.client import Wallet
 from outcry.exchange.protocol import NEWEST
 from outcry.node.genesis.document import load_genesis, save_genesis
 from outcry.node.genesis.network_file import load_network_file
-from outcry.settlement import Deployer, dev_key
+from outcry.settlement import Deployer, Order, dev_key
 from outcry.settlement.evm import local_chain
 from outcry.settlement.sender import Sender
 from tests.node.signing.house import held_port
@@ -79,7 +79,7 @@ def test_a_dry_run_names_the_price_and_leaves_nothing(outcry, founders):
     assert done.code == 0, done.err
     quote = json.loads(done.out)
     assert quote["has_bls"]
-    assert quote["transactions"] == 2 + len(founders) * 3  # token and vault; gifts, gas money
+    assert quote["transactions"] == 4 + len(founders) * 3  # token, vault, guard, pool; gifts, gas
     assert quote["cost_wei_max"] > len(founders) * 10**18
     assert not list(Path().glob("genesis.json*"))
 
@@ -99,7 +99,7 @@ def test_an_interrupted_deployment_is_finished_by_the_same_command(outcry, found
     send, sent = Sender.send, []
 
     def interrupted(self, one):
-        if len(sent) == 1:
+        if len(sent) == 2:  # the token and the vault, which has no guard yet
             raise KeyboardInterrupt
         sent.append(one)
         return send(self, one)
@@ -120,17 +120,20 @@ def test_an_interrupted_deployment_is_finished_by_the_same_command(outcry, found
 
 @pytest.mark.usefixtures("founders")
 @pytest.mark.long
-def test_what_the_first_release_has_begun_ends_with_its_vault(outcry, chain):
-    plan = load_network_file(Path("network.toml")).with_first_vault()
+@pytest.mark.parametrize(("vault", "lack"), [(1, "no private payments"), (2, "has no guard")])
+def test_what_an_earlier_release_has_begun_ends_with_its_vault(outcry, chain, vault, lack):
+    file = Path("network.toml")
+    file.write_text(re.sub(r"(silence|deadline|window)_s = ", "# ", file.read_text()))
     with Deployer(chain, dev_key(0)) as deployer:
-        begun = deployer.prepare(plan.order(deployer, 5 * 10**17))
+        new = load_network_file(file).order(deployer, 5 * 10**17)
+        begun = deployer.prepare(Order(new.signers, new.tokens, gifts=new.gifts, version=vault))
     Path("genesis.json.unfinished").write_bytes(msgspec.json.encode(begun))
-    assert "allows no private payments" in " ".join(outcry(*DEPLOY).err.split())
+    assert lack in " ".join(outcry(*DEPLOY).err.split())
     genesis = load_genesis(Path("genesis.json"))
-    assert (genesis.exchange.vault_version, genesis.version) == (1, NEWEST)
+    assert (genesis.exchange.vault_version, genesis.version) == (vault, NEWEST)
     assert outcry("settlement", "check", "genesis.json").code == 0
 
-    promising = structs.replace(genesis.exchange, vault_version=2)
+    promising = structs.replace(genesis.exchange, vault_version=vault + 1)
     save_genesis(Path("genesis.json"), structs.replace(genesis, exchange=promising))
     told = outcry("settlement", "check", "genesis.json", "--json")
     assert states(json.loads(told.out))["version"] == "fail"
@@ -141,12 +144,12 @@ def test_what_the_first_release_has_begun_ends_with_its_vault(outcry, chain):
 def test_a_window_is_long_enough_to_notice_thieves_and_stands_in_the_vault(outcry):
     file = Path("network.toml")
     text = file.read_text()
-    file.write_text(text.replace("window_s = 0", "window_s = 30"))
+    file.write_text(text.replace("window_s = 7200", "window_s = 30"))
     assert "set window_s to 40 or more, or to 0" in outcry(*DEPLOY, "--yes").err
     hourly = re.sub(r"epoch_s = \d+", "epoch_s = 3600", text)
-    file.write_text(hourly.replace("window_s = 0", "window_s = 1799"))
+    file.write_text(hourly.replace("window_s = 7200", "window_s = 1799"))
     assert "set window_s to 1800 or more, or to 0" in outcry(*DEPLOY, "--yes").err
-    file.write_text(text.replace("window_s = 0", "window_s = 3600"))
+    file.write_text(text.replace("window_s = 7200", "window_s = 3600"))
     assert outcry(*DEPLOY, "--yes").code == 0
     told = outcry("settlement", "check", "genesis.json").out
     assert "withdrawals are paid 1 hour after a rollup block" in " ".join(told.split())
@@ -172,6 +175,11 @@ def test_a_genesis_that_does_not_fit_its_vault_is_found_out(outcry):
     assert bad.code == 1
     found = states(json.loads(bad.out))
     assert {found[name] for name in ("vault", "tokens", "block", "signers")} == {"fail"}
+
+    unguarded = structs.replace(genesis.exchange, vault_version=2)
+    save_genesis(Path("forged.json"), structs.replace(genesis, exchange=unguarded))
+    bad = outcry("settlement", "check", "forged.json", "--json")
+    assert states(json.loads(bad.out))["version"] == "fail"
 
 
 @pytest.mark.cluster

@@ -17,7 +17,7 @@ from outcry.consensus.sequencer import BATCH_ITEMS_MAX
 from outcry.exchange.admission import check_actions, version_of
 from outcry.exchange.envelope import ENVELOPE_BYTES_MAX, SealedEnvelope
 from outcry.exchange.types.faults import InvalidGenesis
-from outcry.exchange.types.genesis import NO_VAULT, VAULT_SIGNERS_MAX, check_genesis, seats_max
+from outcry.exchange.types.genesis import NO_VAULT, check_genesis, seats_max
 from outcry.features.loans.lib.sealing import NOTHING_SEALED
 from outcry.features.loans.types.actions import HandKey
 from outcry.node.execution.batch import BATCH_BYTES_MAX, Batch, decode_batch
@@ -37,7 +37,7 @@ from outcry.primitives.sealing.allocation import SHARES_MAX
 from outcry.primitives.sealing.sealed import PLAIN_BYTES_MAX
 from outcry.primitives.sealing.shamir import SHARE_BYTES
 from outcry.primitives.validator_set import Member, SetCertificate, SetSignature, ValidatorSet
-from outcry.settlement.deploying.preparation import SIGNERS_MAX
+from outcry.settlement.deploying.preparation import GUARDED_SIGNERS_MAX, SIGNERS_MAX
 from outcry.storage import blockstore
 from tests.consensus.test_bad_messages import give, proposal
 from tests.consensus.world import GENESIS_CID as CID
@@ -194,8 +194,14 @@ def test_a_committee_of_an_earlier_version_refuses_what_released_nodes_refuse():
         check_restart(restart_by(65), CID, BIG, [world.committee] * 2)
 
 
-@pytest.mark.parametrize("version", VAULT_SIGNERS_MAX)
-def test_a_vault_limits_seats_and_founders(version):
+def test_the_third_vault_takes_all_64_seats():
+    genesis = make_genesis(vault_version=3, powers=[1] * 64)
+    assert seats_max(genesis) == GUARDED_SIGNERS_MAX
+    check_genesis(genesis)
+
+
+@pytest.mark.parametrize("version", [1, 2])
+def test_an_earlier_vault_limits_seats_and_founders(version):
     genesis = make_genesis(vault_version=version)
     assert seats_max(genesis) == SIGNERS_MAX
     with pytest.raises(InvalidGenesis, match="too few for 33 seats"):

@@ -1,6 +1,7 @@
 """Figures in docs/internals/elections.md."""
 
 from outcry.consensus.participation.seats import LIFT_PERCENT_MAX
+from outcry.exchange.types.genesis import UNBONDING_DAYS
 from outcry.features.keepers.rules import CHALLENGED_FILES_MAX
 from outcry.features.staking.rules.checks import ROUNDS
 from outcry.features.staking.rules.delegations import EPOCH_SETTLEMENTS_MAX
@@ -22,5 +23,5 @@ FIGURES = [
     f"{delegation.COMMISSION_DEFAULT_PPM // 10_000}% unless it sets another",
     f"a notice of {delegation.COMMISSION_NOTICE_DAYS} days",
     f"{EPOCH_SETTLEMENTS_MAX:,} in each epoch",
-    f"Unbonding lasts {delegation.UNBONDING_DAYS} days",
+    f"Unbonding lasts {UNBONDING_DAYS} days",
 ]

@@ -7,8 +7,9 @@ from outcry.evm.polling import POLL_S
 from outcry.exchange.types.genesis import SEATS_DEFAULT, SEATS_MIN, TOKENS_ITEMS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.config import OWN_CHAIN_POLL_MS
+from outcry.node.genesis.network_file import DAY_S, SIGNERS_MAX, WINDOW_S_MAX, WINDOW_S_MIN
 from outcry.node.genesis.pool import FEES_PER_DAY, FEES_PER_TOKEN
-from outcry.settlement.deploying.preparation import SIGNERS_MAX
+from outcry.settlement.deploying import block_rate
 from tests.evm.idling import REQUESTS_PER_DAY_MAX
 from tests.test_tidy import ROOT
 
@@ -17,6 +18,9 @@ _TIMES = {2: "twice"}
 assert f"up to {DECIMALS_MAX}\n" in (ROOT / "docs/operations/own-network.md").read_text()
 
 FIGURES = [
+    f"{WINDOW_S_MIN // 60} minutes, whichever is shorter, to {WINDOW_S_MAX // DAY_S} days",
+    f"measures {block_rate.SAMPLES} ranges of up to {block_rate.SAMPLE_BLOCKS_MAX:,} recent blocks",
+    f"no more than {block_rate.SAMPLES * block_rate.SAMPLE_BLOCKS_MIN:,} blocks",
     f"`[[founders]]` table for each, up to {SIGNERS_MAX}. ",
     f"from {SEATS_MIN} to {SIGNERS_MAX}. The default is {SEATS_DEFAULT}, or the number of founders",
     f"and {STAKE_FLOOR_PERCENT}% of the median. ",

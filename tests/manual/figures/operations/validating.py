@@ -11,7 +11,11 @@ from outcry.consensus.participation.rules import PPM, Rules
 from outcry.consensus.replica.replica import STORED_BLOCKS_MAX
 from outcry.consensus.replica.state import RECENT_BLOCKS_MAX
 from outcry.consensus.sequencer import BATCH_ITEMS_MAX, SEQUENCED_HEIGHTS_MAX
-from outcry.exchange.types.genesis import FEE_SHARE_DEFAULT_PPM, INFLATION_DEFAULT_PPM
+from outcry.exchange.types.genesis import (
+    FEE_SHARE_DEFAULT_PPM,
+    INFLATION_DEFAULT_PPM,
+    UNBONDING_DAYS,
+)
 from outcry.features.staking.types import ballots, delegation
 from outcry.node.agreement.clock import SMALL_STEP_MS_MAX
 from outcry.node.genesis.network_file import StakingSection
@@ -25,7 +29,7 @@ FIGURES = [
     f"approves up to {ballots.CHOICES_ITEMS_MAX} validators",
     f"The commission is {100 * delegation.COMMISSION_DEFAULT_PPM // PPM}% until",
     f"a notice of {delegation.COMMISSION_NOTICE_DAYS} days",
-    f"unbonds for {delegation.UNBONDING_DAYS} days",
+    f"unbonds for {UNBONDING_DAYS} days",
     f"a step of more than {SMALL_STEP_MS_MAX // 1_000} seconds",
     f"envelopes in the last {SEQUENCED_HEIGHTS_MAX:,} blocks",
     f"for {SEQUENCED_HEIGHTS_MAX * BATCH_ITEMS_MAX // 10**6} million ids",
