@@ -4,6 +4,7 @@ exchange.book(0), exchange.account(address), exchange.statistics()
 """
 
 from bisect import bisect_left
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Generic
 
@@ -52,7 +53,8 @@ from outcry.features.staking.rules.admission import ValidatorAdmission
 from outcry.features.staking.rules.elections import Elections
 from outcry.features.staking.rules.slow_takeovers import SlowTakeovers
 from outcry.features.staking.rules.stakes import Staking
-from outcry.primitives.evm.guard import Staker, ValidatorTree
+from outcry.features.staking.rules.trees import ValidatorTrees
+from outcry.primitives.evm.guard import Staker, ValidatorTree, unpack_stakers
 from outcry.primitives.merkle import MerkleTree
 
 OFFERS_SHOWN_ITEMS_MAX = 200  # of those made to an account; older ones are on the next page
@@ -210,8 +212,16 @@ class Queries:
         length = self.context.get(EpochLength)
         return 0 if length is None else length.changed_ms
 
+    @property
+    def validator_trees(self) -> Mapping[bytes, bytes]:
+        """The packed validators of the recent trees that rollup blocks have stated, by root."""
+        trees = self.context.get(ValidatorTrees)
+        return {} if trees is None else trees.kept
+
     def stakers(self, root: bytes) -> list[Staker] | None:
         """The validators in the guard's tree with this root; None if it is unknown or forgotten."""
+        if packed := self.validator_trees.get(root):
+            return unpack_stakers(packed)
         founders = first_stakers(self.context.genesis, self.context.validators)
         return founders if ValidatorTree(founders).root == root else None
 

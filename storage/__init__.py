@@ -11,6 +11,7 @@ beside it. What can go wrong is in `storage.faults`: a LocalFault means that thi
 stop before it signs anything.
 """
 
+from outcry.storage._carrying import CARRIED_MARKS as CARRIED_MARKS
 from outcry.storage._database import SQLITE_SUFFIXES as SQLITE_SUFFIXES
 from outcry.storage._database import ReaderPool as ReaderPool
 from outcry.storage._database import Writer as Writer

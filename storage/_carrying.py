@@ -9,6 +9,8 @@ from outcry.storage._holds import LOOSE
 from outcry.storage._steps import Freed
 from outcry.storage.blockstore import write_blocks
 
+CARRIED_MARKS: Final = "carried/"  # marks whose names begin with this are copied, too
+
 _HELD: Final = "holds WHERE pin IN (SELECT id FROM pins WHERE name IS NOT NULL)"
 _ROWS: Final = {
     "pins": "pins WHERE name IS NOT NULL",
@@ -21,12 +23,15 @@ SELECT cid, data FROM blocks WHERE cid IN (SELECT cid FROM {_HELD} UNION SELECT 
 
 
 def carry_over(source: apsw.Connection, target: apsw.Connection) -> Iterator[Freed]:
-    """Replace the pins and chat messages of `target` with those of `source`."""
+    """Replace the pins and chat messages of `target` with those of `source`, and add marks."""
     target.execute("DELETE FROM pins WHERE id != ?", (LOOSE,))
     target.execute("DELETE FROM holds; DELETE FROM chat")
     row: Any
     for table, rows in _ROWS.items():
         yield from _copy(source, rows, target, table)
+    for row in source.execute("SELECT * FROM marks WHERE name GLOB ?", (f"{CARRIED_MARKS}*",)):
+        target.execute("INSERT OR IGNORE INTO marks VALUES(?, ?)", row)
+        yield Freed()
     for row in source.execute(_BLOCKS):
         write_blocks(target, [row])
         yield Freed()

@@ -21,7 +21,7 @@ from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.orders.action_context import ActionContext
 from outcry.exchange.protocol import FEATURE_OF
 from outcry.exchange.types.actions import Action
-from outcry.exchange.types.genesis import NO_VAULT, SEATS_MAX, ExchangeGenesis, Token
+from outcry.exchange.types.genesis import SEATS_MAX, ExchangeGenesis, Token
 from outcry.features.staking.rules.elections import VALIDATORS_REGISTERED_MAX
 from outcry.features.staking.rules.payouts import Payouts
 from outcry.features.staking.types.actions import Join
@@ -29,6 +29,7 @@ from outcry.features.staking.types.ballots import CHOICES_ITEMS_MAX, SetBallot
 from outcry.features.staking.types.checks import AnswerCheck
 from outcry.features.staking.types.delegation import Delegate
 from outcry.node.validators.epoch_inputs import candidates_of
+from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.primitives.validator_set import Member, ValidatorSet
 from tests.exchange.staking.elected_world import (
     EPOCH_MS,
@@ -67,7 +68,7 @@ class Network(ElectedWorld):
     def genesis(self, **staking: object) -> ExchangeGenesis:
         genesis = super().genesis(**staking)
         tokens = [*genesis.tokens, Token("THIRD", 6), Token("FOURTH", 6)]
-        return replace(genesis, tokens=tokens, vault_version=NO_VAULT)
+        return replace(genesis, tokens=tokens, vault_version=GUARDED_VERSION)
 
     def _populate(self, validators: int, delegators: int) -> None:
         """Register and delegate outside of blocks, because deposits would take minutes."""

@@ -25,7 +25,7 @@ def populated(share: float, *, has_pool: bool) -> LargeWorld:
     These are stop orders, listings, purchases and leases. Histories run on copies of it.
     """
     genesis = asdict(scenario_of(GENESIS_SEED).genesis) | ({} if has_pool else {"pool": None})
-    world = LargeWorld(share, opened=False, **genesis)
+    world = LargeWorld(share, opened=False, **genesis | {"vault_version": 2})
     world.open_accounts(20_000)
     listings = world.exchange.context.the(Marketplace).listings.by_number
     stop = core.Conditional(buy(1, 1), core.Trigger.RISES, 100 * PRICE, 0, "")

@@ -63,6 +63,7 @@ from outcry.primitives.codec import Record, Unsigned
 from outcry.primitives.evm import keccak_tree
 from outcry.primitives.evm.anchors import withdrawal_leaf
 from outcry.primitives.evm.balances import Leaf, balance_leaf, balance_root, leaf_units
+from outcry.primitives.evm.guard import SAME_TREE, Terms
 from outcry.primitives.evm.keccak_tree import KeccakTree
 from outcry.primitives.evm.pool_commitment import (
     NOTHING,
@@ -137,6 +138,10 @@ class Rollups(Feature):
         """Gives those of the next one; set by their feature."""
         self.on_published: Callable[[list[Account]], None] | None = None
         """Hears of the accounts that a rollup block has valued anew; set by the allowances."""
+        self.state_allowances: Callable[[Sequence[int]], Mapping[int, int]] | None = None
+        """Gives the vault's allowances that change with these holdings; set by their feature."""
+        self.state_tree: Callable[[], bytes] = lambda: SAME_TREE
+        """Gives the root of a new tree of validators; set likewise."""
         self.number = 0
         self.askers: list[bytes] = []
         """The owners who have asked for the withdrawals of the one that was just cut."""
@@ -356,7 +361,19 @@ class Rollups(Feature):
             contents.accumulator,
             self.balance_root,
             changes + contents.pool_update,
+            self._terms(),
         )
+
+    def _terms(self) -> bytes:
+        if self.state_allowances is None:
+            return b""
+        return Terms(self.state_tree(), self.state_allowances(self._holdings())).encode()
+
+    def _holdings(self) -> list[int]:
+        """The units by token of all accounts and notes in the newest rollup block, or the draft."""
+        hidden = [] if self.commitment is None else self.commitment.hidden
+        without_shares = hidden[: len(self.context.genesis.tokens)]
+        return self._sums([self._owed, without_shares])
 
     def _publish_commitment(self) -> bytes:
         """Update the pool commitment; return its encoding, which is empty before there is one."""
@@ -373,9 +390,7 @@ class Rollups(Feature):
         """Raise `StateCorrupt` if the published balances differ from what the vault owes."""
         owed = list(map(add, self.context.supply, self.context.the(WithdrawalQueue).units))
         add_units(owed, {token: -units for token, units in unconsumed.items()})
-        hidden = [] if self.commitment is None else self.commitment.hidden
-        without_shares = hidden[: len(self.context.genesis.tokens)]
-        published = self._sums([self._owed, without_shares])
+        published = self._holdings()
         if published != owed:
             raise StateCorrupt(
                 f"rollup block {self.number + 1} would say that accounts and notes have "

@@ -3,6 +3,7 @@
 from typing import Final
 
 from outcry.exchange.governance.epoch_length import EpochLength
+from outcry.exchange.guard.allowances import VaultAllowances
 from outcry.exchange.money.fee_parameters import FeeParameters
 from outcry.exchange.protocol.rules import Rules
 from outcry.exchange.work.parameters import WorkParameters
@@ -14,6 +15,7 @@ from outcry.features.staking.rules.delegations import Delegations
 from outcry.features.staking.rules.elections import Elections
 from outcry.features.staking.rules.parameters import StakingParameters
 from outcry.features.staking.rules.payouts import Payouts
+from outcry.features.staking.rules.trees import ValidatorTrees
 from outcry.features.staking.rules.unbonding import LongUnbonding
 
 RULES: Final[Rules] = Rules(
@@ -33,6 +35,8 @@ RULES: Final[Rules] = Rules(
         StakingParameters,
         WorkParameters,
         EpochLength,
+        ValidatorTrees,
+        VaultAllowances,
         Governance,
         FeeParameters,
     ),

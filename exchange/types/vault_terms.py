@@ -16,6 +16,7 @@ from outcry.primitives.evm.guard import Staker
 
 ALLOWANCE_FLOOR_SIZES: Final = 10**6  # the least allowance of a token; a size is about a cent
 DEVELOPMENT_ALLOWANCE_FLOOR_SIZES: Final = 10**12  # likewise on chains whose tokens are free
+TREE_USE_DAYS_MAX: Final = 13  # a guard's tree age and extension together; snapshots cover so many
 
 
 def first_stakers(genesis: ExchangeGenesis, validators: Sequence[ValidatorGenesis]) -> list[Staker]:

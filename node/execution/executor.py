@@ -42,7 +42,7 @@ from outcry.exchange.due import NOW
 from outcry.exchange.protocol import decode_report
 from outcry.node.accounting.posting import before_block, with_postings
 from outcry.node.execution.batch import Batch, decode_batch
-from outcry.node.execution.marks import position_mark, reasons_mark, with_stored_reasons
+from outcry.node.execution.marks import position_mark, reasons_mark, tree_mark, with_stored_reasons
 from outcry.node.execution.recorder import recorders
 from outcry.node.execution.recording import chain_record, refused_whole, stored_wires
 from outcry.node.execution.rehearsal import is_failure_of_block, rehearse
@@ -55,6 +55,7 @@ from outcry.node.telemetry.repetition import Repeated
 from outcry.node.validators.beacon import Seed
 from outcry.primitives import codec
 from outcry.primitives.evm.eip712 import Domain
+from outcry.primitives.evm.guard import SAME_TREE, decode_terms
 from outcry.primitives.faults import RemoteFault
 from outcry.primitives.prices import decode_prices, is_price_report
 from outcry.primitives.protocol_versions import BALLOTS_VERSION, RESPONSIVE_VERSION
@@ -305,7 +306,7 @@ class Execution:
             block, batch, self._network, transactions, result, stake_token, in_force
         )
         record = with_postings(record, result, self.exchange, before)
-        if marks := list(self._marks(arranged)):
+        if marks := list(self._marks(arranged, result)):
             record = replace(record, marks=[*record.marks, *marks])
         self._previous = record.block.batch
         signed = self._schedule.wants_checkpoint(block.height) or result.rollup is not None
@@ -318,8 +319,10 @@ class Execution:
             result, record, signed, next_set, refused, self.due_ms, self._schedule.is_awaited
         )
 
-    def _marks(self, arranged: Arranged) -> Iterator[tuple[str, bytes]]:
+    def _marks(self, arranged: Arranged, result: BlockResult) -> Iterator[tuple[str, bytes]]:
         """What a restarted node has to find in the index after this block."""
+        if result.rollup and (root := decode_terms(result.rollup.terms).validators) != SAME_TREE:
+            yield tree_mark(root, self.exchange.validator_trees[root])
         if arranged.position is not None:
             yield position_mark(arranged.position)
         if arranged.block.handover is not None:

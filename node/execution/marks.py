@@ -1,4 +1,4 @@
-"""The marks in the index with which a node resumes in the middle of an epoch.
+"""The marks in the index with which a node resumes in the middle of an epoch, or votes.
 
 Each is recorded in the transaction of its block, and replaces the previous one of its name.
 """
@@ -12,11 +12,13 @@ import structlog
 from outcry.consensus import ReplicaPosition
 from outcry.consensus.participation import Election
 from outcry.primitives import codec
+from outcry.primitives.evm.guard import Staker, unpack_stakers
 from outcry.primitives.ipfs.cid import CID_BYTES, RAW, cid_of, matches
-from outcry.storage import IndexView
+from outcry.storage import CARRIED_MARKS, IndexView
 
 POSITION_MARK: Final = "agreement/position"
 REASONS_MARK: Final = "election/reasons"
+TREE_MARK: Final = f"{CARRIED_MARKS}tree/"  # followed by the root in hex
 
 log = structlog.get_logger(__name__)
 
@@ -48,6 +50,20 @@ def with_stored_reasons(election: Election, index: IndexView) -> Election:
         return election
     epoch, reasons = msgspec.msgpack.decode(wire, type=tuple[int, dict[bytes, str]])
     return replace(election, reasons=reasons) if epoch == election.set.epoch else election
+
+
+def tree_mark(root: bytes, packed: bytes) -> tuple[str, bytes]:
+    """Return the mark of a tree of validators.
+
+    It stays for good: the exchange forgets trees by block time, which thieves could speed up.
+    """
+    return _mark(TREE_MARK + root.hex(), packed)
+
+
+def stored_stakers(index: IndexView, root: bytes) -> list[Staker] | None:
+    """Return the validators of a tree that this node has seen in a rollup block or a snapshot."""
+    wire = _read(index, TREE_MARK + root.hex())
+    return None if wire is None else unpack_stakers(msgspec.msgpack.decode(wire, type=bytes))
 
 
 def _mark(name: str, value: object) -> tuple[str, bytes]:

@@ -24,6 +24,7 @@ ALLOWANCE_PARTS: Final = 10  # a withdrawal above 1/N of the remaining allowance
 
 _CHANGE: Final = struct.Struct(">BQ")
 TERMS_BYTES_MAX: Final = WORD_BYTES + 256 * _CHANGE.size  # a root, and a change for every token
+_STAKER: Final = struct.Struct(">20s20sQ")
 _LEAF: Final = b"\x04"
 _VOTE_FIELDS: Final = (("uint256", "number"), ("bytes32", "content"))
 
@@ -81,14 +82,41 @@ class Staker(Record):
     stake: Unsigned
 
 
-class ValidatorTree:
-    """The Merkle tree of all validators. Each leaf also has their `total` stake."""
+def pack_stakers(stakers: Sequence[Staker]) -> bytes:
+    """The stored form of a tree's validators, with 48 bytes for each."""
+    return b"".join([_STAKER.pack(one.alarm_key, one.operator, one.stake) for one in stakers])
 
-    def __init__(self, stakers: Sequence[Staker]) -> None:
+
+def unpack_stakers(packed: bytes) -> list[Staker]:
+    """The inverse of `pack_stakers`. Errors: ValueError."""
+    if len(packed) % _STAKER.size:
+        raise ValueError(f"a validator has {_STAKER.size} bytes")
+    return [Staker(*fields) for fields in _STAKER.iter_unpack(packed)]
+
+
+class ValidatorTree:
+    """The Merkle tree of all validators. Each leaf also has their `total` stake.
+
+    To spread the work, begin with fewer leaves `hashed`, and `hash_more` until it `is_complete`.
+    """
+
+    def __init__(self, stakers: Sequence[Staker], hashed: int | None = None) -> None:
         self.stakers = stakers
         self.total = sum(one.stake for one in stakers)
         self._tree = KeccakTree()
-        self.root = self._tree.update({index: self._leaf(index) for index in range(len(stakers))})
+        self.root, self.hashed = self._tree.root, 0
+        self.hash_more(len(stakers) if hashed is None else hashed)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the `root` and the proofs cover all validators."""
+        return self.hashed == len(self.stakers)
+
+    def hash_more(self, count: int) -> None:
+        """Add the next `count` leaves, or all that remain."""
+        if indexes := range(self.hashed, len(self.stakers))[:count]:
+            self.root = self._tree.update({index: self._leaf(index) for index in indexes})
+            self.hashed += len(indexes)
 
     def fields(self, index: int) -> tuple[int, bytes, bytes, int, int]:
         """The fields of a leaf, in the guard's order."""

@@ -14,6 +14,7 @@ from outcry.primitives.evm.balances import Balances
 from outcry.primitives.evm.pool_commitment import tokens_hash
 from tests.all_features.findings import require
 from tests.all_features.ledger import Ledger
+from tests.all_features.ledgers.vault_terms import TermsReader
 from tests.all_features.values import PROVERS
 
 
@@ -29,6 +30,7 @@ class RollupReader:
         self._vault: Counter[int] = Counter()  # less what it would refund, and what can be claimed
         self._consumed = self._valued_entries = 0
         self._is_valued = False
+        self._terms = TermsReader(ledger, seen)
         self._shares: dict[int, int] = {}
         self._due: Counter[tuple[bytes, int]] = Counter()  # by account and token
         self._swapped: Counter[tuple[bytes, int]] = Counter()  # by how much swaps may change that
@@ -63,6 +65,7 @@ class RollupReader:
             self._seen["light withdrawal"] += not self._is_valued and len(rollup.withdrawals)
             self._seen["spread rollup"] += self._is_valued and not is_valued_now
             self._is_valued = False
+        self._terms.check(result, self._vault)
 
     def _value(self) -> None:
         """Each owner is due what the ledger says, and the withdrawals that still wait."""

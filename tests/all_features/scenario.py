@@ -29,6 +29,8 @@ from outcry.exchange.types.genesis import (
 from outcry.features.crosschain.types import terms
 from outcry.features.funds.rules import tickets
 from outcry.primitives.codec import AMOUNT_MAX
+from outcry.primitives.evm.guard import GUARDED_VERSION
+from outcry.primitives.protocol_versions import BALLOTS_VERSION
 from tests.all_features.ledgers.lock_ledger import UnsignedWallet
 from tests.all_features.work import exchange_modules
 from tests.exchange.pool_world import KEYS
@@ -57,6 +59,7 @@ LIMITS = re.compile(
     r"|(OWNER_)?POSITIONS_MAX|SPONSORS_MAX|ENVELOPE_STEPS_MAX|(PURCHASES|ARBITERS)_ITEMS_MAX"
     r"|TICKETS_MAX|OPEN_LOCKS_ITEMS_MAX|(PROVEN|ASSURED)_ORDERS_MAX|DEVELOPMENT_FLOOR_SIZES"
     r"|(SETTLEMENT|PAYMENTS|COUNT)_WORK_MAX|EPOCH_SETTLEMENTS_MAX|(DELEGATION|UNBONDING)S_ITEMS_MAX"
+    r"|(DEVELOPMENT_)?ALLOWANCE_FLOOR_SIZES"
 )
 """The constants of the exchange that some seeds make small, so that small histories reach them."""
 
@@ -150,10 +153,13 @@ def scenario_of(seed: int) -> Scenario:
     focus["liquidity"] = focus["funds"] = focus["shop"] = "spot"
     has_small_limits = rng.random() < 0.3
     latest_ms = 1_000 * (2**32 - 200) if main == "proven" else 2**53  # its orders have 32 bits
+    versions = _versions(rng)
+    if genesis.pays_notes and versions[1] >= BALLOTS_VERSION:
+        genesis = replace(genesis, vault_version=GUARDED_VERSION)
     return Scenario(
         seed=seed,
         genesis=genesis,
-        versions=_versions(rng),
+        versions=versions,
         first_ms=rng.choice([0, 1_800_000_000_000, 1_800_000_000_000, latest_ms]),
         traders=tuple(rng.sample(OWNERS, rng.choice([2, 3, 5]))),
         wealth=rng.choice([usual, usual, (AMOUNT_MAX // 7,) * len(TOKENS)]),

@@ -42,6 +42,8 @@ WANTED = {
     "restore",
     "light withdrawal",
     "spread rollup",
+    "allowance stated",
+    "tree stated",
     "event TokenAdmitted",
     "event PerpetualListed",
     "event TicketFilled",

@@ -363,7 +363,7 @@ SCHEDULED_WORK = [
 @pytest.mark.parametrize(("kind", "hook"), [*SCHEDULED_WORK, (Triggers, "look")])
 @pytest.mark.long
 def test_any_scheduled_work_can_fail_and_money_still_comes_out(monkeypatch, kind, hook):
-    network = Complete(version=NEWEST)
+    network = Complete(version=NEWEST, vault_version=3)
     plant(monkeypatch, kind, hook)
     network.begin_epoch(0, 1, 2, 3)
     network.tick()

@@ -165,6 +165,9 @@ def bad_geneses():
         "possession": msgspec.structs.replace(good, validators=[first, thief]),
         "twin": msgspec.structs.replace(good, validators=[first, twin]),
         "powers": msgspec.structs.replace(good, validators=[first, second]),
+        "terms": msgspec.structs.replace(
+            good, exchange=msgspec.structs.replace(good.exchange, vault_version=3), version=8
+        ),
         "contracts": msgspec.structs.replace(good, contracts=[]),
         "market": msgspec.structs.replace(
             good, exchange=msgspec.structs.replace(good.exchange, markets=[lost])

@@ -26,6 +26,7 @@ from outcry.exchange.orders.parents import Parent
 from outcry.exchange.types.network import FIRST_EPOCH, NetworkGenesis
 from outcry.exchange.types.subaccounts import subaccount_address
 from outcry.node.execution.history import KINDS, waiting_row
+from outcry.node.execution.marks import tree_mark
 from outcry.node.execution.recorder import recorders
 from outcry.node.execution.state import State, read_state
 from outcry.node.execution.upgrading import starts_mark
@@ -131,6 +132,7 @@ def install(
     Errors: those of `Index.record_block`.
     """
     exchange, (block, batch) = state.exchange, map(cid_of, blocks)
+    trees = [tree_mark(*tree) for tree in exchange.validator_trees.items()]
     with quiet_collector():
         record = storage.ChainRecord(
             storage.BlockRow(exchange.height, block, batch, exchange.time_ms, exchange.root),
@@ -144,7 +146,7 @@ def install(
             transactions=history.transactions(),
             rollups=history.rollup_rows(),
             withdrawals=history.withdrawal_rows(),
-            marks=[*sets, *history.marks(), starts_mark(state.upgrades)],
+            marks=[*sets, *history.marks(), *trees, starts_mark(state.upgrades)],
         )
         for recorder in recorders():
             record = recorder.add_snapshot(record, exchange)

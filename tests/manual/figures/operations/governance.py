@@ -2,9 +2,11 @@
 
 from outcry.exchange.governance.epoch_length import EPOCH_FACTOR
 from outcry.exchange.governance.parameters import around
+from outcry.exchange.guard import allowances
 from outcry.exchange.money import fee_parameters as fees
 from outcry.exchange.money.outflow import DAY_PARTS_FACTOR, TOKEN_DAY_PARTS
 from outcry.exchange.types.genesis import SEATS_MIN
+from outcry.exchange.types.vault_terms import ALLOWANCE_FLOOR_SIZES
 from outcry.exchange.work.parameters import WORK_FACTOR
 from outcry.features.governance import rules
 from outcry.features.governance.types.actions import CHANGES_ITEMS_MAX, TEXT_CHARS_MAX
@@ -36,6 +38,9 @@ FIGURES = [
     f"to {perpetuals.MARGIN_FACTOR} times that",
     f"{_percent(perpetuals.CAP_PPM_MIN)} to {_percent(perpetuals.CAP_PPM_MAX)}",
     "{} to {}".format(*around(TOKEN_DAY_PARTS, DAY_PARTS_FACTOR)),
+    f"{_percent(allowances.SHARE_PPM_MIN)} to {_percent(allowances.SHARE_PPM_MAX)}",
+    f"a factor of {allowances.FLOOR_FACTOR}",
+    f"at first {ALLOWANCE_FLOOR_SIZES:,} times",
     f"from {SEATS_MIN} to the signers",
     f"up to {_percent(VOTER_COMMISSION_PPM_MAX)}",
 ]
