@@ -12,9 +12,12 @@ import time
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import ExitStack
+from functools import cached_property
+from itertools import chain, product
 from typing import Any, Literal, Protocol, TypeVar
 
 import msgspec
+from msgspec.structs import replace
 
 from outcry.primitives.evm.balances import TOKENS_MAX, Balances
 from outcry.primitives.evm.calldata import calldata
@@ -24,10 +27,12 @@ from outcry.primitives.secp256k1 import EvmKey, checksum_address
 from outcry.settlement.calls import arguments
 from outcry.settlement.deploying.discovery import discover, later_token
 from outcry.settlement.deployment import TokenDeployment
+from outcry.settlement.ending.losses import Losses
 from outcry.settlement.endpoints import Endpoints
 from outcry.settlement.faults import PaymentUnknown
 from outcry.settlement.inbox import VAULT_HEAD
-from outcry.settlement.pool import OPEN, TAKE, Pool, pool_address
+from outcry.settlement.pool import OPEN, TAKE, Pool, collect_call
+from outcry.settlement.publication import Payout
 from outcry.settlement.reading import read_balance, read_block, view
 from outcry.settlement.rebuild import Rebuild
 from outcry.settlement.rollups import LAST_ROLLUP
@@ -46,8 +51,10 @@ EXIT_WITH_FEE = "exit(uint256,address,uint256[],uint256,bytes32[],uint256,bytes)
 REFUND = "refund(uint256,address,uint256,uint256)"
 NOTES = "private notes"
 OPENING = "the opening of the pool"
+RECOVERED = "recovered losses"
 
 _NOBODY = bytes(20)
+_NEVER = 2**256 - 1  # the end of a grace period that has not begun
 
 Way = Literal["claim", "exit", "refund", "open", "notes", "unlock", "settle", "collect"]
 
@@ -60,7 +67,8 @@ class Payment(msgspec.Struct, frozen=True):
     its sender, if that is not the owner. "notes" are paid after the end by the vault's pool,
     which is `to`; its one call "open" comes before them, and pays nothing. It also pays
     collateral by "unlock", and a lender's part by "collect"; "settle" adds to what lenders have. A
-    call that is read from an offer names its `payee`, if that may be a lender.
+    call that is read from an offer names its `payee`, if that may be a lender. After a loss the
+    vault pays less than `units`, and has a "collect" of its own; see `Exits.losses`.
     """
 
     way: Way
@@ -106,12 +114,29 @@ class Standing(msgspec.Struct, frozen=True):
     """A vault's status: whether the exchange was stopped, and when it can be, in Unix seconds.
 
     After `stoppable_s` anybody may stop it with `stop_data`, unless another rollup block comes.
+    If the vault has a grace period, somebody must first send `announce_data`, after
+    `announceable_s`; that is None once it is done. The vault's guard can hold payments back until
+    `payable_s`, and has `dropped` the rollup blocks from this number on, unless it is 0.
     """
 
     stopped: bool
     stoppable_s: int
     now_s: int
     stop_data: bytes
+    announce_data: bytes = b""
+    announceable_s: int | None = None
+    payable_s: int = 0
+    dropped: int = 0
+
+    @property
+    def is_announceable(self) -> bool:
+        """Whether a deadline was missed, and nobody has announced that."""
+        return self.announceable_s is not None and self.now_s > self.announceable_s
+
+    @property
+    def is_announced(self) -> bool:
+        """Whether the grace period has begun."""
+        return bool(self.announce_data) and self.announceable_s is None
 
     @property
     def is_due(self) -> bool:
@@ -165,7 +190,7 @@ class Exits(Closing):
         """How many entries of the inbox were read."""
         return self._rebuild.entries
 
-    @property
+    @cached_property
     def pool(self) -> Pool:
         """The contract that pays private notes; the first version of the vault has none."""
         return Pool(self.web3, self.deployment.vault_bytes)
@@ -179,7 +204,7 @@ class Exits(Closing):
             if found := later_token(self.web3, self._vault, number):
                 taken = {token.symbol.upper() for token in self._tokens.values()}
                 if found.symbol.upper() in taken or not found.symbol.isascii():
-                    found = msgspec.structs.replace(found, symbol=f"token{number}")
+                    found = replace(found, symbol=f"token{number}")
                 self._tokens[number] = found
         return dict(self._tokens)
 
@@ -219,15 +244,69 @@ class Exits(Closing):
     def standing(self) -> Standing:
         """Whether the exchange goes on. Errors: `ChainContradiction`, `ChainUnreachable`."""
         now_s = max(read_block(self.web3).time_s, int(time.time()))  # blocks may be rare
-        *_, rollup_s = self._view(LAST_ROLLUP)
+        number, *_, rollup_s = self._view(LAST_ROLLUP)
         stoppable_s, entry = rollup_s + self._view("silence_s()(uint256)"), 0
         waiting = [item.index for item in self._rebuild.waiting if item.kind != DEPOSIT_KIND]
         if waiting:
             entry = waiting[0]  # the oldest: with it the vault stops for either reason
-            requested_s = self._view("request_time(uint256)(uint256)", entry)
-            stoppable_s = min(stoppable_s, requested_s + self._view("deadline_s()(uint256)"))
+            stoppable_s = min(stoppable_s, self._overdue_s(entry))
         stop_data = calldata("stop(uint256)", entry)
-        return Standing(self._view("stopped()(bool)"), stoppable_s, now_s, stop_data)
+        standing = Standing(self._view("stopped()(bool)"), stoppable_s, now_s, stop_data)
+        if not self._rebuild.finality.guard:
+            return standing
+        standing = replace(standing, payable_s=self._rebuild.finality.final_s(number))
+        if not standing.stopped:
+            return self._with_grace(standing, entry)
+        if (losses := self.losses()) is None:
+            return standing
+        until_s = losses.charges_until_s if any(map(losses.overpaid, self.all_tokens())) else 0
+        return replace(standing, payable_s=max(standing.payable_s, until_s), dropped=losses.dropped)
+
+    def _with_grace(self, standing: Standing, oldest: int) -> Standing:
+        """Add the grace period, if the vault has one.
+
+        The owner's overdue request is announced in place of the `oldest` one. Otherwise validators
+        could gain a grace period with each request before it.
+        """
+        grace_s = self._view("grace_s()(uint256)")
+        if not (grace_s or self._view("blocks_min()(uint256)")):
+            return standing
+        requests = (one for one in self._rebuild.waiting if one.kind != DEPOSIT_KIND)
+        own = next((one.index for one in requests if one.account == self.owner), oldest)
+        entry = own if own != oldest and standing.now_s > self._overdue_s(own) else oldest
+        ends = {one: self._view("stoppable_from(uint256)(uint256)", one) for one in {oldest, entry}}
+        announceable_s = standing.stoppable_s if ends[entry] == _NEVER else None
+        if announceable_s is not None:
+            ends[entry] = max(announceable_s, standing.now_s) + grace_s + 1
+        first = min(ends, key=ends.__getitem__)
+        return replace(
+            standing,
+            stoppable_s=ends[first] - 1,
+            stop_data=calldata("stop(uint256)", first),
+            announce_data=calldata("announce(uint256)", entry),
+            announceable_s=announceable_s,
+        )
+
+    def _overdue_s(self, entry: int) -> int:
+        requested_s = self._view("request_time(uint256)(uint256)", entry)
+        return int(requested_s + self._view("deadline_s()(uint256)"))
+
+    def losses(self) -> Losses | None:
+        """None unless a guard has dropped rollup blocks. Errors: those of `standing`."""
+        guard = self._rebuild.finality.guard
+        if guard and (dropped := self._view("disputed()(uint256)")):
+            return Losses(self.web3, self._vault, guard, dropped)
+        return None
+
+    def recoveries(self, accounts: Sequence[bytes]) -> Iterator[Payment]:
+        """Their parts of what was deducted from others after their own payments.
+
+        Errors: those of `standing`.
+        """
+        if losses := self.losses():
+            for account, token in product(dict.fromkeys(accounts), self.all_tokens()):
+                if units := losses.due(account, token):
+                    yield Payment("collect", RECOVERED, token, units, collect_call(account, token))
 
     def answer_due_s(self) -> int:
         """Until when a request of now must be answered, in seconds since 1970."""
@@ -242,9 +321,11 @@ class Exits(Closing):
         could choose now.
         Errors: `ChainContradiction`, `ChainUnreachable`.
         """
-        yield from self._exits(offering)
-        yield from self._refunds()
-        yield from self._claims()
+        exits = self.balance_exits(self.owner, offering) if self.owner else ()
+        for payment in chain(exits, self._refunds(), claims_of(self._rebuild.unpaid())):
+            # Until it is dropped, a forged rollup block can name any token.
+            if payment.token in self.tokens([payment.token]) or not self._rebuild.finality.guard:
+                yield payment
 
     def unpaid(self, calls: Iterable[bytes]) -> list[Payment]:
         """The owner's unpaid payments among saved calls, in the order of `payments`.
@@ -260,6 +341,8 @@ class Exits(Closing):
     def _is_owed(self, data: bytes) -> bool:
         if found := arguments(CLAIM, data):
             number, index, payee, *_ = found
+            if number > self._view(VAULT_HEAD)[2]:  # dropped since the call was saved
+                return False
             is_paid = self._view("is_claimed(uint256,uint256)(bool)", number, index)
         elif found := arguments(EXIT, data):
             index, payee, _, token, _ = found
@@ -277,22 +360,16 @@ class Exits(Closing):
         receiver = account if payer == _NOBODY else payer
         return receiver == self.owner and not self._view("is_refunded(uint256)(bool)", index)
 
-    def _claims(self) -> Iterator[Payment]:
-        for one in by_priority(self._rebuild.unpaid()):
-            leaf = one.number, one.index, checksum_address(one.account), one.token, one.units
-            data = calldata(CLAIM, *leaf, one.fee, one.proof)
-            source = f"withdrawal {one.index} of rollup block {one.number}"
-            yield Payment("claim", source, one.token, one.units, data, one.fee)
-
-    def _exits(self, offering: tuple[EvmKey, int] | None) -> Iterator[Payment]:
-        if self.owner is None:
-            return
-        for index in self.balances.of_owner(self.owner):
+    def balance_exits(
+        self, owner: bytes, offering: tuple[EvmKey, int] | None = None
+    ) -> Iterator[Payment]:
+        """The unpaid balances of any owner's accounts; see `payments`."""
+        for index in self.balances.of_owner(owner):
             _, held = self.balances.leaf(index)
             proof = self.balances.proof(index)
             for token, units in enumerate(held):
                 if units and not self._view("is_exited(uint256,uint256)(bool)", index, token):
-                    arguments = index, checksum_address(self.owner), held, token, proof
+                    arguments = index, checksum_address(owner), held, token, proof
                     data, fee = calldata(EXIT, *arguments), 0
                     if offering is not None:
                         key, ppm = offering
@@ -318,6 +395,15 @@ class Exits(Closing):
         return view(self.web3, self._vault, function, *arguments)
 
 
+def claims_of(payouts: Iterable[Payout]) -> Iterator[Payment]:
+    """The payments of these withdrawals, the largest of each token first."""
+    for one in by_priority(payouts):
+        leaf = one.number, one.index, checksum_address(one.account), one.token, one.units
+        data = calldata(CLAIM, *leaf, one.fee, one.proof)
+        source = f"withdrawal {one.index} of rollup block {one.number}"
+        yield Payment("claim", source, one.token, one.units, data, one.fee)
+
+
 def read_payment(data: bytes) -> Payment:
     """The payment that a call makes, regardless of its author.
 
@@ -338,12 +424,12 @@ def read_payment(data: bytes) -> Payment:
     raise PaymentUnknown
 
 
-def read_offered(data: bytes, vault: bytes) -> Payment:
-    """The same for a call that may be one of this vault's pool."""
+def read_offered(data: bytes, pool: bytes) -> Payment:
+    """The same for a call that may be one of the vault's `pool`."""
     if found := arguments(TAKE, data):
         (token, units, *_), recipient, fee, *_ = found
-        where = pool_address(vault), bytes.fromhex(recipient[2:])
+        where = pool, bytes.fromhex(recipient[2:])
         return Payment("notes", NOTES, token, units, data, min(fee, units), *where)
     if arguments(OPEN, data):
-        return Payment("open", OPENING, 0, 0, data, to=pool_address(vault))
+        return Payment("open", OPENING, 0, 0, data, to=pool)
     return read_payment(data)

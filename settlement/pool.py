@@ -27,7 +27,7 @@ from outcry.primitives.notes.nullifiers import Gap
 from outcry.primitives.notes.operations import NO_COLLATERAL
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.calls import address_created
-from outcry.settlement.reading import stored, view
+from outcry.settlement.reading import stored, view, view_if_there
 
 SETTLING_CONTEXT = 0  # of an opening that is not the owner's: it pays nobody
 GRACE_S = 180 * 86_400  # from the opening of the pool on; then debts can be settled
@@ -53,7 +53,7 @@ _GONE_AT, _FUND_AT = 24, 27  # in its storage; it has no views of them, and old 
 
 
 def pool_address(vault: bytes) -> bytes:
-    """Where the pool of a vault is: it is the one contract that the vault has made."""
+    """Where the pool of a second vault is: it is the one contract that the vault has made."""
     return bytes.fromhex(address_created(vault, _FIRST_NONCE)[2:])
 
 
@@ -61,7 +61,8 @@ class Pool:
     """The views of `vault`'s shielded pool. Errors: `ChainContradiction`, `ChainUnreachable`."""
 
     def __init__(self, web3: Web3, vault: bytes) -> None:
-        self.address = pool_address(vault)
+        named = view_if_there(web3, checksum_address(vault), "pool()(address)", "")
+        self.address = bytes.fromhex(named[2:]) or pool_address(vault)
         self._web3 = web3
 
     def is_open(self) -> bool:

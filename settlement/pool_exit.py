@@ -67,8 +67,12 @@ class FundLeaf(Record):
 
     @classmethod
     def of(cls, opening: FundOpening, balances: Balances) -> Self:
-        owner = next(token.contract for token in balances.named if token.id == opening.fund)
-        (index,) = balances.of_owner(owner)
+        """Errors: `PoolLogDiffers` if the rollup block has no such account."""
+        try:
+            (owner,) = (token.contract for token in balances.named if token.id == opening.fund)
+            (index,) = balances.of_owner(owner)
+        except ValueError:
+            raise PoolLogDiffers("funds") from None
         return cls(opening, index, owner, list(balances.leaf(index)[1]), balances.proof(index))
 
 

@@ -26,6 +26,7 @@ from outcry.settlement import publication
 from outcry.settlement._claimed import read_claimed
 from outcry.settlement._posted import COMMITTED, PostedRollup, read_posted
 from outcry.settlement.deployment import Deployment
+from outcry.settlement.ending.finality import Finality
 from outcry.settlement.faults import ChainContradiction, ChainUnreachable, RootDiffers
 from outcry.settlement.inbox import ENTRY, VAULT_HEAD, ChainEntry, check_follows, read_entry
 from outcry.settlement.publication import Payout
@@ -46,11 +47,21 @@ class Rebuild:
     are as in a `BalanceTable`, and `log_bytes` counts the rollup blocks' logs that were read.
     """
 
-    def __init__(self, web3: Web3, deployment: Deployment, payee: bytes | None = None) -> None:
-        """`payee` is a 20-byte address; None: nobody's payouts are kept."""
+    def __init__(
+        self,
+        web3: Web3,
+        deployment: Deployment,
+        payee: bytes | None = None,
+        until: int | None = None,
+    ) -> None:
+        """`payee` is a 20-byte address; None: nobody's payouts are kept.
+
+        The logs of rollup blocks after `until` are ignored. The vault confirms no earlier balances.
+        """
         self.web3 = web3
         self.deployment = deployment
-        self._payee = payee
+        self.finality = Finality(web3, deployment.vault)
+        self._payee, self._until = payee, until
         self._logs = LogReader(web3, deployment.vault)
         self.on_page: Callable[[], None] = lambda: None
         """Called after each page of logs, when `table` may be saved."""
@@ -73,13 +84,18 @@ class Rebuild:
         """Return how many of the vault's rollup blocks follow `number`. Errors: `ChainFault`."""
         return int(self._view(VAULT_HEAD, "latest")[2]) - self.number
 
+    def forget_dropped(self) -> None:
+        """Begin anew if the vault no longer has all that was read. Errors: `ChainFault`."""
+        if self.number and self.unread() < 0:
+            self._forget()
+
     def table(self) -> BalanceTable:
         """Return all that was read, for any payee."""
         return BalanceTable(
             self.number,
             self._state_root,
             self.block,
-            self._next_block,
+            self._next_block if self._until is None else self.block,
             self.unchecked,
             self.balances.as_changes(),
             [(one.kind, one.account, one.token, one.units, one.actions) for one in self.waiting],
@@ -126,6 +142,8 @@ class Rebuild:
         entries, accumulator, _ = self._view(VAULT_HEAD, head.exactly)
         if committed < self.number:  # the last ones were disputed, or the chain took them back
             self._forget()
+        if self._until is not None and self._until < committed:
+            committed, balance_root = max(self._until, self.number), None
         with ExitStack() as unless_followed:
             unless_followed.callback(self._forget)
             try:
@@ -142,7 +160,7 @@ class Rebuild:
                 if self.balances.root != self._signed_root:
                     raise RootDiffers(self.number, "balances")
                 # The rest binds what came before: a log that was left out, or made up, shows.
-                if (self.number, self.balances.root) != (committed, balance_root):
+                if self.number != committed or balance_root not in (None, self.balances.root):
                     what = f"{self.number} rollup blocks in the logs, not {committed}"
                     raise ChainContradiction(what)
                 if (self.entries, self._accumulator) != (entries, accumulator):
@@ -160,21 +178,26 @@ class Rebuild:
             unless_followed.pop_all()
 
     def _read(self, last: int, total: tuple[int, int]) -> Iterator[tuple[int, list[Log]]]:
-        """The logs of entries and rollup blocks since the last time."""
+        """The logs of entries and rollup blocks since the last time, without dropped ones."""
+        _, committed = total
 
         def counters_at(block: str) -> tuple[int, int]:
             entries, _, number = self._view(VAULT_HEAD, block)
-            return entries, number
+            return entries, min(number, committed)
 
-        topics = [[ENTRY.topic, COMMITTED.topic]]
-        return self._logs.news(
-            topics,
+        events = [ENTRY.topic, COMMITTED.topic]
+        pages = self._logs.news(
+            [events],
             self._next_block,
             last,
             total,
             read_counters=lambda: (self.entries, self.number),
             counters_at=counters_at,
         )
+        for page in pages:
+            yield page
+            if self.number == committed:  # there can be any number of dropped ones
+                events[:] = [ENTRY.topic]
 
     def _enter(self, entry: ChainEntry) -> None:
         if entry.index < self.entries:
@@ -186,7 +209,7 @@ class Rebuild:
     def _replay(self, posted: PostedRollup, block: int) -> None:
         if posted.number != self.number + 1:
             raise ChainContradiction(f"rollup block {self.number + 1} is missing in the logs")
-        data = b"".join([*self._parts(posted.before, block), posted.data])
+        data = b"".join(reversed([posted.data, *self.parts(posted.before, block)]))
         published = publication.read([data])
         withdrawals = published.withdrawals
         if publication.withdrawal_tree(posted.number, withdrawals).root != posted.withdrawal_root:
@@ -200,9 +223,8 @@ class Rebuild:
             self.withdrawals[posted.number] = data[: len(data) - len(published.changes)]
         self.log_bytes += LOG_OVERHEAD_BYTES + len(data)
 
-    def _parts(self, last: bytes, block: int) -> list[bytes]:
-        """What was published ahead of the rollup block in `block`, usually just before it."""
-        found: list[bytes] = []
+    def parts(self, last: bytes, block: int) -> Iterator[bytes]:
+        """Yield what was published ahead of the rollup block in `block`, the `last` part first."""
         while last != EMPTY_ACCUMULATOR:
             topics = [PUBLISHED.topic, "0x" + last.hex()]
             was_published = partial(self._was_published, last)
@@ -210,9 +232,8 @@ class Rebuild:
             _, before, part = PUBLISHED.read(log)
             if data_hash([part], before) != last:
                 raise ChainContradiction("a part of a rollup block differs from what was published")
-            found.append(part)
+            yield part
             last, block = before, log.block
-        return found[::-1]
 
     def _was_published(self, part: bytes, block: str) -> bool:
         vault = self.deployment.vault

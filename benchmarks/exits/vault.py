@@ -129,6 +129,7 @@ class OldVault(BaseProvider):
             b"head()": [0, 0, self._number],
             b"accumulator_at(uint256)": [0],
             b"is_published(bytes32)": [1],
+            b"version()": [2],
             b"created()": [1],
             b"tokens()": [32, 2, 0, 0],
         }

@@ -86,9 +86,10 @@ def take_out(
 
     Withdrawals that are ready are paid at any time; balances, proven balances, private notes,
     collateral and lent money only after the exchange was stopped. If validators were silent for too
-    long, or ignored a request, this command stops the exchange permanently, for all users. It shows
-    the cost first, pays a debt only if you agree, and ends with what is left. You can interrupt and
-    repeat it.
+    long, or ignored a request, this command stops the exchange permanently, for all users. If the
+    vault has a grace period, the first run only announces that, and says when to come back. It
+    shows the cost first, pays a debt only if you agree, and ends with what is left. You can
+    interrupt and repeat it.
     """
     repaid = [word.lower() for word in repay or ()]
     if not all(map(_REPAID.fullmatch, repaid)):
@@ -110,6 +111,7 @@ def take_out(
             run.show_cost()
             if not dry_run:
                 run.take_out()
+            run.assess_losses()
         report = ExitReport(run, is_dry=dry_run)
         (report.print_json if as_json else report.print_text)()
     request.raise_failure()
@@ -168,13 +170,14 @@ def save_kit(
         _save(exits, owner, wallet, directory, keys, as_json=as_json)
         if exits.balances.annex and any(exits.balances.annex.tokens):
             say(OLD_KITS)
+        saved = exits.number
         while watch:
             time.sleep(WATCH_INTERVAL_S)
-            saved = exits.number
             try:
-                follow(exits)
+                follow(exits, TableSources(replay=replay, kit=directory))
                 if exits.number != saved:
                     _save(exits, owner, wallet, directory, keys, as_json=as_json)
+                    saved = exits.number
             except RemoteFault as fault:
                 what = fault.sentence.partition(";")[0]
                 say(f"{what}; the kit of rollup block {saved} is kept")
@@ -199,6 +202,7 @@ def _save(
 ) -> None:
     import msgspec
 
+    from outcry.cli.exits.exit_alone import ANNOUNCING
     from outcry.cli.exits.kit import KIT_FILE, Kit, KitStep
     from outcry.cli.exits.report import payments_text
     from outcry.primitives import codec
@@ -206,10 +210,14 @@ def _save(
     from outcry.primitives.runtime.durable import replace_file
     from outcry.primitives.secp256k1 import checksum_address
     from outcry.settlement.pool_exit import LastPool, PoolExit
+    from outcry.settlement.tables.files import keep_fallback
 
     pool = LastPool.of(exits.balances)
-    steps = [KitStep("stop the exchange", "0x" + exits.standing().stop_data.hex())]
-    for payment in exits.payments():
+    standing, payments = exits.standing(), list(exits.payments())
+    steps = [KitStep("stop the exchange", "0x" + standing.stop_data.hex())]
+    if standing.announce_data:
+        steps.insert(0, KitStep(ANNOUNCING, "0x" + standing.announce_data.hex()))
+    for payment in payments:
         money = money_text(payment.units, exits.tokens([payment.token])[payment.token])
         steps.append(KitStep(f"{money}, {payment.source}", "0x" + payment.data.hex()))
     kit = Kit(
@@ -225,6 +233,7 @@ def _save(
     directory.mkdir(parents=True, exist_ok=True)
     if pool is not None:
         replace_file(directory.absolute() / POOL_FILE, codec.encode(pool))
+    keep_fallback(exits.rebuild, directory.absolute() / TABLE_FILE)
     replace_file(directory.absolute() / TABLE_FILE, exits.rebuild.table().encode())
     replace_file(directory.absolute() / "exit.py", program().encode())
     replace_file(directory.absolute() / KIT_FILE, msgspec.json.format(msgspec.json.encode(kit)))
@@ -237,6 +246,6 @@ def _save(
         print_json_line({"directory": str(directory), "rollup": exits.number, "steps": len(steps)})
     else:
         typer.echo(
-            f"saved after rollup block {exits.number}: {payments_text(len(steps) - 1)}. "
+            f"saved after rollup block {exits.number}: {payments_text(len(payments))}. "
             f"To use the kit: python {quote(str(directory / 'exit.py'))} URL"
         )

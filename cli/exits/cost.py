@@ -14,6 +14,7 @@ if TYPE_CHECKING:
 
 # The table in docs/internals/vault.md, rounded up. "unlock" includes the approval of a debt.
 VAULT_GAS = {
+    "announce": 90_000,
     "stop": 70_000,
     "claim": 100_000,
     "exit": 110_000,
@@ -23,6 +24,7 @@ VAULT_GAS = {
     "unlock": 540_000,
     "collect": 100_000,
 }
+LOSS_GAS = 150_000  # more for each payment, after rollup blocks were dropped
 POOL_OPENING_GAS = 560_000
 POOL_TOKEN_GAS = 2_600  # more for each token id up to the highest, which may be a fund's
 

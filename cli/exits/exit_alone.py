@@ -26,16 +26,24 @@ import json
 import re
 import sys
 import time
+from collections.abc import Iterator
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from outcry.cli.exits.exit_books import Books, read_books
+from outcry.cli.exits.exit_books import TOKENS_MAX, Books, read_books
 from outcry.cli.exits.exit_chain import Refused, Vault, call, listed, numbers, say
 
 KIT = Path(__file__).with_name("kit.json")
 
 STOP = "stop(uint256)"
+ANNOUNCING = "announce the missed deadline, and wait for the end of the grace period"
+LOSS = (
+    "dropped rollup blocks have paid {overpaid}, so payments in that token are smaller than shown: "
+    "{debt} will be deducted from yours, and all holders share what cannot be deducted. You have "
+    "been paid {paid} so far. Run this program again later, to collect your part of deductions"
+)
+NEVER = 2**256 - 1  # the end of a grace period that has not begun
 OMISSIONS = (
     "a table could omit unclaimed withdrawals up to rollup block {number}; "
     "if you miss one, add --replay"
@@ -88,16 +96,62 @@ def steps_from_chain(vault: Vault, books: Books) -> Steps:
         for source, token, units, data in books.payments()
     ]
     if steps and not any(vault.view("stopped()")):
-        requests = [index for index, entry in books.entries.items() if entry[0] != 0]
-        stop = call(STOP, min(requests, default=0))
-        steps.insert(0, ("stop the exchange permanently, for all users", stop))
+        return stopping(vault, books) + steps
     return steps
 
 
-def silent_from(vault: Vault) -> str:
-    """The time from which any user may stop the exchange, if it stays silent."""
-    [silence] = numbers(vault.view("silence_s()"))
-    at = numbers(vault.view("last_rollup()"))[6] + silence
+def stopping(vault: Vault, books: Books) -> Steps:
+    """The steps that end the exchange. An announcement prefers the owner's overdue request."""
+    requests = [index for index, entry in books.entries.items() if entry[0] != 0]
+    entry, steps = min(requests, default=0), []
+    if vault.guard and any(vault.view("grace_s()") + vault.view("blocks_min()")):
+        own = [index for index in requests if numbers(books.entries[index][1]) == [books.owner]]
+        if own:
+            times = vault.view("request_time(uint256)", own[0]) + vault.view("deadline_s()")
+            is_overdue = sum(numbers(times)) < int(vault.block("latest")["timestamp"], 16)
+            entry = own[0] if is_overdue else entry
+        if numbers(vault.view("stoppable_from(uint256)", entry)) == [NEVER]:
+            steps.append((ANNOUNCING, call("announce(uint256)", entry)))
+    return [*steps, ("stop the exchange permanently, for all users", call(STOP, entry))]
+
+
+def recoveries(vault: Vault, owner: int) -> Iterator[tuple[str, str]]:
+    """Explain each token's loss, and yield the steps that collect what was recovered of it."""
+    if not (vault.guard and any(vault.view("disputed()"))):
+        return
+    shares = len(listed(vault.view("tokens()"), 0, 32)) // 32  # the id before the later tokens
+    for token in (one for one in range(TOKENS_MAX) if one != shares):
+        try:
+            vault.view("token(uint256)", token)
+        except Refused:
+            return
+        if lost := numbers(vault.view("overpaid(uint256)", token))[0]:
+            holder = vault.view("holders(address,uint256)", owner, token, contract=vault.guard)
+            due = vault.view("due(address,uint256,uint256)", owner, token, 0, contract=vault.guard)
+            figures = lost, *numbers(holder + due)
+            overpaid, debt, _, paid, part = (amount(vault, token, units) for units in figures)
+            say(LOSS.format(overpaid=overpaid, debt=debt, paid=paid))
+            if any(due):
+                yield f"{part}, recovered losses", call("collect(address,uint256)", owner, token)
+
+
+def explained(vault: Vault, reason: str, data: str) -> str:
+    """The reason for which the vault refuses a call, with the time at which to try again."""
+    if reason.startswith("not due"):
+        [silence] = numbers(vault.view("silence_s()"))
+        at = numbers(vault.view("last_rollup()"))[6] + silence
+        return f"not due; possible from {instant(at)} on if no rollup block comes"
+    if reason.startswith("in grace period"):
+        [at] = numbers(vault.view("stoppable_from(uint256)", int(data[-64:], 16)))
+        return "not announced yet" if at == NEVER else f"in grace period until {instant(at)}"
+    if reason.startswith("not final yet") and vault.guard:
+        ends = vault.view("payable_from(uint256)", vault.counters()[1])
+        ends += vault.view("charges_until()", contract=vault.guard)
+        return f"not final yet; try again after {instant(max(numbers(ends)))}"
+    return reason
+
+
+def instant(at: int) -> str:
     return time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(at))
 
 
@@ -114,11 +168,7 @@ def show(steps: Steps, vault: Vault | None, address: str, owner: str) -> None:
                 print("   now   the vault accepts it")
             except Refused as refusal:
                 reason = str(refusal).replace("execution reverted: ", "")
-                if reason.startswith("not due"):
-                    reason = (
-                        f"not due; possible from {silent_from(vault)} on if no rollup block comes"
-                    )
-                print(f"   now   the vault refuses it: {reason}")
+                print(f"   now   the vault refuses it: {explained(vault, reason, data)}")
             except LookupError as silence:
                 say(str(silence))
                 vault = None
@@ -177,6 +227,7 @@ def main(urls: str = "", address: str = "", owner: str = "", *, replay: bool = F
                 books = read_books(vault, int(owner, 16), KIT.parent, replay=replay)
                 steps, has_pool = steps_from_chain(vault, books), books.has_notes
                 unchecked = books.unchecked
+            steps += recoveries(vault, int(owner, 16))
         except KeyboardInterrupt:
             raise SystemExit("stopped; start the program again to continue") from None
         except (Refused, LookupError, ValueError) as error:

@@ -159,6 +159,8 @@ class Books:
 
     def save(self, path: Path) -> None:
         """Save the books as a table. It lacks the pool's log, which this program does not read."""
+        if not self.vault.is_final(self.number):
+            return  # the saved one is needed if this rollup block is dropped
         changes = bytearray()
         for holder, units in self.accounts:
             held = [(token, amount) for token, amount in enumerate(units) if amount]
@@ -305,8 +307,9 @@ def read_books(vault: Vault, owner: int, folder: Path, *, replay: bool = False) 
     if (own := table_in(progress)) and not (replay and own.unchecked):
         books = advanced(books, own)
     if not replay:
-        if given := table_in(folder / TABLE_FILE):
-            books = advanced(books, given.untrusted())
+        for suffix in (".table", ".pending", ".final"):  # older ones, in case of a drop
+            if given := table_in((folder / TABLE_FILE).with_suffix(suffix)):
+                books = advanced(books, given.untrusted())
         books = with_published(books)
     try:
         books.follow(progress)

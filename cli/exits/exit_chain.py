@@ -16,6 +16,7 @@ import urllib.request
 from bisect import bisect_left
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import cached_property
 from http import HTTPStatus
 from http.client import HTTPException
 from typing import Any
@@ -33,6 +34,7 @@ SPAN_BLOCKS_NEAR = 64  # searched first for a part that came just before; then t
 LOOKS_MAX = 32  # questions about old states, enough to find one block among all
 TRIES_MAX = 5  # if endpoints refuse the logs of a single block, or leave some out
 PROGRESS_S = 5
+GUARDED_VERSION = 3
 RATE = 136  # bytes that Keccak-256 absorbs at a time
 BATCH_ITEMS_MAX = 2_048  # are hashed side by side; more would not fit the processor's cache
 
@@ -224,13 +226,14 @@ def topic(event: str) -> str:
     return "0x" + keccak(event.encode()).hex()
 
 
-def unread(counters: Counters, logs: list[Any], entry: str) -> list[Any]:
-    """The logs that the counters do not include yet."""
+def unread(counters: Counters, logs: list[Any], entry: str, last: int) -> list[Any]:
+    """The logs that the counters lack, without dropped rollup blocks: those after the `last`."""
     entries, rollups = counters
     return [
         log
         for log in logs
-        if int(log["topics"][1], 16) >= (entries if log["topics"][0] == entry else rollups + 1)
+        for number in [int(log["topics"][1], 16)]
+        if (number >= entries if log["topics"][0] == entry else rollups < number <= last)
     ]
 
 
@@ -330,6 +333,21 @@ class Vault:
         entries, _, rollups = numbers(self.view("head()", at=at))
         return entries, rollups
 
+    @cached_property
+    def guard(self) -> str:
+        """The address of the contract that can drop rollup blocks; empty for older vaults."""
+        with suppress(Refused):  # the first vault has no version
+            if numbers(self.view("version()")) >= [GUARDED_VERSION]:
+                return "0x" + self.view("guard()")[-20:].hex()
+        return ""
+
+    def is_final(self, number: int) -> bool:
+        """Whether no guard can drop a rollup block any more."""
+        if not self.guard:
+            return True
+        now = int(self.block("latest")["timestamp"], 16)
+        return now >= numbers(self.view("payable_from(uint256)", number))[0]
+
     def block(self, name: str) -> dict[str, str]:
         found: dict[str, str] = self.ask("eth_getBlockByNumber", name, False)
         return found
@@ -358,12 +376,14 @@ class Vault:
         while (part := search.next(self.spans.blocks)) is not None or search.is_short:
             if part is not None and part.look_at is not None:
                 try:
-                    search.saw(part, self.counters(hex(part.look_at)))
+                    entries, rollups = self.counters(hex(part.look_at))
+                    search.saw(part, (entries, min(rollups, wanted[1])))
                 except (Refused, ValueError):  # most nodes keep old states for only 128 blocks
                     search.forget_past()
                 continue
-            end, logs = self.some_logs([names], part.first, part.last) if part else (last, [])
-            logs = unread(search.counters, logs, names[0])
+            events = names if search.counters[1] < wanted[1] else names[:1]
+            end, logs = self.some_logs([events], part.first, part.last) if part else (last, [])
+            logs = unread(search.counters, logs, names[0], wanted[1])
             counters = follow(search.counters, logs, names[0])
             if part is None or counters is None:  # logs are missing; another endpoint may have them
                 tries += 1

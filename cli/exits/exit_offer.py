@@ -28,10 +28,11 @@ from outcry.cli.exits.vault import (
 )
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
-from outcry.cli.output import print_json, print_table, say
+from outcry.cli.output import print_json, say
 
 if TYPE_CHECKING:
     from outcry.settlement import Chain, Exits, Payment, TokenDeployment
+    from outcry.settlement.ending.losses import Losses
     from outcry.settlement.funds.exit import FundExit
     from outcry.settlement.pool_exit import PoolExit
 
@@ -81,6 +82,7 @@ def offer(
         ]
         if is_stopped:
             payments += _of_pool(ExitRequest(exits, rpc, opened, recipient, keys), ppm)
+            payments += exits.recoveries([opened.account, recipient])
         if not payments:
             say("the exchange owes you nothing that could be offered")
         print_json(
@@ -124,6 +126,8 @@ def send_offer(
     or shares: check first that they are worth it. If you are the first, you also pay for opening
     the pool, and for a fund's exit contract.
     """
+    from outcry.cli.exits.report import print_payments
+
     opened = open_wallet(wallet)
     calls = _read(file)
     with open_vault(rpc, vault, opened.account) as exits:
@@ -136,27 +140,21 @@ def send_offer(
                 f"{file} names a token that the vault does not have; check --vault"
             )
         payments = [item for item in found if item.fee or unpaid]
-        funds = _funds_of(way, payments) if way else []
+        funds, losses = _funds_of(way, payments) if way else [], exits.losses()
         if first := [call for fund in funds for call in fund.preparations()]:
             send(exits, rpc, opened, lambda chain: pay(chain, first))
         done = send(exits, rpc, opened, lambda chain: _pay(chain, opening, payments))
-        rows = [_payment_json(tokens, item) | done[item] for item in payments]
+        rows = [_row(item, tokens[item.token], done[item], losses) for item in payments]
         if way and (parts := _first_parts(way, funds, done)):
             done = send(exits, rpc, opened, lambda chain: pay(chain, parts, PAYMENT_GAS_MAX))
-            rows += [_payment_json(tokens, item) | done[item] for item in parts]
-        for row in rows:
-            row["earned"] = row["earned"] if row["tx"] else "0"
+            rows += [_row(item, tokens[item.token], done[item], losses) for item in parts]
     if as_json:
         print_json({"payments": rows})
         return
     if not found:
         typer.echo("this offer contains no payments")
         return
-    columns = ["amount>", "token", "earned>", "paid"]
-    cells = [
-        [row["amount"], row["token"], row["earned"], row["tx"] or row["refused"]] for row in rows
-    ]
-    print_table(f"sent by {opened.address}", columns, cells)
+    print_payments(f"sent by {opened.address}", ["amount>", "token", "earned>"], rows)
     if left := len(found) - len(payments):
         say(f"{left} more would earn nothing; to send them too, add --unpaid")
 
@@ -166,19 +164,28 @@ def _understood(exits: "Exits", calls: list[bytes]) -> "tuple[list[Payment], Poo
 
     Errors: `PaymentUnknown`, and those of the chain.
     """
+    from outcry.settlement.calls import arguments
     from outcry.settlement.exits import read_offered
     from outcry.settlement.loan_exit import LoanExit, is_about_loans
+    from outcry.settlement.pool import COLLECT
     from outcry.settlement.pool_exit import LastPool, PoolExit
 
-    vault, shares = exits.deployment.vault_bytes, len(exits.deployment.tokens)
+    pool, shares = exits.pool.address, len(exits.deployment.tokens)
     others = [call for call in calls if is_about_loans(call)]
-    offered, way = [read_offered(call, vault) for call in calls if call not in others], None
+    offered, way = [read_offered(call, pool) for call in calls if call not in others], None
     if others or any(item.way == "notes" and item.token >= shares for item in offered):
         follow(exits)
         last = LastPool.of(exits.balances)
         way = PoolExit(exits, last) if last else None
     loans = LoanExit.of(way) if way else None
-    offered += [loans.read_offered(call) if loans else read_offered(call, vault) for call in others]
+    losses = exits.losses()
+    for call in dict.fromkeys(others):
+        if losses and (found := arguments(COLLECT, call)):  # the vault and its pool both take it
+            holder = bytes.fromhex(found[0][2:])
+            owed = *exits.recoveries([holder]), *(loans.collections(holder) if loans else ())
+            offered += [item for item in owed if item.data == call]
+        else:
+            offered.append(loans.read_offered(call) if loans else read_offered(call, pool))
     return offered, way
 
 
@@ -229,10 +236,22 @@ def _read(file: Path) -> list[bytes]:
         ) from None
 
 
-def _payment_json(tokens: "dict[int, TokenDeployment]", payment: "Payment") -> dict[str, Any]:
-    token = tokens[payment.token]
+def _row(
+    payment: "Payment", token: "TokenDeployment", outcome: dict[str, Any], losses: "Losses | None"
+) -> dict[str, Any]:
+    """The report on a payment. After a loss, "received" is its owner's part alone."""
+    from outcry.cli.exits.losses import net_amounts
+
+    earned = payment.fee if outcome["tx"] else 0
+    if losses and outcome["tx"] and (settled := losses.settled(outcome["tx"])):
+        paid = sum(one.paid for one in settled)
+        is_separate = payment.way == "notes" and earned  # the pool pays a fee by itself, and last
+        earned = settled[-1].paid if is_separate else min(earned, paid // 2)
+        outcome = outcome | net_amounts(settled, token)
+        outcome["received"] = amount_text(paid - earned, token)
     return {
         "amount": amount_text(payment.units, token),
         "token": token.symbol,
-        "earned": amount_text(payment.fee, token),
+        "earned": amount_text(earned, token),
+        **outcome,
     }

@@ -25,7 +25,7 @@ class KitStep(msgspec.Struct, frozen=True):
 
 
 class Kit(msgspec.Struct, frozen=True):
-    """The `steps` that pay an `owner` after a `rollup` block; the first one stops the exchange.
+    """The `steps` that pay an `owner` after a `rollup` block; the first ones stop the exchange.
 
     `told` is `Exits.head` at that time, and `pool` says whether there were private notes. Kits of
     release 0.1.0 have neither. `unchecked` is as in a `BalanceTable`.

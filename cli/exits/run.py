@@ -10,6 +10,7 @@ from pathlib import Path
 
 from outcry.cli.exits.accounts import AccountHoldings
 from outcry.cli.exits.cost import (
+    LOSS_GAS,
     POOL_OPENING_GAS,
     POOL_TOKEN_GAS,
     VAULT_GAS,
@@ -17,10 +18,11 @@ from outcry.cli.exits.cost import (
     Estimate,
     estimate,
 )
-from outcry.cli.exits.holdings import ExitRequest, Holdings
+from outcry.cli.exits.holdings import ExitRequest, VaultHoldings
 from outcry.cli.exits.kit import Kit
+from outcry.cli.exits.losses import LossHoldings
 from outcry.cli.exits.tables import TableSources, warn_of_omissions
-from outcry.cli.exits.vault import follow, pool_file, saved_pool
+from outcry.cli.exits.vault import final_claims, follow, pool_file, saved_pool
 from outcry.cli.extensions import exit_ledgers
 from outcry.cli.faults import KitUnusable
 from outcry.cli.output import progress, say
@@ -28,6 +30,8 @@ from outcry.settlement import ChainFault, Payment, TransactionReverted
 from outcry.settlement.exits import by_priority
 from outcry.settlement.faults import PoolOutdated
 from outcry.settlement.pool_exit import LastPool, PoolExit
+
+READING = "reading the vault"
 
 
 class ExitRun:
@@ -44,13 +48,14 @@ class ExitRun:
         self._tables = tables
         self.has_stopped_it = False
         self.estimate: Estimate | None = None
+        self.losses = LossHoldings(request)
         self._read_vault()
         self.ledgers = [ledger for find in exit_ledgers for ledger in find(request)]
 
     @property
-    def in_vault(self) -> list[Holdings]:
-        """The accounts, and the holdings in the pool."""
-        return [self.accounts, *self.request.holdings]
+    def in_vault(self) -> list[VaultHoldings]:
+        """The accounts, the holdings in the pool, and recovered losses."""
+        return [self.accounts, *self.request.holdings, self.losses]
 
     def show_cost(self) -> None:
         """Say what `take_out` will cost, and whether the wallet can pay that."""
@@ -69,6 +74,9 @@ class ExitRun:
         if self.standing.is_due:
             with request.attempt("stopping the exchange"):
                 self._stop()
+        if self.standing.is_announceable:
+            with request.attempt("announcing the missed deadline"):
+                self._announce()
         request.has_ended = self.standing.stopped
         in_pool = request.holdings if request.has_ended else []
         for name, step in (
@@ -76,9 +84,15 @@ class ExitRun:
             *((one.name, one.prepare) for one in in_pool),
             *((one.name, one.take_out) for one in in_pool),
             (self.accounts.name, self.accounts.take_out_rest),
+            (self.losses.name, self.losses.take_out),
         ):
             with request.attempt(name):
                 step()
+
+    def assess_losses(self) -> None:
+        """Find out what the vault's losses have made of the payments, or would make of them."""
+        with self.request.attempt("reading the vault's losses"):
+            self.losses.assess(self.in_vault)
 
     def _costs(self) -> list[Cost]:
         request = self.request
@@ -88,7 +102,18 @@ class ExitRun:
             costs.append(Cost(POOL_OPENING_GAS + tokens * POOL_TOKEN_GAS))
         if self.standing.is_due:
             costs.append(Cost(VAULT_GAS["stop"]))
+        elif self.standing.is_announceable:
+            costs.append(Cost(VAULT_GAS["announce"]))
+        if self.standing.dropped:
+            payments = sum(len(one.planned()) for one in self.in_vault)
+            costs += [self.losses.cost(), Cost(payments * LOSS_GAS)]
         return [*costs, self.accounts.cost(), *(one.cost() for one in self.ledgers)]
+
+    def _announce(self) -> None:
+        # Refused if one more rollup block came.
+        with progress("announcing the missed deadline"), suppress(TransactionReverted):
+            self.request.send(lambda chain: chain.send(self.standing.announce_data))
+        self._read_standing()
 
     def _stop(self) -> None:
         # Refused if another user was faster, or if one more rollup block came.
@@ -111,7 +136,7 @@ class ExitRun:
         self.accounts, pool = AccountHoldings(request, []), self._saved_pool()
         owed: list[Payment] | None = None
         if self._tables.is_chosen or not (request.has_ended and self._is_kit_complete(pool)):
-            with request.attempt("reading the vault"):
+            with request.attempt(READING):
                 follow(exits, self._tables)
                 self._read_standing()  # which now knows the requests that wait
                 pool = LastPool.of(exits.balances)
@@ -123,10 +148,22 @@ class ExitRun:
             self.unchecked = self._own_kit.unchecked
             warn_of_omissions(self.unchecked)
         with request.attempt(self.accounts.name):
-            self.accounts = AccountHoldings(
-                request, self._saved_payments() if owed is None else self._with_saved_claims(owed)
-            )
+            if owed is None:
+                owed = _with_claims(self._saved_payments(), self._final_claims())
+            elif self.unchecked:  # somebody else's table may have omitted the kit's withdrawals
+                owed = _with_claims(owed, self._saved_payments())
+            self.accounts = AccountHoldings(request, owed)
         request.find_holdings(pool)
+        with request.attempt(self.losses.name):
+            self.losses.find()
+
+    def _final_claims(self) -> list[Payment]:
+        """The final withdrawals, if it was a rollup block's own data that could not be read."""
+        fault = self.request.failures.get(READING)
+        if fault and not isinstance(fault, ChainFault):
+            with self.request.attempt(READING):
+                return final_claims(self._exits, self._tables)
+        return []
 
     def _is_kit_complete(self, pool: LastPool | None) -> bool:
         kit = self._own_kit
@@ -140,12 +177,6 @@ class ExitRun:
         unpaid = self._exits.unpaid(kit.calls)
         return [one for one in unpaid if kit.rollup == rollup or one.way == "claim"]
 
-    def _with_saved_claims(self, owed: list[Payment]) -> list[Payment]:
-        """Add the kit's unpaid withdrawals, which somebody else's table may have omitted."""
-        saved = self._saved_payments() if self.unchecked else []
-        claims = {one.source: one for one in (*saved, *owed) if one.way == "claim"}
-        return [one for one in owed if one.way != "claim"] + by_priority(claims.values())
-
     def _saved_pool(self) -> LastPool | None:
         """The pool's log in the kit, if it is that of the last rollup block."""
         if self._kit_path is None or not pool_file(self._kit_path).is_file():
@@ -156,3 +187,9 @@ class ExitRun:
             say(f"{fault.sentence} ({fault.code}), so the chain is read instead")
             return None
         return pool
+
+
+def _with_claims(owed: list[Payment], others: list[Payment]) -> list[Payment]:
+    """Add the withdrawals that are only among the `others`."""
+    claims = {one.source: one for one in (*others, *owed) if one.way == "claim"}
+    return [one for one in owed if one.way != "claim"] + by_priority(claims.values())

@@ -106,9 +106,11 @@ def _optional_saving() -> Iterator[None]:
 
 def _adopt_others(rebuild: "Rebuild", kit: Path | None) -> None:
     from outcry.settlement.faults import ChainContradiction, TableUnusable
+    from outcry.settlement.tables.files import fallbacks
     from outcry.settlement.tables.published import adopt_published
 
-    in_kit = [str(path.absolute()) for path in kit.glob(TABLE_FILE)] if kit else []
+    files = (kit / TABLE_FILE, *fallbacks(kit / TABLE_FILE)) if kit else ()
+    in_kit = [str(path.absolute()) for path in files if path.exists()]
     for source in (*in_kit, *known_nodes()):
         if source in in_kit or rebuild.unread() >= UNREAD_ROLLUPS_MIN:
             try:

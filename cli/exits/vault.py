@@ -104,10 +104,28 @@ def follow(exits: "Exits", sources: TableSources | None = None) -> None:
 
     Errors: those of `from_best_table` and `Exits.follow`.
     """
+    exits.rebuild.forget_dropped()
     if exits.number:
         return _follow_with_retries(exits)
     with from_best_table(exits.rebuild, sources or TableSources()):
         return _follow_with_retries(exits)
+
+
+def final_claims(exits: "Exits", sources: TableSources) -> "list[Payment]":
+    """The owner's final withdrawals, if the later rollup blocks may be forged and unreadable.
+
+    Errors: those of `follow`.
+    """
+    from outcry.settlement.exits import claims_of
+    from outcry.settlement.rebuild import Rebuild
+
+    if (first := exits.rebuild.finality.first_open()) is None:
+        return []
+    say(f"rollup blocks from {first} on can still be dropped; reading only the earlier ones")
+    rebuild = Rebuild(exits.web3, exits.deployment, exits.owner, until=first - 1)
+    with from_best_table(rebuild, sources):
+        list(rebuild.follow())
+    return list(claims_of(one for one in rebuild.unpaid() if one.number < first))
 
 
 def _follow_with_retries(exits: "Exits") -> None:

@@ -73,6 +73,7 @@ def rebuild(
             "root": "0x" + balances.root.hex(),
             "stopped": standing.stopped,
             "stoppable": instant(1_000 * standing.stoppable_s),
+            "dropped": standing.dropped or None,
         }
     if as_json:
         print_json(result | {"balances": rows, "hidden": hidden})
@@ -85,11 +86,15 @@ def rebuild(
         where = "notes, collateral and lent money" if has_loans else "notes"
         typer.echo(f"in everybody's private {where}: {sums}")
     typer.echo(f"root {result['root']}: the same as in the vault")
+    if standing.dropped:
+        typer.echo(f"rollup blocks from {standing.dropped} on were dropped; exits bear any loss")
     typer.echo(
         "the vault has stopped: withdraw your money with outcry exit"
         if standing.stopped
         else "without another rollup block, anyone may stop the vault "
         f"from {result['stoppable']} on"
+        + ", if outcry exit announces that in time"
+        * (standing.announceable_s is not None)
     )
 
 

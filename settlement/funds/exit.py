@@ -26,6 +26,7 @@ class FundExit:
         self._web3, self._vault = way.exits.web3, way.exits.deployment.vault
         self._last, self._leaf, self._id = last, leaf, leaf.opening.fund
         self._tokens = leaf.opening.base, leaf.opening.quote
+        self._losses = way.exits.losses()
         self.source = f"fund {self._id}"
 
     @classmethod
@@ -49,16 +50,34 @@ class FundExit:
             if units := self._in_vault(token):
                 data = calldata(EXIT, leaf.index, leaf.owner, leaf.units, token, leaf.proof)
                 yield Payment("exit", self.source, token, units, data)
+            elif units := self._due(token):
+                data = calldata(COLLECT, leaf.owner, token)
+                yield Payment("collect", self.source, token, units, data)
 
     def collections(self, holder: bytes, coming: int = 0) -> Iterator[Payment]:
         """What a holder can collect, once the fund is prepared and `coming` shares are taken."""
         shares = self._view("balanceOf(address)(uint256)", holder) if self._is_deployed() else 0
         for token in self._tokens if shares or coming else ():
-            later = coming * self._leaf.units[token] + shares * self._in_vault(token)
+            later = coming * self._total(token) + shares * self._due(token)
             owed = self._view("owed(address,uint256)(uint256)", holder, token) if shares else 0
             if units := owed + later // self._last.annex.hidden[self._id]:
                 data = calldata(COLLECT, holder, token)
                 yield Payment("collect", self.source, token, units, data, 0, self._leaf.owner)
+
+    def shortfalls(self) -> dict[int, int]:
+        """The units by token that the whole fund gets less, because of the vault's losses."""
+        missing = {token: self._leaf.units[token] - self._total(token) for token in self._tokens}
+        return {token: units for token, units in missing.items() if units > 0}
+
+    def _total(self, token: int) -> int:
+        """The units that the vault pays to the exit contract altogether, as things stand."""
+        if self._losses and self._losses.overpaid(token):
+            return self._losses.holder(self._leaf.owner, token).paid + self._due(token)
+        return self._leaf.units[token]
+
+    def _due(self, token: int) -> int:
+        units = self._in_vault(token)
+        return self._losses.due(self._leaf.owner, token, units) if self._losses else units
 
     def _is_deployed(self) -> bool:
         return bool(read_code(self._web3, self._leaf.owner))

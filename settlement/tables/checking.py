@@ -21,6 +21,7 @@ from outcry.settlement import publication
 from outcry.settlement._claimed import read_claimed
 from outcry.settlement._posted import COMMITTED, PostedRollup, read_posted
 from outcry.settlement.deployment import Deployment
+from outcry.settlement.ending.finality import Finality
 from outcry.settlement.faults import PublicationInvalid, TableUnusable
 from outcry.settlement.inbox import ACCUMULATOR_AT, ENTRY, VAULT_HEAD, ChainEntry
 from outcry.settlement.publication import Payout
@@ -118,7 +119,7 @@ class TableCheck:
                 raise TableUnusable(f"its withdrawals of rollup block {number} are not the vault's")
 
     def _is_proved(self, payout: Payout) -> bool:
-        """The vault has no view of its withdrawal roots, so this simulates a claim."""
+        """Older vaults have no view of their withdrawal roots, so this simulates a claim."""
         leaf = payout.number, payout.index, payout.account, payout.token, payout.units, payout.fee
         claim = {"to": self._vault, "data": "0x" + calldata(_CLAIM, *leaf, payout.proof).hex()}
         try:
@@ -126,16 +127,21 @@ class TableCheck:
         except RpcRefused as refusal:
             if "not final yet" not in str(refusal):
                 return "wrong proof" not in str(refusal)  # a token may refuse a valid claim
-            root = self._recent_rollup(payout.number).withdrawal_root
+            root = self._withdrawal_root(payout.number)
             return keccak_tree.verify(root, withdrawal_leaf(*leaf), payout.index, payout.proof)
         return True
 
-    def _recent_rollup(self, number: int) -> PostedRollup:
+    def _withdrawal_root(self, number: int) -> bytes:
+        if Finality(self._web3, self._vault).guard:  # after a loss, the oldest claims wait too
+            question = "withdrawal_roots(uint256)(bytes32)", number
+            return bytes(view(self._web3, self._vault, *question))
+
         def was_committed(block: str) -> bool:
             return bool(view(self._web3, self._vault, VAULT_HEAD, at=block)[2] >= number)
 
         blocks = self._deployment.block, read_block(self._web3).number
-        return read_posted(self._logs.newest(_topics(number), *blocks, was_committed))
+        log = self._logs.newest(_topics(number), *blocks, was_committed)
+        return read_posted(log).withdrawal_root
 
 
 def _topics(number: int) -> list[str]:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from outcry.cli.exits.holdings import ExitRequest, Outcomes, PoolHoldings
-from outcry.cli.exits.vault import UNSENT
+from outcry.cli.exits.vault import UNSENT, money_text
 from outcry.cli.extensions import exit_holdings
 from outcry.settlement.exits import Payment
 from outcry.settlement.funds.exit import FundExit
@@ -22,6 +22,7 @@ class FundHoldings(PoolHoldings):
         self._fund, self._recipient, self._account = fund, request.recipient, request.wallet.account
         self._outcomes = dict.fromkeys(self._collections(in_notes), UNSENT)
         self._refused = Outcomes()
+        self._shortfalls = self._shortfall_texts() if self._outcomes else []
 
     def payments(self) -> list[tuple[Payment, dict[str, Any]]]:
         return list(self._outcomes.items())
@@ -32,7 +33,8 @@ class FundHoldings(PoolHoldings):
     def prepare(self) -> None:
         if self._outcomes and (calls := list(self._fund.preparations())):
             done = self._request.pay(self.name, calls)
-            self._refused = {call: done[call] for call in self._fund.preparations()}
+            self._refused = {call: done.get(call, UNSENT) for call in self._fund.preparations()}
+            self._shortfalls = self._shortfall_texts()
 
     def take_out(self) -> None:
         if self._outcomes and (owed := self._collections()):
@@ -45,6 +47,13 @@ class FundHoldings(PoolHoldings):
     def for_people(self) -> Iterator[str]:
         for call, outcome in self._refused.items():
             yield f"{call.source} is not ready: {outcome['refused'] or 'a call was not sent'}"
+        for money in self._shortfalls:
+            yield f"{self.name} bears {money} of the vault's loss, which lowers your part of it"
+
+    def _shortfall_texts(self) -> list[str]:
+        missing = self._fund.shortfalls()
+        tokens = self._request.exits.tokens(missing)
+        return [money_text(units, tokens[token]) for token, units in missing.items()]
 
     def _collections(self, coming: int = 0) -> list[Payment]:
         holders = {self._account: 0, self._recipient: coming}
