@@ -92,14 +92,27 @@ class OutflowLimitView(msgspec.Struct, frozen=True):
     queued: Number
 
 
+class VaultWindowView(msgspec.Struct, frozen=True):
+    """The vault's window, in which validators can stop a forged rollup block.
+
+    A withdrawal of up to `instant_units` is paid at once; that is null if the chain does not
+    answer. A larger one waits for `window_ms`, and during an alarm at least until `alarm_until_ms`.
+    """
+
+    window_ms: Number
+    instant_units: Number | None
+    alarm_until_ms: Number | None
+
+
 class WithdrawalWait(msgspec.Struct, frozen=True):
     """An estimate of how much longer than usual a withdrawal would wait, from block time `time_ms`.
 
-    `wait_ms` is the whole delay, and 0 if the next rollup block could take the withdrawal.
+    `wait_ms` is the whole delay, and 0 if the next rollup block could pay the withdrawal at once.
     `limit_wait_ms` is the delay by the token's `limit`, which is null if all of it may leave today.
     `rollup_wait_ms` is the longest delay by a full rollup block, which any amount above
     `covered_units` needs; that is null if the next block is full. `full_rollup_fee` is the price of
-    having one now, and null if it cannot be paid in this token.
+    having one now, and null if it cannot be paid in this token. `window_wait_ms` is the further
+    delay by the vault's `window`, which is null if it has none.
     """
 
     height: Number
@@ -110,15 +123,18 @@ class WithdrawalWait(msgspec.Struct, frozen=True):
     rollup_wait_ms: Number
     covered_units: Number | None
     full_rollup_fee: Number | None
+    window_wait_ms: Number = 0
+    window: VaultWindowView | None = None
 
 
 class ClaimView(msgspec.Struct, frozen=True):
     """A withdrawal, and what is needed to claim it on the chain.
 
-    `state` is "signed" until its rollup block is on the chain, "committed" while that block can be
-    disputed, then "payable", and "paid" at the end. If somebody else has the vault pay it, that
-    account gets `fee` of its `units`. If it `is_dust`, somebody else asked for it, and it is not
-    worth the gas of a claim.
+    `state` is "signed" until its rollup block is on the chain, "committed" while it waits for the
+    end of that block's window, then "payable", and "paid" at the end. During the window, `final_ms`
+    is its expected end, and a withdrawal is payable only as long as it fits the vault's allowance.
+    If somebody else has the vault pay it, that account gets `fee` of its `units`. If it `is_dust`,
+    somebody else asked for it, and it is not worth the gas of a claim.
     """
 
     rollup: int
@@ -130,6 +146,7 @@ class ClaimView(msgspec.Struct, frozen=True):
     proof: list[str]
     state: Annotated[str, one_of(WithdrawalState)]
     is_dust: bool = False
+    final_ms: Number | None = None
 
 
 class Claims(msgspec.Struct, frozen=True):

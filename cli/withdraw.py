@@ -232,7 +232,7 @@ async def _receive(trader: "Trader", before: "list[ClaimView]", wait_ms: int) ->
     from outcry.client.money import RECEIVED_DEADLINE_S
 
     deadline_s = RECEIVED_DEADLINE_S + wait_ms / 1_000
-    with after_execution(), progress("waiting for the rollup block"):
+    with after_execution(), progress("waiting until the vault pays"):
         paid = await trader.receive(before=before, deadline_s=deadline_s, later=True)
         hashes = ["0x" + mined.tx.hex() for _, mined in paid if mined.tx]
         return {"paid": hashes, "received": len(paid)}

@@ -45,6 +45,7 @@ if TYPE_CHECKING:  # a command that only asks a node does without most of it
     from outcry.answers.orders import WaitingOrderView as WaitingOrderView
     from outcry.answers.settlement import ClaimView as ClaimView
     from outcry.answers.settlement import OutflowLimitView as OutflowLimitView
+    from outcry.answers.settlement import VaultWindowView as VaultWindowView
     from outcry.answers.settlement import WithdrawalWait as WithdrawalWait
     from outcry.client.aliases import *  # noqa: F403
     from outcry.client.aliases import as_written as as_written

@@ -4,6 +4,8 @@ from abc import abstractmethod
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 
+import trio
+
 from outcry.answers.settlement import ClaimView, WithdrawalWait
 from outcry.client import amounts
 from outcry.client._withdrawing import Withdrawing
@@ -37,6 +39,8 @@ log = get_logger(__name__)
 CREDITED_DEADLINE_S = 1_800.0  # a deposit waits for finality, about 20 minutes on Ethereum
 RECEIVED_DEADLINE_S = 120.0  # a withdrawal waits for the next rollup block
 PAYOUT_S = 15.0  # what validators have not sent by then is claimed by the wallet
+RECLAIM_PAUSE_S = 5.0  # after a claim that no longer fitted the vault's allowance
+_NOT_FINAL = "not final yet"  # the vault's reason while a window lasts
 
 
 class Money(Withdrawing):
@@ -219,8 +223,9 @@ class Money(Withdrawing):
     async def withdrawal_wait(self, token: str, amount: Amount | None = None) -> WithdrawalWait:
         """Estimate how much longer than usual a withdrawal would wait, without sending it.
 
-        The result also has the token's daily limit on outflow. Without an `amount`, the estimate is
-        for the owner's withdrawals that this limit holds already.
+        The result also has the token's daily limit on outflow, the largest amount that the vault
+        pays at once, and any alarm. Without an `amount`, the estimate is for the owner's
+        withdrawals that the daily limit holds already.
         """
         number, parameters = self.known_tokens.find(token)
         units = 0 if amount is None else amounts.units(amount, parameters)
@@ -263,7 +268,8 @@ class Money(Withdrawing):
         """Wait until `count` withdrawals are paid, and return each with its transaction.
 
         Withdrawals listed in `before` are not counted. Any that validators do not pay out are
-        claimed for you. Set `later` to include tokens that were added after genesis.
+        claimed for you. Set `later` to include tokens that were added after genesis. After
+        `deadline_s` it returns fewer, so add the delay that `withdrawal_wait` gives.
         """
         known = {(item.rollup, item.index) for item in before}
         settled: list[ClaimView] = []
@@ -277,7 +283,20 @@ class Money(Withdrawing):
             ]
             return settled if len(settled) >= count else None
 
-        await poll(ask, deadline_s)
+        end_s = trio.current_time() + deadline_s
+        while True:
+            await poll(ask, max(0.0, end_s - trio.current_time()))
+            paid = await self._collect(settled, later=later)
+            # Others may have used up the allowance that made one payable.
+            may_wait = len(paid) < count and any(item.final_ms for item in settled)
+            if not may_wait or trio.current_time() + RECLAIM_PAUSE_S >= end_s:
+                return paid
+            await trio.sleep(RECLAIM_PAUSE_S)
+
+    async def _collect(
+        self, settled: Sequence[ClaimView], *, later: bool
+    ) -> list[tuple[ClaimView, Mined]]:
+        """Give validators time to pay these, claim the rest, and return those that are paid."""
         await self._learn_tokens(item.token for item in settled)
         for item in settled:
             if self.is_sent(item):
@@ -315,7 +334,8 @@ class Money(Withdrawing):
     ) -> list[tuple[ClaimView, Mined]]:
         """Claim every payable withdrawal, and return each with its transaction.
 
-        `dust` and `later` have the same meaning as in `withdrawals`.
+        One that does not fit the vault's allowance is left until its `final_ms`. `dust` and `later`
+        have the same meaning as in `withdrawals`.
         """
         paid: list[tuple[ClaimView, Mined]] = []
         failure: ClientFault | None = None
@@ -335,6 +355,8 @@ class Money(Withdrawing):
             except ClientFault as fault:
                 if isinstance(fault, Reverted) and await self.chain.is_claimed(*place):
                     continue  # somebody else was faster
+                if isinstance(fault, Reverted) and item.final_ms and _NOT_FINAL in fault.reason:
+                    continue  # the allowance has shrunk since the node read it
                 failure, is_later = fault, item.token >= len(self.genesis.contracts)
                 if is_later and isinstance(fault, BROKEN_TOKEN_FAULTS):
                     continue  # it must not keep the other tokens in

@@ -214,6 +214,10 @@ async def _claim(
 ) -> list[ClaimView]:
     """Claim all; those that are paid then. Anybody can pay the account a broken later token."""
     await old.claim()
+    for item in withdrawals:
+        is_early = item.final_ms and item.token < len(old.genesis.contracts)
+        if is_early and not await old.chain.is_claimed(item.rollup, item.index):
+            raise MoveUnpaid("the old vault's allowance is used up, so it pays after its window")
     try:
         await old.claim(later=True)
     except BROKEN_TOKEN_FAULTS:

@@ -17,7 +17,7 @@ import trio
 from outcry import consensus
 from outcry.answers.node import Status
 from outcry.answers.orders import EnvelopeStatus
-from outcry.answers.settlement import Claims
+from outcry.answers.settlement import Claims, VaultWindowView
 from outcry.chat import ChatService
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.receipt import Receipt
@@ -376,7 +376,12 @@ class Node:
 
     async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
         """A page of an account's withdrawals, or an overview. Errors: `ChainFault`."""
-        return await claims_of(self.index, self.anchor, self.exchange, address, page)
+        schedule = None if self.anchor is None else self.anchor.schedule
+        return await claims_of(self.index, schedule, self.exchange, address, page)
+
+    async def vault_window(self, token: int) -> VaultWindowView | None:
+        """When the vault would pay a token; None if it has no window."""
+        return None if self.anchor is None else await self.anchor.schedule.window(token)
 
     async def metrics(self) -> list[Metric]:
         """Every number that a part of this node keeps, for Prometheus."""

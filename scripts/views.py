@@ -58,6 +58,7 @@ EXCEPTIONS = {
     *(("SaleView", name) for name in ("claim", "rewards", "surplus")),
     *(("SaleView", name) for name in ("reserve_loss", "lenders_loss")),
     *(("OutflowLimitView", name) for name in ("day_units", "available", "small_units", "queued")),
+    ("VaultWindowView", "instant_units"),
     ("SeizedView", "price"),
     ("RoundView", "debt"),
 }

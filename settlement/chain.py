@@ -170,6 +170,10 @@ class Chain(RollupCalls, PayoutCalls):
         """`inspect` in threads of its own: slow work keeps its thread beyond the deadline."""
         return await self._run(partial(work, self._web3), threads=self._untrusted_threads)
 
+    async def inspect_for_api(self, work: Callable[[Web3], T]) -> T:
+        """`inspect` in the threads of `claimed_of`, for questions that anybody can cause."""
+        return await self._run(partial(work, self._web3), threads=self._claimed_threads)
+
     async def gas_balance(self, account: bytes) -> int:
         """Wei of `account`."""
         owner = self._web3.to_checksum_address(account)

@@ -31,6 +31,7 @@ from outcry.cli.wallet.other_chains import (
 )
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 from outcry.cli.wallet.sign_in import sign_in
+from outcry.cli.wallet.withdrawal_waits import announce_unclaimed
 from outcry.cli.whole_balance import owned_amount
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
@@ -259,6 +260,7 @@ def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) 
     async def work(trader: "Trader") -> list[dict[str, Any]]:
         with progress("claiming"):
             paid = await trader.claim(dust=dust, later=True)
+        await announce_unclaimed(trader, [item for item, _ in paid])
         tokens = trader.known_tokens
         return [
             {
@@ -278,7 +280,7 @@ def claim(options: OwnerOptions, evm: EvmOption = "", dust: DustOption = False) 
         print_json({"claimed": rows})
     elif not rows:
         typer.echo(
-            "nothing can be claimed now; withdrawals become ready with the next rollup block"
+            "nothing can be claimed now; outcry wallet withdrawals shows what still waits"
             + ("" if dust else ", and tiny ones of others need --dust")
         )
     else:
@@ -303,6 +305,7 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
                 "index": item.index,
                 "to": checksum_address(bytes.fromhex(item.account.removeprefix("0x"))),
                 "state": item.state,
+                "final_ms": item.final_ms,
             }
             for item in sorted(
                 [
@@ -322,12 +325,20 @@ def withdrawals(options: OwnerOptions, dust: DustOption = False) -> None:
     if waiting:
         typer.echo(f"{waiting} more wait for a rollup block")
     if rows:
-        shown = [[*list(row.values())[:-1], _WITHDRAWAL_STATES[str(row["state"])]] for row in rows]
+        shown = [
+            [*list(row.values())[:-2], _state_text(row["state"], row["final_ms"])] for row in rows
+        ]
         print_table(
             "withdrawals", ["amount>", "token", "fee>", "rollup>", "index>", "to", "state"], shown
         )
     elif not waiting:
         typer.echo("no withdrawals yet; to make one: outcry withdraw")
+
+
+def _state_text(state: str, final_ms: int | None) -> str:
+    if state == "committed" and final_ms:
+        return f"committed: waits until about {instant(final_ms)}"
+    return _WITHDRAWAL_STATES[state]
 
 
 @app.command("authorize", epilog="Example: outcry wallet authorize --scope trade --days 1")

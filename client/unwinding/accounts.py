@@ -94,13 +94,15 @@ async def _withdraw(trader: Trader, symbol: str, amount: str) -> None:
 
 
 async def _delays(draft: Draft) -> None:
-    """Name the planned withdrawals that would miss the next rollup block."""
+    """Name the planned withdrawals that the next rollup block would not pay at once."""
     for token, units in sorted((+draft.free[0]).items()):
         wait = await draft.trader.withdrawal_wait(*draft.amount(token, units))
         if wait.wait_ms:
-            reason = (
-                "held by the daily limit" if wait.limit_wait_ms else "needs a full rollup block"
-            )
+            reason = "waits for the vault's window"
+            if wait.limit_wait_ms:
+                reason = "held by the daily limit"
+            elif wait.rollup_wait_ms > wait.window_wait_ms:
+                reason = "needs a full rollup block"
             until_ms = wait.time_ms + wait.wait_ms
             draft.wait(0, TRANSIT, "planned withdrawal", {token: units}, reason, until_ms)
 
@@ -116,7 +118,8 @@ async def _claims(draft: Draft) -> None:
             units[claim.token] += claim.units
         else:
             reason = _UNPAID.get(claim.state, "it is not paid yet")
-            draft.wait(0, TRANSIT, "withdrawal", {claim.token: claim.units}, reason)
+            until_ms = claim.final_ms if claim.state == "committed" else None
+            draft.wait(0, TRANSIT, "withdrawal", {claim.token: claim.units}, reason, until_ms)
     if payable:
         run, gas = partial(_claim, trader, payable), CLAIM_GAS * len(payable)
         draft.add(0, TRANSIT, "collect withdrawals from the vault", run, units, gas=gas)

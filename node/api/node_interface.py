@@ -4,7 +4,7 @@ from typing import Protocol
 
 from outcry.answers.node import Status
 from outcry.answers.orders import EnvelopeStatus
-from outcry.answers.settlement import Claims
+from outcry.answers.settlement import Claims, VaultWindowView
 from outcry.chat import ChatService
 from outcry.consensus import CheckpointCertificate
 from outcry.exchange import Exchange
@@ -104,6 +104,9 @@ class NodeInterface(Protocol):
 
     async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
         """A page of an account's withdrawals, or an overview. Errors: `ChainFault`."""
+
+    async def vault_window(self, token: int) -> VaultWindowView | None:
+        """When the vault would pay a token; None if it has no window."""
 
 
 def later_epochs_ms(node: NodeInterface) -> int:

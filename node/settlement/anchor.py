@@ -8,7 +8,7 @@ The sender of a rollup block has the vault pay its withdrawals, too, and gets th
 A node that is no validator only watches what the vault has.
 """
 
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -27,6 +27,7 @@ from outcry.node.settlement.disputes import Disputes
 from outcry.node.settlement.payer import Payer, published_withdrawals
 from outcry.node.settlement.pending import PendingRollup
 from outcry.node.settlement.rollups import Rollups
+from outcry.node.settlement.schedule import PayoutSchedule
 from outcry.primitives.faults import RemoteFault
 from outcry.settlement.faults import TransactionReverted
 from outcry.storage import Index
@@ -95,6 +96,7 @@ class Anchor:
         self.final_height = 0
         """That of the newest one at the confirmed depth that cannot be disputed: there it stays."""
         self.disputes = Disputes(chain, rollups, index, may_send=may_send)
+        self.schedule = PayoutSchedule(chain, rollups, self.disputes)
         self.is_stopped = False
         """Whether the vault has stopped for ever: it takes no rollup block any more."""
 
@@ -112,13 +114,6 @@ class Anchor:
     def payable(self) -> int:
         """The newest rollup block by which the vault pays."""
         return self.disputes.payable
-
-    async def claimed(self, numbers: Collection[int]) -> dict[int, int]:
-        """A bit for each paid withdrawal, from the lowest, by the number of its rollup block.
-
-        Errors: those of `settlement.Chain`.
-        """
-        return await self._chain.claimed_of(numbers)
 
     async def run(self) -> None:
         """Bring rollup blocks to the chain in order, for ever. Errors: `OtherHistory`."""

@@ -1,16 +1,16 @@
 """What can be claimed on chain: withdrawals to an account, and those that its owner gave to others.
 
-    claims = await claims_of(index, anchor, exchange, address, Page(limit=50))
+    claims = await claims_of(index, anchor.schedule, exchange, address, Page(limit=50))
 
 Anybody can withdraw to anybody. So the index finds an owner's own withdrawals, and those that are
-not dust, without reading the dust. Whether a withdrawal is paid is asked of the chain each time.
+not dust, without reading the dust. Only the chain knows whether a withdrawal is paid.
 """
 
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 from operator import attrgetter
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from msgspec.structs import replace
 
@@ -28,8 +28,15 @@ LOOKED_AT_ITEMS_MAX = 1_000  # the newest of each kind, of which an overview is 
 NEWEST_OWN_ITEMS = 64  # an overview has these, paid or not: programs wait for them
 
 
+class Outlook(NamedTuple):
+    """Whether a withdrawal fits the vault's allowance, and when its rollup block will be final."""
+
+    fits_allowance: bool = False
+    final_ms: int | None = None
+
+
 class Payments(Protocol):
-    """The interface that says which withdrawals the vault can pay, and has paid; see `Anchor`."""
+    """Says which withdrawals the vault can pay, and has paid; see `PayoutSchedule`."""
 
     @property
     def committed(self) -> int: ...
@@ -38,6 +45,8 @@ class Payments(Protocol):
     def payable(self) -> int: ...
 
     async def claimed(self, numbers: Collection[int]) -> dict[int, int]: ...
+
+    async def outlook(self, row: WithdrawalRow) -> Outlook: ...
 
 
 @dataclass(frozen=True)
@@ -122,7 +131,7 @@ class _Listing:
         await self._ask_chain(found)
 
         def rank(row: WithdrawalRow) -> tuple[int, ...]:
-            if self._state(row) == "paid":
+            if self._is_paid(row):
                 return row in awaited, not self._is_dust(row), False, _cursor(row)
             worth = row.units // self._dust[row.token]
             return row in awaited, not self._is_dust(row), True, row in self._requested, worth
@@ -133,16 +142,26 @@ class _Listing:
         return await self._answer(sorted(rows, reverse=True), following)
 
     async def _ask_chain(self, rows: Iterable[WithdrawalRow]) -> None:
-        numbers = {row.rollup for row in rows if row.rollup <= self._payable}
+        numbers = {row.rollup for row in rows if row.rollup <= max(self._payable, self._committed)}
         if self._vault is not None and numbers:
             self._claimed = await self._vault.claimed(numbers)
 
     def _is_dust(self, row: WithdrawalRow) -> bool:
         return row.units <= self._dust[row.token] and row not in self._requested
 
-    def _state(self, row: WithdrawalRow) -> WithdrawalState:
-        if row.rollup <= self._payable:
-            return "paid" if self._claimed[row.rollup] >> row.leaf & 1 else "payable"
+    def _is_paid(self, row: WithdrawalRow) -> bool:
+        return bool(self._claimed.get(row.rollup, 0) >> row.leaf & 1)
+
+    async def _outlook(self, row: WithdrawalRow) -> Outlook:
+        if self._vault and self._payable < row.rollup <= self._committed and not self._is_paid(row):
+            return await self._vault.outlook(row)
+        return Outlook()
+
+    def _state(self, row: WithdrawalRow, outlook: Outlook) -> WithdrawalState:
+        if self._is_paid(row):
+            return "paid"
+        if row.rollup <= self._payable or outlook.fits_allowance:
+            return "payable"
         return "committed" if row.rollup <= self._committed else "signed"
 
     async def _answer(self, rows: list[WithdrawalRow], following: int | None) -> Claims:
@@ -150,7 +169,9 @@ class _Listing:
         for row, siblings in zip(rows, await read(_proofs, self._index, rows), strict=True):
             proof = ["0x" + item.hex() for item in siblings]
             fields = row.rollup, row.leaf, "0x" + row.account.hex(), row.token, row.units, row.fee
-            view = ClaimView(*fields, proof, self._state(row), self._is_dust(row))
+            outlook = await self._outlook(row)
+            state = self._state(row, outlook)
+            view = ClaimView(*fields, proof, state, self._is_dust(row), outlook.final_ms)
             (claims.withdrawals if row.account == self._address else claims.given).append(view)
         return claims
 

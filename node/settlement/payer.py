@@ -78,7 +78,7 @@ class Payer:
     async def pay_committed(self, number: int, *, has_window: bool) -> None:
         """Pay what need not wait of the rollup block that this node has just sent, and of the one
         before it, whose sender may not have got to that."""
-        if has_window and not await self._chain.has_allowances():
+        if has_window and not self._rollups.has_guard:
             return
         for each in (number, number - 1):
             chosen = await read(self._chosen, each)
@@ -157,7 +157,7 @@ class Payer:
     async def _is_foreign(self, number: int) -> bool:
         """Whether the vault shows another rollup block than this node's. Older vaults show none,
         and only refuse other withdrawals."""
-        if not await self._chain.has_allowances():
+        if not self._rollups.has_guard:
             return False
         row = await read(self._index.rollup, number)
         return row is None or not await self._chain.has_rollup(self._rollups.statement(row))

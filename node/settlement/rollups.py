@@ -211,6 +211,11 @@ class Rollups:
         await trio.to_thread.run_sync(self._index.settle_rollups, number - SETTLED_ITEMS_MAX)
 
     @property
+    def has_guard(self) -> bool:
+        """Whether their vault has allowances and alarms."""
+        return self._genesis.exchange.has_guard
+
+    @property
     def keys(self) -> list[bls.AnchorKey]:
         """This validator's anchor keys: the present one, then earlier ones."""
         return list(self._keys.values())

@@ -7,13 +7,11 @@ from functools import partial
 import msgspec
 import structlog
 
-from outcry.primitives.evm.guard import GUARDED_VERSION
 from outcry.settlement._claimed import CLAIMED
 from outcry.settlement._payouts import Batch, PayoutPlanner, places_in
 from outcry.settlement.access.connection import Connection
 from outcry.settlement.faults import ChainContradiction, TransactionRefused, TransactionReverted
 from outcry.settlement.publication import PublishedWithdrawal
-from outcry.settlement.reading import view_if_there
 from outcry.settlement.rollups import RollupStatement
 from outcry.settlement.sender import Call
 
@@ -34,17 +32,8 @@ class Payouts(msgspec.Struct, frozen=True):
 class PayoutCalls(Connection):
     """The calls of a `Chain` for payouts."""
 
-    _version: int | None = None
-
-    async def has_allowances(self) -> bool:
-        """Whether the vault pays small withdrawals before their rollup block is final."""
-        if self._version is None:
-            question = self._web3, self.deployment.vault, "version()(uint256)"
-            self._version = await self._run(partial(view_if_there, *question, 1))
-        return self._version >= GUARDED_VERSION
-
     async def has_rollup(self, statement: RollupStatement) -> bool:
-        """Whether a vault with allowances has committed exactly this rollup block."""
+        """Whether a vault with a guard has committed exactly this rollup block."""
         content: bytes = await self._ask("contents(uint256)(bytes32)", statement.number)
         return content == statement.content()
 

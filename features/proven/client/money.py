@@ -5,7 +5,7 @@ nonce or rank of the first, which the exchange and the circuit take once.
 """
 
 from collections.abc import Awaitable, Callable
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, suppress
 from functools import partial
 from secrets import randbelow
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeVar
@@ -13,7 +13,13 @@ from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeVar
 from outcry.answers.settlement import ClaimView
 from outcry.client import amounts
 from outcry.client.amounts import Amount
-from outcry.client.faults import AmountOffGrid, NotMainAccount, OrderRejected, RefusedByNode
+from outcry.client.faults import (
+    AmountOffGrid,
+    ClientFault,
+    NotMainAccount,
+    OrderRejected,
+    RefusedByNode,
+)
 from outcry.client.namespace import TraderNamespace
 from outcry.client.transport.pages import back_to
 from outcry.client.transport.polling import poll
@@ -269,11 +275,17 @@ class ProvenMoney(ProvenViewer, TraderNamespace):
             return None
 
         waiting.on_step(f"withdrawing {moved} from the signed ledger")
+        with suppress(ClientFault):  # an older node gives no estimate
+            wait = await client.withdrawal_wait(terms.symbol, amounts.text(action.units, terms))
+            if minutes := wait.wait_ms // 60_000:
+                waiting.on_step(f"a withdrawal of this size takes about {minutes:,} minutes")
         await self._withdraw_signed(action, steps)
         claim = await waiting.until("the vault pays", payable)
         if client.is_sent(claim):
             await client._wait_claimed(claim)
         await client.claim(later=True)
+        if claim.final_ms and not await client.chain.is_claimed(claim.rollup, claim.index):
+            raise ProvenStepLate("the vault's allowance is used up, so it pays after its window")
         steps.save(is_paid=True)
 
     async def _withdraw_signed(self, action: Withdraw, steps: Steps) -> None:

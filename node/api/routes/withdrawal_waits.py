@@ -2,7 +2,7 @@
 
 from outcry.answers.parameters import AccountQuery, GivenNumber
 from outcry.answers.queries import Nothing
-from outcry.answers.settlement import OutflowLimitView, WithdrawalWait
+from outcry.answers.settlement import OutflowLimitView, VaultWindowView, WithdrawalWait
 from outcry.exchange.money.light_rollups import LightRollups
 from outcry.exchange.money.outflow import OutflowLimits
 from outcry.node.api.route import Call
@@ -18,9 +18,11 @@ class WithdrawalQuery(AccountQuery, frozen=True, forbid_unknown_fields=True):
 
 async def read_withdrawal_wait(call: Call[WithdrawalQuery, Nothing]) -> WithdrawalWait:
     """The wait after the newest block. Errors: `UnknownAccount`, `UnknownToken`."""
-    context, query = call.node.exchange.context, call.parameters
-    account = context.accounts.known(unhexed(query.address))
-    context.check_token(query.token)
+    query = call.parameters
+    account = call.node.exchange.context.accounts.known(unhexed(query.address))
+    call.node.exchange.context.check_token(query.token)
+    window = await call.node.vault_window(query.token)
+    context = call.node.exchange.context
     limits = context.get(OutflowLimits)
     held_ms = 0 if limits is None else limits.wait_ms(account.owner, query.token, query.units)
     light, covered, rollup_ms = context.get(LightRollups), None, 0
@@ -28,16 +30,26 @@ async def read_withdrawal_wait(call: Call[WithdrawalQuery, Nothing]) -> Withdraw
         covered = light.payable(account.owner, query.token)
         if covered is not None and query.units > covered:
             rollup_ms = max(0, min(light.full_due_ms - context.time_ms, call.node.genesis.epoch_ms))
+    exchange_ms, window_ms = max(held_ms, rollup_ms), 0
+    # What the daily limit holds already is taken to be above the allowance, which is far smaller.
+    if window and (query.units > (window.instant_units or 0) or (held_ms and not query.units)):
+        window_ms = _window_wait_ms(window, context.time_ms + exchange_ms)
     return WithdrawalWait(
         height=context.height,
         time_ms=context.time_ms,
-        wait_ms=max(held_ms, rollup_ms),
+        wait_ms=exchange_ms + window_ms,
         limit_wait_ms=held_ms,
         limit=_limit_view(limits, query.token),
         rollup_wait_ms=rollup_ms,
         covered_units=covered,
         full_rollup_fee=0 if light is None else light.price(query.token),
+        window_wait_ms=window_ms,
+        window=window,
     )
+
+
+def _window_wait_ms(window: VaultWindowView, commit_ms: int) -> int:
+    return max(window.window_ms, (window.alarm_until_ms or 0) - commit_ms)
 
 
 def _limit_view(limits: OutflowLimits | None, token: int) -> OutflowLimitView | None:

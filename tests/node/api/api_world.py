@@ -235,6 +235,9 @@ class LocalNode:
     async def withdrawals(self, address: bytes, page: Page | None) -> Claims:
         return await claims_of(self.index, self.vault, self.exchange, address, page)
 
+    async def vault_window(self, _token: int) -> None:
+        """Its vault has no window."""
+
     def checkpoint(self, height: int) -> CheckpointCertificate | None:
         """The founders have always signed the present state already."""
         root = self.exchange.root

@@ -27,6 +27,25 @@ SMALL, LARGE = 100, ALLOWANCE // 2
 TURN_S = 10_000
 
 
+async def send_alarm(chain, number, tree, key):
+    """Send the alarm of the first validator in `tree`."""
+
+    async def ask(*question):
+        return await chain.inspect(lambda web3: view(web3, vault.vault, *question))
+
+    vault = chain.deployment
+    content, guard = await ask("contents(uint256)(bytes32)", number), await ask("guard()(address)")
+    digest = vote_digest(VoteKind.ALARM, vault.chain_id, vault.vault_bytes, number, content)
+    votes = [(tree.fields(0), tree.proof(0), key.sign(digest))]
+    data = artifacts.load("Guard").calldata("alarm", number, votes)
+    await chain.send(data, bytes.fromhex(guard[2:]))
+
+
+async def skip(chain, seconds):
+    await chain.inspect(lambda web3: web3.provider.make_request("evm_increaseTime", [seconds]))
+    await chain.send_wei(bytes(20), 1)
+
+
 class Paying(ExitStack):
     """The first turn at rollup block `n` is that of `anchors[n % 4]`."""
 
@@ -96,17 +115,10 @@ class Paying(ExitStack):
         await steal(self.chain, statement, parts=parts)
 
     async def alarm(self, number):
-        house, vault = self.houses[0], self.chain.deployment
-        content = house.rollups.statement(house.index.rollup(number)).content()
-        digest = vote_digest(VoteKind.ALARM, CHAIN_ID, vault.vault_bytes, number, content)
-        votes = self._stakers.votes(VoteKind.ALARM, digest, [0])
-        guard = await self.chain.inspect(lambda web3: view(web3, vault.vault, "guard()(address)"))
-        data = artifacts.load("Guard").calldata("alarm", number, votes)
-        await self.chain.send(data, bytes.fromhex(guard[2:]))
+        await send_alarm(self.chain, number, self._stakers.tree, self._stakers.alarm_keys[0])
 
     async def skip(self, seconds):
-        await self.chain.inspect(lambda w3: w3.provider.make_request("evm_increaseTime", [seconds]))
-        await self.chain.send_wei(bytes(20), 1)
+        await skip(self.chain, seconds)
 
     async def step(self):
         for anchor in self.anchors:

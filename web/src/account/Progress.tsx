@@ -5,7 +5,7 @@ import { useEffect } from "preact/hooks";
 import { hasText, t } from "../app/texts.ts";
 import { ChainLink } from "../ui/ChainLink.tsx";
 import { Copy } from "../ui/Copy.tsx";
-import { span } from "../ui/format.ts";
+import { moment, span } from "../ui/format.ts";
 import { type Step, Steps } from "../ui/Steps.tsx";
 import { Written } from "../ui/Written.tsx";
 import { Problem, useAttempt } from "./attempt.tsx";
@@ -54,11 +54,13 @@ export function Progress({ transfer }: { transfer: Transfer }) {
 
 /** The stage that is under way: its clock, and what to do if it is late. */
 function Present({ transfer, nowMs }: { transfer: Transfer; nowMs: number }) {
-  const { id, stage, sinceMs, expectedMs } = transfer;
+  const { id, stage, sinceMs, expectedMs, finalMs = 0 } = transfer;
   if (isDraft(transfer)) {
     if (stage !== "signing") return t(`account.ask.${leave.value ?? "none"}`);
     return t(transfer.usesKey ? "account.ask.withdrawalKey" : "account.ask.withdrawal");
   }
+  if (stage === "committing" && nowMs < finalMs)
+    return t("account.withdrawal.until", { time: moment(finalMs) });
   const [elapsedMs, expected] = [Math.max(nowMs - sinceMs, 0), expectedMs[stage]];
   const isLate = elapsedMs > 2 * (expected ?? 0) + GRACE_MS;
   const isOwnersTurn = stage === "paying" && expected === undefined;

@@ -23,7 +23,16 @@ import { lacksKey } from "./key.ts";
 import { ExpectedTime, MoneyForm, presentToken } from "./MoneyForm.tsx";
 import { enableTrading, presentOwner } from "./owner.ts";
 import { isContract } from "./session.ts";
-import { adoptUnpaid, expectedOfWithdrawal, termsOf, withdraw } from "./withdrawals.ts";
+import {
+  adoptUnpaid,
+  delayed,
+  expectedOfWithdrawal,
+  termsOf,
+  waitOf,
+  withdraw,
+} from "./withdrawals.ts";
+
+const REFRESH_MS = 15_000;
 
 /** If the owner declines to sign, what was drawn from the cross margin goes back. */
 const drawAndWithdraw: typeof withdraw = (token, units, onBegun) =>
@@ -39,17 +48,18 @@ export function WithdrawForm() {
   const margin = crossMargin.value;
   const halt = useHaltText(margin?.token === token.id ? margin : undefined);
   const terms = termsOf(token.id, units || free);
-  const expected = useLoaded(
+  const asked = units > free ? 0n : units;
+  const wait = useLoaded(() => waitOf(account, token.id, asked), [token, asked], {
+    everyMs: REFRESH_MS,
+  }).value;
+  const delay = asked ? wait : undefined;
+  const usual = useLoaded(
     () => expectedOfWithdrawal(vault, token.id, terms),
     [token, terms.fee, terms.isSent, isContract.value],
-  );
+  ).value;
+  const instantUnits = BigInt(wait?.window?.instant_units ?? 0);
   useLoaded(() => adoptUnpaid(account, vault), []); // if it fails, they are found the next time
   const status = useLoaded(() => api.get<Status>("/v1/status"), []).value;
-  const waitMs = useLoaded(async () => {
-    if (!units || units > free) return 0;
-    const path = `/v1/accounts/${account}/withdrawal-wait`;
-    return (await api.get<WithdrawalWait>(path, { token: token.id, units: `${units}` })).wait_ms;
-  }, [token, units]).value;
   const facts = (
     <>
       <dt>{t("account.withdrawal.to")}</dt>
@@ -64,7 +74,13 @@ export function WithdrawForm() {
           <dd>{`${amount(drawn, token.decimals)} ${token.symbol}`}</dd>
         </>
       )}
-      <ExpectedTime expectedMs={expected.value} />
+      {instantUnits > 0n && (
+        <>
+          <dt>{t("account.withdrawal.instant")}</dt>
+          <dd>{money(instantUnits, token)}</dd>
+        </>
+      )}
+      <ExpectedTime expectedMs={usual && delayed(usual, delay)} />
     </>
   );
   return (
@@ -78,7 +94,7 @@ export function WithdrawForm() {
     >
       {margin && <NearerLiquidation margin={margin} units={drawn} />}
       <KeyForMargin token={token} />
-      {!!waitMs && <p class="warning">{t("account.withdrawal.waits", { time: span(waitMs) })}</p>}
+      {delay && <Delays wait={delay} />}
       {isContract.value && <p class="muted">{t("account.withdrawal.isRequested")}</p>}
       {!isContract.value && terms.isSent && <p class="muted">{t("account.withdrawal.isSent")}</p>}
       {!terms.isSent && <p class="muted">{t("account.withdrawal.isClaimed")}</p>}
@@ -86,6 +102,23 @@ export function WithdrawForm() {
         <p class="warning">{t("account.withdrawal.usesKey")}</p>
       )}
     </MoneyForm>
+  );
+}
+
+/** The reasons for which a withdrawal would wait. */
+function Delays({ wait }: { wait: WithdrawalWait }) {
+  const [heldMs, windowMs] = [
+    Math.max(wait.limit_wait_ms, wait.rollup_wait_ms),
+    wait.window_wait_ms,
+  ];
+  const reason = wait.window?.alarm_until_ms
+    ? "account.withdrawal.alarm"
+    : "account.withdrawal.window";
+  return (
+    <>
+      {!!heldMs && <p class="warning">{t("account.withdrawal.waits", { time: span(heldMs) })}</p>}
+      {!!windowMs && <p class="warning">{t(reason, { time: span(windowMs) })}</p>}
+    </>
   );
 }
 

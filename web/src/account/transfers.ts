@@ -28,6 +28,8 @@ export interface Transfer {
   /** When the stage began, or the transfer failed. */
   sinceMs: number;
   expectedMs: Partial<Record<Stage, number>>;
+  /** When the vault's window should end, if a withdrawal waits for that; otherwise 0. */
+  finalMs?: number;
   /** Why it has failed for good; otherwise empty. */
   failure: string;
   /** The hash of the deposit, the request or the claim; empty while there is none. */
@@ -151,9 +153,14 @@ function isTransfer(found: unknown): boolean {
     /^\d+$/.test(one.units) &&
     network.tokens.some(({ id }) => id === one.token) &&
     Array.isArray(one.place) &&
-    [one.startedMs, one.sinceMs, one.from, one.request?.from ?? 0, ...one.place].every(
-      Number.isSafeInteger,
-    ) &&
+    [
+      one.startedMs,
+      one.sinceMs,
+      one.from,
+      one.request?.from ?? 0,
+      one.finalMs ?? 0,
+      ...one.place,
+    ].every(Number.isSafeInteger) &&
     Object.values(one.expectedMs ?? [null]).every(Number.isFinite)
   );
 }

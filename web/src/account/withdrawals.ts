@@ -12,6 +12,7 @@ import {
   sendWithdrawal,
   signWithdrawal,
   type Token,
+  type WithdrawalWait,
   withdraw as withdrawAction,
 } from "@outcry/protocol";
 import { isCoin, type Vault } from "@outcry/protocol/vault";
@@ -38,6 +39,7 @@ const ROLLUP_MS_MAX = 6 * 3_600_000; // there is a rollup block at least so ofte
 const ADOPTED_MAX = 8; // anybody can send you withdrawals: only the largest are shown
 const SPREAD_MS = 4_000; // a signed withdrawal that is not executed by then is sent again
 const SPREAD_NODES_MAX = 4;
+const GUARDED_VAULT = 3;
 const [REPEATED, UNKNOWN] = ["E114", "E404"];
 const EXECUTED = ["executed", "committed", "final"];
 
@@ -55,6 +57,12 @@ export function termsOf(token: number, units: bigint): Terms {
   return { fee: isOffered ? payoutFee : 0n, isSent: isOffered && canBeSent(token) };
 }
 
+/** The node's estimate for a withdrawal; undefined if it gives none. */
+export function waitOf(account: string, token: number, units: bigint) {
+  const path = `/v1/accounts/${account}/withdrawal-wait`;
+  return api.get<WithdrawalWait>(path, { token, units: `${units}` }).catch(() => undefined);
+}
+
 export async function expectedOfWithdrawal(
   vault: Vault,
   token: number,
@@ -62,7 +70,7 @@ export async function expectedOfWithdrawal(
 ): Promise<Transfer["expectedMs"]> {
   const [{ blockMs, noticeMs }, windowMs] = await Promise.all([
     chainPace(vault.chain),
-    vault.windowMs(),
+    hasAllowance() ? 0 : vault.windowMs(),
   ]);
   const [{ epochMs }, { exchange }] = [network, network.genesis];
   const causesRollup = fee >= (askedFee(token) ?? 0n);
@@ -74,6 +82,25 @@ export async function expectedOfWithdrawal(
   };
 }
 
+/** Add to the usual times the delays that the node expects for one amount. */
+export function delayed(
+  usual: Transfer["expectedMs"],
+  wait?: WithdrawalWait,
+): Transfer["expectedMs"] {
+  if (!wait) return usual;
+  const { rolling = 0, committing = 0 } = usual;
+  return {
+    ...usual,
+    rolling: rolling + (Math.max(wait.limit_wait_ms, wait.rollup_wait_ms) || 0),
+    committing: committing + (hasAllowance() ? Number(wait.window_wait_ms) || 0 : 0),
+  };
+}
+
+/** Without an allowance every withdrawal waits for the vault's window. */
+function hasAllowance(): boolean {
+  return network.genesis.exchange.vault_version >= GUARDED_VAULT;
+}
+
 /** Ends when a node has taken it; `followWithdrawal` does the rest. `onBegun` hears its id. */
 export async function withdraw(token: Token, units: bigint, onBegun: (id: string) => void) {
   const owner = presentOwner();
@@ -83,11 +110,13 @@ export async function withdraw(token: Token, units: bigint, onBegun: (id: string
   const isRequested = await detectContract(owner);
   if (askedFee(token.id) !== shownFee) throw new Error(t("account.withdrawal.newFee"));
   const terms = termsOf(token.id, units);
-  const [expectedMs, claims, status] = await Promise.all([
+  const [usual, wait, claims, status] = await Promise.all([
     expectedOfWithdrawal(vault, token.id, terms),
+    waitOf(account, token.id, units),
     claimsOf(account),
     api.get<Status>("/v1/status"),
   ]);
+  const expectedMs = delayed(usual, wait);
   const from = 1 + Math.max(status.rollup, ...claims.map((claim) => claim.rollup));
   const what = { owner: account, token: token.id, units: `${units}`, from, expectedMs };
   if (isRequested) return requestWithdrawal(what, terms.fee, vault, onBegun);
@@ -183,7 +212,9 @@ export async function followWithdrawal(transfer: Transfer, vault: Vault): Promis
   const [rollup, index] = place;
   if (rollup === undefined || index === undefined) return;
   if (claim?.state === "signed" || claim?.state === "committed") {
-    if (transfer.stage !== "committing") advance(transfer, { stage: "committing", place });
+    const finalMs = Number.isSafeInteger(claim.final_ms) ? Number(claim.final_ms) : 0;
+    if (transfer.stage !== "committing" || finalMs !== transfer.finalMs)
+      advance(transfer, { stage: "committing", place, finalMs });
     return;
   }
   // The chain has the last word. The node's counts while the wallet cannot ask the chain.
@@ -206,6 +237,7 @@ export async function claim(transfer: Transfer): Promise<void> {
   );
   if (!found) throw new Error(t("account.withdrawal.noProof"));
   if (await owner.vault.isClaimed(found.rollup, found.index)) return;
+  if (found.state === "committed") return followWithdrawal(transfer, owner.vault); // the allowance has shrunk
   advance(transfer, { transaction: await owner.vault.claim(found) });
 }
 

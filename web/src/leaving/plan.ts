@@ -105,7 +105,8 @@ async function payout(draft: Draft, token: number, units: bigint): Promise<void>
   const path = `/v1/accounts/${account}/withdrawal-wait`;
   const wait = await api.get<WithdrawalWait>(path, { token, units: `${units}` });
   if (!wait.wait_ms) return;
-  const reason = t(wait.limit_wait_ms ? "leaving.limit" : "leaving.rollup");
+  const other = wait.window_wait_ms ? "leaving.window" : "leaving.rollup";
+  const reason = t(wait.limit_wait_ms ? "leaving.limit" : other);
   draft.waits.push({
     title,
     amounts,

@@ -17,7 +17,7 @@ from outcry.exchange.money.withdrawals import (
 )
 from outcry.features.notes.cli.exits import PROOFS_MAX
 from outcry.primitives.evm.anchors import ACTIONS_BYTES_MAX
-from outcry.settlement.deploying.preparation import DEADLINE_S, SILENCE_S
+from outcry.settlement.deploying.preparation import DEADLINE_S, EXTENSION_S, SILENCE_S
 from outcry.settlement.exits import DUST_DECIMALS
 from outcry.settlement.pool import GRACE_S
 
@@ -27,6 +27,7 @@ assert DUST_DECIMALS == 6  # "a millionth of a token"
 _INSISTING = [f"`{name}`" for name, one in sorted(all_commands().items()) if one.through_vault]
 
 FIGURES = [
+    f"extends the window** to {EXTENSION_S // 86_400} days",
     f"only {100 // TOKEN_DAY_PARTS}% of each token",
     f"at least about ${FLOOR_SIZES // 100:,}",
     f"1/{SMALL_PARTS:,} of the limit",
