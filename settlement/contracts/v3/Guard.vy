@@ -34,8 +34,8 @@ is_extended: public(HashMap[uint256, bool])
 def __init__(validators: bytes32, extension: uint256, tree_age: uint256):
     """
     @param validators The root of the tree of the founders.
-    @param extension Seconds that a window lasts after an alarm, from the commit on.
-    @param tree_age Seconds after which a tree of validators counts. By then it is final.
+    @param extension Seconds that a window lasts in all if there is an alarm.
+    @param tree_age Seconds after which a tree of validators counts.
     """
     assert tree_age > extension, "trees too young"
     guarded.__init__()
@@ -57,8 +57,7 @@ def alarm(number: uint256, votes: DynArray[stakes.Vote, stakes.VOTES_MAX]):
     is_enough: bool = 10 * stakes.stake[stakes.ALARM][number] >= votes[0].validator.total
     if is_enough and not self.is_extended[number]:
         self.is_extended[number] = True
-        until: uint256 = staticcall guarded.vault.committed_at(number) + extension_s
-        extcall guarded.vault.extend(number, until)
+        until: uint256 = extcall guarded.vault.extend(number, extension_s)
         log Extended(number=number, until=until)
 
 
@@ -99,7 +98,7 @@ def dispute(
     head: formats.Head = self._head_before(number, before)
     assert content != staticcall guarded.vault.contents(number), "the same"
     assert keccak256(signers) == head.signers_hash, "wrong signers"
-    self._check_quorum(number, content, signers, absent, signature)
+    assert staticcall formats.Guard(self).check_quorum(number, content, signers, absent, signature)
     self._drop(number, head)
 
 
@@ -114,21 +113,6 @@ def check_quorum(
 ) -> bool:
     """
     @notice Fail unless more than two thirds of the signers' power have signed this rollup block.
-    """
-    self._check_quorum(number, content, signers, absent, signature)
-    return True
-
-
-@internal
-@view
-def _check_quorum(
-    number: uint256,
-    content: bytes32,
-    signers: Bytes[formats.SIGNERS_BYTES_MAX],
-    absent: uint256,
-    signature: Bytes[256],
-):
-    """
     @dev As `quorum.check`, which takes only 32 signers.
     """
     key: Bytes[128] = b""
@@ -146,6 +130,7 @@ def _check_quorum(
         abi_encode(quorum.ROLLUP_DOMAIN, chain.id, guarded.vault.address, number, content)
     )
     assert bls.is_signed(digest, key, signature), "bad signature"
+    return True
 
 
 @internal

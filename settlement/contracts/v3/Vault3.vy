@@ -22,32 +22,25 @@ import disputes
 import formats
 import inbox
 import packed
+import parts
 import payments
 import proofs
 import purse
 
 initializes: packed
 initializes: inbox
+initializes: parts
 initializes: disputes[packed := packed]
 initializes: purse[disputes := disputes]
-initializes: allowances[disputes := disputes, packed := packed]
+initializes: allowances[disputes := disputes]
 initializes: deadlines[disputes := disputes, inbox := inbox, packed := packed]
 initializes: payments[disputes := disputes, purse := purse]
 initializes: claims[
     allowances := allowances, disputes := disputes, packed := packed, payments := payments
 ]
 exports: (allowances.__interface__, claims.__interface__, deadlines.__interface__)
-exports: (disputes.__interface__, inbox.__interface__, payments.__interface__, purse.__interface__)
-
-interface Guard:
-    def add_tree(root: bytes32): nonpayable
-    def check_quorum(
-        number: uint256,
-        content: bytes32,
-        signers: Bytes[formats.SIGNERS_BYTES_MAX],
-        absent: uint256,
-        signature: Bytes[256],
-    ) -> bool: view
+exports: (disputes.__interface__, inbox.__interface__, parts.__interface__)
+exports: (payments.__interface__, purse.__interface__)
 
 struct Rollup:
     number: uint256
@@ -62,11 +55,6 @@ struct LaterToken:
     id: uint256
     token: purse.Token
 
-event Published:
-    hash: indexed(bytes32)
-    before: bytes32
-    part: Bytes[PART_BYTES_MAX]
-
 event RollupCommitted:
     number: indexed(uint256)
     height: uint256
@@ -77,7 +65,7 @@ event RollupCommitted:
     accumulator: bytes32
     signers_hash: bytes32
     before: bytes32
-    data: Bytes[PART_BYTES_MAX]
+    data: Bytes[parts.BYTES_MAX]
 
 event TermsChanged:
     number: indexed(uint256)
@@ -101,13 +89,11 @@ event Refunded:
     token: uint256
     units: uint256
 
-PART_BYTES_MAX: constant(uint256) = 24_000  # anchors.PART_BYTES_MAX
 version: public(constant(uint256)) = 3
 created: public(immutable(uint256))  # the block of the first event that can exist
 
 last_rollup: public(Rollup)
 contents: public(HashMap[uint256, bytes32])  # by the number of the rollup block
-is_published: public(HashMap[bytes32, bool])
 
 stopped: public(bool)
 _exited: HashMap[uint256, uint256]  # a bit for each token of an account
@@ -144,13 +130,14 @@ def __init__(
     deadlines.__init__(silence, deadline, grace)
     purse.__init__(tokens, scales)
     payments.__init__(guard_hash, pool_hash)
-    allowances.state(0, first_allowances)
+    allowances.__init__(first_allowances)
     created = block.number
     head: formats.Head = empty(formats.Head)
     head.signers_hash = signers_hash
     self.contents[0] = keccak256(abi_encode(head))
     packed.note_commit(0)
-    self._set_last(0, head)
+    self.last_rollup.signers_hash = signers_hash
+    self.last_rollup.time = block.timestamp
 
 
 # The inbox: what people tell the exchange
@@ -229,19 +216,6 @@ def act(actions: Bytes[inbox.ACTIONS_BYTES_MAX]):
 
 
 @external
-def publish(before: bytes32, part: Bytes[PART_BYTES_MAX]):
-    """
-    @notice Put a part of what a rollup block publishes into the logs, before its `commit`.
-    @param before The running hash of the parts before it, zero for the first. There can be any
-        number of them: whoever makes many balances change must not keep a rollup block out.
-    """
-    assert before == empty(bytes32) or self.is_published[before], "part not published"
-    hash: bytes32 = keccak256(concat(before, keccak256(part)))
-    self.is_published[hash] = True
-    log Published(hash=hash, before=before, part=part)
-
-
-@external
 @nonreentrant
 def commit(
     number: uint256,
@@ -252,7 +226,7 @@ def commit(
     entries: uint256,
     accumulator: bytes32,
     before: bytes32,
-    data: Bytes[PART_BYTES_MAX],
+    data: Bytes[parts.BYTES_MAX],
     signers_hash: bytes32,
     signers: Bytes[formats.SIGNERS_BYTES_MAX],
     absent: uint256,
@@ -278,7 +252,6 @@ def commit(
     assert entries <= inbox.entry_count, "entries unknown"
     assert accumulator == inbox.accumulator_at[entries], "wrong accumulator"
     assert keccak256(signers) == last.signers_hash, "wrong signers"
-    assert before == empty(bytes32) or self.is_published[before], "part not published"
     head: formats.Head = formats.Head(
         height=height,
         state_root=state_root,
@@ -286,11 +259,12 @@ def commit(
         withdrawal_root=withdrawal_root,
         entries=entries,
         accumulator=accumulator,
-        data_hash=keccak256(concat(before, keccak256(data))),
+        data_hash=parts.running_hash(before, keccak256(data)),
         signers_hash=signers_hash,
     )
     content: bytes32 = keccak256(concat(abi_encode(head), terms))
-    assert staticcall Guard(payments.guard).check_quorum(number, content, signers, absent, signature)
+    guard: formats.Guard = formats.Guard(payments.guard)
+    assert staticcall guard.check_quorum(number, content, signers, absent, signature)
     self.contents[number] = content
     packed.note_commit(number)
     claims.withdrawal_roots[number] = withdrawal_root
@@ -298,7 +272,7 @@ def commit(
     if len(terms) > 0:
         validators: bytes32 = extract32(terms, 0)
         if validators != empty(bytes32):
-            extcall Guard(payments.guard).add_tree(validators)
+            extcall guard.add_tree(validators)
         changes: Bytes[formats.TERMS_BYTES_MAX] = slice(terms, 32, len(terms) - 32)
         allowances.state(number, convert(changes, Bytes[allowances.CHANGES_BYTES_MAX]))
         log TermsChanged(number=number, terms=terms)
@@ -334,9 +308,9 @@ def _set_last(number: uint256, head: formats.Head):
 
 @external
 @nonreentrant
-def extend(number: uint256, until: uint256):
+def extend(number: uint256, seconds: uint256) -> uint256:
     self._check_guard()
-    disputes.extend(number, until)
+    return disputes.extend(number, seconds)
 
 
 @external
@@ -346,7 +320,7 @@ def drop(number: uint256, before: formats.Head):
     @notice End the exchange at the rollup block `before` this one.
     """
     self._check_guard()
-    disputes.disputed = number
+    disputes.drop(number)
     self._set_last(number - 1, before)
     self.stopped = True
     log Disputed(number=number)

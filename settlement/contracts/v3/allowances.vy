@@ -13,16 +13,30 @@ import packed
 import purse
 
 uses: disputes
-uses: packed
 
 CHANGE_BYTES: constant(uint256) = 9  # a token's id in one byte, and its units in eight
 CHANGES_BYTES_MAX: constant(uint256) = CHANGE_BYTES * purse.TOKENS_MAX
 PARTS: constant(uint256) = 10  # a payment takes at most 1/N of what is left; a larger one waits
 RING: constant(uint256) = 1_024  # bounds the work of `overpaid`
 
+# A token's usage is one word. Its lowest 32 bits have the newest rollup block that has paid early,
+# and its other fields begin at these bits:
+BOUNDARY: constant(uint256) = 32  # a rollup block; when it is final, only recent units count
+RECENT: constant(uint256) = 64  # the units that were paid early since that was the newest
+USED: constant(uint256) = 128  # all units that count against the allowance
+LIMIT: constant(uint256) = 192  # the allowance, unless the stated one is final
+_usages: HashMap[uint256, uint256]
+
 # Both have the number of a rollup block, and below it 64 bits with units.
 _stated: HashMap[uint256, uint256]  # by token, its newest allowance
 _paid: HashMap[uint256, uint256[RING]]  # by token and number, the sum of the early payments
+
+
+@deploy
+def __init__(changes: Bytes[CHANGES_BYTES_MAX]):
+    for i: uint256 in range(len(changes) // CHANGE_BYTES, bound=purse.TOKENS_MAX):
+        change: uint256 = convert(slice(changes, i * CHANGE_BYTES, CHANGE_BYTES), uint256)
+        self._stated[change >> 64] = change & packed.MASK_64
 
 
 @internal
@@ -31,53 +45,82 @@ def state(number: uint256, changes: Bytes[CHANGES_BYTES_MAX]):
         change: uint256 = convert(slice(changes, i * CHANGE_BYTES, CHANGE_BYTES), uint256)
         token: uint256 = change >> 64
         units: uint256 = change & packed.MASK_64
-        usage: packed.Usage = packed.usage(token)
-        usage.limit = min(self._raised(token, usage.limit), units)
-        packed.set_usage(token, usage)
+        limit: uint256 = min(self._limit(token), units)
+        self._usages[token] = limit << LIMIT | self._usages[token] % 2**LIMIT
         self._stated[token] = number << 64 | units
 
 
 @internal
 @view
-def _raised(token: uint256, limit: uint256) -> uint256:
-    stated: uint256 = self._stated[token]
-    units: uint256 = stated & packed.MASK_64
-    return units if units > limit and disputes.is_over(stated >> 64) else limit
+def _limit(token: uint256) -> uint256:
+    number: uint256 = self._stated[token] >> 64
+    if disputes.is_over(number) and not disputes.is_dropped(number):
+        return self._stated[token] & packed.MASK_64
+    return self._usages[token] >> LIMIT
 
 
 @internal
 @view
-def usage_for(number: uint256, token: uint256) -> packed.Usage:
+def _usage(number: uint256, token: uint256) -> uint256:
     """
-    @dev The first payment of a newer rollup block frees what has become final.
+    @dev The first payment of a newer rollup block moves the boundary on, if that is final.
     """
-    usage: packed.Usage = packed.usage(token)
-    if number > usage.newest:
-        if disputes.is_over(usage.boundary):
-            usage.limit = self._raised(token, usage.limit)
-            usage.older = 0 if disputes.is_over(usage.newest) else usage.newer
-            usage.newer = 0
-            usage.boundary = usage.newest
-        usage.newest = number
-    return usage
+    usage: uint256 = self._usages[token]
+    newest: uint256 = usage & packed.MASK_32
+    if number <= newest:
+        return usage
+    if not disputes.is_over(usage >> BOUNDARY & packed.MASK_32):
+        return usage & ~packed.MASK_32 | number
+    recent: uint256 = usage >> RECENT & packed.MASK_64
+    return usage >> LIMIT << LIMIT | recent << USED | newest << BOUNDARY | number
 
 
 @internal
 @view
-def payment_max(number: uint256, token: uint256, usage: packed.Usage) -> uint256:
+def _refreshed(token: uint256, usage: uint256) -> uint256:
+    """
+    @dev This can only make room, so a payment that fits without it saves the gas.
+    """
+    field: uint256 = RECENT if disputes.is_over(usage >> BOUNDARY & packed.MASK_32) else USED
+    return self._limit(token) << LIMIT | (usage >> field & packed.MASK_64) << USED | usage % 2**USED
+
+
+@internal
+@pure
+def _payment_max(usage: uint256) -> uint256:
+    used: uint256 = usage >> USED & packed.MASK_64
+    return (max(usage >> LIMIT, used) - used) // PARTS
+
+
+@internal
+@view
+def _can_pay(number: uint256, token: uint256) -> bool:
     occupant: uint256 = self._paid[token][number % RING] >> 64
-    if disputes.disputed != 0 or (occupant != number and not disputes.is_over(occupant)):
-        return 0
-    return (usage.limit - min(usage.limit, usage.older + usage.newer)) // PARTS
+    return disputes.first_dropped() == 0 and (occupant == number or disputes.is_over(occupant))
 
 
 @internal
-def spend(number: uint256, token: uint256, usage: packed.Usage, units: uint256):
+@view
+def usage_after(number: uint256, token: uint256, units: uint256) -> uint256:
     """
-    @dev `units` are above zero, and at most `payment_max`.
+    @return The token's usage with this early payment, or zero if the payment has to wait.
     """
-    usage.newer += units
-    packed.set_usage(token, usage)
+    if units == 0 or not self._can_pay(number, token):
+        return 0
+    usage: uint256 = self._usage(number, token)
+    if units > self._payment_max(usage):
+        usage = self._refreshed(token, usage)
+        if units > self._payment_max(usage):
+            return 0
+    return usage + (units << USED | units << RECENT)
+
+
+@internal
+def spend(number: uint256, token: uint256, units: uint256, usage: uint256):
+    """
+    @param usage The answer of `usage_after`.
+    """
+    self._usages[token] = usage
     self._paid[token][number % RING] = max(self._paid[token][number % RING], number << 64) + units
 
 
@@ -88,8 +131,9 @@ def allowance(number: uint256, token: uint256) -> (uint256, uint256, uint256):
     @return A token's allowance, the units that count against it, and the largest withdrawal that
         rollup block `number` can pay before it is final. That may be the next rollup block.
     """
-    usage: packed.Usage = self.usage_for(number, token)
-    return usage.limit, usage.older + usage.newer, self.payment_max(number, token, usage)
+    usage: uint256 = self._refreshed(token, self._usage(number, token))
+    largest: uint256 = self._payment_max(usage) if self._can_pay(number, token) else 0
+    return usage >> LIMIT, usage >> USED & packed.MASK_64, largest
 
 
 @external
@@ -98,11 +142,11 @@ def overpaid(token: uint256) -> uint256:
     """
     @return The units that dropped rollup blocks have paid.
     """
-    newest: uint256 = packed.usage(token).newest
+    newest: uint256 = self._usages[token] & packed.MASK_32
     if not disputes.is_dropped(newest):
         return 0
     units: uint256 = 0
-    for i: uint256 in range(min(newest - disputes.disputed + 1, RING), bound=RING):
+    for i: uint256 in range(min(newest - disputes.first_dropped() + 1, RING), bound=RING):
         paid: uint256 = self._paid[token][(newest - i) % RING]
         if disputes.is_dropped(paid >> 64):
             units += paid & packed.MASK_64

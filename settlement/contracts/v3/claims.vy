@@ -25,7 +25,8 @@ event Withdrawn:
     units: uint256
     fee: uint256
 
-PAYMENT_GAS_MAX: constant(uint256) = 100_000  # who needs more claims by himself
+PAYMENT_GAS_MAX: constant(uint256) = 100_000  # a receiver that needs more uses `claim`
+SETTLEMENT_GAS_MAX: constant(uint256) = 300_000  # the same after a drop, with the guard's work
 
 withdrawal_roots: public(HashMap[uint256, bytes32])
 
@@ -53,9 +54,9 @@ def claim(
     assert not packed.is_claimed(number, index), "already claimed"
     packed.note_claims(number, 1 << index)
     if is_early:
-        usage: packed.Usage = allowances.usage_for(number, token)
-        assert units > 0 and units <= allowances.payment_max(number, token, usage), "not final yet"
-        allowances.spend(number, token, usage, units)
+        usage: uint256 = allowances.usage_after(number, token, units)
+        assert usage != 0, "not final yet"
+        allowances.spend(number, token, units, usage)
     payments.pay(account, token, units, fee)
     self._log_withdrawn(number, index, payout)
 
@@ -74,17 +75,19 @@ def claim_all(
     """
     is_early: bool = self._is_early(number)
     assert proofs.withdrawal_root(number, payouts) == self.withdrawal_roots[number], "wrong payouts"
+    wanted: uint256 = chosen & ~packed.claimed(number, len(payouts))
+    gas_max: uint256 = PAYMENT_GAS_MAX if disputes.first_dropped() == 0 else SETTLEMENT_GAS_MAX
     paid: uint256 = 0
     fees: uint256[purse.TOKENS_MAX] = empty(uint256[purse.TOKENS_MAX])
     tokens: uint256 = 0
     for i: uint256 in range(len(payouts), bound=proofs.PAYOUTS_MAX):
-        if (chosen >> i) & 1 == 0 or packed.is_claimed(number, i):
+        if (wanted >> i) & 1 == 0:
             continue
         one: proofs.Payout = payouts[i]
-        usage: packed.Usage = empty(packed.Usage)
+        usage: uint256 = 0
         if is_early:
-            usage = allowances.usage_for(number, one.token)
-            if one.units == 0 or one.units > allowances.payment_max(number, one.token, usage):
+            usage = allowances.usage_after(number, one.token, one.units)
+            if usage == 0:
                 continue
         fee: uint256 = purse.bounded(one.fee, one.units)
         is_paid: bool = raw_call(
@@ -95,12 +98,12 @@ def claim_all(
                 one.units - fee,
                 method_id=method_id("pay(address,uint256,uint256)"),
             ),
-            gas=PAYMENT_GAS_MAX,
+            gas=gas_max,
             revert_on_failure=False,
         )
         if is_paid:
             if is_early:
-                allowances.spend(number, one.token, usage, one.units)
+                allowances.spend(number, one.token, one.units, usage)
             paid |= 1 << i
             fees[one.token] += fee
             tokens = max(tokens, one.token + 1)
@@ -133,7 +136,7 @@ def claimed(number: uint256) -> uint256:
     """
     @return A bit for each withdrawal of a rollup block that was paid.
     """
-    return packed.claimed(number)
+    return packed.claimed(number, proofs.PAYOUTS_MAX)
 
 
 @internal

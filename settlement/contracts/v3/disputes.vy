@@ -15,8 +15,9 @@ NUMBER_BITS: constant(uint256) = 32
 
 window_s: public(immutable(uint256))
 blocks_min: public(immutable(uint256))  # of the chain, that a window or a grace period lasts
-disputed: public(uint256)  # the lowest number that was dropped; zero if none was
-extended_until: public(uint256)  # the latest end of any extended window
+
+# `extended_until`, and below it 32 bits with `disputed`: most payments need both.
+_status: uint256
 
 # A Fenwick tree of maxima over the ends of extended windows, by number. With a list, an attacker
 # could extend so many windows that no transaction reaches the forged rollup block.
@@ -42,17 +43,32 @@ def end_of(moment: uint256, seconds: uint256) -> uint256:
 
 
 @internal
-def extend(number: uint256, until: uint256):
+def extend(number: uint256, seconds: uint256) -> uint256:
     """
-    @notice Let neither rollup block `number` nor any later one be final before `until`.
+    @notice Let the window of a rollup block last `seconds` in all. Later ones wait behind it.
+    @return Its new end. A wait for missing blocks does not count, or an alarm would come too late
+        after a long outage of the chain.
     """
-    self.extended_until = max(self.extended_until, until)
+    until: uint256 = self.end_of(packed.commit_moment(number), window_s) - window_s + seconds
+    self._status = max(self._status, until << NUMBER_BITS | self.first_dropped())
     node: uint256 = number
     for _: uint256 in range(NUMBER_BITS):
         self._extensions[node] = max(self._extensions[node], until)
         node = (node | (node - 1)) + 1
         if node > packed.MASK_32:
             break
+    return until
+
+
+@internal
+def drop(number: uint256):
+    self._status = self._status & ~packed.MASK_32 | number
+
+
+@internal
+@view
+def first_dropped() -> uint256:
+    return self._status & packed.MASK_32
 
 
 @internal
@@ -78,13 +94,15 @@ def is_over(number: uint256) -> bool:
         return True
     if block.timestamp < self.end_of(packed.commit_moment(number), window_s):
         return False
-    return block.timestamp >= self.extended_until or block.timestamp >= self._extension(number)
+    is_calm: bool = block.timestamp >= self._status >> NUMBER_BITS
+    return is_calm or block.timestamp >= self._extension(number)
 
 
 @internal
 @view
 def is_dropped(number: uint256) -> bool:
-    return self.disputed != 0 and number >= self.disputed
+    first: uint256 = self._status & packed.MASK_32
+    return first != 0 and number >= first
 
 
 @internal
@@ -92,6 +110,24 @@ def is_dropped(number: uint256) -> bool:
 def check_final(number: uint256):
     assert not self.is_dropped(number), "disputed"
     assert self.is_over(number), "not final yet"
+
+
+@external
+@view
+def disputed() -> uint256:
+    """
+    @return The lowest number that was dropped; zero if none was.
+    """
+    return self.first_dropped()
+
+
+@external
+@view
+def extended_until() -> uint256:
+    """
+    @return The latest end of any extended window.
+    """
+    return self._status >> NUMBER_BITS
 
 
 @external

@@ -1,7 +1,7 @@
 # pragma version 0.4.3
 # pragma evm-version prague
 """
-@title The sizes on which the vault and its guard agree
+@title The formats on which the vault and its guard agree
 @license Apache-2.0
 @dev A rollup block's statement is a `Head` and its terms, and its content is the hash of that.
     Terms are empty, or the root of a new tree of validators (zero if there is none) and then the
@@ -19,6 +19,16 @@ struct Head:
     accumulator: bytes32
     data_hash: bytes32
     signers_hash: bytes32
+
+interface Guard:
+    def add_tree(root: bytes32): nonpayable
+    def check_quorum(
+        number: uint256,
+        content: bytes32,
+        signers: Bytes[SIGNERS_BYTES_MAX],
+        absent: uint256,
+        signature: Bytes[256],
+    ) -> bool: view
 
 HEAD_BYTES: constant(uint256) = 256
 TERMS_BYTES_MAX: constant(uint256) = 32 + allowances.CHANGES_BYTES_MAX

@@ -9,7 +9,7 @@ import formats
 import purse
 
 interface Vault:
-    def extend(number: uint256, until: uint256): nonpayable
+    def extend(number: uint256, seconds: uint256) -> uint256: nonpayable
     def drop(number: uint256, before: formats.Head): nonpayable
     def contents(number: uint256) -> bytes32: view
     def committed_at(number: uint256) -> uint256: view

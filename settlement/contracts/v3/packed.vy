@@ -6,13 +6,6 @@
 @dev Units, times and the chain's block numbers have 64 bits, and numbers of rollup blocks 32.
 """
 
-struct Usage:
-    limit: uint256  # a token's allowance
-    older: uint256  # units that were paid early by rollup blocks up to `boundary`
-    newer: uint256  # further units, by rollup blocks up to `newest`
-    boundary: uint256
-    newest: uint256
-
 MASK_32: constant(uint256) = 2**32 - 1
 MASK_64: constant(uint256) = 2**64 - 1
 MASK_128: constant(uint256) = 2**128 - 1
@@ -20,7 +13,6 @@ MASK_128: constant(uint256) = 2**128 - 1
 # By rollup block, a word for each half of its withdrawals, with a bit for each in its lower half.
 # The upper half of the first word has the moment of the commit.
 _rollups: HashMap[uint256, uint256[2]]
-_usages: HashMap[uint256, uint256]
 
 
 @internal
@@ -45,8 +37,12 @@ def commit_moment(number: uint256) -> uint256:
 
 @internal
 @view
-def claimed(number: uint256) -> uint256:
-    return self._rollups[number][1] << 128 | self._rollups[number][0] & MASK_128
+def claimed(number: uint256, count: uint256) -> uint256:
+    """
+    @return The bits of at least the first `count` withdrawals.
+    """
+    upper: uint256 = self._rollups[number][1] if count > 128 else 0
+    return upper << 128 | self._rollups[number][0] & MASK_128
 
 
 @internal
@@ -60,23 +56,3 @@ def note_claims(number: uint256, bits: uint256):
     self._rollups[number][0] |= bits & MASK_128
     if bits > MASK_128:
         self._rollups[number][1] |= bits >> 128
-
-
-@internal
-@view
-def usage(token: uint256) -> Usage:
-    word: uint256 = self._usages[token]
-    return Usage(
-        limit=word >> 192,
-        older=word >> 128 & MASK_64,
-        newer=word >> 64 & MASK_64,
-        boundary=word >> 32 & MASK_32,
-        newest=word & MASK_32,
-    )
-
-
-@internal
-def set_usage(token: uint256, to: Usage):
-    self._usages[token] = (
-        to.limit << 192 | to.older << 128 | to.newer << 64 | to.boundary << 32 | to.newest
-    )

@@ -41,10 +41,12 @@ def _address_of(code_hash: bytes32) -> address:
 @nonreentrant
 def complete(code: Bytes[CODE_BYTES_MAX]):
     """
-    @notice Create the guard or the pool. Anyone may send it.
+    @notice Create the guard or the pool, unless it exists. Anyone may send it.
     """
-    made: address = raw_create(code, salt=empty(bytes32))
+    made: address = self._address_of(keccak256(code))
     assert made == guard or made == pool, "wrong code"
+    if not made.is_contract:
+        made = raw_create(code, salt=empty(bytes32))
 
 
 @internal
@@ -53,7 +55,7 @@ def pay(account: address, token: uint256, units: uint256, fee: uint256):
     @notice Pay what is due of `units` to `account`, but for the `fee`, which the caller gets.
     """
     due: uint256 = units
-    if disputes.disputed != 0:
+    if disputes.first_dropped() != 0:
         due = extcall Losses(guard).settle(account, token, units)
     if due > 0:
         purse.share(account, token, due, fee)
