@@ -6,6 +6,7 @@ from outcry.cli.doctor.findings import Finding, fail, ok, warn
 from outcry.client import text
 from outcry.exchange.types.genesis import DEVELOPMENT_CHAINS, UNBONDING_DAYS
 from outcry.exchange.types.network import NetworkGenesis
+from outcry.exchange.types.vault_terms import TREE_USE_DAYS_MAX
 from outcry.node.genesis.network_file import DAY_S, WINDOW_S_MAX
 from outcry.settlement import GuardPlan
 from outcry.settlement.deploying.block_rate import WindowBlocks
@@ -31,6 +32,9 @@ def check_guard(
         yield fail("guard", f"{what}: an alarm would gain no time", LEAVE_IT)
     elif max(guard.extension_s, guard.tree_age_s, guard.grace_s) > PERIOD_S_MAX:
         yield fail("guard", f"{what}: no network file allows such long times", LEAVE_IT)
+    elif guard.extension_s + guard.tree_age_s > TREE_USE_DAYS_MAX * DAY_S:
+        what += ": a node that has joined lately may lack the tree for an alarm"
+        yield warn("guard", what, "for real money, deploy with the default times")
     else:
         yield ok("guard", what)
     yield _check_blocks(guard.blocks_min or 0, blocks)

@@ -20,6 +20,7 @@ from outcry.exchange.money.rollups import SILENCE_MS_MAX
 from outcry.exchange.types import genesis
 from outcry.exchange.types.network import Name, ValidatorGenesis
 from outcry.exchange.types.service_prices import ServicePrices
+from outcry.exchange.types.vault_terms import TREE_USE_DAYS_MAX
 from outcry.node.faults import GenesisInvalid
 from outcry.node.genesis.founders import Founder, GenesisDraft, draft_genesis
 from outcry.node.genesis.pool import pool_terms
@@ -376,7 +377,7 @@ def _check_times(spec: NetworkFile) -> None:
             "validators need more time to notice a rollup block with stolen signatures; set "
             f"window_s to {window_s} or more, or to 0"
         )
-    times, unbonding_s = _times(spec), genesis.UNBONDING_DAYS * DAY_S
+    times, use_s = _times(spec), TREE_USE_DAYS_MAX * DAY_S
     if times.extension_s <= times.window_s:
         raise Malformed(f"an alarm has to extend the window; set extension_s above {spec.window_s}")
     if times.tree_age_s <= times.extension_s:
@@ -384,11 +385,11 @@ def _check_times(spec: NetworkFile) -> None:
             "a tree of validators must be final before it counts; set tree_age_s above "
             f"{times.extension_s}"
         )
-    # Earlier files can have a window that is longer than unbonding, and only get a warning.
-    if times.tree_age_s >= unbonding_s and (spec.tree_age_s or spec.extension_s):
+    # Earlier files can have a window that is too long for this, and only get a warning.
+    if times.tree_age_s + times.extension_s > use_s and (spec.tree_age_s or spec.extension_s):
         raise Malformed(
-            "stake that has left could still end the exchange; set extension_s and tree_age_s "
-            f"below {unbonding_s}"
+            "new nodes would lack the tree for an alarm, and stake that has left could still vote; "
+            f"set extension_s and tree_age_s to at most {use_s} together"
         )
     if times.grace_s < times.window_s:
         raise Malformed(

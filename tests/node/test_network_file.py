@@ -143,6 +143,7 @@ def test_every_window_of_an_earlier_file_works_and_a_risky_one_is_named(load, wi
         ({"blocks_min": 601}, [("blocks_min", "warn")]),
         ({"blocks_min": 701}, [("blocks_min", "fail")]),
         ({"extension_s": 7_200}, [("guard", "fail")]),
+        ({"tree_age_s": 864_001}, [("guard", "warn")]),
         ({"grace_s": 2**255}, [("guard", "fail")]),
     ],
 )
@@ -214,7 +215,7 @@ def test_more_stake_is_more_power(load):
         (("silence_s = 604800", "silence_s = 3600"), "set silence_s and deadline_s"),
         (with_times("extension_s = 7200"), "set extension_s above 7200"),
         (with_times("tree_age_s = 259200"), "set tree_age_s above 259200"),
-        (with_times("tree_age_s = 1814400"), "tree_age_s below 1814400"),
+        (with_times("tree_age_s = 864001"), "at most 1123200 together"),
         (with_times("grace_s = 0"), "set grace_s to 7200 or more"),
         (with_times("blocks_min = -1"), "blocks_min has to be"),
         (("[staking]", "[staking"), "own-network"),

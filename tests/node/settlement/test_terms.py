@@ -1,0 +1,69 @@
+"""A rollup block's terms reach the index, its statement and snapshots."""
+
+import msgspec
+import pytest
+from msgspec.structs import replace
+
+from outcry.features.staking.types.actions import TopUp
+from outcry.node.api.routes.settlement import rollup_view
+from outcry.node.execution.marks import stored_stakers
+from outcry.node.execution.state import State
+from outcry.node.settlement.pending import rollup_statement
+from outcry.node.sync.snapshots.contents import install
+from outcry.node.sync.snapshots.history import History, history_up_to
+from outcry.node.tables import feature_tables
+from outcry.primitives.evm.guard import ValidatorTree, decode_terms
+from outcry.storage import Index
+from tests.node.api import api_world
+from tests.node.api.api_people import STAKE_MIN, make_genesis, operator
+
+
+def guarded_genesis(keys, *, staked):
+    genesis = make_genesis(keys, staked=staked)
+    return replace(genesis, exchange=replace(genesis.exchange, vault_version=3))
+
+
+@pytest.fixture
+async def node(tmp_path, monkeypatch):
+    """Its first rollup block states a tree, and its second one nothing."""
+    monkeypatch.setattr(api_world, "make_genesis", guarded_genesis)
+    async with api_world.open_world(tmp_path, version=9) as world:
+        await world.fund(founder := operator(0))
+        await world.do(founder, TopUp(1))
+        for _ in range(2):
+            world.next_epoch()
+            await world.block()
+        yield world.node
+
+
+def empty_index(node, folder):
+    return Index.open(folder / "other.db", node.network, tables=feature_tables())
+
+
+def stated_root(node):
+    return decode_terms(node.index.rollup(1).terms).validators
+
+
+async def test_a_node_signs_and_shows_the_terms_and_stores_their_tree(node):
+    row, stakers = node.index.rollup(1), stored_stakers(node.index, stated_root(node))
+    assert [one.stake for one in stakers] == [2 * STAKE_MIN + 1]
+    assert rollup_statement(node.genesis, row, []).terms == ValidatorTree(stakers).root
+    assert rollup_view(row).terms == "0x" + row.terms.hex()
+
+
+async def test_a_node_that_joins_has_the_terms_and_the_trees(node, tmp_path):
+    wire = history_up_to(node.index, node.exchange.height).encode()
+    assert [len(rollup) for rollup in msgspec.msgpack.decode(wire)[1]] == [11, 10]
+    state, root = State(node.exchange, None, node.ledger.upgrades), stated_root(node)
+    with empty_index(node, tmp_path) as index:
+        install(state, msgspec.msgpack.decode(wire, type=History), [b"block", b"batch"], index, [])
+        assert index.rollups(9) == node.index.rollups(9)
+        assert ValidatorTree(stored_stakers(index, root)).root == root
+
+
+async def test_a_node_that_resynchronises_keeps_its_trees(node, tmp_path):
+    root = stated_root(node)
+    with empty_index(node, tmp_path) as index:
+        assert stored_stakers(index, root) is None
+        index.carry_over(node.index)
+        assert ValidatorTree(stored_stakers(index, root)).root == root
