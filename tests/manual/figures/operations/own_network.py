@@ -5,6 +5,7 @@ from outcry.cli.doctor.fee_checks import DECIMALS_MAX
 from outcry.consensus.participation.power import STAKE_FLOOR_PERCENT
 from outcry.evm.polling import POLL_S
 from outcry.exchange.types.genesis import SEATS_DEFAULT, SEATS_MIN, TOKENS_ITEMS_MAX
+from outcry.exchange.types.vault_terms import TREE_USE_DAYS_MAX
 from outcry.features.staking.rules.stakes import BACKING_EPOCHS_MAX
 from outcry.node.config import OWN_CHAIN_POLL_MS
 from outcry.node.genesis.network_file import DAY_S, SIGNERS_MAX, WINDOW_S_MAX, WINDOW_S_MIN
@@ -18,6 +19,7 @@ _TIMES = {2: "twice"}
 assert f"up to {DECIMALS_MAX}\n" in (ROOT / "docs/operations/own-network.md").read_text()
 
 FIGURES = [
+    f"at most {TREE_USE_DAYS_MAX} days together",
     f"{WINDOW_S_MIN // 60} minutes, whichever is shorter, to {WINDOW_S_MAX // DAY_S} days",
     f"measures {block_rate.SAMPLES} ranges of up to {block_rate.SAMPLE_BLOCKS_MAX:,} recent blocks",
     f"no more than {block_rate.SAMPLES * block_rate.SAMPLE_BLOCKS_MIN:,} blocks",
