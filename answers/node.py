@@ -4,9 +4,10 @@ from typing import Annotated, Literal
 
 import msgspec
 
-from outcry.answers.texts import ALWAYS, Hex20, Number, one_of
+from outcry.answers.texts import ALWAYS, Hex, Hex20, Number, one_of
 
 PauseKind = Literal["action", "market", "feature"]
+Verdict = Literal["same", "differs", "missing"]
 
 
 class PeerView(msgspec.Struct, frozen=True):
@@ -52,6 +53,42 @@ class UnpayableToken(msgspec.Struct, frozen=True):
     trouble: str
 
 
+class GuardTransaction(msgspec.Struct, frozen=True):
+    """A vote against a rollup block: any wallet can send `data` to the address `to`."""
+
+    chain_id: Number
+    to: Hex20
+    data: Hex
+
+    @classmethod
+    def of(cls, chain_id: int, to: bytes, data: bytes) -> "GuardTransaction":
+        """The transaction with these bytes."""
+        return cls(chain_id, "0x" + to.hex(), "0x" + data.hex())
+
+
+class GuardView(msgspec.Struct, frozen=True):
+    """The alarms against the vault's open rollup blocks. A number or time is 0 if there is none.
+
+    suspect_rollup    the first one that differs from this node's, or that is missing for too long
+    verdict           how that one compares with this node's
+    extended_rollup   the newest one whose window a tenth of the stake has extended
+    undecided_rollup  the first suspect or extended one that the node's operator has not declined
+    deadline_ms       when the undecided one becomes final
+    stoppable_ms      when anybody can stop the vault, because a missed deadline was announced
+    is_listed         whether the vault counts this node's alarms
+    signed_alarm      this node's alarm while the chain lacks it; anybody can submit it
+    """
+
+    suspect_rollup: int = 0
+    verdict: Annotated[str, one_of(Verdict)] = "same"
+    extended_rollup: int = 0
+    undecided_rollup: int = 0
+    deadline_ms: int = 0
+    stoppable_ms: int = 0
+    is_listed: bool = False
+    signed_alarm: GuardTransaction | None = None
+
+
 class EvmView(msgspec.Struct, frozen=True):
     """The EVM chain, as this node knows it.
 
@@ -60,7 +97,8 @@ class EvmView(msgspec.Struct, frozen=True):
     If a rollup block is overdue or refused, `trouble` says so, with a next step after a semicolon.
     `window_s` is its dispute window, if the node has read it. `forged_rollup` is the number of a
     rollup block there that the node's blocks contradict, and `unknown_rollup` that of one whose
-    blocks the node does not get; both are 0 if there is none.
+    blocks the node does not get; both are 0 if there is none. `guard` is null unless the vault
+    takes alarms.
     """
 
     reachable: bool
@@ -73,6 +111,7 @@ class EvmView(msgspec.Struct, frozen=True):
     window_s: int | None = None
     forged_rollup: int = 0
     unknown_rollup: int = 0
+    guard: GuardView | None = None
 
 
 class ProtocolView(msgspec.Struct, frozen=True):

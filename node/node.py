@@ -70,6 +70,7 @@ from outcry.storage import Index, SnapshotFolder
 from outcry.storage.faults import HISTORY_FAILURES
 
 if TYPE_CHECKING:  # web3 takes a second to import: voting does not wait for it
+    from outcry.node.alarms.service import WatchdogService
     from outcry.node.settlement.anchor import Anchor
     from outcry.node.settlement.health import SettlementHealth
 
@@ -88,6 +89,7 @@ class Node:
     observer: Observer | None = None
     gas_account: GasAccount | None = None
     settlement: "SettlementHealth | None" = None
+    watchdog: "WatchdogService | None" = None
     rotation: Rotation | None = None
     _pulse: Pulse | None = None
     _recovered = False
@@ -399,6 +401,7 @@ class Node:
             "observer": self.observer,
             "rollups": self.rollups,
             "anchor": self.anchor,
+            "watchdog": self.watchdog,
             "gas": self.gas_account,
             "settlement": self.settlement,
         }

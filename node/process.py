@@ -10,6 +10,7 @@ the newest snapshot and the stored blocks; nobody sees the state that the block 
 It also opens the node again if a step of the machine's clock requires it (`ClockStepped`), and
 to go on from a snapshot if peers have pruned what it lacks (`node.sync.snapshots.resync`).
 If it cannot do without a damaged part of a segment, it mends that first (`node.sync.repair`).
+The vault's watchdog runs through all of this (`node.alarms.service`).
 """
 
 import gc
@@ -23,12 +24,14 @@ import structlog
 import trio
 
 from outcry.exchange.types.faults import StateCorrupt
+from outcry.node.alarms.service import WatchdogService
 from outcry.node.api.server import Port, open_port
 from outcry.node.config import Config, load_config, split_listen
 from outcry.node.descriptors import raise_open_files
 from outcry.node.directory import DIRECTORY_NAME, Directory, load_directory
 from outcry.node.exits import Exit, faults_in
 from outcry.node.faults import BlockFailed, ClockStepped
+from outcry.node.genesis.document import load_genesis
 from outcry.node.ipc.parent import AgreementProcess
 from outcry.node.keys import NodeKeys, load_keys
 from outcry.node.node import Node
@@ -111,13 +114,19 @@ class _Process:
         self._failed_height = 0
         self._has_rebuilt = False
         self._damaged_height: int | None = None
+        genesis = load_genesis(config.path(config.node.genesis))
+        self._watchdog = WatchdogService(config, genesis, keys)
 
     async def run(self) -> None:
         """Until a signal comes. Errors: those of `run_node`, in groups."""
-        host, port = split_listen(self._config.api.listen)
-        async with open_port(host, port, self._directory) as api, trio.open_nursery() as nursery:
+        async with trio.open_nursery() as nursery:
             nursery.start_soon(_stop_on_signal, nursery.cancel_scope)
             nursery.start_soon(give_memory_back)
+            await self._watchdog.run_beside(self._run_nodes)
+
+    async def _run_nodes(self) -> None:
+        host, port = split_listen(self._config.api.listen)
+        async with open_port(host, port, self._directory) as api:
             while True:
                 try:
                     await self._serve(api)
@@ -138,8 +147,10 @@ class _Process:
                 except* ClockStepped as steps:
                     [step] = faults_in(steps)
                     log.warning("clock_stepped", code=step.code, reason=step.sentence)
-                if self._last_resort is not None:
-                    self._last_resort.cancel()
+                finally:
+                    if self._last_resort is not None:
+                        self._last_resort.cancel()
+                self._watchdog.records.stakers = lambda _root: None  # frees the old state
                 gc.unfreeze()
                 if self._following is not None:
                     await self._change_over(self._following)
@@ -176,12 +187,15 @@ class _Process:
             trio.open_nursery() as inner,
         ):
             self._network = node.network
+            node.watchdog = self._watchdog
+            self._watchdog.records.stakers = node.exchange.stakers
             node.ledger.rehearse_at(self._failed_height)
             recovered = trio.Event()
             if rotation is not None:
                 inner.start_soon(self._wait_for_keys, node, rotation, recovered, inner.cancel_scope)
             await inner.start(node.run)
             recovered.set()
+            self._watchdog.may_begin.set()
             inner.start_soon(self._wait_for_snapshot, node, inner.cancel_scope)
             starting.cancel()
             url = await inner.start(api.serve, node)

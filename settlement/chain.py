@@ -23,6 +23,7 @@ from outcry.evm.faults import EndpointUnfit
 from outcry.primitives.evm.calldata import calldata
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement._claimed import CLAIMED_THREADS_MAX, read_claimed
+from outcry.settlement.access.guard_calls import GuardCalls
 from outcry.settlement.access.payout_calls import PayoutCalls
 from outcry.settlement.access.rollup_calls import RollupCalls
 from outcry.settlement.deployment import Deployment
@@ -56,7 +57,7 @@ class ChainStatistics(msgspec.Struct, frozen=True):
     threads: int
 
 
-class Chain(RollupCalls, PayoutCalls):
+class Chain(RollupCalls, GuardCalls, PayoutCalls):
     """One deployment, read through several endpoints, and written with one key."""
 
     def __init__(

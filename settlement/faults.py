@@ -36,6 +36,11 @@ LocalFault
   EvmStateUnusable         E740
   EvmNotReady              E741
   AnvilMissing             E742
+  NoGuard                  E753
+  RollupNotOpen            E754
+  NotInTree                E755
+  VoteFileInvalid          E756
+  VoteDataMissing          E757
 """
 
 from outcry.primitives.faults import LocalFault, RemoteFault
@@ -349,6 +354,47 @@ class WatchKeysUnusable(LocalFault, code="E738"):
     """The file with a validator's watch keys is missing, damaged, or another node's."""
 
     advice = "restore data/watch.keys from a backup, or ask another validator of the last set"
+
+
+class NoGuard(LocalFault, code="E753"):
+    """The network's vault is older than the third, and takes no alarms."""
+
+    def __init__(self) -> None:
+        super().__init__(
+            "this network's vault takes no alarms; see docs/operations/keys.md, Forged blocks"
+        )
+
+
+class RollupNotOpen(LocalFault, code="E754"):
+    """The rollup block is final, was dropped, or is not in the vault."""
+
+    def __init__(self, number: int) -> None:
+        super().__init__(
+            f"rollup block {number} is final, was dropped, or is not in the vault; list the open "
+            "ones with: outcry settlement alarms"
+        )
+
+
+class NotInTree(LocalFault, code="E755"):
+    """The address is no operator in the tree of validators that judges the rollup block."""
+
+    def __init__(self, address: str) -> None:
+        super().__init__(
+            f"the vault does not know {address} as an operator; use the wallet that operated the "
+            "validator a week ago"
+        )
+
+
+class VoteFileInvalid(LocalFault, code="E756"):
+    """A signed alarm or confirmation, or the request for one, cannot be used."""
+
+    advice = "check that it is the right file, or have it written again"
+
+
+class VoteDataMissing(LocalFault, code="E757"):
+    """The node lacks the validators or the earlier rollup block that a vote needs."""
+
+    advice = "choose the first block that differs, or use another operator's file with --request"
 
 
 class EvmStateUnusable(LocalFault, code="E740"):

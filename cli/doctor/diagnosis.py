@@ -40,6 +40,7 @@ _RUNS_ON = "leave it running: it signs again by itself"
 
 def diagnose(status: "Status") -> Iterator[Finding]:
     """The problems that a node's status shows, the most urgent first."""
+    yield from _alarms(status)
     yield from _foreign_rollup(status)
     if status.protocol is not None and (epoch := status.protocol.stops_before_epoch):
         what = f"stops before epoch {epoch}: it does not support the rules that start then"
@@ -75,6 +76,8 @@ def diagnose(status: "Status") -> Iterator[Finding]:
         yield from _duty(status)
         if status.own is None or (status.own.needs_gas and not _has_left(status.own)):
             yield from check_gas(status)
+        elif status.evm.guard is not None and not _has_left(status.own):
+            yield from map(for_alarms, check_gas(status))
     if status.signing or not status.stalled_s:  # else it has heard only old messages
         yield from check_clock(status.clock_ahead_ms)
     yield from check_links(status)
@@ -101,6 +104,26 @@ def _settlement(status: "Status") -> Iterator[Finding]:
     for token in status.evm.unpayable:
         what, _, advice = harmless(token.trouble).partition("; ")
         yield warn("token", what, advice)
+
+
+def _alarms(status: "Status") -> Iterator[Finding]:
+    """Alarms against rollup blocks, and an announced deadline."""
+    if (guard := status.evm.guard) is None:
+        return
+    advice = "as an operator, run: outcry settlement alarms --config node.toml"
+    if number := guard.undecided_rollup:
+        what = f"rollup block {number} is in doubt, and is final at {instant(guard.deadline_ms)}"
+        yield fail("alarm", what, advice)
+    elif number := guard.extended_rollup:
+        yield warn("alarm", f"large withdrawals wait behind rollup block {number}", advice)
+    if guard.stoppable_ms and not status.evm.stopped:
+        what = f"a deadline was missed: anybody can stop the vault at {instant(guard.stoppable_ms)}"
+        yield fail("deadline", what, "see docs/operations/monitoring.md, Settlement")
+
+
+def for_alarms(gas: Finding) -> Finding:
+    """A finding about gas, for a validator that sends no rollup blocks."""
+    return warn(gas.check, gas.what, "send coins of the EVM chain to it: they pay for its alarms")
 
 
 def _foreign_rollup(status: "Status") -> Iterator[Finding]:

@@ -9,6 +9,7 @@ from outcry.cli.connect import open_wallet
 from outcry.cli.exits.tables import ReplayOption, TableOption, TableSources
 from outcry.cli.exits.vault import RpcOption, VaultOption, amount_text, follow, open_vault, send
 from outcry.cli.operating import deploy
+from outcry.cli.operating.alarms import commands as alarms
 from outcry.cli.option_groups import App
 from outcry.cli.options import WALLET_DEFAULT, JsonOption, WalletOption
 from outcry.cli.output import instant, print_json, print_table, progress
@@ -25,7 +26,7 @@ app = App(
     no_args_is_help=True,
     epilog="Example: outcry settlement check genesis.json --evm http://127.0.0.1:8545",
 )
-app.add_commands(deploy.app)
+app.add_commands(deploy.app, alarms.app)
 
 
 @app.command(

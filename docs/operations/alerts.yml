@@ -421,6 +421,34 @@ groups:
             Run outcry status on other nodes. If they do not report it, this node is cut off from
             the network. If all do, the block is forged: follow docs/operations/keys.md, Forged
             rollup blocks.
+      - alert: OutcryAlarm
+        expr: outcry_watchdog_undecided > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Rollup block {{ $value }} is in doubt, and needs your decision"
+          description: >-
+            Unless operators confirm before its deadline, the vault pays by it. Run outcry
+            settlement alarms on the node's machine, and follow docs/operations/alarms.md.
+      - alert: OutcryDeadlineAnnounced
+        expr: outcry_watchdog_announced == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: "A missed deadline was announced, and the vault can soon be stopped"
+          description: >-
+            The exchange ends unless the vault gets the overdue rollup block within the grace
+            period. Run outcry doctor for the time and the cause.
+      - alert: OutcryWatchdogFailing
+        expr: outcry_watchdog_failing == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot check the vault, or cannot send its alarm"
+          description: >-
+            Its stake does not defend the vault meanwhile. Look for watchdog_failed in the log, and
+            check gas and endpoints with outcry doctor.
       - alert: OutcryChainUnreachable
         expr: outcry_observer_reachable == 0
         for: 5m

@@ -6,7 +6,8 @@
 Where a network has a window, each rollup block pays nothing until it is over. Every validator
 compares all of them with what it computed itself, in order, and disputes the first that differs:
 then somebody has the validators' keys. A dispute needs a quorum's signatures on the true rollup
-block, or else on an objection. Without a window there is only the alert.
+block, or else on an objection. Without a window there is only the alert. The third vault takes
+disputes through its guard, and also the alarms of `node.alarms`, which need no quorum.
 """
 
 from typing import Final
@@ -16,9 +17,11 @@ import structlog
 from outcry.node.faults import OtherHistory
 from outcry.node.reading import read
 from outcry.node.settlement.foreign import ForeignRollup
+from outcry.node.settlement.pending import founding_statement
 from outcry.node.settlement.rollups import Rollups
 from outcry.node.settlement.signers import Signers
 from outcry.primitives.evm.anchors import OBJECTION
+from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Chain, VaultRollup
 from outcry.settlement.faults import ChainFault, ChainUnreachable
 from outcry.storage import Index, RollupRow
@@ -37,6 +40,7 @@ class Disputes:
         self._rollups = rollups
         self._index = index
         self._may_send = may_send
+        self._has_guard = rollups.genesis.exchange.has_guard
         self._chain_s = 0  # the time of the chain's newest block, if there is a window
         self._checked: int | None = None  # against the logs, if there is no window
         self._compared = 0  # that are final
@@ -138,16 +142,17 @@ class Disputes:
     async def _differing_in_logs(self, last: VaultRollup, cut: int) -> RollupRow | None:
         """This node's first rollup block in whose place a vault without a window has got another.
 
-        Only the logs show its withdrawals, and only recent logs are read.
+        Before the third vault, only the logs show its withdrawals, and only recent ones are read.
         """
         checked = last.number if self._checked is None else self._checked
         until = min(cut, last.number)
+        content_of = self._chain.content if self._has_guard else self._chain.recent_content
         for number in range(max(checked, last.number - ROWS_PER_LOOK) + 1, until + 1):
             row = await read(self._index.rollup, number)
             if row is None or row.transaction:  # this node has sent it
                 continue
             try:
-                content = await self._chain.recent_content(number)
+                content = await content_of(number)
             except ChainFault as fault:
                 log.info("rollup_not_compared", number=number, code=fault.code)
                 break
@@ -158,10 +163,15 @@ class Disputes:
 
     async def _advance(self, deep: int) -> None:
         """Find the newest one whose window is over: most often it is the next, or none is."""
-        self._chain_s = now_s = (await self._chain.head()).time_s
+        if self._has_guard:  # a window can grow, so time and deadline must be of the same block
+            state = await self._chain.guard_state()
+            head, payable_from = state.head, state.final_s
+        else:
+            head, payable_from = await self._chain.head(), self._chain.payable_from
+        self._chain_s = head.time_s
 
         async def is_over(number: int) -> bool:
-            return await self._chain.payable_from(number) <= now_s
+            return 0 < await payable_from(number) <= head.time_s
 
         if deep <= self.payable or not await is_over(self.payable + 1):
             return
@@ -188,7 +198,7 @@ class Disputes:
         if row is None:
             return  # what came before the snapshot with which this node began
         if number < last.number:
-            if await self._is_confirmed(number + 1) or await self._is_confirmed(number):
+            if await self._has_roots(row):
                 self._compared = number
                 return
             there, _ = await self._posted(number)
@@ -203,6 +213,12 @@ class Disputes:
                 "endpoints_disagree",
                 next="find out which of the endpoints under [evm] in node.toml is wrong",
             )
+
+    async def _has_roots(self, row: RollupRow) -> bool:
+        """Whether the vault shows, without logs, that it has the roots of this rollup block."""
+        if self._has_guard:
+            return await self._is_meant(row)
+        return await self._is_confirmed(row.number + 1) or await self._is_confirmed(row.number)
 
     async def _is_confirmed(self, number: int) -> bool:
         """Whether the vault shows, without logs, that it has this node's rollup block `number` and
@@ -228,6 +244,8 @@ class Disputes:
 
     async def _is_meant(self, row: RollupRow) -> bool:
         """Whether the chain has all that was signed here: a withdrawal more is enough to steal."""
+        if self._has_guard:
+            return await self._chain.content(row.number) == self._rollups.statement(row).content()
         if await self._is_confirmed(row.number):
             return True
         _, content = await self._posted(row.number)
@@ -252,18 +270,28 @@ class Disputes:
         """Show the vault a second content under this number, which ends the exchange."""
         row = await read(self._index.rollup, number - 1)
         before = None if row is None else self._rollups.statement(row)
-        data = await self._chain.dispute_data(number, content, signers, absent, signature, before)
+        signed = content, signers, absent, signature
+        if self._has_guard:
+            if number == 1:
+                before = founding_statement(self._rollups.genesis)
+            elif before is None:
+                before, _ = await self._chain.posted_statement(number - 1)
+            to = (await self._chain.guard()).address
+            data = self._chain.guard_dispute_data(before, *signed)
+        else:
+            to = self._chain.deployment.vault_bytes
+            data = await self._chain.dispute_data(number, *signed, before)
         if number not in self._shown:  # thieves may have taken the coins for gas, too
             self._shown.add(number)
             log.error(
                 "dispute_ready",
-                to=self._chain.deployment.vault,
+                to=checksum_address(to),
                 data="0x" + data.hex(),
                 next="make sure that somebody sends this transaction, from any wallet: it ends the "
                 "exchange and saves all balances",
             )
         if self._may_send:
-            await self._chain.send(data)
+            await self._chain.send(data, to)
             log.error(
                 "rollup_disputed",
                 number=number,

@@ -88,7 +88,7 @@ class GasAccount:
                 "gas_low",
                 account=self._seen.account,
                 rollups=rollups,
-                next="send coins of the chain to this account: it pays for rollup blocks",
+                next="send coins to this account: it pays for rollup blocks and alarms",
             )
         return self._seen
 

@@ -108,7 +108,7 @@ class SettlementHealth:
             if number <= self._node.exchange.rollups.number
         }
         self._wait_ms = self._age_ms(missing)
-        trouble = self._refusal() or self._delay(missing, unconfirmed)
+        trouble = self._refusal() or self._delay(missing, unconfirmed) or self._unarmed()
         if trouble and trouble != self.trouble:
             what, _, advice = trouble.partition("; ")
             log.error("settlement_failing", reason=what, next=advice)
@@ -163,6 +163,15 @@ class SettlementHealth:
                 "follow it"
             )
         return ""
+
+    def _unarmed(self) -> str:
+        """Why this validator could not send an alarm, if the vault would count it."""
+        watchdog, account = self._node.watchdog, self._node.gas_account
+        guard = None if watchdog is None else watchdog.view
+        gas = None if account is None else account.seen
+        if guard is None or not guard.is_listed or gas is None or gas.rollups:
+            return ""
+        return f"this validator may lack the gas for an alarm; send coins to {gas.account}"
 
     def _remedy(self) -> str:
         if not self._observer.statistics().reachable:

@@ -7,7 +7,7 @@ import trio
 from outcry.exchange import SignedRollup
 from outcry.exchange.governance.quorum import is_quorum
 from outcry.exchange.types.network import NetworkGenesis
-from outcry.node.settlement.signers import Signers
+from outcry.node.settlement.signers import Signers, first_signers
 from outcry.node.sync.wire import RollupSignature
 from outcry.primitives import bls
 from outcry.primitives.evm import anchors
@@ -90,3 +90,10 @@ def rollup_statement(
         anchors.signers_hash(following),
         row.terms,
     )
+
+
+def founding_statement(genesis: NetworkGenesis) -> RollupStatement:
+    """Return what the third vault has in the place of rollup block 0."""
+    zero = bytes(anchors.WORD_BYTES)
+    row = RollupRow(0, 0, zero, zero, zero, 0, zero, zero, b"")
+    return rollup_statement(genesis, row, first_signers(genesis))

@@ -91,6 +91,7 @@ def status_of(node: "Node", agreed: "AgreementStatus") -> Status:
             window_s=None if disputes is None else disputes.window_s,
             forged_rollup=0 if disputes is None else disputes.forged,
             unknown_rollup=0 if disputes is None else disputes.unknown,
+            guard=None if node.watchdog is None else node.watchdog.view,
         ),
         rollup=node.rollups.settled,
         mempool=agreed.waiting,

@@ -73,6 +73,7 @@ SHOWN: Final[Mapping[str, Shown]] = {
     "observer": Shown(frozenset({"failures"})),
     "rollups": Shown(frozenset({"signed", "refused"})),
     "anchor": Shown(frozenset({"sent", "failures"})),
+    "watchdog": Shown(frozenset({"sent"})),
     "gas": Shown(),
     "settlement": Shown(),
     "signer": Shown(frozenset({"signed", "refused", "lost", "wait_ms_total"})),

@@ -1,8 +1,9 @@
 """Reads, commits and disputes the vault's rollup blocks."""
 
 from bisect import bisect_left
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
+from itertools import islice
 
 import msgspec
 import trio
@@ -13,12 +14,19 @@ from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import artifacts
 from outcry.settlement._posted import COMMITTED, TERMS_CHANGED, read_with_terms
 from outcry.settlement.access.connection import Connection
-from outcry.settlement.faults import BadRollupSignature, ChainContradiction, TransactionReverted
+from outcry.settlement.faults import (
+    BadRollupSignature,
+    ChainContradiction,
+    PublicationInvalid,
+    TransactionReverted,
+)
 from outcry.settlement.inbox import VAULT_HEAD
 from outcry.settlement.reading import Log, LogReader, read_block, view
+from outcry.settlement.rebuild import Rebuild
 from outcry.settlement.rollups import LAST_ROLLUP, RollupStatement, Signer, VaultRollup
 from outcry.settlement.sender import INHERITED_ITEMS_MAX, Call, Receipt
 
+SEARCH_DEADLINE_S = 300.0  # for the logs of a rollup block that may be days old
 RECENT_BLOCKS_MAX = 256  # of the chain, in which `recent_content` looks for a log
 # Further parts wait until these are mined. Pools keep 16 transactions of an account, and as many
 # are outbid after a restart; one place is left for the account's other calls.
@@ -39,6 +47,39 @@ class RollupCalls(Connection):
         Errors: `ChainContradiction` when the chain has none.
         """
         return await self._run(partial(self._find_posted, number))
+
+    async def posted_statement(
+        self, number: int
+    ) -> tuple[RollupStatement, Callable[[int], Awaitable[list[bytes]]]]:
+        """What was signed of a rollup block, and a reader of the parts that it has published.
+
+        The reader takes a limit, and raises `PublicationInvalid` if there are more parts.
+        """
+        logs = await self._run(partial(self._logs_of, number), SEARCH_DEADLINE_S)
+        found, vault = read_with_terms(logs), self.deployment
+
+        def read_parts(limit: int) -> list[bytes]:
+            earlier = Rebuild(self._web3, vault).parts(found.before, logs[0].block)
+            parts = [found.data, *islice(earlier, limit)]
+            if len(parts) > limit:
+                raise PublicationInvalid(f"more than {limit} parts")
+            return parts[::-1]
+
+        statement = RollupStatement(
+            vault.chain_id,
+            vault.vault_bytes,
+            number,
+            found.height,
+            found.state_root,
+            found.balance_root,
+            found.withdrawal_root,
+            found.entries,
+            found.accumulator,
+            anchors.data_hash([found.data], found.before),
+            found.signers_hash,
+            found.terms,
+        )
+        return statement, lambda limit: self._run(partial(read_parts, limit), SEARCH_DEADLINE_S)
 
     async def recent_content(self, number: int) -> bytes:
         """The content that was signed of a rollup block that has just been committed.

@@ -50,8 +50,9 @@ async def test_a_number_that_was_not_cut_raises_the_alert_at_once(validators, wi
     assert (anchors[0].committed_height, anchors[0].final_height) == (0, 0)
 
 
-async def test_a_forged_withdrawal_raises_a_lasting_alert_without_a_window(validators):
-    houses, anchors, chain = await started(validators)
+@pytest.mark.parametrize("version", [2, 3])
+async def test_a_forged_withdrawal_raises_a_lasting_alert_without_a_window(validators, version):
+    houses, anchors, chain = await started(validators, version=version)
     await look(anchors)
     for number, root in enumerate([bytes(32), b"?" * 32, bytes(32)], 1):
         await cut(houses, number, number)
@@ -59,10 +60,10 @@ async def test_a_forged_withdrawal_raises_a_lasting_alert_without_a_window(valid
         assert await look(anchors[:1]) == {(0 if number == 1 else 2, 0)}
 
 
-@pytest.mark.essential
-async def test_a_quorum_objects_in_a_standstill_before_the_block_is_confirmed(validators):
+@pytest.mark.parametrize("version", [pytest.param(2, marks=pytest.mark.essential), 3])
+async def test_a_quorum_objects_in_a_standstill_before_the_block_is_confirmed(validators, version):
     houses, anchors, chain = await started(
-        validators, true_blocks=1, window_s=WINDOW_S_MIN, confirmations="finalized"
+        validators, true_blocks=1, window_s=WINDOW_S_MIN, confirmations="finalized", version=version
     )
     await commit(chain, 2, 1 << 200)
     await commit(chain, 3, 1 << 201)

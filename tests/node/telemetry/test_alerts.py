@@ -46,6 +46,9 @@ CASES: dict[str, tuple[Values, Values]] = {
     "OutcryGasLow": ({"gas_rollups": "9+0"}, {"gas_rollups": "10+0"}),
     "OutcryRollupForged": ({"anchor_forged": "7+0"}, {"anchor_forged": "0+0"}),
     "OutcryRollupUnknown": ({"anchor_unknown": "7+0"}, {"anchor_unknown": "0+0"}),
+    "OutcryAlarm": ({"watchdog_undecided": "7+0"}, {"watchdog_undecided": "0+0"}),
+    "OutcryDeadlineAnnounced": ({"watchdog_announced": "1+0"}, {"watchdog_announced": "0+0"}),
+    "OutcryWatchdogFailing": ({"watchdog_failing": "1+0"}, {"watchdog_failing": "0+0"}),
     "OutcryClockWrong": (
         {"consensus_clock_ahead_seconds": "-61+0"},
         {"consensus_clock_ahead_seconds": "-1.5+0"},

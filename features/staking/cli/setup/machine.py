@@ -12,6 +12,7 @@ import typer
 
 from outcry.cli.connect import ask
 from outcry.cli.doctor.commands import node_findings, print_findings
+from outcry.cli.doctor.diagnosis import for_alarms
 from outcry.cli.doctor.findings import Finding, ok, warn
 from outcry.cli.faults import NodeBehind, NodeDown, NodeExists
 from outcry.cli.operating.init import Plan, check_plan, fetch_network, write_settings
@@ -78,14 +79,17 @@ def _check_name_free(node: str, name: str) -> None:
         raise KeyTaken(f"another operator has a validator named {name}; choose another name")
 
 
+def _for_a_seat(gas: Finding) -> Finding:
+    return warn(gas.check, gas.what, f"if it stands for a seat, {gas.advice}")
+
+
 def check_machine(files: NodeFiles, node: str, *, needs_gas: bool) -> list[Finding]:
     """Run and print the doctor's checks, and those of the hardware. Errors: `SetupBlocked`."""
     with progress("checking the machine"):
         found = [*_check_hardware(), *node_findings(files.path, files.given, endpoints(node))]
+    without_seat = for_alarms if files.genesis.exchange.has_guard else _for_a_seat
     findings = [
-        warn(one.check, one.what, f"if it stands for a seat, {one.advice}")
-        if one.check == "gas" and not needs_gas
-        else one
+        without_seat(one) if one.check == "gas" and not needs_gas else one
         for one in found
         if one.check != "validator"  # the registration comes later
     ]

@@ -1,0 +1,1 @@
+"""The commands with which an operator responds to an alarm; see docs/operations/alarms.md."""
