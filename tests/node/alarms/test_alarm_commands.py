@@ -39,7 +39,7 @@ class Desk:
         scene.deployer.send_gas([self.operators[3].address], GAS_WEI)
         secrets = {f"w{place}": key.secret for place, key in enumerate(self.operators)}
         for name, secret in (secrets | {"stranger": dev_key(2)}).items():
-            Wallet(secret, secret).save(name, "secret", scrypt_n=16)
+            Wallet(secret, secret).save(name, "secret", light=True)
 
     def __call__(self, line):
         line = line.replace("NODE", f"--config {self.watchers[0].path}")
