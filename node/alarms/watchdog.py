@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from outcry.answers.node import GuardView
-from outcry.evm.polling import IDLE_POLL_S, IDLE_READ_S, POLL_S_MIN
+from outcry.evm.polling import IDLE_POLL_S, POLL_S_MIN
 from outcry.node.alarms.comparison import Comparison, Suspect
 from outcry.node.alarms.raising import Alarms
 from outcry.node.alarms.records import Records
@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
+IDLE_PAUSE_S: Final = 300  # between looks while this node has computed all rollup blocks
+SUSPECT_PAUSE_S: Final = 60  # while it has not, and no alarm of its own is due
 LOOKS_PER_WINDOW_MIN: Final = 16
 OWN_CHAIN_PAUSE_S: Final = 3.0  # between looks where calls cost nothing
 EXTENDED_ITEMS_MAX: Final = 16  # older extended windows are not reported
@@ -49,6 +51,7 @@ class Watchdog:
         state, suspect = await self._comparison.advance()
         now_s = max(state.head.time_s, time.time())  # the chain's next block will have this time
         window_s, sent = state.guard.window_s, self.alarms.sent
+        pause_s = SUSPECT_PAUSE_S if suspect else IDLE_PAUSE_S
         is_missing = suspect is not None and suspect.verdict == "missing"
         if (
             suspect
@@ -67,7 +70,7 @@ class Watchdog:
         if self.chain.is_thrifty:
             is_busy = self.alarms.signed is not None or self.alarms.sent > sent
             longest_s = max(POLL_S_MIN, (window_s or state.guard.grace_s) / LOOKS_PER_WINDOW_MIN)
-            self.pause_s = min(IDLE_POLL_S if is_busy else IDLE_READ_S, longest_s)
+            self.pause_s = min(IDLE_POLL_S if is_busy else pause_s, longest_s)
 
     async def _read_view(self, state: "GuardState", suspect: Suspect | None) -> GuardView:
         extended = await state.extended(self._comparison.final, EXTENDED_ITEMS_MAX)

@@ -40,7 +40,7 @@ class Disputes:
         self._rollups = rollups
         self._index = index
         self._may_send = may_send
-        self._has_guard = rollups.genesis.exchange.has_guard
+        self._has_guard = rollups.has_guard
         self._chain_s = 0  # the time of the chain's newest block, if there is a window
         self._checked: int | None = None  # against the logs, if there is no window
         self._compared = 0  # that are final

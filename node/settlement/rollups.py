@@ -214,6 +214,7 @@ class Rollups:
     def has_guard(self) -> bool:
         """Whether their vault has allowances and alarms."""
         return self._genesis.exchange.has_guard
+
     @property
     def genesis(self) -> NetworkGenesis:
         """The network whose rollup blocks these are."""

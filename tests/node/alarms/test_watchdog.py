@@ -223,7 +223,7 @@ async def test_idle_watching_takes_few_calls(scene):
     before = watcher.dog.chain.statistics().calls
     await watcher.dog.look()
     calls = watcher.dog.chain.statistics().calls - before
-    assert calls * DAY_S / watcher.dog.pause_s < 7_500
+    assert calls * DAY_S / watcher.dog.pause_s < 3_000
 
 
 def service_of(scene):
@@ -236,7 +236,7 @@ def service_of(scene):
 
 @long
 async def test_a_node_that_the_voters_have_halted_still_raises_the_alarm(scene, monkeypatch):
-    monkeypatch.setattr(watchdog, "IDLE_READ_S", 0.2)
+    monkeypatch.setattr(watchdog, "IDLE_PAUSE_S", 0.2)
     monkeypatch.setattr(raising, "TURN_S_MAX", 0)
     beside = service_of(scene)
 

@@ -27,6 +27,7 @@ from outcry.features.perpetuals.service.service import ORACLE_SHOWN
 from outcry.features.staking.service.attesting import CHECKS_SHOWN, CheckStatistics
 from outcry.features.staking.service.service import StakingService
 from outcry.node.agreement.driver import DriverStatistics
+from outcry.node.alarms.service import WatchdogStatistics
 from outcry.node.chat.service import ChatNodeStatistics
 from outcry.node.execution.feed import FeedStatistics
 from outcry.node.execution.ledger import LedgerStatistics
@@ -110,6 +111,7 @@ PARTS = {
     "rollups": (RollupsStatistics,),
     "anchor": (AnchorStatistics,),
     "gas": (GasAccountStatistics,),
+    "watchdog": (WatchdogStatistics,),
     "settlement": (SettlementStatistics,),
     "signer": (RemoteStatistics,),
     "oracle": (PriceStatistics,),
