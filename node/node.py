@@ -46,6 +46,7 @@ from outcry.node.orders.status import recorded_status
 from outcry.node.rest import Waker, block_time_now
 from outcry.node.service import S, Service, service_types
 from outcry.node.settlement.bridge import open_bridge
+from outcry.node.settlement.charging import charge_after_drop
 from outcry.node.settlement.claims import Page, claims_of
 from outcry.node.settlement.collector import SignatureCollector
 from outcry.node.settlement.gas_account import GasAccount
@@ -287,6 +288,7 @@ class Node:
                 nursery.start_soon(part.run)
         if self.anchor is not None:
             nursery.start_soon(BalanceTables(self, self.anchor.chain).run)
+            nursery.start_soon(charge_after_drop, self, self.anchor)
         for service in self.services.values():
             nursery.start_soon(service.run)
         nursery.start_soon(self.rollups.run)

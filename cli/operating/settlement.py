@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from outcry.cli.connect import open_wallet
+from outcry.cli.exits import charge
 from outcry.cli.exits.tables import ReplayOption, TableOption, TableSources
 from outcry.cli.exits.vault import RpcOption, VaultOption, amount_text, follow, open_vault, send
 from outcry.cli.operating import deploy
@@ -27,6 +28,8 @@ app = App(
     epilog="Example: outcry settlement check genesis.json --evm http://127.0.0.1:8545",
 )
 app.add_commands(deploy.app, alarms.app)
+app.add_commands(deploy.app)
+app.add_commands(charge.app)
 
 
 @app.command(

@@ -42,6 +42,11 @@ class Overpayment(NamedTuple):
     block: int
 
     @property
+    def holding(self) -> tuple[bytes, int]:
+        """Its receiver and its token."""
+        return self.withdrawal.account, self.withdrawal.token
+
+    @property
     def debt(self) -> int:
         """The units that its receiver got, without the sender's fee."""
         return self.withdrawal.units - min(self.withdrawal.fee, self.withdrawal.units // 2)

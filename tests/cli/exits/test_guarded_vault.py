@@ -4,16 +4,26 @@ import json
 import re
 import subprocess
 import sys
+from contextlib import closing
+from pathlib import Path
 
 import pytest
 
+from outcry.cli.exits.exit_books import read_books
+from outcry.cli.exits.exit_chain import Vault
 from outcry.cli.output import instant
 from outcry.client import Wallet
-from outcry.settlement import Exits, dev_key
+from outcry.node.settlement import charging
+from outcry.primitives.evm.anchors import withdrawal_leaf
+from outcry.settlement import Chain, Exits, dev_key
 from outcry.settlement.publication import PublishedWithdrawal
+from outcry.settlement.rebuild import Rebuild
+from outcry.settlement.tables.files import SavedProgress
+from tests.providers import FewLogs, provider
 from tests.settlement.books import Books
 from tests.settlement.conftest import USD, evm_here
 from tests.settlement.guard.bench import WINDOW_S, GuardedBench
+from tests.settlement.manners import Pruned, Stretched
 
 pytestmark = pytest.mark.long
 
@@ -56,14 +66,17 @@ class Scene:
     def drop(self):
         self.bench.confirm(self.true, [0])
 
+    def debts(self):
+        return [self.bench.guard.functions.holders(one, 0).call()[0] for one in (BOB, THIEF)]
+
     def held(self, account):
         return self.bench.tokens[0].functions.balanceOf(account).call() // USD.scale
 
     def send(self, data):
         self.bench.mined(self.bench.sender.submit(self.bench.deployment.vault_bytes, data))
 
-    def exits(self, owner):
-        exits = Exits([self.url], self.bench.deployment.vault_bytes, owner)
+    def exits(self, owner, url=None):
+        exits = Exits([url or self.url], self.bench.deployment.vault_bytes, owner)
         list(exits.follow())
         return exits
 
@@ -152,3 +165,123 @@ def test_a_loss_is_forecast_and_reported_and_later_deductions_are_collected(scen
     assert "0.0589" in scene.outcry("exit").out
     assert scene.held(ANN.account) == 1_000 + 59_000 * 97 // 98
     assert scene.run("exit")["payments"] == []
+
+
+def test_anybody_charges_receivers_and_later_sends_their_exits(scene):
+    assert "nothing to charge" in scene.outcry("settlement", "charge").out
+    scene.overpay(BOB, THIEF)
+    hidden = ANN.account, 0, 1_000, 0
+    scene.bench.commit(scene.bench.statement(withdrawal_root=withdrawal_leaf(3, 0, *hidden)))
+    scene.bench.send("claim", 3, 0, *hidden, [])
+    scene.drop()
+    assert "not yet" in scene.outcry("settlement", "charge", "--dry-run").out
+    assert scene.debts() == [0, 0]
+    assert scene.run("settlement", "charge")["withheld"] == [3]
+    assert scene.debts() == [1_000, 0]
+    scene.bench.advance(WINDOW_S)
+    report = scene.run("settlement", "charge", "--all")
+    assert (len(report["charges"]), len(report["exits"]), scene.debts()) == (1, 1, [0, 1_000])
+    assert scene.held(BOB) == 1_000 + 39_000 * 97 // 99
+
+
+async def test_each_validator_charges_within_its_gas_and_holders_come_first(scene, monkeypatch):
+    monkeypatch.setattr(charging, "DELAY_PART_MAX", 0)
+    monkeypatch.setattr(charging, "GAS_MAX", 1)
+    scene.overpay(THIEF, BOB)
+    scene.drop()
+    with closing(Chain([scene.url], scene.bench.deployment, key=dev_key(6))) as chain:
+        for debts in ([1_000, 0], [1_000, 1_000], [1_000, 1_000]):
+            charger = charging.Charger(chain, [scene.url], BOB.__eq__)
+            assert await charger.step()
+            assert scene.debts() == debts
+        scene.bench.advance(WINDOW_S)
+        await charger.run()
+        assert chain.statistics().sent == 2
+
+
+def test_an_offer_reports_net_amounts_and_collects_later_deductions(scene, tmp_path):
+    def send_offer():
+        (tmp_path / "offer.json").write_text(scene.outcry("exit-offer", "10").out)
+        return scene.run("exit-send", "offer.json", "--unpaid", "--wallet", "friend.json")
+
+    scene.overpay(BOB)
+    scene.drop()
+    scene.bench.advance(WINDOW_S)
+    assert nets(send_offer()) == [("4.45", "0", "0.05"), ("0.99", "0", "0.01")]
+    scene.run("settlement", "charge")
+    assert nets(send_offer()) == [("0.06", "0", "0")]
+    assert [scene.held(one.account) for one in (ANN, FRIEND)] == [55_000, 5_000]
+
+
+@pytest.mark.process
+def test_a_kit_that_has_read_dropped_rollup_blocks_needs_no_old_logs(scene):
+    scene.run("exit-kit")
+    pruned = Pruned(scene.bench.web3.eth.block_number)
+    for receiver in (ANN.account, BOB, THIEF):
+        scene.overpay(receiver)
+        scene.run("exit-kit")
+    scene.drop()
+    assert "not final yet; try again after" in scene.alone()[0]
+    next(Path("outcry-exit").glob("read-*")).unlink()
+    scene.bench.advance(WINDOW_S)
+    with provider(scene.url, pruned) as url:
+        report = scene.run("exit", "--kit", "outcry-exit", "--evm", url, "--dry-run")
+        assert [row["amount"] for row in report["payments"]] == ["5", "1"]
+        text, calls = scene.alone(url)
+    assert "dropped rollup blocks have paid 0.3 USD" in text
+    for call in calls:
+        scene.send(call)
+    scene.run("settlement", "charge")
+    scene.send(*scene.alone()[1])
+    assert scene.held(ANN.account) == 1_000 + 60_000 * 97 // 99
+
+
+@pytest.mark.process
+def test_the_kits_program_announces_and_says_when_to_stop(scene):
+    scene.run("exit-kit")
+    scene.bench.send("deposit", 0, 1, BOB)
+    scene.bench.advance(SILENCE_S)
+    text, (announcing, *later) = scene.alone()
+    assert "not announced yet" in text
+    scene.send(announcing)
+    text, calls = scene.alone()
+    assert ("in grace period until" in text, calls) == (True, later)
+    scene.bench.advance(GRACE_S)
+    for call in calls:
+        scene.send(call)
+    assert scene.held(ANN.account) == 60_000
+
+
+def test_saved_progress_always_keeps_a_final_rollup_block(scene, tmp_path):
+    def save():
+        with scene.exits(None) as exits:
+            SavedProgress(exits.rebuild, tmp_path / "own.table").save()
+
+    save()
+    for _ in range(3):
+        scene.books.commit({})
+        save()
+    scene.drop()
+    reader = Rebuild(scene.bench.web3, scene.bench.deployment)
+    SavedProgress(reader, tmp_path / "own.table").resume()
+    assert reader.number == 1
+
+
+@pytest.mark.endpoint(states=None, log_blocks=None)
+def test_a_deposit_between_dropped_rollup_blocks_is_refunded(scene, tmp_path):
+    scene.overpay(THIEF)
+    for _ in range(2):
+        scene.bench.commit(scene.bench.statement())
+    scene.bench.send("deposit", 0, 100_000, BOB)
+    scene.bench.commit(scene.bench.statement())
+    scene.drop()
+    scene.bench.advance(WINDOW_S)
+    payer, vault = scene.bench.sender.address, scene.bench.deployment.vault
+    with provider(scene.url, Stretched(1_000)) as long, provider(long, FewLogs(blocks=10)) as url:
+        with scene.exits(payer, url) as exits:
+            [refund] = exits.payments()
+        [(*_, data)] = read_books(Vault(url, vault), int.from_bytes(payer), tmp_path).payments()
+    assert data == "0x" + refund.data.hex()
+    before = scene.held(payer)
+    scene.send(refund.data)
+    assert scene.held(payer) - before == 99_500

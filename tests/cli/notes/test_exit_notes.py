@@ -63,7 +63,7 @@ class Exchange:
             PoolCommitment(to_word(self.ann.wallet.root), used.root, keys, hidden), **lies
         )
         wires, self.published = self.log.wires[self.published :], len(self.log.entries)
-        self.books.commit(
+        return self.books.commit(
             {0: (ANN.account, (IN_ACCOUNT, 0))}, annex=encode_pool_update(annex, wires)
         )
 
