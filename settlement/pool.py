@@ -27,7 +27,8 @@ from outcry.primitives.notes.nullifiers import Gap
 from outcry.primitives.notes.operations import NO_COLLATERAL
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement.calls import address_created
-from outcry.settlement.reading import stored, view, view_if_there
+from outcry.settlement.ending.finality import Finality
+from outcry.settlement.reading import stored, view
 
 SETTLING_CONTEXT = 0  # of an opening that is not the owner's: it pays nobody
 GRACE_S = 180 * 86_400  # from the opening of the pool on; then debts can be settled
@@ -61,8 +62,9 @@ class Pool:
     """The views of `vault`'s shielded pool. Errors: `ChainContradiction`, `ChainUnreachable`."""
 
     def __init__(self, web3: Web3, vault: bytes) -> None:
-        named = view_if_there(web3, checksum_address(vault), "pool()(address)", "")
-        self.address = bytes.fromhex(named[2:]) or pool_address(vault)
+        self.address, contract = pool_address(vault), checksum_address(vault)
+        if Finality(web3, contract).guard:
+            self.address = bytes.fromhex(view(web3, contract, "pool()(address)")[2:])
         self._web3 = web3
 
     def is_open(self) -> bool:

@@ -114,7 +114,7 @@ class OldVault(BaseProvider):
             return self._find(params[0])
         if method == "eth_getBlockByNumber":
             return {"number": hex(self._block), "timestamp": "0x1", "hash": ZERO.hex()}
-        return self._view(params[0]["data"]) if method == "eth_call" else "0x1"
+        return self._view(params[0]["data"]) if method == "eth_call" else "0x01"
 
     def _find(self, where: dict[str, Any]) -> list[dict[str, Any]]:
         event, *key = where["topics"]
@@ -129,7 +129,6 @@ class OldVault(BaseProvider):
             b"head()": [0, 0, self._number],
             b"accumulator_at(uint256)": [0],
             b"is_published(bytes32)": [1],
-            b"version()": [2],
             b"created()": [1],
             b"tokens()": [32, 2, 0, 0],
         }

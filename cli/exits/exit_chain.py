@@ -34,7 +34,6 @@ SPAN_BLOCKS_NEAR = 64  # searched first for a part that came just before; then t
 LOOKS_MAX = 32  # questions about old states, enough to find one block among all
 TRIES_MAX = 5  # if endpoints refuse the logs of a single block, or leave some out
 PROGRESS_S = 5
-GUARDED_VERSION = 3
 RATE = 136  # bytes that Keccak-256 absorbs at a time
 BATCH_ITEMS_MAX = 2_048  # are hashed side by side; more would not fit the processor's cache
 
@@ -336,8 +335,8 @@ class Vault:
     @cached_property
     def guard(self) -> str:
         """The address of the contract that can drop rollup blocks; empty for older vaults."""
-        with suppress(Refused):  # the first vault has no version
-            if numbers(self.view("version()")) >= [GUARDED_VERSION]:
+        with suppress(Refused):  # not by trying: some endpoints hide that a call was refused
+            if call("guard()")[2:] in self.ask("eth_getCode", self.address, "latest"):
                 return "0x" + self.view("guard()")[-20:].hex()
         return ""
 

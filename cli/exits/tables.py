@@ -110,7 +110,7 @@ def _adopt_others(rebuild: "Rebuild", kit: Path | None) -> None:
     from outcry.settlement.tables.published import adopt_published
 
     files = (kit / TABLE_FILE, *fallbacks(kit / TABLE_FILE)) if kit else ()
-    in_kit = [str(path.absolute()) for path in files if path.exists()]
+    in_kit = [str(path.absolute()) for file in files for path in file.parent.glob(file.name)]
     for source in (*in_kit, *known_nodes()):
         if source in in_kit or rebuild.unread() >= UNREAD_ROLLUPS_MIN:
             try:

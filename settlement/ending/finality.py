@@ -5,9 +5,9 @@ from functools import cached_property
 
 from web3 import Web3
 
-from outcry.primitives.evm.guard import GUARDED_VERSION
+from outcry.primitives.evm.calldata import selector
 from outcry.settlement.inbox import VAULT_HEAD
-from outcry.settlement.reading import read_block, view, view_if_there
+from outcry.settlement.reading import read_block, read_code, view
 
 
 class Finality:
@@ -18,8 +18,11 @@ class Finality:
 
     @cached_property
     def guard(self) -> str | None:
-        """The guard's address. The first two vaults have none."""
-        if view_if_there(self._web3, self._vault, "version()(uint256)", 1) < GUARDED_VERSION:
+        """The guard's address. The first two vaults have none.
+
+        They are not asked for it, because some endpoints report a refusal as their own failure.
+        """
+        if selector("guard()") not in read_code(self._web3, bytes.fromhex(self._vault[2:])):
             return None
         return Web3.to_checksum_address(view(self._web3, self._vault, "guard()(address)"))
 

@@ -66,6 +66,13 @@ class Scene:
     def drop(self):
         self.bench.confirm(self.true, [0])
 
+    def exit_within_estimate(self):
+        eth = self.bench.web3.eth
+        first, report = eth.block_number + 1, self.run("exit")
+        used = [eth.get_block(number)["gasUsed"] for number in range(first, eth.block_number + 1)]
+        assert 0 < sum(used) <= report["cost"]["gas"]
+        return report
+
     def debts(self):
         return [self.bench.guard.functions.holders(one, 0).call()[0] for one in (BOB, THIEF)]
 
@@ -108,7 +115,7 @@ def test_a_missed_deadline_is_announced_once_and_stops_the_vault_after_the_grace
     assert "can announce that from" in scene.outcry("exit").out
     scene.bench.advance(SILENCE_S)
     assert not scene.run("exit", "--dry-run")["announced"]
-    first = scene.run("exit")
+    first = scene.exit_within_estimate()
     assert (first["announced"], first["stopped"]) == (True, False)
     assert first["left"][0]["next"] == f"repeat this command after {first['stoppable']}"
     sent = scene.bench.web3.eth.get_transaction_count(ANN.address)
@@ -159,7 +166,8 @@ def test_a_loss_is_forecast_and_reported_and_later_deductions_are_collected(scen
     unpaid = {"received": "5.7808", "deducted": "0.1", "loss": "0.1192"}  # 5.9 * 97 / 99
     assert early["losses"] == [{"token": "USD", "overpaid": "0.3", "unpaid": unpaid}]
     scene.bench.advance(WINDOW_S)
-    assert nets(scene.run("exit")) == [("4.801", "0.1", "0.099"), ("0.9798", "0", "0.0202")]
+    report = scene.exit_within_estimate()
+    assert nets(report) == [("4.801", "0.1", "0.099"), ("0.9798", "0", "0.0202")]
     with scene.exits(BOB) as exits:
         scene.send(next(exits.payments()).data)
     assert "0.0589" in scene.outcry("exit").out
