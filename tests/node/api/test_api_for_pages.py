@@ -144,3 +144,10 @@ async def test_the_vault_is_told_with_its_abi(world):
     told, known = await read(world, "/v1/vault"), await read(world, "/v1/settlement")
     assert (told["address"], told["chain_id"]) == (known["vault"], known["chain_id"])
     assert told["abi"] == artifacts.load(artifacts.FIRST_VAULT).abi
+    assert told["guard_abi"] is None
+
+
+def test_a_new_network_tells_the_abis_of_the_third_vault_and_its_guard(outcry_node):
+    told = httpx.get(f"{outcry_node.url}/v1/vault", trust_env=False, timeout=None).json()
+    assert told["abi"] == artifacts.load("Vault3").abi
+    assert told["guard_abi"] == artifacts.load("Guard").abi
