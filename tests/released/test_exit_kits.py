@@ -1,4 +1,4 @@
-"""The exit kits that released versions save pay on today's network."""
+"""The exit kits that released versions save pay on today's network with the second vault."""
 
 import json
 import re
@@ -6,6 +6,7 @@ import subprocess
 import sys
 import tomllib
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 import pytest
@@ -13,7 +14,7 @@ import pytest
 from benchmarks.support.releases import UnknownRevision, check_out
 from outcry.client.synchronous import Trader
 from outcry.devnet.outside.chain import DevChain
-from outcry.devnet.plan import DAY_S
+from outcry.devnet.plan import DAY_S, Plan
 from outcry.exchange.money import light_rollups
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.settlement import Exits
@@ -77,6 +78,12 @@ class Network:
         )
         assert done.out, done.err
         return json.loads(done.out)
+
+
+@pytest.fixture(autouse=True)
+def _second_vault(monkeypatch):
+    """It is the newest that these releases know, and upgraded networks keep it."""
+    monkeypatch.setattr("outcry.testing._genesis.Plan", partial(Plan, vault_version=2))
 
 
 @pytest.fixture

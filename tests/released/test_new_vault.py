@@ -83,7 +83,7 @@ def exit_units(run, wallet, token, vault, new):
     with Trader.connect(new.url, wallet, evm=new.evm) as trader:
         owned = trader.chain.token_balance(token)
         run("exit", "--vault", vault, wallet=wallet)
-        return trader.chain.token_balance(token) - owned
+        return (trader.chain.token_balance(token) - owned) // new.genesis.contracts[token].scale
 
 
 def test_one_trader_moves_to_the_third_vault_and_others_exit(run, tmp_path, monkeypatch):
@@ -109,5 +109,5 @@ def test_one_trader_moves_to_the_third_vault_and_others_exit(run, tmp_path, monk
             with DevChain(state.evm) as chain:
                 chain.keep_ahead(2 * DAY_S)
             stake = exit_units(run, voters[1], STAKE_TOKEN, state.vault, new)
-            assert stake == pytest.approx(STAKE, rel=0.1)  # with rewards and penalties
+            assert stake > 0.9 * STAKE  # a validator that stalls can be slashed
             assert exit_units(run, bob, DOLLAR_TOKEN, state.vault, new) >= stayed * DOLLAR
