@@ -67,7 +67,7 @@ class FundLeaf(Record):
 
     @classmethod
     def of(cls, opening: FundOpening, balances: Balances) -> Self:
-        """Errors: `PoolLogDiffers` if the rollup block has no such account."""
+        """Find a fund's account. Errors: `PoolLogDiffers` if the rollup block has none."""
         try:
             (owner,) = (token.contract for token in balances.named if token.id == opening.fund)
             (index,) = balances.of_owner(owner)

@@ -27,9 +27,7 @@ app = App(
     no_args_is_help=True,
     epilog="Example: outcry settlement check genesis.json --evm http://127.0.0.1:8545",
 )
-app.add_commands(deploy.app, alarms.app)
-app.add_commands(deploy.app)
-app.add_commands(charge.app)
+app.add_commands(deploy.app, alarms.app, charge.app)
 
 
 @app.command(
