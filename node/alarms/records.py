@@ -12,6 +12,7 @@ import trio
 from outcry.answers.node import GuardTransaction, Verdict
 from outcry.exchange.types.network import NetworkGenesis
 from outcry.exchange.types.vault_terms import first_stakers
+from outcry.node.execution.marks import stored_stakers
 from outcry.node.settlement.pending import founding_statement, rollup_statement
 from outcry.node.settlement.signers import decode_signers, first_signers
 from outcry.primitives.codec import UNDECODABLE
@@ -84,7 +85,8 @@ class Records:
     async def tree(self, root: bytes) -> ValidatorTree | None:
         """The tree of validators with this root. It is stored for times without an exchange."""
         if self._tree is None or self._tree.root != root:
-            self._tree = await trio.to_thread.run_sync(self._find_tree, root, self.stakers(root))
+            known = self.stakers(root) or await self.read(lambda index: stored_stakers(index, root))
+            self._tree = await trio.to_thread.run_sync(self._find_tree, root, known)
         return self._tree
 
     def _find_tree(self, root: bytes, stakers: list[Staker] | None) -> ValidatorTree | None:

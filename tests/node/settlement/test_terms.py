@@ -5,6 +5,7 @@ import pytest
 from msgspec.structs import replace
 
 from outcry.features.staking.types.actions import TopUp
+from outcry.node.alarms.records import Records
 from outcry.node.api.routes.settlement import rollup_view
 from outcry.node.execution.marks import stored_stakers
 from outcry.node.execution.state import State
@@ -49,6 +50,11 @@ async def test_a_node_signs_and_shows_the_terms_and_stores_their_tree(node):
     assert [one.stake for one in stakers] == [2 * STAKE_MIN + 1]
     assert rollup_statement(node.genesis, row, []).terms == ValidatorTree(stakers).root
     assert rollup_view(row).terms == "0x" + row.terms.hex()
+
+
+async def test_an_alarm_finds_its_tree_without_the_exchange(node, tmp_path):
+    tree = await Records(node.genesis, node.index.path, tmp_path).tree(stated_root(node))
+    assert tree.total == 2 * STAKE_MIN + 1
 
 
 async def test_a_node_that_joins_has_the_terms_and_the_trees(node, tmp_path):
