@@ -31,7 +31,7 @@ from outcry.cli.wallet.other_chains import (
 )
 from outcry.cli.wallet.secret_keys import change_passphrase, export_key, show_phrase
 from outcry.cli.wallet.sign_in import sign_in
-from outcry.cli.wallet.withdrawal_waits import announce_unclaimed
+from outcry.cli.wallet.withdrawal_waits import announce_alarm, announce_unclaimed
 from outcry.cli.whole_balance import owned_amount
 from outcry.primitives.amounts import COIN_DECIMALS, format_units
 
@@ -189,7 +189,9 @@ def deposit(
     async def work() -> dict[str, Any]:
         async with open_trader(options.node, opened, evm, account=options.account) as trader:
             units = await owned_amount(trader, token, amount)
-            if ends_ms := (await trader.status()).ends_ms:
+            status = await trader.status()
+            announce_alarm(status.evm)
+            if ends_ms := status.ends_ms:
                 say(f"this network has a successor, and may end after {instant(ends_ms)}")
             with progress(f"depositing {units} {token.upper()}"):
                 mined = await trader.deposit(

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from outcry.cli.output import confirm, instant, say, warn
 
 if TYPE_CHECKING:
+    from outcry.answers.node import EvmView
     from outcry.answers.settlement import ClaimView, VaultWindowView, WithdrawalWait
     from outcry.client import Trader
     from outcry.exchange.types.genesis import Token
@@ -29,6 +30,16 @@ async def announce_wait(trader: "Trader", token: str, amount: str, *, yes: bool)
     if (wait.limit_wait_ms or is_alarmed) and not yes and sys.stdin.isatty():
         confirm("A withdrawal cannot be cancelled. Send it?")
     return wait.wait_ms
+
+
+def announce_alarm(vault: "EvmView") -> None:
+    """Warn of an alarm before a deposit, and at a terminal ask whether to go on. Errors: Abort."""
+    from outcry.client.evm.payable import alarm_warning
+
+    if warning := alarm_warning(vault):
+        warn([warning])
+        if sys.stdin.isatty():
+            confirm("Deposit anyway?")
 
 
 async def announce_unclaimed(trader: "Trader", claimed: "list[ClaimView]") -> None:

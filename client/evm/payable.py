@@ -5,15 +5,28 @@ from contextlib import suppress
 
 import trio
 
-from outcry.answers.node import UnpayableToken
+from outcry.answers.node import EvmView, UnpayableToken
 from outcry.client.evm.chain import Chain
 from outcry.client.faults import ChainRefused, ClientFault, TokenUnpayable
+from outcry.client.logs import get_logger
 from outcry.client.views import Status
 from outcry.exchange.types.actions import Withdraw
 from outcry.primitives.secp256k1 import checksum_address
 from outcry.primitives.text.human_text import harmless
 
+log = get_logger(__name__)
+
 SIMULATION_S_MAX = 5.0  # then a withdrawal, which needs no chain, relies on the node's check
+
+
+def alarm_warning(vault: EvmView) -> str:
+    """What a depositor must know during an alarm; empty if there is none."""
+    if vault.guard is None or not vault.guard.extended_rollup:
+        return ""
+    return (
+        f"validators have raised an alarm against rollup block {vault.guard.extended_rollup}, so "
+        "large withdrawals wait and the exchange may end; deposit after the alarm if you can"
+    )
 
 
 async def check_deposit(
@@ -25,6 +38,8 @@ async def check_deposit(
     with suppress(ClientFault):  # a deposit needs no node
         vault = (await read_status()).evm
         reported, forged = vault.unpayable, vault.forged_rollup
+        if warning := alarm_warning(vault):
+            log.warning("vault_alarm", reason=warning)
     if forged:
         raise TokenUnpayable(
             f"the node reports that rollup block {forged} is forged, so thieves could take a "

@@ -51,4 +51,4 @@ def test_a_large_withdrawal_and_an_alarm_are_announced(node, cluster, sign_in):
     expect(dialog).to_contain_text("Validators have raised an alarm")
     page.keyboard.press("Escape")
     button(page, "Deposit USD").click()
-    expect(dialog).to_contain_text("Wait with your deposit", timeout=ROLLUP_MS)
+    expect(dialog).to_contain_text("Deposit after the alarm", timeout=ROLLUP_MS)

@@ -1,7 +1,8 @@
 // Moving tokens from the wallet into the exchange; on a development network also getting some.
 
+import type { Status } from "@outcry/protocol";
 import { useSignal } from "@preact/signals";
-import { directory, network } from "../app/connection.ts";
+import { api, directory, network } from "../app/connection.ts";
 import { t } from "../app/texts.ts";
 import { ChainLink } from "../ui/ChainLink.tsx";
 import { useLoaded } from "../ui/loading.tsx";
@@ -25,6 +26,7 @@ export function DepositForm() {
   };
   const funds = useLoaded(read, [token], { everyMs: REFRESH_MS });
   const expected = useLoaded(() => expectedOfDeposit(vault), []);
+  const status = useLoaded(() => api.get<Status>("/v1/status"), [], { everyMs: REFRESH_MS }).value;
   const known = funds.value?.token === token ? funds.value : undefined;
   const faucet = directory.value?.faucet;
   const facts = (
@@ -46,6 +48,7 @@ export function DepositForm() {
       send={deposit}
       facts={facts}
     >
+      {!!status?.evm.guard?.extended_rollup && <p class="warning">{t("account.deposit.alarm")}</p>}
       {isContract.value && <p class="warning">{t("account.contract.about")}</p>}
       {known?.hasGas === false && !isContract.value && (
         <p class="warning">{t("account.deposit.noGas")}</p>
