@@ -159,8 +159,8 @@ class Payer:
         and only refuse other withdrawals."""
         if not self._rollups.has_guard:
             return False
-        row = await read(self._index.rollup, number)
-        return row is None or not await self._chain.has_rollup(self._rollups.statement(row))
+        row, content = await read(self._index.rollup, number), await self._chain.content(number)
+        return row is None or content != self._rollups.statement(row).content()
 
     def _chosen(self, number: int) -> int:
         """A bit for each withdrawal of a rollup block that offers the validators' fee."""

@@ -12,7 +12,6 @@ from outcry.settlement._payouts import Batch, PayoutPlanner, places_in
 from outcry.settlement.access.connection import Connection
 from outcry.settlement.faults import ChainContradiction, TransactionRefused, TransactionReverted
 from outcry.settlement.publication import PublishedWithdrawal
-from outcry.settlement.rollups import RollupStatement
 from outcry.settlement.sender import Call
 
 log = structlog.get_logger(__name__)
@@ -31,11 +30,6 @@ class Payouts(msgspec.Struct, frozen=True):
 
 class PayoutCalls(Connection):
     """The calls of a `Chain` for payouts."""
-
-    async def has_rollup(self, statement: RollupStatement) -> bool:
-        """Whether a vault with a guard has committed exactly this rollup block."""
-        content: bytes = await self._ask("contents(uint256)(bytes32)", statement.number)
-        return content == statement.content()
 
     async def pay_out(self, number: int, payouts: Payouts) -> int:
         """Have withdrawals of rollup block `number` paid, with their fees to this chain's account;

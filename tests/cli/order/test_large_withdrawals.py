@@ -58,7 +58,10 @@ def test_a_large_withdrawal_waits_as_announced_and_a_small_one_does_not(
         assert "raised an alarm" in outcry(*LARGE, "--dry-run").out
         wait_until(lambda: (guard := trader.status().evm.guard) and guard.extended_rollup)
         node.mint(wallet.address, USD=1)
-        assert "warning: validators have raised" in outcry("wallet", "deposit", "1", "USD", "--no-wait").err
+        assert (
+            "warning: validators have raised"
+            in outcry("wallet", "deposit", "1", "USD", "--no-wait").err
+        )
 
         skip_on_chain(node, 10 * WINDOW_S)
         wait_for(node, trader, "paid", "paid")
