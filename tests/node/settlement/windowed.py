@@ -8,6 +8,7 @@ import trio
 
 from outcry.devnet.plan import Plan
 from outcry.exchange.types.vault_terms import first_stakers
+from outcry.node.alarms.service import WatchdogService
 from outcry.node.config import EvmSection
 from outcry.node.settlement import schedule
 from outcry.node.settlement.anchor import open_chain
@@ -28,7 +29,17 @@ def windowed_node(folder, *, pays_out=True, **options):
         patch.multiple(schedule, FRESH_S=0, READ_DEADLINE_S=600),
         local_node(folder, vault=True, **options) as node,
     ):
+        node._call(partial(_start_watchdog, node))
         yield node
+
+
+async def _start_watchdog(local):
+    """It belongs to a node's process, so a local node has none by itself."""
+    node = local._validator.node
+    node.watchdog = WatchdogService(node.config, node.genesis, node.keys)
+    node.watchdog.records.stakers = node.exchange.stakers
+    node.watchdog.may_begin.set()
+    local._nursery.start_soon(node.watchdog.run_beside, trio.sleep_forever)
 
 
 def raise_alarm(node, number):
