@@ -2,6 +2,7 @@
 
     python -m tests.settlement.planted                 all of them, half an hour
     python -m tests.settlement.planted --only NAME     this one; may be repeated
+    python -m tests.settlement.planted --only guard    those of the third vault, in one build
 
 Nobody can repair the vault once it holds money. So a check that no test would miss is one that
 might not be there. Ends with 1 when a mistake escapes.
@@ -25,6 +26,7 @@ from tests.settlement.planted_pool import BY_TESTS
 TESTS = ("claims", "inbox", "exits", "tokens", "rollups", "disputes", "invariants")
 NOT_SEARCHES = "not long_histories and not another_chain"
 POOL_SOURCES = ("Pool.vy", "groth16.vy", "lending.vy")
+GUARD_TESTS = "tests/settlement/guard/test_guard_planted.py"
 TIMEOUT_S = 600
 
 
@@ -279,8 +281,17 @@ def main() -> int:
     parser.add_argument("--only", action="append", metavar="NAME")
     wanted = parser.parse_args().only
     chosen = [item for item in MISTAKES if not wanted or item.name in wanted]
+    failures = [plant_all(chosen)] if chosen else []
+    if not wanted or "guard" in wanted:
+        command = [sys.executable, "-m", "pytest", "-q", GUARD_TESTS]
+        failures.append(subprocess.run(command, cwd=ROOT, check=False).returncode)
+    return 1 if any(failures) or not failures else 0
+
+
+def plant_all(chosen: list[Mistake]) -> int:
+    """Zero if all of them were caught."""
     files = sorted({file for mistake in chosen for file in files_of(mistake)})
-    if files and (control := run_tests(files, {})).returncode:
+    if (control := run_tests(files, {})).returncode:
         print(control.stdout + control.stderr)
         print("a test fails without a mistake, so it would seem to catch every one")
         return 1
@@ -292,7 +303,7 @@ def main() -> int:
         took = f"{time.monotonic() - began:.0f} s"
         print(f"{mistake.name:40} {caught or 'ESCAPED'} ({took})", flush=True)
     print(f"{len(chosen) - escaped} of {len(chosen)} caught")
-    return 1 if escaped or not chosen else 0
+    return escaped
 
 
 def plant(mistake: Mistake) -> str:
@@ -300,7 +311,7 @@ def plant(mistake: Mistake) -> str:
     with tempfile.TemporaryDirectory() as name:
         folder, made = Path(name) / "contracts", Path(name) / "planted.json"
         shutil.copytree(ROOM / "contracts", folder)
-        found = [path for path in folder.iterdir() if mistake.old in path.read_text()]
+        found = [path for path in folder.glob("*.vy") if mistake.old in path.read_text()]
         assert len(found) == 1, f"{mistake.name}: the contract has changed"
         source = found[0].read_text()
         assert source.count(mistake.old) == 1, f"{mistake.name}: the contract has changed"
