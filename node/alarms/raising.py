@@ -112,8 +112,7 @@ class Alarms:
         begun_s = now_s - now_s % (max(1, window_s) / BISECTIONS_PER_WINDOW)
         newest = await state.last_final_by(begun_s + window_s / 2, first - 1)
         for number in own + [one for one in prefixes(newest) if one >= first]:
-            gain_s = await state.committed_s(number) + extension_s - await state.final_s(number)
-            if gain_s > min(window_s, extension_s - window_s) / 2:
+            if await state.gain_s(number) > min(window_s, extension_s - window_s) / 2:
                 found.append(number)
         return found
 

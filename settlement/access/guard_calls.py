@@ -134,6 +134,15 @@ class GuardState:
         """Whether a tenth of the stake has raised the alarm against this very rollup block."""
         return bool(await self._of_guard("is_extended(uint256)(bool)", number))
 
+    async def gain_s(self, number: int) -> int:
+        """How much later an open rollup block would be final if its window were extended now."""
+        if await self.is_extended(number):
+            return 0
+        final_s = await self.final_s(number)
+        if final_s == self.head.time_s + 1:  # it waits only for blocks, which does not count
+            return self.guard.extension_s - self.guard.window_s
+        return await self.committed_s(number) + self.guard.extension_s - final_s
+
     async def extended(self, final: int, count: int) -> list[int]:
         """The newest `count` rollup blocks after `final` whose extensions hold back later ones."""
         found: list[int] = []

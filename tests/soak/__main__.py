@@ -1,4 +1,4 @@
-"""Load a validator on a small disk, and kill its processes: see docs/operations/soak.md."""
+"""Load a validator on a small disk, and kill its processes: see docs/internals/soak.md."""
 
 import argparse
 import math

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from outcry.cli.operating.alarms.review import Alarm, Review
     from outcry.primitives.evm.guard import VoteKind
 
-_NUMBER_MAX: Final = 2**32 - 1
+_LARGEST: Final = 2**32 - 1
 _VERDICTS: Final = {
     "same": "is THE SAME as the one that the node has computed",
     "differs": "DIFFERS from what the node has computed",
@@ -27,7 +27,7 @@ _VERDICTS: Final = {
 }
 
 NumberArgument = Annotated[
-    int, typer.Argument(min=1, max=_NUMBER_MAX, help="The number of the rollup block.")
+    int, typer.Argument(min=1, max=_LARGEST, help="The number of the rollup block.")
 ]
 
 app = App()
@@ -64,7 +64,7 @@ def alarms(
     config: ConfigOption,
     number: Annotated[
         int | None,
-        typer.Option("--number", min=1, max=_NUMBER_MAX, help="Show only this rollup block."),
+        typer.Option("--number", min=1, max=_LARGEST, help="Show only this rollup block."),
     ] = None,
     target: Annotated[
         Path | None,

@@ -12,7 +12,7 @@ from tests.test_tidy import FILES, ROOT
 VISIBLE = {path: command for path, command in COMMANDS.items() if not command.hidden}
 # These tell of earlier releases, or have the options of other programs.
 EXEMPT = ("tests/", "benchmarks/", "scripts/", "CHANGELOG.md", "cli/parsing/spellings.py")
-EXEMPT += ("docs/reference/commands.md", "docs/operations/soak.md")
+EXEMPT += ("docs/reference/commands.md", "docs/internals/soak.md")
 
 
 def test_the_help_fits_one_screen_and_names_every_command(outcry, monkeypatch):

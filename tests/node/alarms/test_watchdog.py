@@ -149,12 +149,13 @@ async def test_a_node_that_always_lags_leads_only_so_many_alarms_a_day(scene, mo
 
 
 @long
-async def test_after_a_day_without_blocks_only_the_forged_block_gets_an_alarm(evm, tmp_path):
+@pytest.mark.parametrize(("days", "computed"), [(1, 2), (4, 1)])
+async def test_after_an_outage_only_the_forged_block_gets_an_alarm(evm, tmp_path, days, computed):
     with Scene(evm, tmp_path, blocks_min=100) as scene:
-        watchers = scene.watchers(2, 2)
+        watchers = scene.watchers(computed, computed)
         await scene.commit(1)
         await scene.commit(2, **FORGED)
-        await scene.skip(DAY_S)
+        await scene.skip(days * DAY_S)
         for watcher in watchers:
             await watcher.dog.look()
         assert await scene.watch([], rounds=0) == [2]

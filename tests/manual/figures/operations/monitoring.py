@@ -71,6 +71,12 @@ FIGURES = [
     row("OutcryGasLow", "the gas pays for fewer than {:.0f} rollup blocks"),
     row("OutcryRollupForged", "the vault has a [forged rollup block](keys.md#forged-blocks)"),
     row("OutcryRollupUnknown", "the vault has a rollup block whose blocks a node does not get"),
+    row(
+        "OutcryAlarm",
+        "a rollup block is suspect or has an [alarm](alarms.md), and you have not declined it",
+    ),
+    row("OutcryDeadlineAnnounced", "somebody has announced a missed deadline to the vault"),
+    row("OutcryWatchdogFailing", "a node cannot check the vault, or cannot send its alarm"),
     row("OutcryClockWrong", "the clock is wrong by more than {:.0f} s"),
     row("OutcryNodeDown", "a node does not answer"),
     row("OutcryRestartsOften", "a node was started more than {:.0f} times in 30 minutes"),

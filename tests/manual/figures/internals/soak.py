@@ -1,4 +1,4 @@
-"""Limits and defaults in docs/operations/soak.md."""
+"""Limits and defaults in docs/internals/soak.md."""
 
 from tests.soak.scenario import OVERTIME_S_MAX
 from tests.soak.users import FINISH_S_MAX
