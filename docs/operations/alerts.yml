@@ -470,7 +470,7 @@ groups:
         annotations:
           summary: "{{ $value }} rollup blocks wait, and the vault has received none for an hour"
           description: >-
-            After a day without one, anyone can end the exchange for ever. If
+            After the vault's silence_s, anyone can end the exchange for ever. If
             outcry_rollups_complete is 0, signatures are missing: ask the operators of all present
             and former validators to start their nodes. Otherwise no validator can send: look for
             rollup_not_sent in the logs, and check the endpoints in [evm] and the gas of the

@@ -21,8 +21,8 @@ _DEFAULTS = dict(
         NetworkFile.__struct_defaults__,
         strict=True)
 )  # fmt: skip
-assert _DEFAULTS["silence_s"] == _DEFAULTS["deadline_s"] == DAY_S
-assert _DEFAULTS["window_s"] == 0
+assert _DEFAULTS["silence_s"] == _DEFAULTS["deadline_s"] == 7 * DAY_S
+assert _DEFAULTS["window_s"] == 7_200
 assert EvmSection(endpoints=["http://127.0.0.1:8545"]).turn_ms == 60_000
 assert "ENTRIES_PER_SECOND: constant(uint256) = 4" in (ROOM / "contracts/inbox.vy").read_text()
 assert "GRACE_S: constant(uint256) = 180 * 86_400" in (ROOM / "contracts/Pool.vy").read_text()
@@ -47,8 +47,8 @@ FIGURES = [
     f"waits {OBJECT_AFTER_S // 60} minutes",
     f"up to {PARTS_IN_FLIGHT_ITEMS_MAX} of its",
     "Each has a minute (`turn_ms`)",
-    "no rollup block came for `silence_s`, a day by default",
-    "was not executed for `deadline_s`, a day by default",
+    "no rollup block came for `silence_s`, 7 days by default",
+    "was not executed for `deadline_s`, 7 days by default",
     "one second later for every four entries",
     f"at least two epochs long, or {2 * SILENCE_MS_MAX // 3_600_000} hours if that is shorter",
     f"of up to {ACTIONS_BYTES_MAX:,} bytes",

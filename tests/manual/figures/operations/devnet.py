@@ -49,7 +49,7 @@ assert inspect.signature(participation).parameters["epochs"].default == 200
 assert TROUBLE_S_MAX == 60
 
 FIGURES = [
-    f"at least {SEATS_MIN}, and at least `--validators`",
+    f"at least {SEATS_MIN}, and at least `--validators`; at most {cli.SEATS_MAX}",
     f"{AgedSize.accounts:,} funded accounts, {AgedSize.orders:,} open orders",
     f"{AgedSize.holders:,} holders",
     "A piece has {} or {} slots".format(*starting.PLAN.pieces),

@@ -12,6 +12,7 @@ from outcry.node.genesis.network_file import DAY_S, SIGNERS_MAX, WINDOW_S_MAX, W
 from outcry.node.genesis.pool import FEES_PER_DAY, FEES_PER_TOKEN
 from outcry.settlement.deploying import block_rate
 from tests.evm.idling import REQUESTS_PER_DAY_MAX
+from tests.settlement.forks.ethereumjs import CALL_GAS
 from tests.test_tidy import ROOT
 
 _NUMBERS = {4: "four"}
@@ -19,10 +20,12 @@ _TIMES = {2: "twice"}
 assert f"up to {DECIMALS_MAX}\n" in (ROOT / "docs/operations/own-network.md").read_text()
 
 FIGURES = [
+    f"geth estimates up to {CALL_GAS // 10**6} million",
+    f"the limit is {block_rate.BLOCKS_PER_SECOND_MAX} for each second",
     f"at most {TREE_USE_DAYS_MAX} days together",
     f"{WINDOW_S_MIN // 60} minutes, whichever is shorter, to {WINDOW_S_MAX // DAY_S} days",
     f"measures {block_rate.SAMPLES} ranges of up to {block_rate.SAMPLE_BLOCKS_MAX:,} recent blocks",
-    f"no more than {block_rate.SAMPLES * block_rate.SAMPLE_BLOCKS_MIN:,} blocks",
+    f"{block_rate.SAMPLES * block_rate.SAMPLE_BLOCKS_MIN:,} blocks, the default is 0",
     f"`[[founders]]` table for each, up to {SIGNERS_MAX}. ",
     f"from {SEATS_MIN} to {SIGNERS_MAX}. The default is {SEATS_DEFAULT}, or the number of founders",
     f"and {STAKE_FLOOR_PERCENT}% of the median. ",
